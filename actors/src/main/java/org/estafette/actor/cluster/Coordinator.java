@@ -219,7 +219,7 @@ public final class Coordinator extends Role implements AutoCloseable {
 
   @Override
   void release() {
-    NodeResources.end(threads);
+    NodeWorkers.end(threads);
   }
 
   /** Where other nodes join: {@code host:port}. */

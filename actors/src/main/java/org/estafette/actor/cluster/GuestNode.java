@@ -14,19 +14,15 @@ import java.util.concurrent.CompletionException;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.discovery.JoinException;
-import org.estafette.actor.fault.NodeFaults;
 import org.estafette.actor.gateway.Gateway;
 import org.estafette.actor.gateway.GuestLink;
 import org.estafette.actor.https.Dialer;
 import org.estafette.actor.https.NotAdmittedException;
-import org.estafette.actor.protocol.NodeFacts;
 import org.estafette.actor.protocol.ProtocolVersions;
 import org.estafette.actor.protocol.RunDescription;
-import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.server.RunResult;
 import org.estafette.actor.transport.TensorPort;
 import org.estafette.actor.wire.UpdateCodec;
-import org.estafette.actor.worker.TrainingThreads;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,13 +37,12 @@ public final class GuestNode implements JoinedNode {
   private final ActorSystem<Runnable> system;
   private final GuestLink link;
   private final Thread loader;
-  private final TrainingThreads threads = new TrainingThreads();
   private final CompletableFuture<ActorContext<Runnable>> guardian = new CompletableFuture<>();
   private final CompletableFuture<RunResult> result = new CompletableFuture<>();
   private volatile @Nullable NodeResources resources;
 
   // Used by the guardian's thread only.
-  private final NodeWorkers workers = new NodeWorkers();
+  private final NodeActors workers = new NodeActors();
   private @Nullable String leaving;
 
   private GuestNode(WorkerRole.Plan plan, Dialer dialer, RunDescription run) {
@@ -116,19 +111,20 @@ public final class GuestNode implements JoinedNode {
 
   private void load(RunDescription run, Dialer dialer, CompletableFuture<GuestLink> linked) {
     try {
-      TrainingParts parts = JoinedParts.open(run, plan, dialer.files(), false);
-      NodeResources open;
-      try {
-        open = withPort(run.run(), parts, linked.join());
-      } catch (RuntimeException e) {
-        parts.close();
-        throw e;
-      }
+      NodeWork work = JoinedParts.work(run, plan, dialer.files(), false);
+      NodeResources open =
+          NodeResources.withPort(
+              run.run(),
+              plan.key(),
+              work,
+              (name, faults) ->
+                  new TensorPort(
+                      run.run(), name, linked.join(), faults, work.payloads(), work.portPlan()));
+      linked.join().deliverTo(open.port());
       resources = open;
-      NodeFacts facts = LocalFacts.of(parts, ROUTE, parts.ownData());
       system.tell(() -> {
         if (leaving == null && !result.isDone()) {
-          workers.start(guardian.resultNow(), plan, open, facts);
+          workers.start(guardian.resultNow(), plan, open, ROUTE);
         }
       });
     } catch (RuntimeException | Error e) {
@@ -137,28 +133,6 @@ public final class GuestNode implements JoinedNode {
       }
       fail(e);
     }
-  }
-
-  private NodeResources withPort(long run, TrainingParts parts, GuestLink through) {
-    RunConfig config = parts.config();
-    int count = parts.threads().workers();
-    String name = "node-" + plan.key();
-    TensorPort port =
-        new TensorPort(
-            run,
-            name,
-            through,
-            config.faults().enabled() ? new NodeFaults(name) : null,
-            parts.codecs().payloads(),
-            parts.servers().port(count, 0));
-    try {
-      port.history().begin(config, run, plan.key(), null);
-    } catch (RuntimeException e) {
-      port.close();
-      throw e;
-    }
-    through.deliverTo(port);
-    return new NodeResources(run, parts, port, threads, count);
   }
 
   private Behavior<Runnable> behavior() {
@@ -243,9 +217,7 @@ public final class GuestNode implements JoinedNode {
     awaitLoader();
     NodeResources open = resources;
     if (open != null) {
-      NodeResources.end(threads);
-      open.port().close();
-      open.training().close();
+      open.close();
     }
   }
 

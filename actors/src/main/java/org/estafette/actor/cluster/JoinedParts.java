@@ -29,6 +29,15 @@ final class JoinedParts {
   private JoinedParts() {}
 
   /**
+   * Chooses what the node does for the run, and opens it; the parameters are those of {@link
+   * #open}.
+   */
+  static NodeWork work(
+      RunDescription run, WorkerRole.Plan plan, @Nullable FileSource source, boolean ownDriver) {
+    return new NodeWorkers(open(run, plan, source, ownDriver));
+  }
+
+  /**
    * Uses the coordinator's configuration, with this node's own settings on top. This may take long.
    *
    * @param source the run's files; null if its coordinator is of a release that serves none

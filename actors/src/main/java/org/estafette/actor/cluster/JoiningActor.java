@@ -26,7 +26,6 @@ import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.control.DownedNode;
 import org.estafette.actor.discovery.AddressSource;
 import org.estafette.actor.discovery.JoinException;
-import org.estafette.actor.protocol.NodeFacts;
 import org.estafette.actor.protocol.ProtocolVersions;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.protocol.ServerMessage;
@@ -47,7 +46,7 @@ final class JoiningActor extends AbstractBehavior<NodeMessage> {
   private final DowningWait downing;
   private final TimerScheduler<NodeMessage> timers;
   private final ClusterSearch search;
-  private final NodeWorkers workers = new NodeWorkers();
+  private final NodeActors workers = new NodeActors();
   private Set<ActorRef<ServerMessage>> reachable = Set.of();
   private boolean asked;
   private boolean leaving;
@@ -266,7 +265,6 @@ final class JoiningActor extends AbstractBehavior<NodeMessage> {
                     plan,
                     config,
                     MemberFiles.find(system, this::serverAddress),
-                    owner.threads(),
                     why -> channelLost(described, why)),
             task -> opener = Thread.ofPlatform().name("estafette-opening").start(task));
     owner.opening(system, described, opening);
@@ -310,12 +308,8 @@ final class JoiningActor extends AbstractBehavior<NodeMessage> {
     if (leaving) {
       return Behaviors.stopped();
     }
-    NodeFacts facts =
-        LocalFacts.of(
-            m.parts().training(),
-            LocalFacts.route(m.parts().port().endpoint(), m.run().server()),
-            m.parts().training().ownData());
-    workers.start(getContext(), plan, m.parts(), facts);
+    String route = LocalFacts.route(m.parts().port().endpoint(), m.run().server());
+    workers.start(getContext(), plan, m.parts(), route);
     return this;
   }
 

@@ -5,7 +5,6 @@ import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
 import java.util.List;
-import java.util.Map;
 import java.util.OptionalInt;
 import java.util.function.Supplier;
 import org.estafette.actor.mailbox.MailboxRegistry;
@@ -39,22 +38,11 @@ final class NodeHealthChecks implements NodeHealth, NodeGauges {
           new Check("channel", false, waits),
           new Check("model", false, waits));
     }
-    Map<String, String> facts = open.training().overview().facts();
     return List.of(
         joined(),
-        new Check("device", true, facts.getOrDefault("device", "open")),
+        new Check("device", true, open.work().device()),
         channel(open),
-        model(open, facts.getOrDefault("model", "open")));
-  }
-
-  private static Check model(NodeResources open, String model) {
-    int loaded = open.threads().loaded();
-    return new Check(
-        "model",
-        loaded >= open.workers(),
-        loaded >= open.workers()
-            ? model
-            : model + "; loaded by " + loaded + " of " + open.workers() + " workers");
+        open.work().model());
   }
 
   private Check joined() {

@@ -1,61 +1,107 @@
 package org.estafette.actor.cluster;
 
 import akka.actor.typed.ActorRef;
-import akka.actor.typed.ChildFailed;
-import akka.actor.typed.Terminated;
 import akka.actor.typed.javadsl.ActorContext;
 import java.util.ArrayList;
 import java.util.List;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.monitor.NodeHealth.Check;
 import org.estafette.actor.protocol.NodeFacts;
 import org.estafette.actor.protocol.WorkerMessage;
+import org.estafette.actor.run.PortPlan;
+import org.estafette.actor.run.TrainingParts;
+import org.estafette.actor.transport.TensorPort;
+import org.estafette.actor.wire.Payloads;
+import org.estafette.actor.worker.TrainingThreads;
 import org.estafette.actor.worker.WorkerSetup;
 import org.estafette.actor.worker.WorkerSpawner;
-import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
-/** The workers of a node that has joined a run, as children of one actor. Used by that actor. */
-final class NodeWorkers {
+/** The workers of a node, each of which holds the whole model. */
+final class NodeWorkers implements NodeWork {
+  private final TrainingParts parts;
+  private final TrainingThreads threads;
+  private final int count;
   private final List<ActorRef<WorkerMessage>> workers = new ArrayList<>();
-  private int running;
-  private @Nullable Throwable failure;
 
-  /** Starts them all. */
-  void start(ActorContext<?> context, WorkerRole.Plan plan, NodeResources open, NodeFacts facts) {
-    for (int i = 0; i < open.workers(); i++) {
-      String key = open.workers() == 1 ? plan.key() : plan.key() + "-" + i;
+  /** As many as the parts were placed for. */
+  NodeWorkers(TrainingParts parts) {
+    this(parts, new TrainingThreads(), parts.threads().workers());
+  }
+
+  NodeWorkers(TrainingParts parts, TrainingThreads threads, int count) {
+    this.parts = parts;
+    this.threads = threads;
+    this.count = count;
+  }
+
+  @Override
+  public RunConfig config() {
+    return parts.config();
+  }
+
+  @Override
+  public Payloads payloads() {
+    return parts.codecs().payloads();
+  }
+
+  @Override
+  public PortPlan portPlan() {
+    return parts.servers().port(count, 0);
+  }
+
+  @Override
+  public NodeFacts facts(String route) {
+    return LocalFacts.of(parts, route, parts.ownData());
+  }
+
+  @Override
+  public int start(
+      ActorContext<?> context, WorkerRole.Plan plan, long run, TensorPort port, NodeFacts facts) {
+    for (int i = 0; i < count; i++) {
+      String key = count == 1 ? plan.key() : plan.key() + "-" + i;
       WorkerSetup worker =
           new WorkerSetup(
-              key,
-              plan.firstIndex() + i,
-              open.run(),
-              open.training(),
-              open.port(),
-              open.threads(),
-              facts,
-              plan.listener());
+              key, plan.firstIndex() + i, run, parts, port, threads, facts, plan.listener());
       workers.add(WorkerSpawner.spawn(context, worker));
-      running++;
     }
+    return count;
   }
 
-  boolean anyRunning() {
-    return running > 0;
-  }
-
-  /** Asks them to submit their rounds and stop. */
-  void leave() {
+  @Override
+  public void leave() {
     workers.forEach(w -> w.tell(new WorkerMessage.Stop()));
   }
 
-  /** One of them has ended. They do so by themselves when the run is over. */
-  void ended(Terminated worker) {
-    if (worker instanceof ChildFailed failed) {
-      failure = failed.cause();
-    }
-    running--;
+  @Override
+  public String device() {
+    return parts.overview().facts().getOrDefault("device", "open");
   }
 
-  /** Why the last one that failed did so; null if none has. */
-  @Nullable Throwable failure() {
-    return failure;
+  @Override
+  public Check model() {
+    String model = parts.overview().facts().getOrDefault("model", "open");
+    int loaded = threads.loaded();
+    return new Check(
+        "model",
+        loaded >= count,
+        loaded >= count ? model : model + "; loaded by " + loaded + " of " + count + " workers");
+  }
+
+  @Override
+  public void end() {
+    end(threads);
+  }
+
+  /** Must come before the port is closed, whose vectors the threads use. */
+  static void end(TrainingThreads threads) {
+    if (!threads.end(20)) {
+      LoggerFactory.getLogger(Node.class).warn("a training thread did not end in 20 s");
+    }
+  }
+
+  @Override
+  public void close() {
+    parts.close();
   }
 }

@@ -235,7 +235,8 @@ final class ServerRole extends Role {
    */
   @Nullable String manage(
       Node node, RunView view, RunControl control, TrainingThreads threads, int workers) {
-    NodeResources resources = new NodeResources(run, parts, port, threads, workers);
+    NodeResources resources =
+        new NodeResources(run, new NodeWorkers(parts, threads, workers), port);
     String url =
         node.manage(() -> resources, checks -> ManagedNode.run(checks, checks, view, control));
     if (url != null) {

@@ -55,7 +55,7 @@ final class TensorWatch implements AutoCloseable {
     this.system = system;
     this.run = run;
     this.port = resources.port();
-    this.hasServer = !resources.training().config().withoutServer();
+    this.hasServer = !resources.work().config().withoutServer();
     this.plan = plan;
     this.blocked = blocked;
     this.thread = Thread.ofVirtual().name("estafette-tensor-watch").unstarted(this::watch);

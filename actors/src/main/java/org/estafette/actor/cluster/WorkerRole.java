@@ -24,7 +24,6 @@ import org.estafette.actor.manage.ManagedNode;
 import org.estafette.actor.process.Processes;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.server.RunResult;
-import org.estafette.actor.worker.TrainingThreads;
 import org.estafette.actor.worker.WorkerListener;
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +41,6 @@ public final class WorkerRole extends Role {
   private final boolean rejoins;
   private final CompletableFuture<RunResult> result = new CompletableFuture<>();
   private final CompletableFuture<ActorRef<NodeMessage>> actor = new CompletableFuture<>();
-  private final TrainingThreads threads = new TrainingThreads();
   private volatile @Nullable CompletableFuture<NodeResources> opening;
   private volatile @Nullable TensorWatch watch;
 
@@ -325,19 +323,13 @@ public final class WorkerRole extends Role {
     // Wait for resources that are still being opened, or they would leak.
     NodeResources open = o == null ? null : o.exceptionally(failure -> null).join();
     if (open != null) {
-      NodeResources.end(threads);
-      open.port().close();
-      open.training().close();
+      open.close();
     }
   }
 
   @Override
   boolean rejoins() {
     return rejoins;
-  }
-
-  TrainingThreads threads() {
-    return threads;
   }
 
   /**

@@ -1,0 +1,47 @@
+package org.estafette.actor.cluster;
+
+import akka.actor.typed.ChildFailed;
+import akka.actor.typed.Terminated;
+import akka.actor.typed.javadsl.ActorContext;
+import org.jspecify.annotations.Nullable;
+
+/** The actors of a joined node's {@link NodeWork}, as children of one actor. Used by that actor. */
+final class NodeActors {
+  private @Nullable NodeWork work;
+  private int running;
+  private @Nullable Throwable failure;
+
+  /**
+   * Starts them all.
+   *
+   * @param route how the node's tensors travel
+   */
+  void start(ActorContext<?> context, WorkerRole.Plan plan, NodeResources open, String route) {
+    work = open.work();
+    running = work.start(context, plan, open.run(), open.port(), work.facts(route));
+  }
+
+  boolean anyRunning() {
+    return running > 0;
+  }
+
+  /** Asks them to submit their rounds and stop. */
+  void leave() {
+    if (work != null) {
+      work.leave();
+    }
+  }
+
+  /** One of them has ended. They do so by themselves when the run is over. */
+  void ended(Terminated actor) {
+    if (actor instanceof ChildFailed failed) {
+      failure = failed.cause();
+    }
+    running--;
+  }
+
+  /** Why the last one that failed did so; null if none has. */
+  @Nullable Throwable failure() {
+    return failure;
+  }
+}

@@ -1,0 +1,54 @@
+package org.estafette.actor.cluster;
+
+import akka.actor.typed.javadsl.ActorContext;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.monitor.NodeHealth.Check;
+import org.estafette.actor.protocol.NodeFacts;
+import org.estafette.actor.run.PortPlan;
+import org.estafette.actor.transport.TensorPort;
+import org.estafette.actor.wire.Payloads;
+
+/**
+ * What a node does for a run, as a member or as a guest: it has workers, or it hosts a part of the
+ * model. {@link JoinedParts#work} chooses. It serves one attempt to join.
+ */
+interface NodeWork extends AutoCloseable {
+  /** The run's, with this node's own settings. */
+  RunConfig config();
+
+  /** The updates that the node's port carries. */
+  Payloads payloads();
+
+  PortPlan portPlan();
+
+  /**
+   * What the run is told about this machine.
+   *
+   * @param route how its tensors travel
+   */
+  NodeFacts facts(String route);
+
+  /**
+   * Spawns and watches its actors. They stop by themselves when the run is over, and the node then
+   * ends; it fails if one of them has failed.
+   *
+   * @return their number
+   */
+  int start(
+      ActorContext<?> context, WorkerRole.Plan plan, long run, TensorPort port, NodeFacts facts);
+
+  /** Asks the actors to finish what they have begun, and to stop. Called on the same thread. */
+  void leave();
+
+  /** What it computes on, for the node's health. */
+  String device();
+
+  /** Whether the model, or its part, is loaded. */
+  Check model();
+
+  /** Waits for its threads. Comes before the port is closed, whose vectors they use. */
+  void end();
+
+  @Override
+  void close();
+}
