@@ -55,6 +55,7 @@ import picocli.CommandLine.Option;
       "  estafette train conf/shakespeare.conf --set outer.rate=0.5",
       "  estafette train --processes --workers 4     one JVM per worker",
       "  estafette train --invite                    other machines can join",
+      "  estafette train --invite --stages 2         two machines share the layers",
       "  estafette train --resume                    continue the newest run",
       "  estafette train --workers 2 -- python3 train.py    PyTorch",
     })

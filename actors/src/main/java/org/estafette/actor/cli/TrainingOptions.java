@@ -92,6 +92,14 @@ final class TrainingOptions {
   @Nullable Integer workers;
 
   @Option(
+      names = "--stages",
+      paramLabel = "N",
+      description =
+          "Divide each worker's layers among N machines, processes or threads. Default: auto, only"
+              + " if the model does not fit.")
+  @Nullable String stages;
+
+  @Option(
       names = "--threads",
       paramLabel = "N",
       description = "Threads of each worker. Default: the cores, divided among the workers.")
@@ -199,6 +207,7 @@ final class TrainingOptions {
     put(settings, "loss.kind", loss == null ? null : quoted(loss));
     put(settings, "model.base", baseFormat == null ? null : quoted(baseFormat));
     put(settings, "workers.count", workers);
+    put(settings, "stages.count", stages == null ? null : countOrWord(stages));
     put(settings, "compute.threads", threads);
     put(settings, "tokens", tokens);
     put(settings, "epochs", epochs);
@@ -256,6 +265,11 @@ final class TrainingOptions {
   /** A name on the Hub as it is, anything else as an absolute path; quoted. */
   static String nameOrPath(Path given) {
     return HubName.of(given) == null ? absolute(given) : quoted(given);
+  }
+
+  /** A whole number as it is, anything else quoted. */
+  static String countOrWord(String given) {
+    return given.matches("[0-9]{1,9}") ? given : quoted(given);
   }
 
   /** A number as it is, anything else as an absolute path. */

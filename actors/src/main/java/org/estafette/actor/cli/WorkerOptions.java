@@ -16,6 +16,13 @@ final class WorkerOptions {
   @Nullable Integer workers;
 
   @Option(
+      names = "--stages",
+      paramLabel = "N",
+      description =
+          "1: hold the whole model, even if the run has stages. Default: as the run has it.")
+  @Nullable String stages;
+
+  @Option(
       names = "--threads",
       paramLabel = "N",
       description = "Threads of each worker. Default: the cores, divided among the workers.")
@@ -51,6 +58,9 @@ final class WorkerOptions {
   void addTo(Map<String, String> overrides) throws IOException {
     if (workers != null) {
       TrainingOptions.atLeast(1, "--workers", workers);
+    }
+    if (stages != null) {
+      overrides.put("stages.count", TrainingOptions.countOrWord(stages));
     }
     if (data != null) {
       overrides.put("data.path", TrainingOptions.absolute(data));
