@@ -12,6 +12,7 @@ import org.estafette.algorithm.MergedPush;
 import org.estafette.algorithm.Participant;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Update;
+import org.estafette.algorithm.path.Modules;
 import org.estafette.algorithm.server.RegionServer;
 import org.estafette.algorithm.server.Server;
 import org.estafette.algorithm.server.ServerState;
@@ -186,7 +187,11 @@ public final class ServerSimulator extends Simulator<ServerWorker> {
             copy.copyFrom(v);
             copies.put(name, copy);
           });
-      saved = live.with(copies);
+      if (saved != null && saved.modules() != null) {
+        saved.modules().close();
+      }
+      Modules modules = live.modules();
+      saved = live.with(copies).withModules(modules == null ? null : modules.hold(true));
     }
     schedule(now + setup.saveEvery(), PeerId.SERVER, 0, new ScheduledEvent.Save());
   }

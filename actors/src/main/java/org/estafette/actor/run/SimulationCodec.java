@@ -23,6 +23,7 @@ import org.estafette.algorithm.Message;
 import org.estafette.algorithm.Outcome;
 import org.estafette.algorithm.codec.EncodedVector;
 import org.estafette.algorithm.codec.Encoding;
+import org.estafette.algorithm.path.Modules;
 import org.estafette.algorithm.server.OpenSteps;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.algorithm.train.TrainOrder;
@@ -30,6 +31,7 @@ import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
 import org.estafette.simulation.ScheduledEvent;
 import org.estafette.simulation.SimulationState;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A simulation's state as JSON plus a list of vectors. Where the state has a vector or a lease, the
@@ -53,6 +55,10 @@ final class SimulationCodec {
   interface SavedServer {
     @JsonInclude(JsonInclude.Include.NON_EMPTY)
     List<OpenSteps> open();
+
+    /** They have files of their own. */
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    @Nullable Modules modules();
   }
 
   /** JSON and the vectors that it refers to. */

@@ -22,8 +22,11 @@ import org.estafette.algorithm.Pull;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.Update;
 import org.estafette.algorithm.View;
+import org.estafette.algorithm.outer.LinearOuter;
 import org.estafette.algorithm.outer.OuterOptimizer;
+import org.estafette.algorithm.outer.Rules;
 import org.estafette.algorithm.outer.StagedOuter;
+import org.estafette.algorithm.path.PathModel;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +50,12 @@ abstract class AbstractServer implements Server {
   /** The outer optimizer, if a round takes several exchanges. */
   final @Nullable StagedOuter staged;
 
+  /**
+   * The model, if it has paths. Then {@link #parameters} is only the path that the server began
+   * with, by which the guard judges pushes, and {@link #outer} is not used.
+   */
+  final @Nullable PathModel paths;
+
   long epoch;
   long version;
   long tokens;
@@ -58,16 +67,32 @@ abstract class AbstractServer implements Server {
    *     parameters that each worker pulled
    */
   AbstractServer(
-      ServerPlan plan, FlatVector parameters, OuterOptimizer outer, boolean compensates) {
+      ServerPlan plan,
+      FlatVector parameters,
+      OuterOptimizer outer,
+      boolean compensates,
+      @Nullable PathModel paths) {
     this.plan = plan;
+    this.paths = paths;
     this.parameters = new GlobalParameters(parameters);
     this.outer = outer;
     this.scheduler = new RoundScheduler(plan, knownWorkers);
-    this.guard = new AdmissionGuard(plan, this.parameters, knownWorkers);
+    scheduler.paths = paths == null ? null : new PathWorkers(paths, knownWorkers);
+    this.guard = new AdmissionGuard(plan, this.parameters, knownWorkers, bindsRounds());
     this.staged = outer instanceof StagedOuter several ? several : null;
     this.snapshots =
         new ParameterSnapshots(
             this.parameters, x -> staged == null ? x : staged.question(x), compensates);
+  }
+
+  /** For a server whose modules have their own outer optimizers. */
+  static OuterOptimizer noOuter(FlatVector parameters) {
+    return new LinearOuter(new Rules.Sgd(1), 0, parameters.precision());
+  }
+
+  /** Whether it matters which round a push comes from: for its steps, or for its path. */
+  private boolean bindsRounds() {
+    return plan.sharesSteps() || paths != null;
   }
 
   @Override
@@ -118,6 +143,9 @@ abstract class AbstractServer implements Server {
 
   /** Starts a new epoch, which voids all rounds in progress; the workers will pull again. */
   private void started(long newEpoch, Effects effects) {
+    if (paths != null) {
+      paths.start(parameters.vector());
+    }
     if (newEpoch != epoch) {
       for (KnownWorkers.Member m : knownWorkers.all()) {
         leave(m, effects);
@@ -164,7 +192,7 @@ abstract class AbstractServer implements Server {
       leave(member, effects);
       member.lastSequence = 0;
     }
-    if (plan.sharesSteps()) {
+    if (bindsRounds()) {
       // A worker may still be training a former server's round. If a round of other steps had its
       // number, the worker would push that work in its place.
       member.round = Math.max(member.round, (epoch - 1) * ROUNDS_PER_SERVER);
@@ -244,9 +272,22 @@ abstract class AbstractServer implements Server {
     }
     effects.send(
         member.id,
-        new GlobalModel(
-            header, snapshots.at(version, member.id, effects), answers, outcome, assignment));
+        new GlobalModel(header, parametersFor(member, effects), answers, outcome, assignment));
     return assignment != null;
+  }
+
+  private Lease parametersFor(KnownWorkers.Member member, Effects effects) {
+    if (paths == null) {
+      return snapshots.at(version, member.id, effects);
+    }
+    Lease lease = effects.lease();
+    try {
+      paths.readPath(member.busyShard, lease.vector());
+      return lease;
+    } catch (RuntimeException e) {
+      lease.close();
+      throw e;
+    }
   }
 
   /** Ends the run if its budget is used up. */
@@ -280,7 +321,7 @@ abstract class AbstractServer implements Server {
 
   @Override
   public final long counter() {
-    return outer.counter();
+    return paths == null ? outer.counter() : version;
   }
 
   @Override
@@ -302,13 +343,18 @@ abstract class AbstractServer implements Server {
   public void close() {
     snapshots.clear();
     parameters.close();
+    if (paths != null) {
+      paths.close();
+    }
   }
 
   /** The parameters and the outer optimizer's vectors, not copied. */
   private SequencedMap<String, FlatVector> vectors() {
     SequencedMap<String, FlatVector> vectors = new LinkedHashMap<>();
-    vectors.put(ServerState.PARAMETERS, parameters.vector());
-    vectors.putAll(outer.vectors());
+    if (paths == null) {
+      vectors.put(ServerState.PARAMETERS, parameters.vector());
+      vectors.putAll(outer.vectors());
+    }
     return vectors;
   }
 
@@ -320,7 +366,7 @@ abstract class AbstractServer implements Server {
         ServerState.SCHEMA,
         epoch,
         version,
-        outer.counter(),
+        counter(),
         scheduler.localSteps(),
         tokens,
         sent,
@@ -331,13 +377,18 @@ abstract class AbstractServer implements Server {
         windowEnds,
         vectors,
         guard.state(),
-        scheduler.openSteps());
+        scheduler.openSteps(),
+        paths);
   }
 
   @Override
   public void restore(ServerState saved) {
     SequencedMap<String, FlatVector> present = vectors();
     check(saved, present);
+    if (paths != null) {
+      paths.restore(Objects.requireNonNull(saved.modules(), "the modules of a saved state"));
+      paths.readPath(0, parameters.vector());
+    }
     present.forEach((name, here) -> here.copyFrom(vector(saved, name)));
     outer.restoreCounter(saved.counter());
     scheduler.restore(saved.localSteps(), saved.shardProgress(), saved.workers());

@@ -27,17 +27,24 @@ final class AdmissionGuard {
   private final GlobalParameters parameters;
   private final KnownWorkers knownWorkers;
   private final GuardPlan plan;
-  private final boolean sharesSteps;
+  private final boolean bindsRounds;
   private final NormHistory history;
   private final @Nullable Outliers outliers;
   private double norm = Double.NaN;
 
-  AdmissionGuard(ServerPlan server, GlobalParameters parameters, KnownWorkers knownWorkers) {
+  /**
+   * @param bindsRounds whether a push counts only for the round that is assigned
+   */
+  AdmissionGuard(
+      ServerPlan server,
+      GlobalParameters parameters,
+      KnownWorkers knownWorkers,
+      boolean bindsRounds) {
     this.knownWorkers = knownWorkers;
     this.run = server.run();
     this.parameters = parameters;
     this.plan = server.guard();
-    this.sharesSteps = server.sharesSteps();
+    this.bindsRounds = bindsRounds;
     this.history = new NormHistory(plan);
     this.outliers =
         plan.outliers() ? new Outliers(parameters.vector().length(), server.seed()) : null;
@@ -121,8 +128,9 @@ final class AdmissionGuard {
               + " that were assigned)");
     }
     boolean assigned = member.busySteps > 0 || member.quarantinedRound;
-    if (sharesSteps && (!assigned || h.round() != member.round)) {
-      // Its steps went back to the queue, so another worker may have them by now.
+    if (bindsRounds && (!assigned || h.round() != member.round)) {
+      // Its steps went back to the queue, so another worker may have them by now, or its path is
+      // not known.
       return new Outcome.Refused(Refusal.ROUND_OVER, "round " + h.round() + " is not assigned");
     }
     Outcome.Refused badValues = checkValues(push);

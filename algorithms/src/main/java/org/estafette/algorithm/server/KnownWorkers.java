@@ -37,6 +37,9 @@ final class KnownWorkers {
     int busySteps;
     int busyShard;
 
+    /** Whether it has had a round, so that {@code busyShard} is that of the latest. */
+    boolean hasShard;
+
     /** Where its round begins in the shard. */
     long busyStart;
 
@@ -322,6 +325,7 @@ final class KnownWorkers {
       m.waiting = r.waiting();
       m.busySteps = r.busySteps();
       m.busyShard = r.busyShard();
+      m.hasShard = r.round() > 0;
       m.assignedAt = r.assignedAt();
       m.applied = r.applied();
       m.appliedIncarnation = r.appliedIncarnation();

@@ -13,6 +13,8 @@ import org.estafette.algorithm.Pull;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.codec.EncodedVector;
 import org.estafette.algorithm.outer.OuterOptimizer;
+import org.estafette.algorithm.path.PathModel;
+import org.estafette.algorithm.path.PathShape;
 import org.estafette.memory.FlatVector;
 
 /**
@@ -44,10 +46,24 @@ public final class ParameterServer extends AbstractServer {
    * @param outer for vectors of the same length and precision
    */
   public ParameterServer(ServerPlan plan, FlatVector parameters, OuterOptimizer outer) {
-    super(plan, parameters, outer, plan.compensation() != 0);
+    super(plan, parameters, outer, plan.compensation() != 0, null);
     if (staged != null) {
       throw new IllegalArgumentException(
           "multi-exchange rounds (expected a RoundCoordinator: such rounds are synchronous)");
+    }
+  }
+
+  /**
+   * A server for a model with paths, whose shards are the paths. Each module weighs a push as if
+   * the workers that train it were the whole run.
+   *
+   * @param initial the parameters that every path of a new run begins with
+   * @param paths the server owns it from now on
+   */
+  public ParameterServer(ServerPlan plan, FlatVector initial, PathModel paths) {
+    super(plan, initial, noOuter(initial), false, paths);
+    if (plan.compensation() != 0) {
+      throw new IllegalArgumentException("delay compensation with paths (expected none)");
     }
   }
 
@@ -120,7 +136,9 @@ public final class ParameterServer extends AbstractServer {
         senders.add(new RefusedPush(push.header(), refuse(push, refused, effects)));
         continue;
       }
-      if (plan.weighsBySteps()) {
+      if (paths != null) {
+        weight = 1; // Each module has its own.
+      } else if (plan.weighsBySteps()) {
         double steps = push.report().steps() * knownWorkers.stepsPerStepOf(member);
         boolean compressed = EncodedVector.encoding(push.delta()) != null;
         int delay = StepWeight.delay(knownWorkers.live(), member.overlaps, compressed);
@@ -149,10 +167,15 @@ public final class ParameterServer extends AbstractServer {
     if (n == 0) {
       return;
     }
-    outer.apply(parameters.forWriting(effects), pushes, weights, n);
+    if (paths == null) {
+      outer.apply(parameters.forWriting(effects), pushes, weights, n);
+    }
     for (int j = 0; j < n; j++) {
       PseudoGradient push = admitted.get(j);
       KnownWorkers.Member member = knownWorkers.find(push.header().sender());
+      if (paths != null) {
+        weights[j] = applyToModules(paths, push, Objects.requireNonNull(member), weights[j]);
+      }
       long staleness = version - push.header().version();
       version++;
       tokens += push.report().tokens();
@@ -169,6 +192,39 @@ public final class ParameterServer extends AbstractServer {
               new Outcome.Applied(version, staleness, weights[j])));
       push.discard();
     }
+  }
+
+  /**
+   * Applies a push to the modules of its path.
+   *
+   * @return the mean of its weights
+   */
+  private double applyToModules(
+      PathModel model, PseudoGradient push, KnownWorkers.Member member, double factor) {
+    PathShape shape = model.plan().shape();
+    double sum = 0;
+    for (int level = 0; level < shape.levels(); level++) {
+      List<KnownWorkers.Member> sharing =
+          Objects.requireNonNull(scheduler.paths).sharing(member, level);
+      int[] trained = sharing.stream().mapToInt(m -> m.busyShard).toArray();
+      double weight =
+          factor * weightAmong(sharing, push, member) * model.factor(member.busyShard, trained);
+      model.apply(shape.module(member.busyShard, level), push.delta().vector(), weight);
+      sum += weight;
+    }
+    return sum / shape.levels();
+  }
+
+  private double weightAmong(
+      List<KnownWorkers.Member> workers, PseudoGradient push, KnownWorkers.Member member) {
+    double mean = 1 / PathWorkers.together(workers, PathWorkers.fastest(workers));
+    if (!plan.weighsBySteps()) {
+      return plan.weighsBySpeed() ? mean : plan.weight();
+    }
+    boolean compressed = EncodedVector.encoding(push.delta()) != null;
+    double steps = push.report().steps() * PathWorkers.together(workers, member.speed());
+    return StepWeight.of(
+        steps * StepWeight.delay(workers.size(), member.overlaps, compressed), mean);
   }
 
   private void measured(KnownWorkers.Member member, PseudoGradient push, double at) {

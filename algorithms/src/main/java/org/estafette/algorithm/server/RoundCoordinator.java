@@ -5,9 +5,11 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.Header;
@@ -19,9 +21,12 @@ import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.guard.Clipping;
 import org.estafette.algorithm.outer.OuterOptimizer;
+import org.estafette.algorithm.path.PathModel;
+import org.estafette.algorithm.path.PathShape;
 import org.estafette.algorithm.robust.Aggregation;
 import org.estafette.algorithm.robust.Mean;
 import org.estafette.memory.FlatVector;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Synchronous rounds, the baseline: DiLoCo (arXiv 2311.08105, Algorithm 1), or FedAvg if the outer
@@ -98,7 +103,36 @@ public final class RoundCoordinator extends AbstractServer {
       Aggregation aggregation,
       int workers,
       double quorumTimeout) {
-    super(plan, parameters, outer, false);
+    this(plan, parameters, outer, averaging, aggregation, workers, quorumTimeout, null);
+  }
+
+  /**
+   * A coordinator for a model with paths, whose shards are the paths (DiPaCo). Each module takes
+   * one outer step with the pushes of the paths through it, and none if there are none.
+   *
+   * @param initial the parameters that every path of a new run begins with
+   * @param paths the coordinator owns it from now on
+   */
+  public RoundCoordinator(
+      ServerPlan plan,
+      FlatVector initial,
+      PathModel paths,
+      Averaging averaging,
+      int workers,
+      double quorumTimeout) {
+    this(plan, initial, noOuter(initial), averaging, new Mean(), workers, quorumTimeout, paths);
+  }
+
+  private RoundCoordinator(
+      ServerPlan plan,
+      FlatVector parameters,
+      OuterOptimizer outer,
+      Averaging averaging,
+      Aggregation aggregation,
+      int workers,
+      double quorumTimeout,
+      @Nullable PathModel paths) {
+    super(plan, parameters, outer, false, paths);
     if (plan.overlaps()) {
       throw new IllegalArgumentException(
           "overlapped rounds (expected none: a synchronous round begins when all have"
@@ -108,7 +142,7 @@ public final class RoundCoordinator extends AbstractServer {
     if (staged != null) {
       scheduler.stageSteps = staged::steps;
     }
-    this.mean = parameters.precision().zeros(parameters.length());
+    this.mean = parameters.precision().zeros(paths == null ? parameters.length() : 0);
     this.averaging = averaging;
     this.aggregation = aggregation;
     this.workers = workers;
@@ -340,18 +374,10 @@ public final class RoundCoordinator extends AbstractServer {
     if (n == 0 && !aggregation.aggregatesEmptyRounds()) {
       return;
     }
-    FlatVector[] deltas = new FlatVector[n];
-    double[] weights = new double[n];
-    int j = 0;
-    for (PseudoGradient push : arrived.values()) {
-      deltas[j++] = push.delta().vector();
-    }
-    weigh(weights);
-    clip(deltas, weights, n);
-    aggregation.aggregate(mean, deltas, weights, n);
-    outer.apply(parameters.forWriting(effects), new FlatVector[] {mean}, new double[] {1}, 1);
+    List<PseudoGradient> pushes = List.copyOf(arrived.values());
+    double[] weights = paths == null ? step(pushes, effects) : stepModules(paths, pushes);
     version++;
-    j = 0;
+    int j = 0;
     for (PseudoGradient push : arrived.values()) {
       Header h = push.header();
       KnownWorkers.Member member = knownWorkers.find(h.sender());
@@ -370,11 +396,61 @@ public final class RoundCoordinator extends AbstractServer {
     effects.decided(new Decision.RoundClosed(version, n, version));
   }
 
-  /** Sets the weights of the pushes that have arrived. */
-  private void weigh(double[] weights) {
+  /** Takes the outer step, and returns the weights of the pushes. */
+  private double[] step(List<PseudoGradient> pushes, Effects effects) {
+    FlatVector[] deltas = deltas(pushes);
+    double[] weights = new double[deltas.length];
+    weigh(pushes, weights);
+    clip(deltas, weights, deltas.length);
+    aggregation.aggregate(mean, deltas, weights, deltas.length);
+    outer.apply(parameters.forWriting(effects), new FlatVector[] {mean}, new double[] {1}, 1);
+    return weights;
+  }
+
+  /** The same for each module; a push's weight is the mean over its modules. */
+  private double[] stepModules(PathModel model, List<PseudoGradient> pushes) {
+    PathShape shape = model.plan().shape();
+    int[] pathOf = pushes.stream().mapToInt(this::path).toArray();
+    double[] clipped = new double[pushes.size()];
+    Arrays.fill(clipped, 1);
+    clip(deltas(pushes), clipped, clipped.length);
+    double[] means = new double[pushes.size()];
+    for (int m = 0; m < shape.modules(); m++) {
+      int module = m;
+      int[] own =
+          IntStream.range(0, pathOf.length)
+              .filter(j -> shape.module(pathOf[j], shape.level(module)) == module)
+              .toArray();
+      if (own.length == 0) {
+        continue;
+      }
+      List<PseudoGradient> through = Arrays.stream(own).mapToObj(pushes::get).toList();
+      int[] trained = Arrays.stream(own).map(j -> pathOf[j]).toArray();
+      double[] weights = new double[own.length];
+      weigh(through, weights);
+      for (int i = 0; i < own.length; i++) {
+        weights[i] *= clipped[own[i]] * model.factor(trained[i], trained);
+        means[own[i]] += weights[i] / shape.levels();
+      }
+      model.apply(module, deltas(through), weights);
+    }
+    return means;
+  }
+
+  /** A worker gets no other round before this one is closed. */
+  private int path(PseudoGradient push) {
+    return Objects.requireNonNull(knownWorkers.find(push.header().sender())).busyShard;
+  }
+
+  private static FlatVector[] deltas(List<PseudoGradient> pushes) {
+    return pushes.stream().map(push -> push.delta().vector()).toArray(FlatVector[]::new);
+  }
+
+  /** Sets the weights of pushes that are averaged together. */
+  private void weigh(List<PseudoGradient> pushes, double[] weights) {
     if (plan.weighsBySteps()) {
       int steps = 0;
-      for (PseudoGradient push : arrived.values()) {
+      for (PseudoGradient push : pushes) {
         steps += push.report().steps();
       }
       Arrays.fill(weights, StepWeight.of(steps, 1.0 / weights.length));
@@ -383,7 +459,7 @@ public final class RoundCoordinator extends AbstractServer {
     int j = 0;
     double total = 0;
     double maxSteps = 0;
-    for (PseudoGradient push : arrived.values()) {
+    for (PseudoGradient push : pushes) {
       RoundReport report = push.report();
       maxSteps = Math.max(maxSteps, report.steps());
       weights[j] =

@@ -37,6 +37,9 @@ final class RoundScheduler {
   /** Whether a round ends when the slowest worker has pushed. */
   boolean synchronous;
 
+  /** Chooses the shards if they are paths. */
+  @Nullable PathWorkers paths;
+
   RoundScheduler(ServerPlan plan, KnownWorkers knownWorkers) {
     this.knownWorkers = knownWorkers;
     this.plan = plan;
@@ -128,6 +131,7 @@ final class RoundScheduler {
       KnownWorkers.Member member, double at, long round, TrainOrder order, String reason) {
     member.busySteps = order.steps();
     member.busyShard = order.shard();
+    member.hasShard = true;
     member.busyStart = order.shardStep();
     member.assignedAt = at;
     member.waiting = false;
@@ -161,6 +165,9 @@ final class RoundScheduler {
     TrainOrder first = firstStep(member, member.round + 1, member.busySteps);
     int steps = scheduledSteps(member, first);
     long left = unassigned();
+    if (paths != null && first.shard() != member.busyShard) {
+      return null; // Another path cannot start from this one's result.
+    }
     if (member.guardStatus.quarantined() || left < (long) steps * knownWorkers.live()) {
       return null;
     }
@@ -174,8 +181,10 @@ final class RoundScheduler {
    */
   private TrainOrder firstStep(KnownWorkers.Member member, long round, int before) {
     int shard =
-        plan.shards()
-            .choose(member.id.slot(), plan.shardSizes(), shardProgress, uniform(member, round));
+        paths != null
+            ? paths.choose(member, shardProgress)
+            : plan.shards()
+                .choose(member.id.slot(), plan.shardSizes(), shardProgress, uniform(member, round));
     if (shard < 0 || shard >= shardProgress.length) {
       throw new IllegalStateException(
           plan.shards().getClass().getName()

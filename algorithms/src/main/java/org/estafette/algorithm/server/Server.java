@@ -9,7 +9,10 @@ import org.jspecify.annotations.Nullable;
 
 /** A participant that owns the global model, asynchronous or synchronous. */
 public interface Server extends Participant {
-  /** The global parameters x; read between events only. */
+  /**
+   * The global parameters x; read between events only. A model with paths has no single x: read the
+   * {@linkplain ServerState#modules modules} of its {@link #state}.
+   */
   FlatVector parameters();
 
   /**

@@ -5,7 +5,9 @@ import java.util.List;
 import java.util.SequencedMap;
 import org.estafette.algorithm.Outcome;
 import org.estafette.algorithm.guard.GuardState;
+import org.estafette.algorithm.path.Modules;
 import org.estafette.memory.FlatVector;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Everything a server needs to continue: exactly where it stopped after a restart of the simulator;
@@ -28,6 +30,9 @@ import org.estafette.memory.FlatVector;
  * @param guard the guard's statistics
  * @param open if all workers share one shard: its steps that were handed out and are not in the
  *     model
+ * @param modules null unless the model has paths; then there are no {@code vectors}. Those of
+ *     {@link Server#state} change with the server, unless the caller {@linkplain Modules#hold
+ *     holds} them
  */
 public record ServerState(
     int schema,
@@ -44,11 +49,48 @@ public record ServerState(
     double windowEnds,
     SequencedMap<String, FlatVector> vectors,
     GuardState guard,
-    List<OpenSteps> open) {
+    List<OpenSteps> open,
+    @Nullable Modules modules) {
   /** States saved by releases without guard statistics or open steps have none. */
   public ServerState {
     guard = guard == null ? GuardState.NONE : guard;
     open = open == null ? List.of() : List.copyOf(open);
+  }
+
+  /** For a model without paths. */
+  public ServerState(
+      int schema,
+      long epoch,
+      long version,
+      long counter,
+      long localSteps,
+      long tokens,
+      long sent,
+      boolean finished,
+      long[] shardProgress,
+      List<WorkerRecord> workers,
+      List<HeldAnswer> held,
+      double windowEnds,
+      SequencedMap<String, FlatVector> vectors,
+      GuardState guard,
+      List<OpenSteps> open) {
+    this(
+        schema,
+        epoch,
+        version,
+        counter,
+        localSteps,
+        tokens,
+        sent,
+        finished,
+        shardProgress,
+        workers,
+        held,
+        windowEnds,
+        vectors,
+        guard,
+        open,
+        null);
   }
 
   /** For a server without open steps. */
@@ -137,6 +179,27 @@ public record ServerState(
     return copy(finished, shardProgress.clone(), workers, copies);
   }
 
+  /** This state with other modules. */
+  public ServerState withModules(@Nullable Modules other) {
+    return new ServerState(
+        schema,
+        epoch,
+        version,
+        counter,
+        localSteps,
+        tokens,
+        sent,
+        finished,
+        shardProgress,
+        workers,
+        held,
+        windowEnds,
+        vectors,
+        guard,
+        open,
+        other);
+  }
+
   /** This state, marked as finished or not. */
   public ServerState finished(boolean ended) {
     return copy(ended, shardProgress.clone(), workers, vectors);
@@ -175,6 +238,7 @@ public record ServerState(
         windowEnds,
         other,
         guard,
-        open);
+        open,
+        modules);
   }
 }

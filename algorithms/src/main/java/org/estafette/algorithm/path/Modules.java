@@ -1,0 +1,46 @@
+package org.estafette.algorithm.path;
+
+import java.util.List;
+import org.estafette.memory.FlatVector;
+import org.estafette.memory.Pages;
+
+/**
+ * All modules of a model at one moment, to be read one by one: those of a running server, of a
+ * snapshot or of a checkpoint.
+ */
+public interface Modules extends AutoCloseable {
+  /** How they make paths. */
+  PathPlan plan();
+
+  /** The outer steps that a module has taken. */
+  long version(int module);
+
+  /** The vectors that each module has, beginning with {@link ModuleStore#PARAMETERS}. */
+  List<String> vectors();
+
+  /** Copies one vector of a module. */
+  void read(int module, String vector, FlatVector into);
+
+  /**
+   * The modules as they are now, for reading later or on another thread; the caller closes them.
+   * Those that never change return themselves.
+   *
+   * @param withOptimizers whether more than the parameters will be read
+   */
+  default Modules hold(boolean withOptimizers) {
+    return this;
+  }
+
+  /** Assembles the parameters of a path. */
+  default void readPath(int path, FlatVector into) {
+    for (int level = 0; level < plan().shape().levels(); level++) {
+      FlatVector module = into.precision().zeros(plan().level(level).length());
+      read(plan().shape().module(path, level), ModuleStore.PARAMETERS, module);
+      plan().insert(level, module, into);
+      Pages.release(module);
+    }
+  }
+
+  @Override
+  default void close() {}
+}
