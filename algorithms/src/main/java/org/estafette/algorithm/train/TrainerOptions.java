@@ -50,7 +50,7 @@ public record TrainerOptions(
   }
 
   /** The factor on a gradient of norm {@code norm}. */
-  static double clipped(double clipNorm, double norm) {
+  public static double clipped(double clipNorm, double norm) {
     return clipNorm > 0 && norm > clipNorm ? clipNorm / norm : 1;
   }
 

@@ -1,0 +1,18 @@
+package org.estafette.algorithm.stage;
+
+/** A stage is lost or has failed, so that its chain cannot go on. */
+public final class ChainLostException extends RuntimeException {
+  private static final long serialVersionUID = 1;
+
+  /**
+   * @param message which stage, and what happened to it
+   */
+  public ChainLostException(String message) {
+    super(message);
+  }
+
+  /** With the failure that caused the loss. */
+  public ChainLostException(String message, Throwable cause) {
+    super(message, cause);
+  }
+}
