@@ -246,6 +246,11 @@ public final class CpuDevice implements Device {
   }
 
   @Override
+  public FrozenMatrix stream(List<StoredMatrix> parts) {
+    return layers.stream(parts);
+  }
+
+  @Override
   public boolean prefersBfloat16Activations() {
     return mixed;
   }

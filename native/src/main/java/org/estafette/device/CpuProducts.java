@@ -44,4 +44,8 @@ final class CpuProducts {
   FrozenMatrix freeze(List<StoredMatrix> parts) {
     return new CpuFrozenMatrix(gemm, parts);
   }
+
+  FrozenMatrix stream(List<StoredMatrix> parts) {
+    return new CpuStreamedMatrix(gemm, parts, FrozenMatrix.STREAMED_BYTES);
+  }
 }

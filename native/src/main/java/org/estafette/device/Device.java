@@ -224,6 +224,15 @@ public interface Device extends AutoCloseable {
   }
 
   /**
+   * As {@link #freeze}, but the matrix takes memory only during an operation, if its parts are
+   * mapped from files. A CPU holds {@link FrozenMatrix#STREAMED_BYTES} of it at a time; another
+   * device gets a copy of it each time.
+   */
+  default FrozenMatrix stream(List<StoredMatrix> parts) {
+    return new StreamedMatrix(this, parts);
+  }
+
+  /**
    * Whether a model should keep activations through {@link #toBfloat16}: products round their
    * operands like that anyway, and take much longer than the conversion.
    */

@@ -5,6 +5,9 @@ package org.estafette.device;
  * threads may use it at once. The conventions of {@link Device} apply.
  */
 public interface FrozenMatrix extends AutoCloseable {
+  /** The most that a CPU reads of a {@linkplain Device#stream streamed} matrix at a time. */
+  long STREAMED_BYTES = 16L << 20;
+
   /** The rows of W. */
   int rows();
 

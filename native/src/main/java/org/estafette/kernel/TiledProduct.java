@@ -84,6 +84,22 @@ public final class TiledProduct {
     OF_THREAD.get().run(gemm, false, transB, m, n, k, a, k, b, accumulate, c, n);
   }
 
+  /** The same for A and C with these distances between their rows. */
+  public static void multiply(
+      TileGemm gemm,
+      boolean transB,
+      int m,
+      int n,
+      int k,
+      long a,
+      int lda,
+      WeightRows b,
+      boolean accumulate,
+      long c,
+      int ldc) {
+    OF_THREAD.get().run(gemm, false, transB, m, n, k, a, lda, b, accumulate, c, ldc);
+  }
+
   private void run(
       TileGemm preferred,
       boolean transA,

@@ -1,9 +1,11 @@
 package org.estafette.memory;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The position of each named tensor inside a flat vector. Tensors start at multiples of {@link
@@ -72,6 +74,22 @@ public final class Layout {
           "no tensor named " + name + " (expected one of " + byName.keySet() + ")");
     }
     return spec;
+  }
+
+  /** Those of its tensors that have these names, in the same order but at offsets of their own. */
+  public Layout only(Set<String> names) {
+    Map<TensorSpec, Integer> parts = new HashMap<>();
+    hidden.forEach(weights -> parts.put(weights.tensor(), weights.parts()));
+    Builder builder = builder();
+    for (TensorSpec tensor : byName.values()) {
+      if (names.contains(tensor.name())) {
+        builder.add(tensor.name(), tensor.shape().stream().mapToInt(Integer::intValue).toArray());
+        if (parts.containsKey(tensor)) {
+          builder.hidden(parts.get(tensor));
+        }
+      }
+    }
+    return builder.build();
   }
 
   @Override

@@ -56,6 +56,16 @@ public record StoredMatrix(MemorySegment bytes, int rows, int columns, WeightFor
     return new StoredMatrix(bytes.asSlice(first * row, count * row), count, columns, format);
   }
 
+  /**
+   * Takes its pages out of this process's memory if it is mapped from a file. It stays valid: they
+   * come back when they are read.
+   */
+  public void release() {
+    if (bytes.isMapped()) {
+      bytes.unload();
+    }
+  }
+
   /** Writes all weights to the first elements of {@code target}. */
   public void widenInto(Float32Vector target) {
     if (target.length() < size()) {

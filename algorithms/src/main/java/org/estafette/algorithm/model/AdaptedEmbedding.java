@@ -39,7 +39,7 @@ final class AdaptedEmbedding implements Embedding {
     this.a = weights.parameter(adapter.a());
     this.b = weights.parameter(adapter.b());
     this.scaledIdentity = weights.constant(adapter.scaledIdentity());
-    this.narrowTable = allocator.next(adapter.a().size());
+    this.narrowTable = allocator.shared("narrow table", adapter.a().size());
     this.h = allocator.next((long) rows * rank);
   }
 

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 public abstract class Decoder implements LanguageModel {
   private final Device device;
   private final DecoderConfig config;
+  private final Layout architecture;
   private final Layout layout;
   private final TextLimits limits;
   private final PassesFactory factory;
@@ -55,7 +56,8 @@ public abstract class Decoder implements LanguageModel {
       @Nullable Adaptation adaptation) {
     this.device = device;
     this.config = config;
-    this.layout = adaptation == null ? config.layout() : adaptation.parameters();
+    this.architecture = config.layout();
+    this.layout = adaptation == null ? architecture : adaptation.parameters();
     this.limits = limits;
     this.factory = factory;
     this.adaptation = adaptation;
@@ -78,8 +80,20 @@ public abstract class Decoder implements LanguageModel {
   private DecoderPasses createPasses(SliceAllocator allocator) {
     DecoderWeights weights =
         new DecoderWeights(
-            device, layout, adaptation, fullShape.rows(), limits.gradients(), allocator);
+            device,
+            architecture,
+            new LayerRange(0, config.layers()),
+            layout,
+            adaptation,
+            fullShape.rows(),
+            limits.gradients(),
+            allocator);
     return factory.create(weights, fullShape, allocator);
+  }
+
+  /** How this model can be divided into stages. The result outlives this model. */
+  public final DecoderStages stages() {
+    return new DecoderStages(device, config, architecture, limits, factory, adaptation);
   }
 
   @Override

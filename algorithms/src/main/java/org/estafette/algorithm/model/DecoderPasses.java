@@ -14,12 +14,19 @@ import org.jspecify.annotations.Nullable;
  * <p>Often only some rows need logits: the counted ones of a pack, or the last of a prompt. After
  * the last block's attention no other row has any effect, so only these are <em>selected</em> for
  * the rest of the pass.
+ *
+ * <p>In a stage, the passes cover only a {@link #range} of the blocks. A stage has several of them,
+ * one for each micro-batch in flight, so whatever a backward pass does not read from its forward
+ * pass must be {@linkplain SliceAllocator#shared shared}.
  */
 public abstract class DecoderPasses {
   /** Logits are computed in chunks of 64 MiB, or of the size of 16 R×C matrices if that is more. */
   private static final long LOGITS = 1 << 24;
 
   protected final Device device;
+
+  /** The blocks that are computed. */
+  protected final LayerRange range;
 
   /** R ints. */
   protected final DeviceVector inputs;
@@ -60,6 +67,15 @@ public abstract class DecoderPasses {
 
   private record Chunk(DeviceVector norm, DeviceVector targets, DeviceVector dNorm) {}
 
+  /**
+   * Where a stage joins its neighbours. Both are R×C.
+   *
+   * @param in the input of the range's first block
+   * @param gradient of the residual stream: after the range when the backward pass begins, before
+   *     the range when it ends
+   */
+  public record Ends(DeviceVector in, DeviceVector gradient) {}
+
   protected DecoderPasses(
       Device device,
       DecoderConfig config,
@@ -73,15 +89,16 @@ public abstract class DecoderPasses {
     this.width = config.width();
     this.layers = config.layers();
     this.shortTexts = config.shortTexts();
+    this.range = weights.range();
     this.pack = new Pack(device, config, largest, weights.hasGradients(), allocator);
     this.inputs = allocator.next(rows);
     this.targets = allocator.next(rows);
     this.selection = allocator.next(rows);
-    this.norm = allocator.next((long) rows * width);
-    this.branch = allocator.next((long) rows * width);
+    this.norm = allocator.shared("norm", (long) rows * width);
+    this.branch = allocator.shared("branch", (long) rows * width);
     int most = Math.clamp(Math.max(LOGITS, 16 * norm.length()) / vocabulary, 1, rows);
     this.chunkRows = Math.ceilDiv(rows, Math.ceilDiv(rows, most));
-    this.logits = allocator.next((long) chunkRows * vocabulary);
+    this.logits = allocator.next(range.end() == layers ? (long) chunkRows * vocabulary : 0);
     this.chunks = new Chunk[Math.ceilDiv(rows, chunkRows)];
     for (int i = 0; i < chunks.length; i++) {
       long from = (long) i * chunkRows;
@@ -98,7 +115,8 @@ public abstract class DecoderPasses {
   protected void prepare() {}
 
   /**
-   * From {@link #inputs} to {@link #norm}.
+   * From {@link #inputs}, or else {@link Ends#in}, to {@link #norm}. Without an output layer, that
+   * gets the residual stream after the range.
    *
    * @param cache of the tokens before; null if there are none
    */
@@ -107,8 +125,15 @@ public abstract class DecoderPasses {
   /** The output layer. */
   protected abstract Linear output();
 
-  /** From {@link #branch} down to the lowest layer that is trained. */
+  /**
+   * From {@link #branch}, or else {@link Ends#gradient}, down to the lowest layer that is trained.
+   */
   protected abstract void backward(PassShape shape);
+
+  /** Null if these passes ignore the {@link #range}, so that the model cannot be divided. */
+  protected @Nullable Ends ends() {
+    return null;
+  }
 
   /** Whether the current pass has a backward half. */
   protected final boolean isTraining() {
@@ -189,13 +214,24 @@ public abstract class DecoderPasses {
   final double lossOfExamples(Batch.Tokens tokens, float scale) {
     double loss = 0;
     for (int at = pack.read(tokens, 0); pack.counted() > 0; at = pack.read(tokens, at)) {
-      selected = pack.counted();
-      upload(pack.inputs(), 0, pack.shape().rows(), inputs);
-      upload(pack.targets(), 0, selected, targets);
-      device.upload(pack.countedRows(), 0, selected, selection);
-      loss += pass(pack.shape(), scale);
+      loss += pass(loadPack(), scale);
     }
     return loss;
+  }
+
+  /** Makes all examples of a batch with marks the next pass, and returns its shape. */
+  final PassShape loadExamples(Batch.Tokens tokens) {
+    pack.read(tokens, 0);
+    return loadPack();
+  }
+
+  private PassShape loadPack() {
+    pack.upload();
+    selected = pack.counted();
+    upload(pack.inputs(), 0, pack.rows(), inputs);
+    upload(pack.targets(), 0, selected, targets);
+    device.upload(pack.countedRows(), 0, selected, selection);
+    return pack.shape();
   }
 
   /**
@@ -204,14 +240,26 @@ public abstract class DecoderPasses {
    * @param scale factor applied to every token's gradient; 0 for no backward pass
    */
   final double loss(Batch.Tokens tokens, int first, PassShape shape, float scale) {
+    load(tokens, first, shape);
+    return pass(shape, scale);
+  }
+
+  /** Makes sequences {@code first} … the next pass. */
+  final void load(Batch.Tokens tokens, int first, PassShape shape) {
     int from = first * tokens.length();
     selected = 0;
     upload(tokens.inputs(), from, shape.rows(), inputs);
     upload(tokens.targets(), from, shape.rows(), targets);
-    return pass(shape, scale);
   }
 
-  private double pass(PassShape shape, float scale) {
+  /** The forward half of a pass that was loaded, if the backward half comes later. */
+  final void forwardAndKeep(PassShape shape) {
+    training = true;
+    forward(shape, null);
+  }
+
+  /** Sum of the losses of a pass that was loaded. */
+  final double pass(PassShape shape, float scale) {
     training = scale != 0;
     forward(shape, null);
     int all = rowsAfterAttention(layers - 1, shape);

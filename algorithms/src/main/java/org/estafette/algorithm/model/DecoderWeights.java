@@ -2,9 +2,11 @@ package org.estafette.algorithm.model;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.estafette.algorithm.model.FrozenProducts.Matrices;
@@ -17,12 +19,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Makes a decoder's layers, each trained, frozen or frozen with adapters, and keeps them pointed at
- * the current parameters and gradient. A decoder asks for them in the order of its forward pass.
+ * the current parameters and gradient. A decoder asks for them in the order of its forward pass,
+ * and only for those in the {@link #range}.
  */
 public final class DecoderWeights {
   private static final FrozenProducts IGNORE = (matrices, dOut, in, rows) -> {};
 
   private final Device device;
+  private final Layout architecture;
+  private final LayerRange range;
   private final Layout layout;
   private final @Nullable Adaptation adaptation;
   private final int rows;
@@ -35,6 +40,7 @@ public final class DecoderWeights {
   private final Map<List<String>, Weight> byNames = new HashMap<>();
   private final List<Weight> all = new ArrayList<>();
   private final List<Runnable> uploads = new ArrayList<>();
+  private final Set<String> used = new HashSet<>();
   private boolean trainsAny;
 
   private @Nullable DeviceVector parameters;
@@ -45,6 +51,7 @@ public final class DecoderWeights {
   private List<DeviceVector> accumulated = List.of();
 
   /**
+   * @param architecture all tensors of the model without adapters
    * @param layout of the parameters
    * @param adaptation null if all tensors are parameters
    * @param rows of the largest pass
@@ -52,18 +59,41 @@ public final class DecoderWeights {
    */
   DecoderWeights(
       Device device,
+      Layout architecture,
+      LayerRange range,
       Layout layout,
       @Nullable Adaptation adaptation,
       int rows,
       boolean gradients,
       SliceAllocator allocator) {
     this.device = device;
+    this.architecture = architecture;
+    this.range = range;
     this.layout = layout;
     this.adaptation = adaptation;
     this.rows = rows;
     this.gradients = gradients;
     this.allocator = allocator;
     layout.tensors().forEach(tensor -> trained.put(tensor.name(), tensor));
+  }
+
+  /** The blocks to make layers for. */
+  public LayerRange range() {
+    return range;
+  }
+
+  /**
+   * Called before a set of layers is made. Several sets share their weights and gradients.
+   *
+   * @param trainsBefore whether anything before the range is trained
+   */
+  void beginLayers(boolean trainsBefore) {
+    trainsAny = trainsBefore;
+  }
+
+  /** The names of the tensors, trained or frozen, of the layers made so far. */
+  Set<String> used() {
+    return used;
   }
 
   /** Whether there is a backward pass. */
@@ -175,19 +205,21 @@ public final class DecoderWeights {
       byNames.put(names, weight);
       all.add(weight);
       uploads.add(weight::prepare);
-      trainsAny |= names.stream().anyMatch(trained::containsKey);
     }
+    used.addAll(names);
+    trainsAny |= names.stream().anyMatch(trained::containsKey);
     return weight;
   }
 
   private Weight.Source source(String name) {
     TensorSpec tensor = trained.get(name);
     return tensor == null
-        ? new Weight.Stored(base().stored().get(name))
+        ? new Weight.Stored(base(), architecture.get(name))
         : new Weight.Trained(tensor);
   }
 
   private Supplier<FrozenMatrix> frozen(List<String> names) {
+    used.addAll(names);
     Supplier<FrozenMatrix> matrix = base().matrix(names);
     // A device that is too small should say so before the first step.
     uploads.add(() -> {

@@ -8,6 +8,7 @@ import org.estafette.device.Device;
 import org.estafette.device.FrozenMatrix;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
+import org.estafette.memory.StoredMatrix;
 import org.estafette.memory.StoredWeights;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,7 @@ public final class FrozenBase implements AutoCloseable {
   private final Device device;
   private final StoredWeights weights;
   private final boolean quantized;
+  private final boolean streams;
   private final Map<List<String>, Stack> stacks = new HashMap<>();
   private @Nullable Float32Vector widened;
   private boolean closed;
@@ -42,18 +44,27 @@ public final class FrozenBase implements AutoCloseable {
 
   /** Allocates nothing. */
   public FrozenBase(Device device, StoredWeights weights) {
-    this(device, weights, anyQuantized(weights));
+    this(device, weights, anyQuantized(weights), false);
   }
 
-  private FrozenBase(Device device, StoredWeights weights, boolean quantized) {
+  private FrozenBase(Device device, StoredWeights weights, boolean quantized, boolean streams) {
     this.device = device;
     this.weights = weights;
     this.quantized = quantized;
+    this.streams = streams;
+  }
+
+  /**
+   * A base that need not fit in memory: weights that are mapped from files leave it again after
+   * each use. This suits validation and generation; see {@link Device#stream}.
+   */
+  public static FrozenBase streamed(Device device, StoredWeights weights) {
+    return new FrozenBase(device, weights, anyQuantized(weights), true);
   }
 
   /** A base whose models ask for the memory that they will need once the weights are quantized. */
   public static FrozenBase toBeQuantized(Device device, StoredWeights weights) {
-    return new FrozenBase(device, weights, true);
+    return new FrozenBase(device, weights, true, false);
   }
 
   /** For weights that are one vector in float32 already; it is not copied. */
@@ -84,12 +95,24 @@ public final class FrozenBase implements AutoCloseable {
     }
     FrozenMatrix matrix = stack.matrix;
     if (matrix == null) {
-      matrix = device.freeze(stack.names.stream().map(weights::get).toList());
+      List<StoredMatrix> parts = stack.names.stream().map(weights::get).toList();
+      matrix = streams ? device.stream(parts) : device.freeze(parts);
       // The operations of other threads do not wait for those of this one.
       device.synchronize();
       stack.matrix = matrix;
     }
     return matrix;
+  }
+
+  /** A copy of a small tensor in float32. */
+  Float32Vector widen(String name) {
+    StoredMatrix tensor = weights.get(name);
+    Float32Vector wide = Float32Vector.allocate(tensor.size());
+    tensor.widenInto(wide);
+    if (streams) {
+      tensor.release();
+    }
+    return wide;
   }
 
   /** Whether any matrix is stored in 8 bits or fewer. */

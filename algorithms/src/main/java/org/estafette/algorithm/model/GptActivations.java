@@ -13,6 +13,7 @@ final class GptActivations {
   /** R ints: the position of each row in its sequence. */
   final DeviceVector positions;
 
+  /** As {@link GptLayers#blocks}. */
   final Block[] blocks;
 
   /** R×C: the selected rows of the last attention, later their gradient. */
@@ -62,7 +63,7 @@ final class GptActivations {
     long inner = (long) rows * config.inner();
     positions = allocator.next(rows);
     blocks = new Block[config.layers()];
-    for (int l = 0; l < blocks.length; l++) {
+    for (int l = layers.range.first(); l < layers.range.end(); l++) {
       blocks[l] =
           new Block(
               layers.blocks[l],
@@ -73,14 +74,14 @@ final class GptActivations {
               inner,
               device.attentionKept(shape));
     }
-    selected = allocator.next(width);
-    residual = allocator.next(width);
-    last = new Normed(norm, allocator.next(rows), allocator.next(rows));
-    dResidual = allocator.next(gradients ? width : 0);
-    dQkv = allocator.next(gradients ? 3 * width : 0);
+    selected = allocator.next(layers.output == null ? 0 : width);
+    residual = allocator.next(selected.length());
+    last = new Normed(norm, allocator.shared("mean", rows), allocator.shared("rstd", rows));
+    dResidual = allocator.shared("dResidual", gradients ? width : 0);
+    dQkv = allocator.shared("dQkv", gradients ? 3 * width : 0);
     // The GELU's output is used up before its gradient is written.
     dHidden = allocator.shared("hidden", inner);
-    scratch = allocator.next(gradients ? device.attentionScratch(shape) : 0);
+    scratch = allocator.shared("scratch", gradients ? device.attentionScratch(shape) : 0);
   }
 
   /** One transformer block. */

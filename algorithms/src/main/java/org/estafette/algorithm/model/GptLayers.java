@@ -1,15 +1,31 @@
 package org.estafette.algorithm.model;
 
 import org.estafette.algorithm.model.FrozenProducts.Matrices;
+import org.jspecify.annotations.Nullable;
 
 /** The layers of a GPT, made in the order of the forward pass. */
 final class GptLayers {
-  final Embedding tokenTable;
-  final Embedding positionTable;
+  final LayerRange range;
+
+  /** Null unless the range begins with them. */
+  final @Nullable Tables tables;
+
   final boolean trainsTables;
+
+  /** By their numbers in the whole model; only those of the range are there. */
   final Block[] blocks;
-  final Norm norm;
-  final Linear output;
+
+  /** Both null unless the range ends with them. */
+  final @Nullable Norm norm;
+
+  final @Nullable Linear output;
+
+  /** The embeddings. */
+  record Tables(Embedding tokens, Embedding positions) {
+    Tables(DecoderWeights weights, int width) {
+      this(weights.embedding("wte.weight", width), weights.embedding("wpe.weight", width));
+    }
+  }
 
   /** A layer norm. */
   record Norm(Weight gamma, Weight beta) {
@@ -19,16 +35,17 @@ final class GptLayers {
   }
 
   GptLayers(GptConfig config, DecoderWeights weights) {
-    tokenTable = weights.embedding("wte.weight", config.width());
-    positionTable = weights.embedding("wpe.weight", config.width());
+    range = weights.range();
+    tables = range.first() == 0 ? new Tables(weights, config.width()) : null;
     trainsTables = weights.trainsAny();
     blocks = new Block[config.layers()];
-    for (int l = 0; l < blocks.length; l++) {
+    for (int l = range.first(); l < range.end(); l++) {
       blocks[l] = new Block(config, weights, "h." + l + ".");
     }
-    norm = new Norm(weights, "ln_f");
+    boolean last = range.end() == blocks.length;
+    norm = last ? new Norm(weights, "ln_f") : null;
     String head = config.tied() ? "wte.weight" : "lm_head.weight";
-    output = weights.output(head, config.vocabulary(), config.width());
+    output = last ? weights.output(head, config.vocabulary(), config.width()) : null;
   }
 
   /** One transformer block. */

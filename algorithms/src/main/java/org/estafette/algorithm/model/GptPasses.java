@@ -1,6 +1,7 @@
 package org.estafette.algorithm.model;
 
 import java.util.Arrays;
+import java.util.Objects;
 import org.estafette.device.Cancellation;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceVector;
@@ -32,7 +33,7 @@ final class GptPasses extends DecoderPasses {
         new GptActivations(
             device, config, layers, largest, norm, weights.hasGradients(), recompute, allocator);
     this.positions = new int[largest.rows()];
-    this.rowNumbers = allocator.next(largest.rows());
+    this.rowNumbers = allocator.shared("rowNumbers", largest.rows());
   }
 
   @Override
@@ -43,15 +44,22 @@ final class GptPasses extends DecoderPasses {
 
   @Override
   protected Linear output() {
-    return layers.output;
+    return Objects.requireNonNull(layers.output);
+  }
+
+  @Override
+  protected Ends ends() {
+    return new Ends(a.blocks[range.first()].in, a.dResidual);
   }
 
   @Override
   protected void forward(PassShape shape, @Nullable KeyValueCache cache) {
-    int last = config.layers() - 1;
-    embed(shape, cache == null ? 0 : cache.tokens());
-    firstNorm(0, shape.rows());
-    for (int l = 0; l <= last; l++) {
+    int last = range.end() - 1;
+    if (layers.tables != null) {
+      embed(layers.tables, shape, cache == null ? 0 : cache.tokens());
+    }
+    firstNorm(range.first(), shape.rows());
+    for (int l = range.first(); l <= last; l++) {
       Cancellation.check();
       GptLayers.Block w = layers.blocks[l];
       GptActivations.Block x = a.blocks[l];
@@ -61,6 +69,9 @@ final class GptPasses extends DecoderPasses {
       if (l < last) {
         GptActivations.Block next = a.blocks[l + 1];
         join(next.norm1, next.in, x.middle, w.downBias, layers.blocks[l + 1].norm1, rows);
+      } else if (layers.norm == null) {
+        device.add(norm.slice(0, (long) rows * config.width()), x.middle, branch);
+        device.addBias(norm, w.downBias.values(), rows, config.width());
       } else {
         join(a.last, a.residual, x.middle, w.downBias, layers.norm, rows);
       }
@@ -70,7 +81,7 @@ final class GptPasses extends DecoderPasses {
   /**
    * @param before the number of cached tokens
    */
-  private void embed(PassShape shape, int before) {
+  private void embed(GptLayers.Tables tables, PassShape shape, int before) {
     int rows = shape.rows();
     if (shape.pack == null) {
       for (int r = 0; r < rows; r++) {
@@ -78,8 +89,8 @@ final class GptPasses extends DecoderPasses {
       }
       device.upload(positions, 0, rows, a.positions);
     }
-    layers.tokenTable.forward(inputs, norm, rows);
-    layers.positionTable.forward(positions(shape), branch, rows);
+    tables.tokens().forward(inputs, norm, rows);
+    tables.positions().forward(positions(shape), branch, rows);
     device.embedding(a.blocks[0].in, rowNumbers, norm, branch, rows, rows, config.width());
   }
 
@@ -148,8 +159,10 @@ final class GptPasses extends DecoderPasses {
   @Override
   protected void backward(PassShape shape) {
     int last = config.layers() - 1;
-    normBackward(a.last, a.residual, layers.norm, rowsAfterAttention(last, shape), false);
-    for (int l = last; l >= 0 && layers.blocks[l].isReached; l--) {
+    if (layers.norm != null) {
+      normBackward(a.last, a.residual, layers.norm, rowsAfterAttention(last, shape), false);
+    }
+    for (int l = range.end() - 1; l >= range.first() && layers.blocks[l].isReached; l--) {
       Cancellation.check();
       if (recompute && l < last) {
         firstNorm(l, shape.rows());
@@ -160,9 +173,9 @@ final class GptPasses extends DecoderPasses {
         attentionBranchBackward(layers.blocks[l], a.blocks[l], l, shape);
       }
     }
-    if (layers.trainsTables) {
-      layers.tokenTable.backward(inputs, a.dResidual, shape.rows());
-      layers.positionTable.backward(positions(shape), a.dResidual, shape.rows());
+    if (layers.tables != null && layers.trainsTables) {
+      layers.tables.tokens().backward(inputs, a.dResidual, shape.rows());
+      layers.tables.positions().backward(positions(shape), a.dResidual, shape.rows());
     }
   }
 

@@ -82,9 +82,18 @@ final class Pack {
       }
       start = end;
     }
+    return start;
+  }
+
+  /** Puts on the device what a pass needs to know about the examples that were read. */
+  void upload() {
     device.upload(positions, 0, rows, positionsOnDevice);
     attention.upload();
-    return start;
+  }
+
+  /** The number of rows. */
+  int rows() {
+    return rows;
   }
 
   /** An example ends with a mark that says so, or else with its sequence. */

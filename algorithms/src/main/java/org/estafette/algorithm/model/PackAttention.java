@@ -63,10 +63,10 @@ final class PackAttention {
     this.tokenOfRow = new int[capacity];
     this.rowOfTokenOnDevice = allocator.next(capacity);
     this.tokenOfRowOnDevice = allocator.next(capacity);
-    this.qkvCopy = allocator.next((long) capacity * inputWidth);
-    this.outCopy = allocator.next((long) capacity * width);
-    this.dQkvCopy = allocator.next(gradients ? qkvCopy.length() : 0);
-    this.dOutCopy = allocator.next(gradients ? outCopy.length() : 0);
+    this.qkvCopy = allocator.shared("qkvCopy", (long) capacity * inputWidth);
+    this.outCopy = allocator.shared("outCopy", (long) capacity * width);
+    this.dQkvCopy = allocator.shared("dQkvCopy", gradients ? qkvCopy.length() : 0);
+    this.dOutCopy = allocator.shared("dOutCopy", gradients ? outCopy.length() : 0);
   }
 
   void clear() {

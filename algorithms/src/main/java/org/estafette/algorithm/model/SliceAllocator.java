@@ -23,9 +23,14 @@ public final class SliceAllocator {
 
   /** The number of elements that {@code allocations} needs. */
   public static long elements(Consumer<SliceAllocator> allocations) {
-    SliceAllocator unbounded = new SliceAllocator(new DeviceVector(0, Long.MAX_VALUE));
+    SliceAllocator unbounded = unbounded();
     allocations.accept(unbounded);
     return unbounded.end;
+  }
+
+  /** An allocator without memory, whose slices must not be used. */
+  static SliceAllocator unbounded() {
+    return new SliceAllocator(new DeviceVector(0, Long.MAX_VALUE));
   }
 
   /** An allocator that hands out the same memory as this one will from now on. */

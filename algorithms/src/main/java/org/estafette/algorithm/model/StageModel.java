@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A {@linkplain LayerRange range} of a decoder's layers, as one stage of a pipeline computes it. A
  * micro-batch is always a single pass. The activations of several can be kept at once, each in a
- * slot of its own. Not thread-safe.
+ * slot of its own. {@link DecoderStages} makes one. Not thread-safe.
  */
 public interface StageModel extends AutoCloseable {
   /**
@@ -49,7 +49,7 @@ public interface StageModel extends AutoCloseable {
    * The backward pass of the micro-batch in that slot.
    *
    * @param parameters those of its forward pass, possibly in another vector
-   * @param dIn for the stage before; null at the first
+   * @param dIn for the stage before; null at the first. It is zero if nothing before is trained
    */
   void backward(int slot, DeviceVector parameters, DeviceVector dOut, @Nullable DeviceVector dIn);
 

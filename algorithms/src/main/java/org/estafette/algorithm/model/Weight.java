@@ -5,7 +5,6 @@ import java.util.List;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceVector;
 import org.estafette.memory.Float32Vector;
-import org.estafette.memory.StoredMatrix;
 import org.estafette.memory.TensorSpec;
 import org.jspecify.annotations.Nullable;
 
@@ -30,11 +29,11 @@ public final class Weight {
     }
   }
 
-  /** A frozen tensor. */
-  record Stored(StoredMatrix matrix) implements Source {
+  /** A frozen tensor. The base need not have it before the weight is prepared. */
+  record Stored(FrozenBase base, TensorSpec tensor) implements Source {
     @Override
     public long size() {
-      return matrix.size();
+      return tensor.size();
     }
   }
 
@@ -138,13 +137,12 @@ public final class Weight {
   void prepare() {
     long at = 0;
     for (Source source : sources) {
-      if (source instanceof Stored(StoredMatrix matrix)) {
-        Float32Vector wide = Float32Vector.allocate(matrix.size());
-        matrix.widenInto(wide);
+      if (source instanceof Stored(FrozenBase base, TensorSpec tensor)) {
+        Float32Vector wide = base.widen(tensor.name());
         for (long i = 0; plusOne && i < wide.length(); i++) {
           wide.set(i, 1 + wide.get(i));
         }
-        device.upload(wide, values.slice(at, matrix.size()));
+        device.upload(wide, values.slice(at, tensor.size()));
       }
       at += source.size();
     }

@@ -14,6 +14,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import org.estafette.device.Device;
+import org.estafette.device.FrozenMatrix;
 import org.estafette.format.ModelFileException;
 import org.estafette.format.model.BaseTensor.Origin;
 import org.estafette.kernel.WeightFormat;
@@ -132,6 +134,27 @@ public final class BaseWeights {
                 .sum();
     return Footprint.of(HOLDER, "frozen weights", Place.FILE, bytes(format) - own)
         .plus(Footprint.of(HOLDER, "merged weights", Place.HOST, own));
+  }
+
+  /**
+   * All memory that the weights take if they are {@linkplain Device#stream streamed}, a GPU's too.
+   * Those that are not mapped from a file stay.
+   */
+  public Footprint streamedFootprint(Optional<WeightFormat> format, Device on) {
+    Footprint whole = footprint(format);
+    boolean cpu = on.name().equals("cpu");
+    // Up to three matrices of a block are used as one.
+    long largest =
+        used().stream()
+            .mapToLong(t -> bytes(t, format) * (hidden.contains(t.spec()) ? 3 : 1))
+            .max()
+            .orElse(0);
+    // The system also maps pages around those that are read.
+    long mapped = (cpu ? 0 : largest) + 2 * FrozenMatrix.STREAMED_BYTES;
+    String purpose = "frozen weights, streamed";
+    return Footprint.of(HOLDER, purpose, Place.FILE, Math.min(mapped, whole.bytes(Place.FILE)))
+        .plus(Footprint.of(HOLDER, "merged weights", Place.HOST, whole.bytes(Place.HOST)))
+        .plus(Footprint.of(HOLDER, purpose, Place.DEVICE, cpu ? 0 : largest));
   }
 
   /** The format that most weights have in a base of the given format. */

@@ -1,5 +1,6 @@
 package org.estafette.algorithm.model.llama;
 
+import org.estafette.algorithm.model.LayerRange;
 import org.estafette.algorithm.model.PassShape;
 import org.estafette.algorithm.model.SliceAllocator;
 import org.estafette.device.Device;
@@ -16,6 +17,7 @@ final class LlamaActivations {
   /** The angles of each row of a pack. */
   final DeviceVector rowAngles;
 
+  /** As {@link LlamaLayers#blocks}. */
   final Block[] blocks;
 
   /** R × width of all heads: the selected rows of the last attention, later their gradient. */
@@ -63,29 +65,32 @@ final class LlamaActivations {
     this.allocator = allocator;
     this.rows = largest.rows();
     LlamaConfig.Attention attention = config.attention();
-    angles = new RotationTables(config, largest.tokens(), allocator);
-    rowAngles = allocator.next(rows * angles.width);
+    LayerRange range = layers.range;
+    angles = new RotationTables(config, range, largest.tokens(), allocator);
+    rowAngles = allocator.shared("rowAngles", rows * angles.width);
     blocks = new Block[config.layers()];
-    for (int l = 0; l < blocks.length; l++) {
+    for (int l = range.first(); l < range.end(); l++) {
       // The backward pass begins with the last block, whose activations are still there.
       Keeping own = l == blocks.length - 1 && keeping != Keeping.ALL ? Keeping.NOTHING : keeping;
       blocks[l] = new Block(layers.blocks[l], own, device.attentionKept(largest.attention(l)));
     }
-    selected = allocator.next(rows * attention.width());
-    residual = allocator.next(rows * config.width());
-    normRstd = allocator.next(rows);
+    long last = layers.output == null ? 0 : rows;
+    selected = allocator.next(last * attention.width());
+    residual = allocator.next(last * config.width());
+    normRstd = allocator.next(last);
     long back = gradients ? rows : 0;
-    dResidual = allocator.next(back * config.width());
-    dBranch = allocator.next(config.variant().norms().after() ? back * config.width() : 0);
-    dAttended = allocator.next(back * attention.width());
-    dQkv = allocator.next(back * attention.inputWidth());
+    dResidual = allocator.shared("dResidual", back * config.width());
+    dBranch =
+        allocator.shared("dBranch", config.variant().norms().after() ? back * config.width() : 0);
+    dAttended = allocator.shared("dAttended", back * attention.width());
+    dQkv = allocator.shared("dQkv", back * attention.inputWidth());
     // The gated unit's output is used up before its gradient is written.
     dHidden = allocator.shared("hidden", rows * config.inner());
     long most = 0;
-    for (int l = 0; gradients && l < blocks.length; l++) {
+    for (int l = range.first(); gradients && l < range.end(); l++) {
       most = Math.max(most, device.attentionScratch(largest.attention(l)));
     }
-    scratch = allocator.next(most);
+    scratch = allocator.shared("scratch", most);
   }
 
   /**

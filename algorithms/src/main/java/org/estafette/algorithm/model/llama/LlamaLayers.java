@@ -3,17 +3,27 @@ package org.estafette.algorithm.model.llama;
 import org.estafette.algorithm.model.DecoderWeights;
 import org.estafette.algorithm.model.Embedding;
 import org.estafette.algorithm.model.FrozenProducts.Matrices;
+import org.estafette.algorithm.model.LayerRange;
 import org.estafette.algorithm.model.Linear;
 import org.estafette.algorithm.model.Weight;
 import org.jspecify.annotations.Nullable;
 
 /** The layers of a model like Llama, made in the order of the forward pass. */
 final class LlamaLayers {
-  final Embedding table;
+  final LayerRange range;
+
+  /** Null unless the range begins with it. */
+  final @Nullable Embedding table;
+
   final boolean trainsTable;
+
+  /** By their numbers in the whole model; only those of the range are there. */
   final Block[] blocks;
-  final Weight norm;
-  final Linear output;
+
+  /** Both null unless the range ends with them. */
+  final @Nullable Weight norm;
+
+  final @Nullable Linear output;
 
   private final LlamaConfig config;
   private final DecoderWeights weights;
@@ -21,15 +31,17 @@ final class LlamaLayers {
   LlamaLayers(LlamaConfig config, DecoderWeights weights) {
     this.config = config;
     this.weights = weights;
-    table = weights.embedding(LlamaNames.TABLE, config.width());
+    range = weights.range();
+    table = range.first() == 0 ? weights.embedding(LlamaNames.TABLE, config.width()) : null;
     trainsTable = weights.trainsAny();
     blocks = new Block[config.layers()];
-    for (int l = 0; l < blocks.length; l++) {
+    for (int l = range.first(); l < range.end(); l++) {
       blocks[l] = new Block(new LlamaNames(config, l));
     }
-    norm = factors(LlamaNames.NORM);
+    boolean last = range.end() == blocks.length;
+    norm = last ? factors(LlamaNames.NORM) : null;
     String head = config.tied() ? LlamaNames.TABLE : LlamaNames.HEAD;
-    output = weights.output(head, config.vocabulary(), config.width());
+    output = last ? weights.output(head, config.vocabulary(), config.width()) : null;
   }
 
   private Weight factors(String name) {

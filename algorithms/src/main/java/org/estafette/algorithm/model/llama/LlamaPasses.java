@@ -1,5 +1,6 @@
 package org.estafette.algorithm.model.llama;
 
+import java.util.Objects;
 import org.estafette.algorithm.model.DecoderPasses;
 import org.estafette.algorithm.model.DecoderWeights;
 import org.estafette.algorithm.model.KeyValueCache;
@@ -53,18 +54,26 @@ final class LlamaPasses extends DecoderPasses {
 
   @Override
   protected Linear output() {
-    return layers.output;
+    return Objects.requireNonNull(layers.output);
+  }
+
+  @Override
+  protected Ends ends() {
+    return new Ends(a.blocks[range.first()].in, a.dResidual);
   }
 
   @Override
   protected void forward(PassShape shape, @Nullable KeyValueCache cache) {
-    int last = config.layers() - 1;
+    int last = range.end() - 1;
     repeating = false;
-    LlamaActivations.Block first = a.blocks[0];
-    layers.table.forward(inputs, first.in, shape.rows());
-    scale(first.in, shape.rows(), scales.embedding());
-    DeviceVector normed = normed(first.in, first.rstd1, layers.blocks[0].norm1, shape.rows());
-    for (int l = 0; l <= last; l++) {
+    LlamaActivations.Block first = a.blocks[range.first()];
+    if (layers.table != null) {
+      layers.table.forward(inputs, first.in, shape.rows());
+      scale(first.in, shape.rows(), scales.embedding());
+    }
+    DeviceVector normed =
+        normed(first.in, first.rstd1, layers.blocks[range.first()].norm1, shape.rows());
+    for (int l = range.first(); l <= last; l++) {
       Cancellation.check();
       LlamaActivations.Block x = a.blocks[l];
       int rows = rowsAfterAttention(l, shape);
@@ -73,6 +82,8 @@ final class LlamaPasses extends DecoderPasses {
       if (l < last) {
         LlamaActivations.Block next = a.blocks[l + 1];
         normed = join(next.in, next.rstd1, x.middle, layers.blocks[l + 1].norm1, rows);
+      } else if (layers.norm == null) {
+        device.add(firstRows(norm, rows), x.middle, branch);
       } else {
         // The input of the output layer is smaller than the logits.
         scale(join(a.residual, a.normRstd, x.middle, layers.norm, rows), rows, scales.logits());
@@ -262,11 +273,13 @@ final class LlamaPasses extends DecoderPasses {
   @Override
   protected void backward(PassShape shape) {
     int last = config.layers() - 1;
-    int r = rowsAfterAttention(last, shape);
     repeating = true;
-    scale(branch, r, scales.logits());
-    normBackward(a.dResidual, branch, a.residual, a.normRstd, layers.norm, r, false);
-    for (int l = last; l >= 0 && layers.blocks[l].isReached; l--) {
+    if (layers.norm != null) {
+      int r = rowsAfterAttention(last, shape);
+      scale(branch, r, scales.logits());
+      normBackward(a.dResidual, branch, a.residual, a.normRstd, layers.norm, r, false);
+    }
+    for (int l = range.end() - 1; l >= range.first() && layers.blocks[l].isReached; l--) {
       Cancellation.check();
       LlamaLayers.Block w = layers.blocks[l];
       LlamaActivations.Block x = a.blocks[l];
@@ -281,7 +294,7 @@ final class LlamaPasses extends DecoderPasses {
         attentionBranchBackward(w, x, l, shape);
       }
     }
-    if (layers.trainsTable) {
+    if (layers.table != null && layers.trainsTable) {
       scale(a.dResidual, shape.rows(), scales.embedding());
       layers.table.backward(inputs, a.dResidual, shape.rows());
     }

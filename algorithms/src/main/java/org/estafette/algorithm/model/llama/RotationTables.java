@@ -2,6 +2,7 @@ package org.estafette.algorithm.model.llama;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.estafette.algorithm.model.LayerRange;
 import org.estafette.algorithm.model.SliceAllocator;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceVector;
@@ -25,17 +26,19 @@ final class RotationTables {
   /**
    * @param tokens of the longest text
    */
-  RotationTables(LlamaConfig config, int tokens, SliceAllocator allocator) {
+  RotationTables(LlamaConfig config, LayerRange range, int tokens, SliceAllocator allocator) {
     this.config = config;
     width = config.variant().rotatedWidth(config.attention().headWidth());
     shortRows = Math.min(tokens, config.shortTexts());
     longRows = tokens > shortRows ? tokens : 0;
     long size = ((long) shortRows + longRows) * width;
     blocks = new DeviceVector[config.layers()];
-    for (int l = 0; l < blocks.length; l++) {
+    for (int l = range.first(); l < range.end(); l++) {
       Rotation rotation = config.rotations().get(l);
       if (!rotation.equals(Rotation.NONE)) {
-        blocks[l] = distinct.computeIfAbsent(rotation, _ -> allocator.next(size));
+        blocks[l] =
+            distinct.computeIfAbsent(
+                rotation, _ -> allocator.shared("angles " + distinct.size(), size));
       }
     }
   }

@@ -1,9 +1,12 @@
 package org.estafette.algorithm.model.lora;
 
 import java.util.List;
+import java.util.Optional;
 import org.estafette.algorithm.model.Decoder;
+import org.estafette.algorithm.model.DecoderStages;
 import org.estafette.algorithm.model.FrozenBase;
 import org.estafette.algorithm.model.LanguageModel;
+import org.estafette.algorithm.model.Model;
 import org.estafette.device.Device;
 
 /** Puts a language model on frozen weights. */
@@ -26,6 +29,15 @@ public final class FrozenModels {
   public static LoraModel adapted(
       Device device, LanguageModel base, LoraLayout layout, FrozenBase weights) {
     return new LoraModel(device, base, layout, weights, false);
+  }
+
+  /** How a model, with or without adapters, can be divided; empty unless it is a decoder. */
+  public static Optional<DecoderStages> stages(Model model) {
+    return switch (model) {
+      case Decoder decoder -> Optional.of(decoder.stages());
+      case LoraModel adapted -> adapted.decoder().map(Decoder::stages);
+      default -> Optional.empty();
+    };
   }
 
   /** A model without parameters, to generate and evaluate with: it takes a vector of length 0. */

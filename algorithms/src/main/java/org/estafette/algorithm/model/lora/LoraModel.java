@@ -1,5 +1,6 @@
 package org.estafette.algorithm.model.lora;
 
+import java.util.Optional;
 import java.util.function.Function;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.model.Decoder;
@@ -59,6 +60,11 @@ public final class LoraModel implements Model {
       this.adapted = merged;
       this.generators = merged::generator;
     }
+  }
+
+  /** The model that computes, if it is a built-in decoder. */
+  Optional<Decoder> decoder() {
+    return adapted instanceof Decoder decoder ? Optional.of(decoder) : Optional.empty();
   }
 
   /** See {@link LanguageModel#cacheElements}. */

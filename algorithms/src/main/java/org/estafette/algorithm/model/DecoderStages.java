@@ -1,0 +1,151 @@
+package org.estafette.algorithm.model;
+
+import java.util.Locale;
+import java.util.function.Function;
+import org.estafette.device.AttentionShape;
+import org.estafette.device.Device;
+import org.estafette.memory.Layout;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Divides a decoder into stages. Nothing here reads a weight or allocates on the device, so a
+ * frozen base only needs the tensors of the stages that will compute.
+ */
+public final class DecoderStages {
+  private final Device device;
+  private final DecoderConfig config;
+  private final Layout architecture;
+  private final Layout parameters;
+  private final TextLimits limits;
+  private final Decoder.PassesFactory factory;
+  private final @Nullable Adaptation adaptation;
+
+  DecoderStages(
+      Device device,
+      DecoderConfig config,
+      Layout architecture,
+      TextLimits limits,
+      Decoder.PassesFactory factory,
+      @Nullable Adaptation adaptation) {
+    this.device = device;
+    this.config = config;
+    this.architecture = architecture;
+    this.parameters = adaptation == null ? architecture : adaptation.parameters();
+    this.limits = limits;
+    this.factory = factory;
+    this.adaptation = adaptation;
+  }
+
+  /** The number of blocks. */
+  public int layers() {
+    return config.layers();
+  }
+
+  /** The numbers that cross a boundary for each token. */
+  public int width() {
+    return config.width();
+  }
+
+  /** The tensors that a stage trains: its {@link StageModel#layout}. */
+  public Layout parameters(LayerRange range) {
+    return parameters.only(inspect(range).used());
+  }
+
+  /**
+   * The tensors of the model without adapters that a stage computes with. With adapters, its frozen
+   * base needs no others.
+   */
+  public Layout baseTensors(LayerRange range) {
+    return architecture.only(inspect(range).used());
+  }
+
+  /** The multiply-adds of a block for each token, in both passes together. */
+  public double blockCost() {
+    long weights = architecture.hidden().stream().mapToLong(h -> h.tensor().size()).sum();
+    double attention = 0;
+    for (int l = 0; l < layers(); l++) {
+      AttentionShape shape = config.attentionShape(l, 1, limits.length());
+      attention += 2.0 * shape.width() * Math.min(shape.window(), (shape.tokens() + 1) / 2.0);
+    }
+    int again = limits.recompute() ? 1 : 0;
+    return ((double) weights * (products() + again) + attention * (3 + again)) / layers();
+  }
+
+  /** The same for the output layer, which only computes the tokens that count in the loss. */
+  public double outputCost() {
+    return (double) config.vocabulary() * config.width() * products();
+  }
+
+  /** A frozen matrix has no gradient of its own. */
+  private int products() {
+    return adaptation == null ? 3 : 2;
+  }
+
+  /**
+   * A stage. It recomputes if the decoder does.
+   *
+   * @param sequences the most in a micro-batch
+   * @param slots micro-batches whose activations are kept at once; the last stage needs only one
+   * @throws IllegalArgumentException if the model has no such layers, or cannot be divided
+   */
+  public StageModel create(LayerRange range, int sequences, int slots) {
+    if (sequences < 1 || slots < 1 || !limits.gradients()) {
+      throw new IllegalArgumentException(
+          String.format(
+              Locale.ROOT,
+              "sequences=%d, slots=%d, gradients=%b (expected >= 1, and a model that is trained)",
+              sequences,
+              slots,
+              limits.gradients()));
+    }
+    Layout own = parameters(range);
+    boolean trainsBefore =
+        range.first() > 0 && inspect(new LayerRange(0, range.first())).trainsAny();
+    PassShape largest = new PassShape(config, sequences, limits.length());
+    int count = range.end() == layers() ? 1 : slots;
+    Function<SliceAllocator, DecoderPasses[]> passes =
+        allocator -> passes(range, own, trainsBefore, largest, count, allocator);
+    return new DecoderStage(device, config, range, own, trainsBefore, largest, passes);
+  }
+
+  /** The weights of a range, without memory. */
+  private DecoderWeights inspect(LayerRange range) {
+    if (range.end() > layers()) {
+      throw new IllegalArgumentException(
+          range + " (expected some of the model's " + new LayerRange(0, layers()) + ")");
+    }
+    PassShape smallest = new PassShape(config, 1, 1);
+    DecoderPasses passes =
+        passes(range, parameters, false, smallest, 1, SliceAllocator.unbounded())[0];
+    if (passes.ends() == null) {
+      throw new IllegalArgumentException(
+          config + " cannot be divided into stages (expected GPT-2 or a model like Llama)");
+    }
+    return passes.weights;
+  }
+
+  private DecoderPasses[] passes(
+      LayerRange range,
+      Layout layout,
+      boolean trainsBefore,
+      PassShape largest,
+      int count,
+      SliceAllocator allocator) {
+    DecoderWeights weights =
+        new DecoderWeights(
+            device,
+            architecture,
+            range,
+            layout,
+            adaptation,
+            largest.rows(),
+            limits.gradients(),
+            allocator);
+    DecoderPasses[] all = new DecoderPasses[count];
+    for (int i = 0; i < count; i++) {
+      weights.beginLayers(trainsBefore);
+      all[i] = factory.create(weights, largest, allocator);
+    }
+    return all;
+  }
+}
