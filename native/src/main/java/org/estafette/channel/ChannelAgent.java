@@ -175,9 +175,7 @@ final class ChannelAgent implements Runnable, ErrorHandler {
               return counter;
             });
     frame.queued = count;
-    if (refusing) {
-      finish(frame, SendOutcome.CHANNEL_CLOSED, "channel " + config.name() + " is closed");
-    } else if (count.get() > config.queueFrames()) {
+    if (!refusing && count.get() > config.queueFrames()) {
       finish(
           frame,
           SendOutcome.QUEUE_FULL,
@@ -187,6 +185,15 @@ final class ChannelAgent implements Runnable, ErrorHandler {
               + (count.get() - 1)
               + ", limit="
               + config.queueFrames());
+    } else {
+      enqueue(frame);
+    }
+  }
+
+  /** Queues a frame, however many wait. Called by any thread. */
+  void enqueue(OutgoingFrame frame) {
+    if (refusing) {
+      finish(frame, SendOutcome.CHANNEL_CLOSED, "channel " + config.name() + " is closed");
     } else {
       incoming.add(frame);
       if (refusing) {

@@ -92,7 +92,23 @@ public final class TensorChannel implements AutoCloseable {
       @Nullable Lease payload,
       long payloadBytes,
       SendCallback done) {
-    send(to, header, meta, payload, payloadBytes, -1, done);
+    agent.send(frame(to, header, meta, payload, payloadBytes, -1, done));
+  }
+
+  /**
+   * Queues a frame that does not count towards {@link ChannelConfig#queueFrames}, so that it never
+   * keeps others out. The caller must bound the number of such frames.
+   *
+   * @see #send(Endpoint, FrameHeader, byte[], Lease, long, SendCallback)
+   */
+  public void sendBeyondLimit(
+      Endpoint to,
+      FrameHeader header,
+      byte[] meta,
+      @Nullable Lease payload,
+      long payloadBytes,
+      SendCallback done) {
+    agent.enqueue(frame(to, header, meta, payload, payloadBytes, -1, done));
   }
 
   /**
@@ -115,10 +131,11 @@ public final class TensorChannel implements AutoCloseable {
       throw new IllegalArgumentException(
           "frame without metadata and payload (expected at least one byte to damage)");
     }
-    send(to, header, meta, payload, payloadBytes, Math.floorMod(bit, bits), done);
+    // It stands for a frame that is lost on the way, and so takes no other's place.
+    agent.enqueue(frame(to, header, meta, payload, payloadBytes, Math.floorMod(bit, bits), done));
   }
 
-  private void send(
+  private OutgoingFrame frame(
       Endpoint to,
       FrameHeader header,
       byte[] meta,
@@ -148,7 +165,7 @@ public final class TensorChannel implements AutoCloseable {
     if (payload != null && memory == null) {
       payload.close();
     }
-    agent.send(new OutgoingFrame(to, header, meta, memory, flippedBit, done));
+    return new OutgoingFrame(to, header, meta, memory, flippedBit, done);
   }
 
   private void checkPayload(@Nullable Lease payload, long bytes) {

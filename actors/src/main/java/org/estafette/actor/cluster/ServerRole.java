@@ -19,6 +19,7 @@ import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.control.EventLog;
 import org.estafette.actor.control.Origin;
 import org.estafette.actor.files.ServedFiles;
+import org.estafette.actor.host.Hosts;
 import org.estafette.actor.mailbox.MailboxRegistry;
 import org.estafette.actor.manage.ManagedNode;
 import org.estafette.actor.manage.Management;
@@ -54,6 +55,7 @@ final class ServerRole extends Role {
   private static final Duration EPOCH_CHECK_INTERVAL = Duration.ofMillis(500);
 
   final TensorPort port;
+  final Hosts hosts;
   final ServedFiles files;
   final GatewayRole gateway;
   final @Nullable FaultInjection faults;
@@ -103,6 +105,7 @@ final class ServerRole extends Role {
             why ->
                 result.completeExceptionally(
                     new ChannelException("the tensor channel ended: " + why, null)));
+    this.hosts = new Hosts(port);
     this.gateway = new GatewayRole(config, port, files, result);
   }
 
@@ -178,7 +181,8 @@ final class ServerRole extends Role {
             hosted.origin(),
             epoch,
             result,
-            salvaging));
+            salvaging,
+            hosts));
   }
 
   /**
@@ -252,6 +256,7 @@ final class ServerRole extends Role {
 
   @Override
   void workerDied(String key, int status) {
+    hosts.died(key, status); // The run's actor may be waiting for that host.
     tell(new ServerMessage.Died(key, status));
   }
 

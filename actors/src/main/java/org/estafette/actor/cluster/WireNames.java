@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.estafette.actor.protocol.ControlMessage;
 import org.estafette.actor.protocol.FileMessage;
+import org.estafette.actor.protocol.HostMessage;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
@@ -50,6 +51,17 @@ final class WireNames {
           entry("estafette.ModelReceived", ServerMessage.ModelReceived.class),
           entry("estafette.NodeFailed", ServerMessage.NodeFailed.class),
           entry("estafette.LinkReport", ServerMessage.LinkReport.class),
+          // Between hosts and the coordinator.
+          entry("estafette.RegisterHost", HostMessage.RegisterHost.class),
+          entry("estafette.HostLeft", HostMessage.HostLeft.class),
+          entry("estafette.HostLinkFailed", HostMessage.HostLinkFailed.class),
+          entry("estafette.HostLinkMeasured", HostMessage.HostLinkMeasured.class),
+          entry("estafette.HostFaultReport", HostMessage.HostFaultReport.class),
+          entry("estafette.HostRegistered", HostMessage.HostRegistered.class),
+          entry("estafette.HostDropped", HostMessage.HostDropped.class),
+          entry("estafette.MeasureHostLink", HostMessage.MeasureHostLink.class),
+          entry("estafette.InjectHostFault", HostMessage.InjectHostFault.class),
+          entry("estafette.HostRunOver", HostMessage.HostRunOver.class),
           // Between a member and the files of the server's node.
           entry("estafette.ReadFile", FileMessage.Read.class),
           entry("estafette.FilePiece", FileMessage.Piece.class),

@@ -7,6 +7,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongFunction;
 import org.estafette.algorithm.PeerId;
 import org.estafette.channel.Endpoint;
 import org.estafette.channel.FrameHeader;
@@ -23,6 +24,7 @@ public final class FaultInjectingSender implements FrameSender {
   private final FrameCarrier channel;
   private final NodeFaults activeFaults;
   private final FrameFaultListener listener;
+  private final LongFunction<PeerId> peers;
   private final ScheduledThreadPoolExecutor scheduler;
   private final Set<DelayedFrame> delayed = ConcurrentHashMap.newKeySet();
   private final AtomicLong damaged = new AtomicLong();
@@ -72,6 +74,19 @@ public final class FaultInjectingSender implements FrameSender {
   /** Wraps the channel. */
   public FaultInjectingSender(
       String name, FrameCarrier channel, NodeFaults activeFaults, FrameFaultListener listener) {
+    this(name, channel, activeFaults, listener, slot -> new PeerId((int) slot));
+  }
+
+  /**
+   * @param peers gives the name under which fault plans know an address in a frame's header
+   */
+  public FaultInjectingSender(
+      String name,
+      FrameCarrier channel,
+      NodeFaults activeFaults,
+      FrameFaultListener listener,
+      LongFunction<PeerId> peers) {
+    this.peers = peers;
     this.channel = channel;
     this.activeFaults = activeFaults;
     this.listener = listener;
@@ -86,7 +101,7 @@ public final class FaultInjectingSender implements FrameSender {
   public void send(
       Endpoint to, FrameHeader frame, byte[] meta, Lease payload, long bytes, SendCallback done) {
     ActiveFaults.Impairment impairment =
-        activeFaults.impairment(peer(frame.sender()), peer(frame.destination()));
+        activeFaults.impairment(peers.apply(frame.sender()), peers.apply(frame.destination()));
     if (!impairment.arrives()) {
       listener.lost(frame, impairment.lost());
       if (impairment.lost().equals(ActiveFaults.CHECKSUM)) {
@@ -130,10 +145,6 @@ public final class FaultInjectingSender implements FrameSender {
     if (closed) {
       frame.release();
     }
-  }
-
-  private static PeerId peer(long slot) {
-    return new PeerId((int) slot);
   }
 
   @Override

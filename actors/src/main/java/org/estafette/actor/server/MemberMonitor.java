@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.estafette.actor.control.EventLog;
 import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.monitor.Newest;
@@ -45,6 +46,7 @@ final class MemberMonitor {
   private static final String KEY_ROLE = "key-";
 
   private final boolean quick;
+  private final Predicate<Address> hadHost;
   private final Set<Address> others = new HashSet<>();
   private final Map<String, String> standbyWarnings = new TreeMap<>();
 
@@ -80,8 +82,14 @@ final class MemberMonitor {
 
   /**
    * @param quick whether the cluster downs unreachable nodes quickly
+   * @param hadHost whether a member has registered a host
    */
-  MemberMonitor(ActorContext<ServerMessage> context, EventLog log, boolean quick) {
+  MemberMonitor(
+      ActorContext<ServerMessage> context,
+      EventLog log,
+      boolean quick,
+      Predicate<Address> hadHost) {
+    this.hadHost = hadHost;
     this.quick = quick;
     Cluster cluster = Cluster.get(context.getSystem());
     this.self = cluster.selfMember().address();
@@ -163,7 +171,7 @@ final class MemberMonitor {
             "node "
                 + node
                 + (leaving.contains(m.node()) ? " has left" : " was removed as unreachable"));
-        if (!working.remove(m.node())) {
+        if (!working.remove(m.node()) && !hadHost.test(m.node())) {
           goneWithoutWorker(m.member(), node);
         }
       }

@@ -23,6 +23,7 @@ import org.estafette.actor.control.PausableTimers;
 import org.estafette.actor.control.PauseController;
 import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.fault.CrashInjection;
+import org.estafette.actor.host.Hosts;
 import org.estafette.actor.monitor.LiveRun;
 import org.estafette.actor.monitor.RunControl.Reply;
 import org.estafette.actor.monitor.RunMonitor;
@@ -76,6 +77,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
    * @param epoch claimed for this actor; writes and messages of earlier ones are refused
    * @param result completed when the run has ended and its last checkpoint is written
    * @param salvaging held while an actor that stops before the run has ended saves its state
+   * @param hosts that hold parts of the model; the actor begins and closes this
    */
   public record Setup(
       long run,
@@ -94,7 +96,48 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
       Origin origin,
       long epoch,
       CompletableFuture<RunResult> result,
-      Object salvaging) {
+      Object salvaging,
+      Hosts hosts) {
+    /** For a run in which nobody else needs the hosts. */
+    public Setup(
+        long run,
+        RunConfig config,
+        ConfiguredModel model,
+        StepBudget budget,
+        ConfiguredServers servers,
+        ConfiguredTrainers trainers,
+        TensorPort port,
+        RunMonitor monitor,
+        StateCheckpoints checkpoints,
+        @Nullable ServerState resume,
+        LiveRun live,
+        PausableClock clock,
+        FaultHooks faults,
+        Origin origin,
+        long epoch,
+        CompletableFuture<RunResult> result,
+        Object salvaging) {
+      this(
+          run,
+          config,
+          model,
+          budget,
+          servers,
+          trainers,
+          port,
+          monitor,
+          checkpoints,
+          resume,
+          live,
+          clock,
+          faults,
+          origin,
+          epoch,
+          result,
+          salvaging,
+          new Hosts(port));
+    }
+
     /** Records events of the run. */
     EventLog log() {
       return new EventLog(monitor, live, clock);
@@ -102,6 +145,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
 
     /** Fails the run if the actor's constructor throws. */
     void fail(RuntimeException e) {
+      hosts.close();
       result.completeExceptionally(e instanceof UncheckedIOException io ? io.getCause() : e);
     }
   }
@@ -159,6 +203,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     super(context);
     context.setLoggerName(RunActor.class); // Its parts write to the same log.
     this.setup = setup;
+    setup.hosts().begin(context, setup.epoch(), new HostEvents(setup, context.getSelf()));
     this.monitor = setup.monitor();
     this.log = setup.log();
     this.config = new LiveConfig(setup.config(), setup.origin(), log);
@@ -174,7 +219,9 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
             resume == null ? List.of() : resume.workers(),
             // No other node takes over a run without a server: the checkpoint has all incarnations.
             withoutServer ? 1 : setup.epoch());
-    this.nodes = new MemberMonitor(context, log, setup.config().cluster().quickDetection());
+    this.nodes =
+        new MemberMonitor(
+            context, log, setup.config().cluster().quickDetection(), setup.hosts()::cameFrom);
     this.links = new LinkMonitor(monitor.machines(), setup.live(), System::nanoTime);
     timers.startTimerWithFixedDelay(new ServerMessage.PingDue(), LinkMonitor.INTERVAL);
     this.model =
@@ -274,8 +321,10 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
       case ServerMessage.NodeFailed m -> nodes.on(m);
       case ServerMessage.PingDue m -> links.pingAll();
       case ServerMessage.LinkReport m -> links.on(m);
-      case ServerMessage.Died m ->
-          gone(workers.find(m.key()), MemberMonitor.Cause.died(m.status()));
+      case ServerMessage.Died m -> {
+        setup.hosts().died(m.key(), m.status());
+        gone(workers.find(m.key()), MemberMonitor.Cause.died(m.status()));
+      }
       case ServerMessage.Evaluated m -> {
         if (workerEvaluator != null) {
           workerEvaluator.on(m);
@@ -588,6 +637,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     if (!checkpoints.inProgress() && scripts.conclude(last)) {
       over = true;
       workers.dismissAll(ending);
+      setup.hosts().end(ending);
       setup.live().ended(ending);
       setup.result().complete(checkpoints.result(ending));
     }
@@ -600,6 +650,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
         checkpoints.salvage();
       }
     }
+    setup.hosts().close();
     model.close();
     validations.close();
     scripts.close();

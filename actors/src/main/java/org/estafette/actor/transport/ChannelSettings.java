@@ -37,7 +37,7 @@ public final class ChannelSettings {
         .queueFrames(queueFrames(config))
         .udpMtu(c.mtu())
         .termLength(c.term())
-        .maxMetaBytes(UpdateCodec.MAX_BYTES);
+        .maxMetaBytes(Math.max(UpdateCodec.MAX_BYTES, PacketFrames.MAX_META_BYTES));
   }
 
   /** All workers of a node may send to the same node at once. */

@@ -76,6 +76,8 @@ final class MemberCarrier implements Carrier, GuestRoutes {
       Endpoint to, FrameHeader header, byte[] meta, Lease payload, long bytes, SendCallback done) {
     if (isGuestHere(to)) {
       toGuest(to, counters.frame(header, meta, payload, bytes, -1, done));
+    } else if (PacketFrames.is(header)) {
+      channel.sendBeyondLimit(to.withGuest(0), header, meta, payload, bytes, done);
     } else {
       channel.send(to.withGuest(0), header, meta, payload, bytes, done);
     }
@@ -147,7 +149,9 @@ final class MemberCarrier implements Carrier, GuestRoutes {
           @Override
           public @Nullable Lease lease(FrameHeader header, long bytes) {
             boolean inTurn = takesTurns && header.destination() == PeerId.SERVER.slot();
-            return inTurn ? port.lease(header, bytes) : ofGuests.tryLease();
+            return inTurn || PacketFrames.is(header)
+                ? port.lease(header, bytes)
+                : ofGuests.tryLease();
           }
         });
   }

@@ -76,6 +76,7 @@ public final class TensorPort implements AutoCloseable {
   private volatile long lastSent;
   private final ServerLink link = new ServerLink(System::nanoTime);
   private final String keys;
+  private final PacketPort packets;
 
   /**
    * Opens the channel.
@@ -150,12 +151,23 @@ public final class TensorPort implements AutoCloseable {
     this.pushes = VectorPool.bounded("incoming pushes", Precision.FLOAT32, length, plan.capacity());
     this.turns = plan.takesTurns() ? new PushTurns(System::nanoTime, pushes::outstanding) : null;
     this.handsOver = plan.handsOver();
+    this.packets = new PacketPort(run, new PacketWay());
     this.listener = new Listener(lost);
     this.carrier = open.apply(listener, sinks::containsKey);
     this.sender =
         activeFaults == null
             ? carrier
-            : new FaultInjectingSender(name, carrier, activeFaults, history);
+            : new FaultInjectingSender(name, carrier, activeFaults, history, this::peerAt);
+  }
+
+  private PeerId peerAt(long address) {
+    int host = PacketFrames.host(address);
+    return host < 0 ? new PeerId((int) address) : packets.peer(host);
+  }
+
+  /** Carries the packets of the hosts at this node. */
+  public PacketPort packets() {
+    return packets;
   }
 
   /** Whether this is the port of a guest. */
@@ -326,12 +338,13 @@ public final class TensorPort implements AutoCloseable {
     return answerBytes.get();
   }
 
-  /** Vectors in use, for received updates and for those to be sent. */
+  /** Vectors in use, for received updates, for those to be sent, and for packets. */
   public int leased() {
     return incoming.outstanding()
         + pushes.outstanding()
         + outgoing.outstanding()
-        + carrier.leased();
+        + carrier.leased()
+        + packets.leased();
   }
 
   /** The sum of the most vectors that each of its pools has leased at once. */
@@ -351,11 +364,36 @@ public final class TensorPort implements AutoCloseable {
 
   @Override
   public void close() {
+    packets.close();
     if (sender instanceof FaultInjectingSender delaying) {
       delaying.close();
     }
     carrier.close();
     history.close();
+  }
+
+  private final class PacketWay implements PacketPort.Way {
+    @Override
+    public Endpoint endpoint() {
+      return carrier.endpoint();
+    }
+
+    @Override
+    public boolean handsOver() {
+      return activeFaults == null;
+    }
+
+    @Override
+    public void send(
+        Endpoint to,
+        FrameHeader header,
+        byte[] meta,
+        Lease payload,
+        long bytes,
+        SendCallback done,
+        boolean own) {
+      (own ? sender : carrier).send(to, header, meta, payload, bytes, done);
+    }
   }
 
   /** Follows an update through the channel. */
@@ -420,6 +458,9 @@ public final class TensorPort implements AutoCloseable {
 
     @Override
     public @Nullable Lease lease(FrameHeader header, long payloadBytes) {
+      if (PacketFrames.is(header)) {
+        return packets.lease(payloadBytes);
+      }
       if (turns == null || header.destination() != PeerId.SERVER.slot()) {
         return incoming.tryLease();
       }
@@ -463,6 +504,10 @@ public final class TensorPort implements AutoCloseable {
     @Override
     public void received(
         FrameHeader header, ByteBuffer meta, @Nullable Lease payload, long payloadBytes) {
+      if (PacketFrames.is(header)) {
+        packets.received(header, meta, payload, payloadBytes);
+        return;
+      }
       ended(header);
       if (payload == null) {
         drop(header, "it has no tensor");

@@ -1,0 +1,109 @@
+package org.estafette.actor.protocol;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.receptionist.ServiceKey;
+import java.util.List;
+import org.estafette.actor.record.PlainText;
+import org.estafette.actor.wire.ServiceKeys;
+import org.estafette.channel.Endpoint;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Control messages between the hosts, which hold parts of a model, and the coordinator. They pass
+ * by the run's actor, which may be waiting for a host.
+ */
+public sealed interface HostMessage extends ControlMessage {
+  /** The key under which hosts find the coordinator, if the run has a use for them. */
+  ServiceKey<ToCoordinator> KEY = ServiceKeys.of("estafette-hosts", "estafette.HostMessage");
+
+  /** To the coordinator. */
+  sealed interface ToCoordinator extends HostMessage {}
+
+  /** From a host that has a number. */
+  sealed interface FromHost extends ToCoordinator {
+    /** The sender's number. */
+    int host();
+  }
+
+  /** To a host. */
+  sealed interface ToHost extends HostMessage {}
+
+  /**
+   * A host registers. It repeats this for as long as it runs, so that a lost answer does no harm.
+   *
+   * @param key identifies it across restarts
+   * @param number that it believes to have; 0 for none
+   * @param sentBytes of its packets under that number
+   */
+  record RegisterHost(
+      String key,
+      HostPurpose purpose,
+      NodeFacts facts,
+      HostOffer offer,
+      int number,
+      long sentBytes,
+      ActorRef<ToHost> actor,
+      Endpoint endpoint)
+      implements ToCoordinator {}
+
+  /**
+   * A host leaves.
+   *
+   * @param failure why it cannot continue; null if it leaves on purpose
+   */
+  record HostLeft(int host, @Nullable String failure) implements FromHost {
+    public HostLeft {
+      failure = failure == null ? null : PlainText.line(failure, PlainText.REASON);
+    }
+  }
+
+  /** A host has given up sending packets to another. */
+  record HostLinkFailed(int host, int to) implements FromHost {}
+
+  /** Answers {@link MeasureHostLink}. */
+  record HostLinkMeasured(int host, long id, double bytesPerSecond, double roundTripSeconds)
+      implements FromHost {}
+
+  /** A fault has ended at a host's node, where it took effect that often. */
+  record HostFaultReport(int host, long id, long met) implements FromHost {}
+
+  /**
+   * Gives a host its number, and names the others. Sent again whenever they change.
+   *
+   * @param last the highest number so far: a host up to it that is not live is lost
+   */
+  record HostRegistered(int host, Endpoint coordinator, int last, List<LiveHost> live)
+      implements ToHost {}
+
+  /**
+   * A registered host.
+   *
+   * @param endpoint null if packets for it go through the coordinator
+   * @param worker the slot under which fault plans know it; null for none
+   */
+  record LiveHost(int host, @Nullable Endpoint endpoint, @Nullable Integer worker) {}
+
+  /**
+   * The host has lost that number.
+   *
+   * @param again whether it is to register again
+   */
+  record HostDropped(int host, String reason, boolean again) implements ToHost {
+    public HostDropped {
+      reason = PlainText.line(reason, PlainText.REASON);
+    }
+  }
+
+  /** Asks a host to probe its link to another. */
+  record MeasureHostLink(long id, int to) implements ToHost {}
+
+  /** As {@link WorkerMessage.InjectFault}. */
+  record InjectHostFault(long id, double left, long seed, String fault) implements ToHost {}
+
+  /** The run has ended. */
+  record HostRunOver(String reason) implements ToHost {
+    public HostRunOver {
+      reason = PlainText.line(reason, PlainText.REASON);
+    }
+  }
+}

@@ -1,0 +1,60 @@
+package org.estafette.actor.transport;
+
+import java.util.concurrent.CompletableFuture;
+import org.estafette.actor.transport.PacketFrames.Kind;
+import org.estafette.memory.Lease;
+
+/** Measures a link with ever longer transfers, until one takes long enough to be trusted. */
+final class LinkProbe {
+  private static final int ROUND_TRIPS = 3;
+  private static final long FIRST_BYTES = 16 << 10;
+  private static final long MOST_BYTES = 16 << 20;
+
+  /** The next transfer would take four times as long. */
+  private static final double ENOUGH_SECONDS = 0.12;
+
+  /** No transfer begins later. */
+  private static final double LAST_START = 0.7;
+
+  private LinkProbe() {}
+
+  /**
+   * Blocks for up to about a second, once the link has answered at all.
+   *
+   * @throws java.util.concurrent.CancellationException if the link is closed
+   */
+  static LinkSpeed measure(OutboundLink link, PacketPools pools) {
+    try (Lease zeros = pools.leaseBytes(PacketFrames.MAX_BYTES)) {
+      zeros.vector().fill(0); // It may hold a packet that was meant for another host.
+      seconds(link, zeros, 0); // The stream may have to connect first.
+      double roundTrip = Double.POSITIVE_INFINITY;
+      double spent = 0;
+      for (int i = 0; i < ROUND_TRIPS && spent < ENOUGH_SECONDS; i++) {
+        double seconds = seconds(link, zeros, 0);
+        roundTrip = Math.min(roundTrip, seconds);
+        spent += seconds;
+      }
+      for (long bytes = FIRST_BYTES; ; bytes *= 4) {
+        double seconds = seconds(link, zeros, bytes);
+        double carrying = Math.max(seconds - roundTrip, seconds / 10);
+        spent += seconds;
+        if (carrying > ENOUGH_SECONDS || spent > LAST_START || bytes == MOST_BYTES) {
+          return new LinkSpeed(bytes / carrying, roundTrip);
+        }
+      }
+    }
+  }
+
+  private static double seconds(OutboundLink link, Lease zeros, long bytes) {
+    long began = System.nanoTime();
+    CompletableFuture<Void> last;
+    long left = bytes;
+    do {
+      long piece = Math.min(left, PacketFrames.MAX_BYTES);
+      last = link.send(Kind.PROBE, zeros.retain(), piece);
+      left -= piece;
+    } while (left > 0);
+    last.join();
+    return (System.nanoTime() - began) / 1e9;
+  }
+}
