@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntFunction;
+import java.util.function.IntToLongFunction;
 import org.estafette.algorithm.outer.OuterOptimizer;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Pages;
@@ -15,7 +16,7 @@ import org.estafette.memory.Precision;
  * any part of a model. A snapshot copies a module only just before it changes. Thread-safe.
  */
 public final class LocalModules implements ModuleStore {
-  private final PathPlan plan;
+  private final IntToLongFunction lengths;
   private final Precision precision;
   private final IntFunction<OuterOptimizer> optimizers;
   private final Map<Integer, Held> modules = new HashMap<>();
@@ -36,7 +37,13 @@ public final class LocalModules implements ModuleStore {
    * @param optimizers makes the outer optimizer of the module with that number
    */
   public LocalModules(PathPlan plan, Precision precision, IntFunction<OuterOptimizer> optimizers) {
-    this.plan = plan;
+    this(module -> plan.module(module).length(), precision, optimizers);
+  }
+
+  /** For a module server, which knows only the modules' lengths. */
+  LocalModules(
+      IntToLongFunction lengths, Precision precision, IntFunction<OuterOptimizer> optimizers) {
+    this.lengths = lengths;
     this.precision = precision;
     this.optimizers = optimizers;
   }
@@ -44,7 +51,7 @@ public final class LocalModules implements ModuleStore {
   @Override
   public synchronized void write(int module, long version, String vector, FlatVector values) {
     modules.computeIfAbsent(
-        module, m -> new Held(precision.zeros(plan.module(m).length()), optimizers.apply(m)));
+        module, m -> new Held(precision.zeros(lengths.applyAsLong(m)), optimizers.apply(m)));
     Held held = forWriting(module);
     held.vector(vector).copyFrom(values);
     held.outer().restoreCounter(version);
@@ -71,6 +78,15 @@ public final class LocalModules implements ModuleStore {
   /** Snapshots stay readable. */
   @Override
   public void close() {}
+
+  /** Drops all modules, once no snapshot is open, and gives their memory back. */
+  synchronized void clear() {
+    for (Held held : modules.values()) {
+      Pages.release(held.parameters());
+      held.outer().vectors().values().forEach(Pages::release);
+    }
+    modules.clear();
+  }
 
   private Held held(int module) {
     Held held = modules.get(module);

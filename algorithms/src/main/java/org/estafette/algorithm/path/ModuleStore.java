@@ -28,6 +28,13 @@ public interface ModuleStore extends AutoCloseable {
   /** Copies one vector of a module. */
   void read(int module, String vector, FlatVector into);
 
+  /** Copies the parameters of several modules, which may come from several places at once. */
+  default void readParameters(int[] modules, List<FlatVector> into) {
+    for (int i = 0; i < modules.length; i++) {
+      read(modules[i], PARAMETERS, into.get(i));
+    }
+  }
+
   /** Keeps these vectors of all modules as they are now, whatever is applied later. */
   Snapshot snapshot(List<String> vectors);
 

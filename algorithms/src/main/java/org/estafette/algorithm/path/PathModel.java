@@ -160,8 +160,10 @@ public final class PathModel implements Modules {
   @Override
   public void readPath(int path, FlatVector into) {
     into.fill(0); // The padding between tensors belongs to no module.
+    store.readParameters(
+        IntStream.range(0, slices.size()).map(level -> plan.shape().module(path, level)).toArray(),
+        slices);
     for (int level = 0; level < slices.size(); level++) {
-      store.read(plan.shape().module(path, level), ModuleStore.PARAMETERS, slices.get(level));
       plan.insert(level, slices.get(level), into);
     }
   }
