@@ -71,6 +71,7 @@ public final class Conformance {
     REPLAYS.put(Pattern.compile("delayed_gradient"), FederatedReplays::delays);
     REPLAYS.put(Pattern.compile("clars"), FederatedReplays::layerRates);
     REPLAYS.put(Pattern.compile("zo_prox"), FederatedReplays::zerothOrder);
+    REPLAYS.put(Pattern.compile("stale_backprop.*"), StageReplays::staleBackprop);
     REPLAYS.put(Pattern.compile("savic_.*"), LocalMethodReplays::savic);
     REPLAYS.put(Pattern.compile("delta_sgd_local.*"), LocalMethodReplays::deltaSgd);
     REPLAYS.put(Pattern.compile("delta_sgd_.*_rounds"), LocalMethodReplays::deltaSgdInRounds);
