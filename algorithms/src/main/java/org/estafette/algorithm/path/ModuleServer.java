@@ -15,7 +15,6 @@ import org.estafette.memory.Precision;
  */
 public final class ModuleServer implements AutoCloseable {
   private final PacketSender sender;
-  private final Optimizers optimizers;
   private final long memoryBytes;
   private final Map<Integer, Long> lengths = new HashMap<>();
   private final Map<Long, ModuleStore.Snapshot> snapshots = new HashMap<>();
@@ -40,7 +39,6 @@ public final class ModuleServer implements AutoCloseable {
    */
   public ModuleServer(PacketSender sender, Optimizers optimizers, long memoryBytes) {
     this.sender = sender;
-    this.optimizers = optimizers;
     this.memoryBytes = memoryBytes;
     this.modules =
         new LocalModules(this::length, Precision.FLOAT32, m -> optimizers.of(m, length(m)));

@@ -205,7 +205,9 @@ public final class RemoteModules implements ModuleStore {
   /** The servers that an answer is expected from. */
   public synchronized List<Integer> awaited() {
     return underWay.keySet().stream()
-        .filter(h -> underWay.get(h) > 0 || requests.values().stream().anyMatch(r -> r.host == h))
+        .filter(h ->
+            underWay.getOrDefault(h, 0L) > 0
+                || requests.values().stream().anyMatch(r -> r.host == h))
         .toList();
   }
 
