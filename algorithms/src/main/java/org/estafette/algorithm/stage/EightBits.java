@@ -8,7 +8,7 @@ import org.estafette.memory.Float32Vector;
 /**
  * Activations in 8 bits. Trained models have a few huge channels, so every 32 numbers have a scale
  * of their own: a bfloat16, because gradients are too small for a float16. Rounding is to the
- * nearest level, and the error is at most 1/253 of the block's largest number.
+ * nearest level, and the error is at most 1/250 of the block's largest number.
  *
  * <p>A block is its scale in two bytes, then a byte for each number. A block with NaN or infinity
  * becomes all NaN, so that a round that has diverged is still recognised.
