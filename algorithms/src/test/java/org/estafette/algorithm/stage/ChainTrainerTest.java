@@ -110,7 +110,7 @@ class ChainTrainerTest {
   @ParameterizedTest
   @ValueSource(strings = {"muon", "lamb", "nadam", "rsgd", "nesterov"})
   void takesTheStepsOfOtherOptimizers(String name) {
-    InnerOptimizerProvider provider = Methods.of(InnerOptimizerProvider.class).named(name).orElseThrow();
+    InnerOptimizerProvider provider = Methods.of(InnerOptimizerProvider.class).get(name);
     InnerOptimizer optimizer = provider.create(OptionValues.of(provider.methodInfo().options(), Map.of()));
     run.options = ChainFixture.options(optimizer, 0.002, 0.5, 0);
 
@@ -295,7 +295,7 @@ class ChainTrainerTest {
 
   @Test
   void refusesAnOptimizerThatEvaluatesTheWholeModel() {
-    InnerOptimizerProvider provider = Methods.of(InnerOptimizerProvider.class).named("newton").orElseThrow();
+    InnerOptimizerProvider provider = Methods.of(InnerOptimizerProvider.class).get("newton");
 
     assertThat(ChainCheck.refusal(provider.create(OptionValues.of(provider.methodInfo().options(), Map.of()))))
         .hasValueSatisfying(reason -> assertThat(reason).contains("whole model"));
