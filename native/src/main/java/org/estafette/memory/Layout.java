@@ -20,11 +20,13 @@ public final class Layout {
   private final long length;
   private final long parameters;
   private final List<HiddenWeights> hidden;
+  private final int hiddenBefore;
 
-  private Layout(Map<String, TensorSpec> byName, long length, List<HiddenWeights> hidden) {
+  private Layout(Map<String, TensorSpec> byName, long length, List<HiddenWeights> hidden, int hiddenBefore) {
     this.byName = byName;
     this.length = length;
     this.hidden = hidden;
+    this.hiddenBefore = hiddenBefore;
     this.parameters = byName.values().stream().mapToLong(TensorSpec::size).sum();
   }
 
@@ -89,7 +91,14 @@ public final class Layout {
         }
       }
     }
-    return builder.build();
+    Layout part = builder.build();
+    long before = hidden.stream().takeWhile(h -> !names.contains(h.tensor().name())).count();
+    return new Layout(part.byName, part.length, List.copyOf(builder.hidden), hiddenBefore + (int) before);
+  }
+
+  /** For {@linkplain #only a part} of a layout, the hidden weights that come before its own. */
+  public int hiddenBefore() {
+    return hiddenBefore;
   }
 
   @Override
@@ -159,7 +168,7 @@ public final class Layout {
           throw new IllegalArgumentException("two tensors are named " + t.name());
         }
       }
-      return new Layout(byName, end, hidden.isEmpty() ? inner() : List.copyOf(hidden));
+      return new Layout(byName, end, hidden.isEmpty() ? inner() : List.copyOf(hidden), 0);
     }
 
     /** All matrices but the first and the last. */

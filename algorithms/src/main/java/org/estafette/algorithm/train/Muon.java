@@ -124,7 +124,7 @@ public record Muon(
       rest.apply(rate, step, gradientScale);
       for (int i = 0; i < hidden.length; i++) {
         hidden[i].collect((float) gradientScale);
-        if (moves(i, step)) {
+        if (moves(layout.hiddenBefore() + i, step)) {
           hidden[i].move(rate, (float) gradientScale);
         }
       }
@@ -186,7 +186,7 @@ public record Muon(
     return (rate, step, gradientScale) -> {
       rest.apply(rate, step, gradientScale);
       for (int i = 0; i < layout.hidden().size(); i++) {
-        double length = moves(i, step) ? period * rate : 0;
+        double length = moves(layout.hiddenBefore() + i, step) ? period * rate : 0;
         for (HiddenMatrix matrix : HiddenMatrix.of(layout.hidden().get(i))) {
           stepInFloat64(matrix, x, g, moments.getFirst(), length, gradientScale);
         }
