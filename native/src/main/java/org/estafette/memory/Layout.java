@@ -22,7 +22,8 @@ public final class Layout {
   private final List<HiddenWeights> hidden;
   private final int hiddenBefore;
 
-  private Layout(Map<String, TensorSpec> byName, long length, List<HiddenWeights> hidden, int hiddenBefore) {
+  private Layout(
+      Map<String, TensorSpec> byName, long length, List<HiddenWeights> hidden, int hiddenBefore) {
     this.byName = byName;
     this.length = length;
     this.hidden = hidden;
@@ -93,7 +94,8 @@ public final class Layout {
     }
     Layout part = builder.build();
     long before = hidden.stream().takeWhile(h -> !names.contains(h.tensor().name())).count();
-    return new Layout(part.byName, part.length, List.copyOf(builder.hidden), hiddenBefore + (int) before);
+    return new Layout(
+        part.byName, part.length, List.copyOf(builder.hidden), hiddenBefore + (int) before);
   }
 
   /** For {@linkplain #only a part} of a layout, the hidden weights that come before its own. */

@@ -1,6 +1,7 @@
 package org.estafette.algorithm.stage;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -117,9 +118,18 @@ final class ChainFixture implements Dataset, AutoCloseable {
     StoredWeights weights =
         new StoredWeights(
             plain.layout(),
-            t -> new StoredMatrix(values.view(t).segment(), StoredMatrix.rowsOf(t), StoredMatrix.columnsOf(t), WeightFormat.FLOAT32));
+            t ->
+                new StoredMatrix(
+                    values.view(t).segment(),
+                    StoredMatrix.rowsOf(t),
+                    StoredMatrix.columnsOf(t),
+                    WeightFormat.FLOAT32));
     bases.add(new FrozenBase(DEVICE, weights));
-    LoraLayout adapters = new LoraLayout(new LoraConfig(3, 6, List.of(LoraConfig.ALL)), config.layout(), config instanceof GptConfig);
+    LoraLayout adapters =
+        new LoraLayout(
+            new LoraConfig(3, 6, List.of(LoraConfig.ALL)),
+            config.layout(),
+            config instanceof GptConfig);
     return FrozenModels.adapted(DEVICE, plain, adapters, bases.getLast());
   }
 
@@ -156,11 +166,14 @@ final class ChainFixture implements Dataset, AutoCloseable {
       for (int s = 0; s < stages; s++) {
         StageNeeds least = StageNeeds.of(schedule, plan.position(s));
         StageNeeds needs = recompute ? least.recomputing() : least;
-        StageModel model = parts.create(plan.stages().get(s).layers(), microBatch, needs.modelSlots());
+        StageModel model =
+            parts.create(plan.stages().get(s).layers(), microBatch, needs.modelSlots());
         layouts.add(model.layout());
         link.add(plan, schedule, new DeviceStageWork(DEVICE, model, options.optimizer(), needs));
       }
-      return loaded(new ChainTrainer(plan, schedule, whole.layout(), layouts, this::fill, options, DEVICE, link));
+      return loaded(
+          new ChainTrainer(
+              plan, schedule, whole.layout(), layouts, this::fill, options, DEVICE, link));
     }
   }
 

@@ -1,12 +1,13 @@
 package org.estafette.algorithm.stage;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.within;
 import static org.estafette.algorithm.stage.ChainFixture.delta;
 import static org.estafette.algorithm.stage.ChainFixture.distance;
 import static org.estafette.algorithm.stage.ChainFixture.order;
 import static org.estafette.algorithm.stage.ChainFixture.schedule;
-import static org.assertj.core.api.Assertions.within;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.assertThat;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -50,7 +51,9 @@ class ChainTrainerTest {
   private static void assertAlike(TrainedRound chain, TrainedRound machine) {
     assertThat(chain)
         .usingRecursiveComparison()
-        .withEqualsForType((a, b) -> a.equals(b) || Math.abs(a - b) <= 1e-5 * Math.max(1, Math.abs(b)), Double.class)
+        .withEqualsForType(
+            (a, b) -> a.equals(b) || Math.abs(a - b) <= 1e-5 * Math.max(1, Math.abs(b)),
+            Double.class)
         .isEqualTo(machine);
   }
 
@@ -71,7 +74,8 @@ class ChainTrainerTest {
     "gpt, true, false, true, 3",
     "gpt, false, true, false, 2"
   })
-  void followsOneMachineForFiftySteps(String family, boolean tied, boolean lora, boolean packs, int stages) {
+  void followsOneMachineForFiftySteps(
+      String family, boolean tied, boolean lora, boolean packs, int stages) {
     run.config = family.equals("gpt") ? ChainFixture.gpt(tied) : ChainFixture.llama(13, tied);
     run.lora = lora;
     run.packs = packs;
@@ -111,7 +115,8 @@ class ChainTrainerTest {
   @ValueSource(strings = {"muon", "lamb", "nadam", "rsgd", "nesterov"})
   void takesTheStepsOfOtherOptimizers(String name) {
     InnerOptimizerProvider provider = Methods.of(InnerOptimizerProvider.class).get(name);
-    InnerOptimizer optimizer = provider.create(OptionValues.of(provider.methodInfo().options(), Map.of()));
+    InnerOptimizer optimizer =
+        provider.create(OptionValues.of(provider.methodInfo().options(), Map.of()));
     run.options = ChainFixture.options(optimizer, 0.002, 0.5, 0);
 
     follow(run.chain(3, new Flush()), run.machine(), order(4, 0));
@@ -160,7 +165,7 @@ class ChainTrainerTest {
     for (int round = 0; round < 2; round++) {
       chain.load(run.start());
       machine.load(run.start());
-      follow(chain, machine, order(3, 3 * round));
+      follow(chain, machine, order(3, 3L * round));
     }
     assertThat(chain.state().optimizerStep()).isEqualTo(reset ? 3 : 6);
   }
@@ -210,20 +215,22 @@ class ChainTrainerTest {
       base.scale(1 + 0.1 * round);
       chain.startOverlap();
       machine.startOverlap();
-      TrainedRound expected = machine.train(order(2, 2 * round), NEVER);
+      TrainedRound expected = machine.train(order(2, 2L * round), NEVER);
       machine.startBaseUpload(base).await();
       machine.endOverlap();
       int[] polls = {0};
 
       assertAlike(
-          chain.train(order(2, 2 * round), () -> {
-            if (polls[0]++ == 1) {
-              chain.startBaseUpload(base).await();
-              chain.endOverlap();
-              base.fill(Double.NaN);
-            }
-            return false;
-          }),
+          chain.train(
+              order(2, 2L * round),
+              () -> {
+                if (polls[0]++ == 1) {
+                  chain.startBaseUpload(base).await();
+                  chain.endOverlap();
+                  base.fill(Double.NaN);
+                }
+                return false;
+              }),
           expected);
 
       assertSameDelta(chain, machine);
@@ -232,7 +239,13 @@ class ChainTrainerTest {
 
   @Test
   void preparesItsPushAndLetsGoOfASharedStart() {
-    run.options = new TrainerOptions(new Sgd(0), _ -> 0.1, 0, false, (device, push, _, step) -> device.scale(push, (float) step));
+    run.options =
+        new TrainerOptions(
+            new Sgd(0),
+            _ -> 0.1,
+            0,
+            false,
+            (device, push, _, step) -> device.scale(push, (float) step));
     LocalTrainer chain = run.chain(2, new Flush());
     LocalTrainer machine = run.machine();
     VectorPool pool = VectorPool.unbounded("test", Precision.FLOAT32, chain.dimension());
@@ -251,7 +264,9 @@ class ChainTrainerTest {
 
   @Test
   void transformsItsBatchesLikeOneMachine() {
-    DataTransform noise = (batch, key, _, _) -> ((Batch.Tokens) batch).inputs()[Math.floorMod(key, batch.tokens())] = 0;
+    DataTransform noise =
+        (batch, key, _, _) ->
+            ((Batch.Tokens) batch).inputs()[Math.floorMod(key, batch.tokens())] = 0;
     ChainTrainer chain = run.chain(2, new Flush());
     DeviceTrainer machine = run.machine();
     chain.trainOn(run::fill, noise, 4);
@@ -260,7 +275,8 @@ class ChainTrainerTest {
     follow(chain, machine, order(3, 0));
 
     chain.trainOn(run::fill, (batch, _, model, x) -> model.loss(batch, x), 4);
-    assertThatThrownBy(() -> chain.train(order(1, 0), NEVER)).hasMessageContaining("the data transform evaluates the whole model");
+    assertThatThrownBy(() -> chain.train(order(1, 0), NEVER))
+        .hasMessageContaining("the data transform evaluates the whole model");
   }
 
   @Test
@@ -297,7 +313,9 @@ class ChainTrainerTest {
   void refusesAnOptimizerThatEvaluatesTheWholeModel() {
     InnerOptimizerProvider provider = Methods.of(InnerOptimizerProvider.class).get("newton");
 
-    assertThat(ChainCheck.refusal(provider.create(OptionValues.of(provider.methodInfo().options(), Map.of()))))
+    assertThat(
+            ChainCheck.refusal(
+                provider.create(OptionValues.of(provider.methodInfo().options(), Map.of()))))
         .hasValueSatisfying(reason -> assertThat(reason).contains("whole model"));
     assertThat(ChainCheck.refusal(run.options)).isEmpty();
   }

@@ -1,7 +1,8 @@
 package org.estafette.algorithm.stage;
 
-import static org.assertj.core.api.Assertions.within;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
+
 import java.lang.foreign.MemorySegment;
 import java.util.Random;
 import org.estafette.memory.Float32Vector;

@@ -1,12 +1,13 @@
 package org.estafette.algorithm.stage;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.within;
 import static org.estafette.algorithm.stage.ChainFixture.delta;
 import static org.estafette.algorithm.stage.ChainFixture.distance;
 import static org.estafette.algorithm.stage.ChainFixture.order;
 import static org.estafette.algorithm.stage.ChainFixture.schedule;
-import static org.assertj.core.api.Assertions.within;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.assertThat;
+
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -17,6 +18,7 @@ import org.estafette.algorithm.model.DecoderStages;
 import org.estafette.algorithm.model.LayerRange;
 import org.estafette.algorithm.model.Model;
 import org.estafette.algorithm.model.lora.FrozenModels;
+import org.estafette.algorithm.train.InnerOptimizer;
 import org.estafette.algorithm.train.LocalTrainer;
 import org.estafette.algorithm.train.PortableOptimizer;
 import org.estafette.algorithm.train.Sgd;
@@ -52,7 +54,7 @@ class SchedulesTest {
     }
 
     @Override
-    public Step on(Vectors v) {
+    public InnerOptimizer.Step on(Vectors v) {
       return (_, _, scale) -> v.moments().getFirst().axpy(scale, v.gradient());
     }
   }
@@ -69,7 +71,8 @@ class SchedulesTest {
     double loss = chain.train(order(9, 0), NEVER).meanLoss();
 
     assertThat(loss).isCloseTo(machine.train(order(9, 0), NEVER).meanLoss(), within(1e-6));
-    assertThat(distance(chain.state().moments().getFirst(), machine.state().moments().getFirst())).isLessThan(1e-5);
+    assertThat(distance(chain.state().moments().getFirst(), machine.state().moments().getFirst()))
+        .isLessThan(1e-5);
   }
 
   @ParameterizedTest
@@ -92,7 +95,8 @@ class SchedulesTest {
 
     assertThat(rounds).containsOnly(rounds.getFirst());
     assertThat(deltas).allSatisfy(delta -> assertThat(distance(delta, deltas.getFirst())).isZero());
-    assertThat(run.links).allSatisfy(link -> assertThat(link.operations).isEqualTo(run.links.getFirst().operations));
+    assertThat(run.links)
+        .allSatisfy(link -> assertThat(link.operations).isEqualTo(run.links.getFirst().operations));
   }
 
   @ParameterizedTest
@@ -105,7 +109,8 @@ class SchedulesTest {
     ShuffledLink link = run.links.getLast();
     for (int packets = 0; packets < 60; packets += 7) {
       link.lostAfter = packets;
-      assertThatThrownBy(() -> chain.train(order(8, 0), NEVER)).isInstanceOf(ChainLostException.class);
+      assertThatThrownBy(() -> chain.train(order(8, 0), NEVER))
+          .isInstanceOf(ChainLostException.class);
 
       chain.load(run.start());
 
@@ -113,7 +118,8 @@ class SchedulesTest {
       assertThat(link.leases).isZero();
     }
     link.lostAfter = 30;
-    assertThatThrownBy(() -> chain.train(order(8, 0), NEVER)).isInstanceOf(ChainLostException.class);
+    assertThatThrownBy(() -> chain.train(order(8, 0), NEVER))
+        .isInstanceOf(ChainLostException.class);
     assertThat(link.leases).isPositive();
   }
 
@@ -128,9 +134,13 @@ class SchedulesTest {
   void theFirstStageWorksInAFixedOrder(String schedule, int stages, String expected) {
     TrainedRound _ = run.chain(stages, schedule(schedule)).train(order(2, 0), NEVER);
 
-    assertThat(run.links.getFirst().operations.getFirst().stream()
-            .filter(done -> done.kind() != Operation.Kind.END)
-            .map(done -> done.kind() == Operation.Kind.STEP ? "S" : done.kind().name().substring(0, 1) + done.number()))
+    assertThat(
+            run.links.getFirst().operations.getFirst().stream()
+                .filter(done -> done.kind() != Operation.Kind.END)
+                .map(done ->
+                    done.kind() == Operation.Kind.STEP
+                        ? "S"
+                        : done.kind().name().substring(0, 1) + done.number()))
         .containsExactly(expected.split(" ", -1));
   }
 
@@ -204,21 +214,25 @@ class SchedulesTest {
 
   @Test
   void oneStashSufficesIfAStepFillsThePipeline() {
-    assertThat(StageNeeds.of(new Stash(1), new Schedule.Position(3, 0, 8))).isEqualTo(new StageNeeds(7, 1, false, false));
+    assertThat(StageNeeds.of(new Stash(1), new Schedule.Position(3, 0, 8)))
+        .isEqualTo(new StageNeeds(7, 1, false, false));
     assertThat(StageNeeds.of(new Stash(0), new Schedule.Position(3, 0, 1)).stashes()).isEqualTo(3);
-    assertThat(StageNeeds.of(new Dsp(4), new Schedule.Position(3, 0, 1))).isEqualTo(new StageNeeds(25, 0, true, false));
+    assertThat(StageNeeds.of(new Dsp(4), new Schedule.Position(3, 0, 1)))
+        .isEqualTo(new StageNeeds(25, 0, true, false));
   }
 
   /** A schedule of a user, with a common step. */
-  private record Own(Function<Position, Integer> aheadAt, Function<Position, Integer> orderedAs) implements Schedule {
+  private record Own(Function<Position, Integer> aheadAt, Function<Position, Integer> orderedAs)
+      implements Schedule {
     @Override
     public int ahead(Position at) {
       return aheadAt.apply(at);
     }
 
     @Override
-    public Iterator<Pass> passes(Position at, Step step) {
-      return Pass.alternating(step.first(), step.end(), step.first(), step.end(), orderedAs.apply(at));
+    public Iterator<Pass> passes(Position at, Schedule.Step step) {
+      return Pass.alternating(
+          step.first(), step.end(), step.first(), step.end(), orderedAs.apply(at));
     }
 
     @Override
@@ -237,9 +251,12 @@ class SchedulesTest {
     ChainPlan plan = run.plan(3);
     Function<Schedule.Position, Integer> middle = at -> at.later() == 1 ? 2 : 0;
 
-    assertThat(ChainCheck.refusal(new Own(middle, middle), plan).orElseThrow()).endsWith("wait for each other for ever");
-    assertThat(ChainCheck.refusal(new Own(_ -> 0, Schedule.Position::later), plan).orElseThrow()).contains("gives F1", "stage 1 of 3");
-    assertThat(ChainCheck.refusal(new Own(_ -> 1, _ -> 1), plan).orElseThrow()).contains("the last stage");
+    assertThat(ChainCheck.refusal(new Own(middle, middle), plan).orElseThrow())
+        .endsWith("wait for each other for ever");
+    assertThat(ChainCheck.refusal(new Own(_ -> 0, Schedule.Position::later), plan).orElseThrow())
+        .contains("gives F1", "stage 1 of 3");
+    assertThat(ChainCheck.refusal(new Own(_ -> 1, _ -> 1), plan).orElseThrow())
+        .contains("the last stage");
     assertThat(ChainCheck.refusal(new Own(_ -> 0, _ -> 0), plan)).isEmpty();
   }
 }

@@ -1,6 +1,7 @@
 package org.estafette.algorithm.stage;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -107,7 +108,9 @@ final class ShuffledLink implements ChainLink {
         copy = lease(Math.ceilDiv(packet.bytes(), Float.BYTES));
         MemorySegment.copy(segment(sent), 0, segment(copy), 0, packet.bytes());
       }
-      routes.computeIfAbsent(new Route(from, to), _ -> new ArrayDeque<>()).add(new Packet(packet.head(), copy, packet.bytes()));
+      routes
+          .computeIfAbsent(new Route(from, to), _ -> new ArrayDeque<>())
+          .add(new Packet(packet.head(), copy, packet.bytes()));
     }
   }
 
@@ -120,7 +123,9 @@ final class ShuffledLink implements ChainLink {
     while (true) {
       List<Route> full = routes.keySet().stream().filter(route -> !queue(route).isEmpty()).toList();
       if (full.isEmpty()) {
-        assertThat(IntStream.range(0, stages.size()).anyMatch(this::advance) || routes.values().stream().anyMatch(q -> !q.isEmpty()))
+        assertThat(
+                IntStream.range(0, stages.size()).anyMatch(this::advance)
+                    || routes.values().stream().anyMatch(q -> !q.isEmpty()))
             .as("some stage can go on")
             .isTrue();
       } else if (random.nextBoolean()) {

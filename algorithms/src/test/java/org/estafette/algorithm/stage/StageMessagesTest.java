@@ -1,7 +1,8 @@
 package org.estafette.algorithm.stage;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -27,7 +28,10 @@ class StageMessagesTest {
   }
 
   private Packet packet(long chainId, long round, Message message, int elements) {
-    return new Packet(new Envelope(chainId, round, message).encode(), link.lease(elements), (long) Float.BYTES * elements);
+    return new Packet(
+        new Envelope(chainId, round, message).encode(),
+        link.lease(elements),
+        (long) Float.BYTES * elements);
   }
 
   private void assertRefused(int host, Message message, int elements, String reason) {
@@ -54,7 +58,8 @@ class StageMessagesTest {
     assertRefused(DRIVER, new Message.Put(0, new Span(0, 8)), 4, "16 bytes (expected 32)");
     assertRefused(DRIVER, new Message.Get(0, new Span(0, -1)), 1, "-1 elements");
     assertRefused(DRIVER, new Message.Tokens(1, 1, 1), 4, "outside a round");
-    assertRefused(DRIVER, new Message.Begin(new RoundShape(1, 1), 0, 5, List.of()), 1, "the same model");
+    assertRefused(
+        DRIVER, new Message.Begin(new RoundShape(1, 1), 0, 5, List.of()), 1, "the same model");
     assertRefused(plan.host(0), new Message.Get(0, new Span(0, 4)), 1, "Get");
     assertRefused(plan.host(2), new Message.Forward(0), 4, "Forward");
     assertRefused(plan.host(0), new Message.Tied(), 4, "Tied");
@@ -85,7 +90,8 @@ class StageMessagesTest {
       byte[] head = envelope.encode();
       assertThat(Envelope.decode(head)).isEqualTo(envelope);
       for (int i = 0; i < 500; i++) {
-        byte[] damaged = Arrays.copyOf(head, i % 2 == 0 ? head.length : 1 + random.nextInt(2 * head.length));
+        byte[] damaged =
+            Arrays.copyOf(head, i % 2 == 0 ? head.length : 1 + random.nextInt(2 * head.length));
         damaged[random.nextInt(damaged.length)] = (byte) random.nextInt();
         try {
           assertThat(Envelope.decode(damaged).encode()).hasSameSizeAs(damaged);
@@ -103,6 +109,7 @@ class StageMessagesTest {
     byte[] bytes = run.plan(3).encode();
 
     assertThat(ChainPlan.decode(ByteBuffer.wrap(bytes))).isEqualTo(run.plan(3));
-    assertThatThrownBy(() -> ChainPlan.decode(ByteBuffer.wrap(bytes, 0, bytes.length - 1))).isInstanceOf(IllegalArgumentException.class);
+    assertThatThrownBy(() -> ChainPlan.decode(ByteBuffer.wrap(bytes, 0, bytes.length - 1)))
+        .isInstanceOf(IllegalArgumentException.class);
   }
 }
