@@ -100,7 +100,7 @@ public final class ChainCheck {
     }
 
     long reachedUpdates() {
-      return step + (next == null && !passes.hasNext() ? 1 : 0);
+      return next == null && !passes.hasNext() ? step + 1L : step;
     }
 
     /** Does the next thing, if the other stages have come far enough. */

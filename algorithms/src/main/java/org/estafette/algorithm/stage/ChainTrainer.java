@@ -269,9 +269,17 @@ public final class ChainTrainer implements LocalTrainer {
   @Override
   public Lease finishRound(Supplier<Lease> leases) {
     Lease delta = LocalTrainer.super.finishRound(leases);
-    if (!drifts()) { // Otherwise an overlapped round would need the start to join the copies.
-      dropSharedStart();
+    if (drifts() && sharedStart != null) {
+      // An overlapped round needs the table's start to join its copies. Only that takes memory.
+      Float32Vector kept = ownStart();
+      Pages.release(kept);
+      for (Slices.Piece piece : slices.pieces(0)) {
+        if (piece.tied()) {
+          piece.whole().of(kept).copyFrom(piece.whole().of(start()));
+        }
+      }
     }
+    dropSharedStart();
     return delta;
   }
 

@@ -26,7 +26,10 @@ import org.estafette.algorithm.train.TrainedRound;
 import org.estafette.algorithm.train.TrainerOptions;
 import org.estafette.device.DeviceVector;
 import org.estafette.memory.Float32Vector;
+import org.estafette.memory.Lease;
+import org.estafette.memory.Precision;
 import org.estafette.memory.TensorSpec;
+import org.estafette.memory.VectorPool;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -191,11 +194,21 @@ class SchedulesTest {
     run.options = ChainFixture.options(new Sgd(0), 0.1, 0, 0);
     LocalTrainer chain = run.chain(3, schedule(schedule));
     LocalTrainer machine = run.machine();
+    VectorPool pool = VectorPool.unbounded("test", Precision.FLOAT32, chain.dimension());
+    try (Lease start = pool.lease()) {
+      start.vector().copyFrom(run.start());
+      start.vector().scale(2);
+      chain.loadShared(start);
+      machine.load(start.vector());
+    }
     for (int round = 0; round < 3; round++) {
       double loss = chain.train(order(1, round), NEVER).meanLoss();
 
       assertThat(loss).isCloseTo(machine.train(order(1, round), NEVER).meanLoss(), within(1e-5));
-      assertThat(distance(delta(chain), delta(machine))).isLessThan(1e-4);
+      try (Lease delta = chain.finishRound(pool::lease)) {
+        assertThat(distance(delta.vector(), delta(machine))).isLessThan(1e-4);
+      }
+      assertThat(pool.outstanding()).isZero();
       chain.startOverlap();
       machine.startOverlap();
     }
