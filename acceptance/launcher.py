@@ -64,6 +64,11 @@ class Command:
         assert status in (None, self.process.returncode), f"expected status {status}: {self}"
         return self
 
+    def peak_memory(self) -> int:
+        """The most bytes that were resident in it so far, with pages of files."""
+        status = Path(f"/proc/{self.process.pid}/status").read_text()
+        return 1024 * int(status.split("VmHWM:")[1].split()[0])
+
     def signal(self, number: int) -> None:
         """Signals the command and its children, as a terminal does on Ctrl+C."""
         with contextlib.suppress(ProcessLookupError):

@@ -18,6 +18,7 @@ from pathlib import Path
 
 import delay_line
 from launcher import Estafette
+from memory_limit import MemoryLimit
 
 LAN = "10.77.0"
 #: The bridge's own address. As the default route it swallows what is meant for other networks.
@@ -163,6 +164,7 @@ class Network:
         self._namespaces: list[Namespace] = []
         self._helpers: list[subprocess.Popen[bytes]] = []
         self._machines: list[Machine] = []
+        self._limits: list[MemoryLimit] = []
         self._hub = self._add_namespace("hub")
         self._hub.forward(False)
         self._hub.run("ip link add bridge up type bridge")
@@ -170,12 +172,13 @@ class Network:
 
     def add(
         self, name: str, *, behind_router: bool = False, link: Link | None = None,
-        models: bool = False, core: int | None = None,
+        models: bool = False, core: int | None = None, memory: int | None = None,
     ) -> Machine:
         """The n-th machine, or its router, has the address 10.77.0.n.
 
         models: whether it has this computer's Hugging Face cache. No machine reaches the hub.
         core: the only core that it computes on.
+        memory: the bytes that all its processes may use together.
         """
         number = len(self._machines) + 1
         router = self._add_namespace(f"{number}-router") if behind_router else None
@@ -189,7 +192,10 @@ class Network:
             (disk / "home" / jdks.name).symlink_to(jdks)
         boot = ["unshare", "--mount", "--uts", "sh", "-c", _BOOT, "sh", str(disk)]
         holder = self._start_helper([*own.prefix(), *boot], disk)
+        if memory:
+            self._limits.append(MemoryLimit(memory))
         prefix = [
+            *(self._limits[-1].prefix() if memory else []),
             *([] if core is None else ["taskset", "--cpu-list", str(core)]),
             "nsenter", f"--target={holder}", "--mount", "--net", "--uts", "--wd",
             "env", *_environment(disk / "home", models),
@@ -229,6 +235,8 @@ class Network:
     def close(self) -> None:
         for machine in self._machines:
             machine.close()
+        for limit in self._limits:
+            limit.close()
         for helper in self._helpers:
             helper.communicate()
         for namespace in self._namespaces:

@@ -14,6 +14,7 @@ ALLOWED = [
     ("TiledProductTest", "needs AVX-512", "needs a processor with AVX-512"),
     ("", "no IPv6 here", "needs IPv6 on the loopback interface"),
     ("", "root may read everything", "needs a file that cannot be read, and root reads all"),
+    ("test_stages", "control group", "needs the right to limit the memory of its processes"),
     ("CifarReaderTest", "CIFAR-10 is not there", "needs a data set of 160 MB"),
 ]
 
