@@ -20,6 +20,7 @@ import org.estafette.actor.control.EventLog;
 import org.estafette.actor.discovery.PortInUseException;
 import org.estafette.actor.files.FileSource;
 import org.estafette.actor.gateway.Gateway;
+import org.estafette.actor.host.Hosts;
 import org.estafette.actor.https.HttpsPort;
 import org.estafette.actor.https.PortLimits;
 import org.estafette.actor.https.Services;
@@ -48,6 +49,7 @@ final class GatewayRole extends Role {
 
   private final RunConfig config;
   private final TensorPort tensors;
+  private final Hosts hosts;
   private final FileSource files;
   private final CompletableFuture<RunResult> result;
   private final CompletableFuture<Serving> serving = new CompletableFuture<>();
@@ -67,9 +69,14 @@ final class GatewayRole extends Role {
    * @param result of the run; it fails if the gateway cannot be opened
    */
   GatewayRole(
-      RunConfig config, TensorPort tensors, FileSource files, CompletableFuture<RunResult> result) {
+      RunConfig config,
+      TensorPort tensors,
+      Hosts hosts,
+      FileSource files,
+      CompletableFuture<RunResult> result) {
     this.config = config;
     this.tensors = tensors;
+    this.hosts = hosts;
     this.files = files;
     this.result = result;
   }
@@ -137,7 +144,8 @@ final class GatewayRole extends Role {
     }
     Serving here = serving.resultNow();
     Gateway guests =
-        new Gateway(here.system(), here.run(), tensors, server, admitted::valid, Gateway.TICK);
+        new Gateway(
+            here.system(), here.run(), tensors, server, hosts::tell, admitted::valid, Gateway.TICK);
     Map<String, Services.Call> calls = new HashMap<>(DirectCalls.of(config, here.run()));
     calls.put(Gateway.DESCRIBE, (caller, request) -> guests.describe());
     Services services = new Services(calls, files, guests::accept);

@@ -106,7 +106,7 @@ final class ServerRole extends Role {
                 result.completeExceptionally(
                     new ChannelException("the tensor channel ended: " + why, null)));
     this.hosts = new Hosts(port);
-    this.gateway = new GatewayRole(config, port, files, result);
+    this.gateway = new GatewayRole(config, port, hosts, files, result);
   }
 
   @Override

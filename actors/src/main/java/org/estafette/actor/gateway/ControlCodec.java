@@ -20,6 +20,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.estafette.actor.protocol.ControlMessage;
+import org.estafette.actor.protocol.HostMessage;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.algorithm.KeyMessage;
@@ -44,21 +45,24 @@ public final class ControlCodec {
           .disable(SerializationFeature.FAIL_ON_EMPTY_BEANS)
           .build();
 
-  /** What a guest may send: what its workers say about their own slots. */
+  /** What a guest may send: what its workers say about their own slots, and its hosts. */
   public static final ControlCodec FROM_GUEST =
       new ControlCodec(
           Stream.of(
                   records(LinkMessage.FromGuest.class),
                   records(ServerMessage.class).filter(Sender::isNamedIn),
+                  records(HostMessage.FromHost.class),
                   Stream.<Class<?>>of(ServerMessage.NodeFailed.class))
               .flatMap(Function.identity()));
 
   /** What the gateway sends. */
   public static final ControlCodec FROM_GATEWAY =
       new ControlCodec(
-          Stream.concat(
-              records(LinkMessage.FromGateway.class),
-              records(WorkerMessage.class).filter(c -> c != WorkerMessage.LiveWorkers.class)));
+          Stream.of(
+                  records(LinkMessage.FromGateway.class),
+                  records(WorkerMessage.class).filter(c -> c != WorkerMessage.LiveWorkers.class),
+                  records(HostMessage.ToHost.class))
+              .flatMap(Function.identity()));
 
   private final Map<String, Class<?>> byName;
 

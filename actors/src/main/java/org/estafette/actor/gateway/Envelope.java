@@ -3,8 +3,8 @@ package org.estafette.actor.gateway;
 /**
  * A control message on a link.
  *
- * @param worker the guest's number for the worker that it concerns; 0 if it concerns none, or names
- *     the worker by its slot
+ * @param worker the guest's number for the worker or host that it concerns; 0 if it concerns none,
+ *     or names the worker by its slot
  */
 public record Envelope(int worker, Object message) {
   static Envelope of(Object message) {

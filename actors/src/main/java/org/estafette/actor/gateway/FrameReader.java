@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.zip.CRC32C;
 import org.estafette.actor.https.MessageSocket;
+import org.estafette.actor.transport.PacketFrames;
 import org.estafette.actor.wire.UpdateCodec;
 import org.estafette.channel.ChannelListener;
 import org.estafette.channel.DropReason;
@@ -21,6 +22,9 @@ public final class FrameReader {
   private static final Duration POLL = Duration.ofMillis(2);
   private static final long LEASE_TIMEOUT = TimeUnit.SECONDS.toNanos(60);
   private static final long LONG_FRAME = TimeUnit.SECONDS.toNanos(1);
+
+  private static final int MAX_META_BYTES =
+      Math.max(UpdateCodec.MAX_BYTES, PacketFrames.MAX_META_BYTES);
 
   private final MessageSocket socket;
   private final Receiver receiver;
@@ -55,14 +59,14 @@ public final class FrameReader {
       return;
     }
     int metaBytes = first.remaining() - FrameWriter.HEADER_BYTES;
-    if (metaBytes < 0 || metaBytes > UpdateCodec.MAX_BYTES) {
+    if (metaBytes < 0 || metaBytes > MAX_META_BYTES) {
       throw new ProtocolException(
           "a frame begins with "
               + first.remaining()
               + " bytes (expected "
               + FrameWriter.HEADER_BYTES
               + " to "
-              + (FrameWriter.HEADER_BYTES + UpdateCodec.MAX_BYTES)
+              + (FrameWriter.HEADER_BYTES + MAX_META_BYTES)
               + ")");
     }
     checksum.reset();

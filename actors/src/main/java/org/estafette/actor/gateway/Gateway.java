@@ -2,6 +2,8 @@ package org.estafette.actor.gateway;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.Props;
 import java.io.IOException;
 import java.net.ProtocolException;
 import java.time.Duration;
@@ -22,6 +24,7 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.estafette.actor.https.Caller;
 import org.estafette.actor.https.MessageSocket;
+import org.estafette.actor.protocol.HostMessage;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
@@ -61,6 +64,7 @@ public final class Gateway implements AutoCloseable {
   private final TensorPort port;
   private final Predicate<String> valid;
   private final Duration tick;
+  private final Consumer<HostMessage.ToCoordinator> hosts;
   private final Host host = new Host();
   private final Map<String, CompletableFuture<MessageSocket>> tickets = new ConcurrentHashMap<>();
   private final Map<String, GuestSession> sessions = new ConcurrentHashMap<>();
@@ -68,8 +72,20 @@ public final class Gateway implements AutoCloseable {
   private volatile List<String> standbys = List.of();
   private volatile boolean closed;
 
+  /** A gateway whose guests can only be workers. */
+  public Gateway(
+      ActorSystem<?> system,
+      RunDescription run,
+      TensorPort port,
+      CompletableFuture<ActorRef<ServerMessage>> server,
+      Predicate<String> valid,
+      Duration tick) {
+    this(system, run, port, server, message -> {}, valid, tick);
+  }
+
   /**
    * @param server the run's actor, once it has started
+   * @param hosts takes the messages of the guests' hosts
    * @param valid whether the invitation with this id still holds
    * @param tick see {@link #TICK}
    */
@@ -78,8 +94,10 @@ public final class Gateway implements AutoCloseable {
       RunDescription run,
       TensorPort port,
       CompletableFuture<ActorRef<ServerMessage>> server,
+      Consumer<HostMessage.ToCoordinator> hosts,
       Predicate<String> valid,
       Duration tick) {
+    this.hosts = hosts;
     this.system = system;
     this.run = run;
     this.port = port;
@@ -247,6 +265,20 @@ public final class Gateway implements AutoCloseable {
     }
 
     @Override
+    public void tell(HostMessage.ToCoordinator message) {
+      hosts.accept(message);
+    }
+
+    @Override
+    public ActorRef<Object> spawn(Behavior<Object> behavior, String key) {
+      return system.systemActorOf(behavior, standInName(key), Props.empty());
+    }
+
+    private static String standInName(String key) {
+      return "guest-" + STAND_INS.incrementAndGet() + "-" + key;
+    }
+
+    @Override
     public boolean valid(String invitation) {
       return valid.test(invitation);
     }
@@ -259,7 +291,7 @@ public final class Gateway implements AutoCloseable {
       }
       keys.add(key);
       live++;
-      return new StandIn(system, "guest-" + STAND_INS.incrementAndGet() + "-" + key, key, forward);
+      return new StandIn(system, standInName(key), key, forward);
     }
 
     @Override

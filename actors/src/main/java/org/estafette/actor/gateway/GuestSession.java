@@ -1,5 +1,7 @@
 package org.estafette.actor.gateway;
 
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
 import java.net.ProtocolException;
 import java.time.Duration;
 import java.util.Map;
@@ -8,9 +10,11 @@ import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.estafette.actor.https.MessageSocket;
+import org.estafette.actor.protocol.HostMessage;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.actor.transport.GuestRoutes;
+import org.estafette.actor.transport.PacketFrames;
 import org.estafette.actor.transport.TensorPort;
 import org.estafette.algorithm.PeerId;
 import org.estafette.channel.ChannelListener;
@@ -21,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The gateway's end of one guest's link. It keeps a {@link StandIn} for each of the guest's
  * workers, and lets the guest speak for these alone, and only to the run's actor and the live
- * workers.
+ * workers. {@link GuestHosts} does the same for its hosts.
  */
 final class GuestSession implements Link.Side {
   /** Workers of one guest. */
@@ -35,6 +39,7 @@ final class GuestSession implements Link.Side {
   private final Link link;
   private final Endpoint endpoint;
   private final ChannelListener frames;
+  private final GuestHosts hosts;
   private final Map<Integer, StandIn> standIns = new ConcurrentHashMap<>();
 
   /** The live workers of a run without a server, by slot. */
@@ -52,6 +57,12 @@ final class GuestSession implements Link.Side {
 
     /** Sends a message to the run's actor. */
     void tell(ServerMessage message);
+
+    /** Sends a message to the coordinator's end of the hosts. */
+    void tell(HostMessage.ToCoordinator message);
+
+    /** Starts an actor that stands in for the host with that key. */
+    ActorRef<Object> spawn(Behavior<Object> behavior, String key);
 
     /** Whether that invitation still holds. */
     boolean valid(String invitation);
@@ -85,6 +96,7 @@ final class GuestSession implements Link.Side {
     GuestRoutes routes = host.port().guests();
     this.endpoint = routes.add(link);
     this.frames = routes.listener(this::destination);
+    this.hosts = new GuestHosts(host, endpoint, link::tell);
   }
 
   void start() {
@@ -133,7 +145,23 @@ final class GuestSession implements Link.Side {
     }
     switch (envelope.message()) {
       case LinkMessage.Enrol m -> enrol(envelope.worker(), m);
-      case LinkMessage.WorkerEnded m -> stop(standIns.remove(envelope.worker()));
+      case LinkMessage.EnrolHost m -> {
+        checkKey(m.key(), "host");
+        if (!hosts.enrol(envelope.worker(), m)) {
+          refuse(
+              "it has more than " + GuestHosts.MAX_HOSTS + " hosts (expected fewer for a guest)",
+              true);
+        }
+      }
+      case HostMessage.FromHost m -> {
+        if (hosts.has(m.host())) {
+          host.tell(m);
+        }
+      }
+      case LinkMessage.WorkerEnded m -> {
+        stop(standIns.remove(envelope.worker()));
+        hosts.ended(envelope.worker());
+      }
       case LinkMessage.ToNeighbour m -> {
         WorkerMessage.Address to = peers.get(m.slot());
         if (to != null && speaksFor(Sender.of(m.pull()))) {
@@ -157,10 +185,14 @@ final class GuestSession implements Link.Side {
     }
   }
 
-  private void enrol(int worker, LinkMessage.Enrol m) throws ProtocolException {
-    if (!m.key().matches(Pattern.quote(node) + "(-[0-9]{1,3})?")) {
-      throw new ProtocolException("a worker's key is not that of its node");
+  private void checkKey(String key, String whose) throws ProtocolException {
+    if (!key.matches(Pattern.quote(node) + "(-[0-9]{1,3})?")) {
+      throw new ProtocolException("a " + whose + "'s key is not that of its node");
     }
+  }
+
+  private void enrol(int worker, LinkMessage.Enrol m) throws ProtocolException {
+    checkKey(m.key(), "worker");
     StandIn standIn = standIns.get(worker);
     if (standIn == null) {
       if (standIns.size() >= MAX_WORKERS) {
@@ -185,10 +217,16 @@ final class GuestSession implements Link.Side {
 
   @Override
   public @Nullable ChannelListener of(FrameHeader header, long bytes) throws ProtocolException {
-    long most = host.port().maxPayloadBytes();
+    long most = host.port().maxPayloadBytes(header);
     if (bytes > most) {
       throw new ProtocolException(
           "a frame has " + bytes + " bytes (expected at most " + most + ")");
+    }
+    if (PacketFrames.is(header)) {
+      // The port drops it unless its destination is live.
+      return header.run() == host.run() && hosts.has(PacketFrames.host(header.sender()))
+          ? frames
+          : null;
     }
     boolean known = header.destination() == PeerId.SERVER.slot() || destination(header) != null;
     return header.run() == host.run() && known && speaksFor(Sender.of(header)) ? frames : null;
@@ -241,6 +279,7 @@ final class GuestSession implements Link.Side {
       stop(standIn);
     }
     standIns.clear();
+    hosts.lost(why);
     host.port().guests().remove(endpoint);
   }
 

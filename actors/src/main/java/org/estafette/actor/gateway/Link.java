@@ -11,10 +11,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.estafette.actor.https.MessageSocket;
 import org.estafette.actor.transport.Frame;
+import org.estafette.actor.transport.PacketFrames;
 import org.estafette.actor.transport.Tunnel;
 import org.estafette.channel.SendOutcome;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +47,10 @@ final class Link implements Tunnel {
   private final BlockingQueue<byte[]> messages = new LinkedBlockingQueue<>();
   private final AtomicLong queuedBytes = new AtomicLong();
   private final BlockingQueue<Frame> frames = new LinkedBlockingQueue<>();
+
+  /** Those of the frames that belong to packets. Their senders bound them, and not this link. */
+  private final AtomicInteger ofPackets = new AtomicInteger();
+
   private final List<Thread> threads = new CopyOnWriteArrayList<>();
   private final CompletableFuture<String> ended = new CompletableFuture<>();
 
@@ -64,7 +70,7 @@ final class Link implements Tunnel {
      */
     void received(Envelope envelope) throws ProtocolException;
 
-    /** How many frames may wait to be sent. */
+    /** How many frames of updates may wait to be sent. */
     int maxFrames();
 
     /** Called once in each tick. */
@@ -145,7 +151,7 @@ final class Link implements Tunnel {
   }
 
   private void writeFrame(FrameWriter writer) throws IOException, InterruptedException {
-    Frame frame = frames.poll(tick.toNanos(), TimeUnit.NANOSECONDS);
+    Frame frame = taken(frames.poll(tick.toNanos(), TimeUnit.NANOSECONDS));
     if (frame == null) {
       writer.heartbeat();
       return;
@@ -190,7 +196,9 @@ final class Link implements Tunnel {
 
   @Override
   public void send(Frame frame) {
-    if (frames.size() >= side.maxFrames()) {
+    if (PacketFrames.is(frame.header())) {
+      ofPackets.incrementAndGet();
+    } else if (frames.size() - ofPackets.get() >= side.maxFrames()) {
       frame.finish(SendOutcome.QUEUE_FULL, "");
       return;
     }
@@ -219,6 +227,13 @@ final class Link implements Tunnel {
       messages.clear();
       dropFrames();
     }
+  }
+
+  private @Nullable Frame taken(@Nullable Frame frame) {
+    if (frame != null && PacketFrames.is(frame.header())) {
+      ofPackets.decrementAndGet();
+    }
+    return frame;
   }
 
   private void dropFrames() {

@@ -1,6 +1,9 @@
 package org.estafette.actor.gateway;
 
 import java.util.List;
+import org.estafette.actor.protocol.HostMessage;
+import org.estafette.actor.protocol.HostOffer;
+import org.estafette.actor.protocol.HostPurpose;
 import org.estafette.actor.protocol.NodeFacts;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +45,12 @@ sealed interface LinkMessage {
   /** {@link ServerMessage.Register} without the addresses, which the gateway supplies. */
   record Enrol(String key, boolean wantsModel, @Nullable NodeFacts facts) implements FromGuest {}
 
-  /** A worker's actor has stopped. */
+  /** {@link HostMessage.RegisterHost} without the addresses, which the gateway supplies. */
+  record EnrolHost(
+      String key, HostPurpose purpose, NodeFacts facts, HostOffer offer, int number, long sentBytes)
+      implements FromGuest {}
+
+  /** The actor of a worker or of a host has stopped. */
   record WorkerEnded() implements FromGuest {}
 
   /** A pull for the worker in that slot. */

@@ -15,10 +15,12 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.estafette.actor.https.MessageSocket;
+import org.estafette.actor.protocol.HostMessage;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.actor.transport.Frame;
+import org.estafette.actor.transport.PacketFrames;
 import org.estafette.actor.transport.TensorPort;
 import org.estafette.channel.ChannelListener;
 import org.estafette.channel.FrameHeader;
@@ -27,8 +29,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A guest's end of one link, and the actor that stands for the run's actor while the link lasts.
- * Workers find it through their receptionist, and so register again after each new link, exactly as
- * they do after a failover.
+ * Workers and hosts find it through their receptionist, and so register again after each new link,
+ * exactly as they do after a failover.
  */
 final class RunProxy implements Link.Side {
   /** As many as a member's channel queues at most. */
@@ -46,6 +48,7 @@ final class RunProxy implements Link.Side {
   private final Map<Integer, ActorRef<WorkerMessage>> workers = new HashMap<>();
   private final Map<ActorRef<WorkerMessage>, Integer> numbers = new HashMap<>();
   private final Map<Integer, ActorRef<WorkerMessage>> neighbours = new HashMap<>();
+  private final Map<ActorRef<HostMessage.ToHost>, Integer> hosts = new HashMap<>();
   private int lastNumber;
 
   /** What a proxy needs from the guest. */
@@ -60,6 +63,8 @@ final class RunProxy implements Link.Side {
   }
 
   private record WorkerStopped(ActorRef<WorkerMessage> worker) {}
+
+  private record HostStopped(ActorRef<HostMessage.ToHost> host) {}
 
   private record LinkEnded() {}
 
@@ -91,7 +96,7 @@ final class RunProxy implements Link.Side {
 
   /** Sends a frame, unless the gateway would not know its sender. */
   void send(Frame frame) {
-    if (registered.contains(Sender.of(frame.header()))) {
+    if (PacketFrames.is(frame.header()) || registered.contains(Sender.of(frame.header()))) {
       link.send(frame);
     } else {
       frame.finish(SendOutcome.PEER_LOST, "the worker has not registered again yet");
@@ -102,12 +107,21 @@ final class RunProxy implements Link.Side {
     ActorRef<Receptionist.Command> receptionist = context.getSystem().receptionist();
     ActorRef<ServerMessage> self = context.getSelf().narrow();
     receptionist.tell(Receptionist.register(ServerMessage.KEY, self));
+    receptionist.tell(Receptionist.register(HostMessage.KEY, context.getSelf().narrow()));
     return Behaviors.receiveMessage(message -> {
       switch (message) {
         case LinkEnded m -> {
           return Behaviors.stopped();
         }
-        case Envelope m -> toWorker(context, m);
+        case Envelope m -> {
+          toWorker(context, m);
+          toHost(m);
+        }
+        case HostMessage.RegisterHost m -> enrol(context, m);
+        case HostStopped m -> {
+          int number = Objects.requireNonNull(hosts.remove(m.host()));
+          link.tell(new Envelope(number, new LinkMessage.WorkerEnded()));
+        }
         case ServerMessage.Register m -> enrol(context, m);
         case WorkerStopped m -> {
           int number = Objects.requireNonNull(numbers.remove(m.worker()));
@@ -130,6 +144,31 @@ final class RunProxy implements Link.Side {
       context.watchWith(m.worker(), new WorkerStopped(m.worker()));
     }
     link.tell(new Envelope(number, new LinkMessage.Enrol(m.key(), m.wantsModel(), m.facts())));
+  }
+
+  private void enrol(ActorContext<Object> context, HostMessage.RegisterHost m) {
+    Integer number = hosts.get(m.actor());
+    if (number == null) {
+      number = ++lastNumber;
+      hosts.put(m.actor(), number);
+      context.watchWith(m.actor(), new HostStopped(m.actor()));
+    }
+    link.tell(
+        new Envelope(
+            number,
+            new LinkMessage.EnrolHost(
+                m.key(), m.purpose(), m.facts(), m.offer(), m.number(), m.sentBytes())));
+  }
+
+  private void toHost(Envelope envelope) {
+    hosts.forEach((host, number) -> {
+      if (envelope.message() instanceof LinkMessage.Ended m) {
+        host.tell(new HostMessage.HostRunOver(m.reason()));
+      } else if (number == envelope.worker()
+          && envelope.message() instanceof HostMessage.ToHost m) {
+        host.tell(m);
+      }
+    });
   }
 
   private void toWorker(ActorContext<Object> context, Envelope envelope) {
@@ -191,6 +230,8 @@ final class RunProxy implements Link.Side {
   public void received(Envelope envelope) {
     if (envelope.worker() == 0 || envelope.message() instanceof WorkerMessage.RunOver) {
       owner.heard(envelope.message());
+    } else if (envelope.message() instanceof HostMessage.HostRunOver m) {
+      owner.heard(new WorkerMessage.RunOver(m.reason()));
     }
     actor.tell(envelope);
     if (envelope.message() instanceof LinkMessage.Last) {
@@ -201,9 +242,13 @@ final class RunProxy implements Link.Side {
   @Override
   public @Nullable ChannelListener of(FrameHeader header, long bytes) throws ProtocolException {
     TensorPort port = owner.port();
-    if (port != null && bytes > port.maxPayloadBytes()) {
+    if (port != null && bytes > port.maxPayloadBytes(header)) {
       throw new ProtocolException(
-          "a frame has " + bytes + " bytes (expected at most " + port.maxPayloadBytes() + ")");
+          "a frame has "
+              + bytes
+              + " bytes (expected at most "
+              + port.maxPayloadBytes(header)
+              + ")");
     }
     return port == null ? null : port.fromGateway();
   }

@@ -189,9 +189,14 @@ public final class TensorPort implements AutoCloseable {
     return (MemberCarrier) carrier;
   }
 
-  /** The longest payload of a frame. */
+  /** The longest payload of an update's frame. */
   public long maxPayloadBytes() {
     return payloads.plainBytes();
+  }
+
+  /** The longest payload of a frame with that header, which may be for a host. */
+  public long maxPayloadBytes(FrameHeader header) {
+    return PacketFrames.is(header) ? PacketFrames.MAX_BYTES : maxPayloadBytes();
   }
 
   /** The faults that are applied at this node; null if the run allows none. */
