@@ -64,10 +64,23 @@ final class Download {
    * @throws ConfigException if trying again cannot help
    */
   void run(@Nullable Path similar) throws IOException {
+    if (!run(similar, null)) {
+      notices.accept("  files     the " + part.label + " is in the cache " + cache.folder());
+    }
+  }
+
+  /**
+   * The same for one of several entries, of whose progress the caller tells.
+   *
+   * @return whether anything had to be fetched
+   */
+  boolean runWith(FetchProgress progress) throws IOException {
+    return run(null, progress);
+  }
+
+  private boolean run(@Nullable Path similar, @Nullable FetchProgress shared) throws IOException {
     try {
-      if (entry.isComplete(listed) || !complete(similar)) {
-        notices.accept("  files     the " + part.label + " is in the cache " + cache.folder());
-      }
+      return !entry.isComplete(listed) && complete(similar, shared);
     } catch (UncheckedIOException e) {
       Retries.checkInterrupt();
       throw cache.unusable(Objects.requireNonNull(e.getCause()));
@@ -83,7 +96,7 @@ final class Download {
   }
 
   /** Returns whether anything had to be fetched. */
-  private boolean complete(@Nullable Path similar) throws IOException {
+  private boolean complete(@Nullable Path similar, @Nullable FetchProgress shared) throws IOException {
     String waiting = "  files     waiting for another node that fetches the " + part.label;
     try (Flock _ = entry.lockForWriting(() -> notices.accept(waiting))) {
       if (entry.isComplete(listed)) {
@@ -97,7 +110,9 @@ final class Download {
           bytes += Math.max(0, file(index).size() - entry.partial(index).toFile().length());
         }
       }
-      if (!missing.isEmpty()) {
+      if (shared != null) {
+        fetch(new ConcurrentLinkedQueue<>(missing), shared);
+      } else if (!missing.isEmpty()) {
         FetchProgress progress =
             new FetchProgress(
                 part, listed.bytes(), listed.bytes() - bytes, notices, System::nanoTime);

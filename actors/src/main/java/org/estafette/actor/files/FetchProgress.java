@@ -20,7 +20,11 @@ final class FetchProgress {
    * @param before the bytes of {@code total} that are there already
    */
   FetchProgress(Part part, long total, long before, Consumer<String> notices, LongSupplier clock) {
-    this.what = "the " + part.label;
+    this("the " + part.label, total, before, notices, clock);
+  }
+
+  FetchProgress(String what, long total, long before, Consumer<String> notices, LongSupplier clock) {
+    this.what = what;
     this.total = total;
     this.before = before;
     this.notices = notices;

@@ -21,7 +21,7 @@ public final class FileManifest {
   private static final int MAX_PARTS = 32;
   private static final int MAX_MESSAGE = 300;
 
-  private static final ObjectMapper JSON =
+  static final ObjectMapper JSON =
       JsonMapper.builder()
           .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
           .enable(
@@ -68,15 +68,20 @@ public final class FileManifest {
    * @throws IllegalArgumentException if it is no valid manifest; the message is safe to print
    */
   public static FileManifest parse(byte[] json) {
+    return new FileManifest(parse(json, Content.class));
+  }
+
+  /** The same for another list that the coordinator serves. */
+  static <T> T parse(byte[] json, Class<T> type) {
     if (json.length > MAX_BYTES) {
       throw new IllegalArgumentException("more than " + MAX_BYTES + " bytes");
     }
     try {
-      Content content = JSON.readValue(json, Content.class);
+      T content = JSON.readValue(json, type);
       if (content == null) {
         throw new IllegalArgumentException("null (expected an object)");
       }
-      return new FileManifest(content);
+      return content;
     } catch (IOException e) {
       String why =
           e.getCause() instanceof IllegalArgumentException invalid

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record NodeFiles(RunConfig config, @Nullable RunData run, Runnable release) {
   /** A longer silence ends this attempt to join; the next one goes on with what has arrived. */
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  static final Duration PATIENCE = Duration.ofSeconds(60);
 
   /** Whether the node trains on data of its own. */
   public boolean ownData() {

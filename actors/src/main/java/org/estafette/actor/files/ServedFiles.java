@@ -22,6 +22,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.files.ListedPart.Offer;
+import org.estafette.actor.run.ConfiguredStages;
 import org.estafette.actor.run.RunData;
 import org.estafette.actor.run.TrainingParts;
 import org.estafette.format.model.KnownDigests;
@@ -53,6 +54,7 @@ public final class ServedFiles implements FileSource, AutoCloseable {
 
   private final RunConfig config;
   private final RunData data;
+  private final ServedStages stages;
   private final List<Path> secretPlaces = new ArrayList<>();
   private final Map<Part, LocalFiles> parts = new EnumMap<>(Part.class);
   private final List<ListedPart> unlisted = new ArrayList<>();
@@ -68,11 +70,21 @@ public final class ServedFiles implements FileSource, AutoCloseable {
    * @param folder the run's, of which nothing is served as data
    */
   public static ServedFiles of(TrainingParts parts, Path folder) {
+    ServedStages stages =
+        new ServedStages(
+            () -> parts.stages().map(ConfiguredStages::facts),
+            () -> parts.stages().flatMap(ConfiguredStages::base));
     return new ServedFiles(
-        parts.config(), parts.model().needsReference(), RunData.of(parts), folder);
+        parts.config(), parts.model().needsReference(), RunData.of(parts), folder, stages);
   }
 
   ServedFiles(RunConfig config, boolean reference, RunData data, Path folder) {
+    this(config, reference, data, folder, ServedStages.none());
+  }
+
+  private ServedFiles(
+      RunConfig config, boolean reference, RunData data, Path folder, ServedStages stages) {
+    this.stages = stages;
     this.config = config;
     this.data = data;
     secretPlaces.add(folder);
@@ -123,6 +135,10 @@ public final class ServedFiles implements FileSource, AutoCloseable {
 
   @Override
   public InputStream open(String sha256, long from) throws IOException {
+    InputStream ofStages = stages.open(sha256, from);
+    if (ofStages != null) {
+      return ofStages;
+    }
     Index ready = await();
     if (ready == null) {
       throw new IOException("the coordinator is still reading its files");
@@ -264,6 +280,7 @@ public final class ServedFiles implements FileSource, AutoCloseable {
   /** Stops computing digests. */
   @Override
   public synchronized void close() {
+    stages.close();
     index.completeExceptionally(new IOException("the run is over"));
     if (reader != null) {
       reader.interrupt();
