@@ -10,6 +10,7 @@ import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.run.Placement;
 import org.estafette.actor.run.Saving;
+import org.estafette.actor.run.StageRules;
 import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.run.WorkerChoice;
 import org.estafette.actor.session.OpenedRun;
@@ -93,7 +94,8 @@ final class MachineSetup {
   private void choose() {
     options.set = typed;
     RunConfig first = options.read(null);
-    open = local && ConfigReader.isUnset(first, "workers.count");
+    StageRules.check(first);
+    open = (local || first.stages().fixed()) && ConfigReader.isUnset(first, "workers.count");
     List<String> set = new ArrayList<>(typed);
     int workers = first.workers().count();
     if (open) {
@@ -150,7 +152,7 @@ final class MachineSetup {
                       moreJvms,
                       Saving.allowed(config, open, fresh, options::userSets),
                       Placement.possible(config, fresh)));
-      if (parts.threads().workers() == workers) {
+      if (parts.localStages().isPresent() || parts.threads().workers() == workers) {
         run = run.with(parts);
         return parts;
       }

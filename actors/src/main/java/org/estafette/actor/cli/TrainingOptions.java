@@ -290,6 +290,17 @@ final class TrainingOptions {
    * @param recorded that of the run to be resumed; null for a new run
    */
   RunConfig read(@Nullable Path recorded) {
+    RunConfig config = readWithDefaults(recorded);
+    String usual = defaults.get("inner.optimizer");
+    String ofSchedule = config.stages().optimizer().orElse(usual);
+    if (usual == null || usual.equals(ofSchedule)) {
+      return config;
+    }
+    defaults.put("inner.optimizer", ofSchedule);
+    return readWithDefaults(recorded);
+  }
+
+  private RunConfig readWithDefaults(@Nullable Path recorded) {
     Map<String, String> own = new LinkedHashMap<>(defaults);
     for (Path file : new Path[] {conf, recorded}) {
       own.keySet().removeIf(key -> file != null && ConfigReader.sets(file, key));

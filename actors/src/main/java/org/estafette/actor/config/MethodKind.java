@@ -37,6 +37,7 @@ import org.estafette.algorithm.peer.PeerProvider;
 import org.estafette.algorithm.robust.Aggregation;
 import org.estafette.algorithm.robust.AggregationProvider;
 import org.estafette.algorithm.schedule.LearningRateProvider;
+import org.estafette.algorithm.stage.ScheduleProvider;
 import org.estafette.algorithm.train.DataTransformProvider;
 import org.estafette.algorithm.train.GradientSource;
 import org.estafette.algorithm.train.InnerOptimizerProvider;
@@ -147,6 +148,10 @@ public final class MethodKind<P extends MethodProvider> {
           ShardChoiceProvider.class,
           new Alternative<>(ShardChoice.class, choice -> options -> choice));
 
+  /** Schedules of stages: in which order each makes its passes and updates. */
+  public static final MethodKind<ScheduleProvider> STAGE_SCHEDULE =
+      new MethodKind<>("stages.schedule", ScheduleProvider.class);
+
   /** Mailbox policies. Unlike other methods, each has its own section of options. */
   public static final Methods<MailboxProvider> MAILBOXES = Methods.of(MailboxProvider.class);
 
@@ -170,7 +175,8 @@ public final class MethodKind<P extends MethodProvider> {
           PARTITION,
           ORDER,
           TRANSFORM,
-          SHARD_CHOICE);
+          SHARD_CHOICE,
+          STAGE_SCHEDULE);
 
   /**
    * Another interface that users' classes may implement.

@@ -156,7 +156,7 @@ public record RunConfig(
         LossSection.read(v, strategy),
         ScheduleSection.read(v, strategy),
         ModelSection.read(v, strategy),
-        StagesSection.read(v),
+        StagesSection.read(v, strategy),
         DataSection.read(v, strategy),
         FilesSection.read(v),
         MailboxSection.read(v),

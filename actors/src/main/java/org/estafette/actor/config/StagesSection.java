@@ -5,7 +5,9 @@ import java.util.List;
 import java.util.Optional;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.Range;
+import org.estafette.algorithm.method.StrategyKind;
 import org.estafette.algorithm.model.LayerRange;
+import org.estafette.algorithm.stage.ScheduleProvider;
 
 /**
  * {@code estafette.stages}.
@@ -15,7 +17,11 @@ import org.estafette.algorithm.model.LayerRange;
  * @param microBatch sequences that pass through a chain together; 0 to choose them
  */
 public record StagesSection(
-    int count, List<LayerRange> layers, int microBatch, Activations activations) {
+    int count,
+    List<LayerRange> layers,
+    MethodChoice schedule,
+    int microBatch,
+    Activations activations) {
   /** The longest chain. */
   public static final int MOST = 64;
 
@@ -67,9 +73,12 @@ public record StagesSection(
   static final Keys KEYS =
       new Keys()
           .section("stages", "A model whose layers are divided over machines (docs/stages.md).")
-          .add(COUNT, LAYERS, MICRO_BATCH, ACTIVATIONS);
+          .add(COUNT, LAYERS)
+          .method(
+              MethodKind.STAGE_SCHEDULE, "flush", "The order of each stage's passes and updates.")
+          .add(MICRO_BATCH, ACTIVATIONS);
 
-  static StagesSection read(SectionReader v) {
+  static StagesSection read(SectionReader v, StrategyKind strategy) {
     List<LayerRange> ranges = new ArrayList<>();
     for (int size : v.get(LAYERS)) {
       int first = ranges.isEmpty() ? 0 : ranges.getLast().end();
@@ -85,6 +94,7 @@ public record StagesSection(
     return new StagesSection(
         count,
         count == 1 ? List.of() : List.copyOf(ranges),
+        MethodKind.STAGE_SCHEDULE.choose(v, strategy),
         v.get(MICRO_BATCH).orElse(0),
         v.get(ACTIVATIONS));
   }
@@ -97,6 +107,18 @@ public record StagesSection(
   /** Whether the user has asked for chains of a certain length. */
   public boolean fixed() {
     return count > 1;
+  }
+
+  /** The inner optimizer that goes with the schedule, if the run has stages and names none. */
+  public Optional<String> optimizer() {
+    return optimizer(count, schedule.name());
+  }
+
+  /** A user's class is not loaded to find out. */
+  static Optional<String> optimizer(int count, String schedule) {
+    return count > 1
+        ? MethodKind.STAGE_SCHEDULE.methods().find(schedule).flatMap(ScheduleProvider::optimizer)
+        : Optional.empty();
   }
 
   /** Whether a machine on which the model does not fit may become a stage. */

@@ -76,6 +76,10 @@ final class Tuning {
     if (tuning.equals("auto") && source == Source.FILE) {
       state = offer(all, steering, open);
     }
+    if (source != Source.RUN) {
+      TuningDraft run = new TuningDraft(all, steering, open, true);
+      counted = apply(List.of(TuningRules.OPTIMIZER_OF_SCHEDULE), run).withFallback(counted);
+    }
     return counted.withValue(KEY, state);
   }
 
@@ -132,7 +136,7 @@ final class Tuning {
   /** What a run of this strategy, size and model gets if nothing else is set. */
   static Config usual(Config config) {
     Config given = Reference.CONFIG;
-    for (String kept : List.of("strategy", "workers", "model")) {
+    for (String kept : List.of("strategy", "workers", "model", "stages")) {
       given = config.withOnlyPath(ROOT + kept).withFallback(given);
     }
     return apply(TuningRules.ALL, new TuningDraft(given, ConfigFactory.empty(), key -> true, true));

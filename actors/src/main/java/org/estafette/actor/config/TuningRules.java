@@ -184,12 +184,38 @@ final class TuningRules {
               run -> isFineTuning(run) && run.is("schedule.kind", "cosine"),
               ""));
 
+  /** Holds without tuning as well, since no earlier release has stages. */
+  static final TuningRule OPTIMIZER_OF_SCHEDULE =
+      new TuningRule(
+          "inner.optimizer",
+          run -> optimizerOfSchedule(run).isPresent(),
+          run -> optimizerOfSchedule(run).orElseThrow(),
+          "makes up for the stale gradients of this stages.schedule");
+
+  private static final List<TuningRule> STAGES =
+      List.of(
+          OPTIMIZER_OF_SCHEDULE,
+          choose(
+              COUNT,
+              8,
+              run -> hasStages(run) && workers(run) == 1,
+              "a chain fills, drains and sends its parameters around once a round"),
+          keep("exchange.overlap", TuningRules::hasStages, ""));
+
   static final List<TuningRule> ALL =
-      Stream.of(OTHER_ROUNDS, FINE_TUNING, SHORT_ROUNDS, OPTIMIZER, MERGING, EXCHANGE)
+      Stream.of(OTHER_ROUNDS, STAGES, FINE_TUNING, SHORT_ROUNDS, OPTIMIZER, MERGING, EXCHANGE)
           .flatMap(List::stream)
           .toList();
 
   private TuningRules() {}
+
+  private static boolean hasStages(TuningDraft run) {
+    return StagesSection.count(run.values()) > 1;
+  }
+
+  private static Optional<String> optimizerOfSchedule(TuningDraft run) {
+    return StagesSection.optimizer(StagesSection.count(run.values()), run.text("stages.schedule"));
+  }
 
   private static boolean isFineTuning(TuningDraft run) {
     return run.values().get(ModelSection.FINE_TUNING);

@@ -96,7 +96,8 @@ final class Download {
   }
 
   /** Returns whether anything had to be fetched. */
-  private boolean complete(@Nullable Path similar, @Nullable FetchProgress shared) throws IOException {
+  private boolean complete(@Nullable Path similar, @Nullable FetchProgress shared)
+      throws IOException {
     String waiting = "  files     waiting for another node that fetches the " + part.label;
     try (Flock _ = entry.lockForWriting(() -> notices.accept(waiting))) {
       if (entry.isComplete(listed)) {

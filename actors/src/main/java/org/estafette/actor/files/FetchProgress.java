@@ -23,7 +23,8 @@ final class FetchProgress {
     this("the " + part.label, total, before, notices, clock);
   }
 
-  FetchProgress(String what, long total, long before, Consumer<String> notices, LongSupplier clock) {
+  FetchProgress(
+      String what, long total, long before, Consumer<String> notices, LongSupplier clock) {
     this.what = what;
     this.total = total;
     this.before = before;

@@ -225,7 +225,8 @@ public final class StageFiles implements StageSource {
     FileSource tensors = new Tensors();
     boolean fetched = false;
     for (ListedPart layer : layers) {
-      fetched |= new Download(Part.MODEL, layer, cache, tensors, retries, notices).runWith(progress);
+      fetched |=
+          new Download(Part.MODEL, layer, cache, tensors, retries, notices).runWith(progress);
     }
     if (fetched) {
       progress.end();

@@ -8,6 +8,7 @@ import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.MethodChoice;
 import org.estafette.actor.config.MethodKind;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.BatchSource;
 import org.estafette.algorithm.data.CountedEpochs;
 import org.estafette.algorithm.data.DataOrder;
@@ -16,6 +17,7 @@ import org.estafette.algorithm.data.IndexedDataset;
 import org.estafette.algorithm.data.OrderedBatches;
 import org.estafette.algorithm.data.ShuffledOrder;
 import org.estafette.algorithm.model.ProcessModel;
+import org.estafette.algorithm.stage.ChainTrainer;
 import org.estafette.algorithm.train.DataTransform;
 import org.estafette.algorithm.train.DeviceTrainer;
 import org.jspecify.annotations.Nullable;
@@ -120,9 +122,26 @@ final class ConfiguredBatches {
    * @param index of its worker at this node
    */
   void feed(DeviceTrainer trainer, int index) {
+    trainer.trainOn(source(index), transform(), config.seed());
+  }
+
+  /**
+   * The same for a chain.
+   *
+   * @param sequences of its batches, to which the examples of a step are dealt out
+   */
+  void feed(ChainTrainer trainer, int index, int sequences) {
+    int step = config.model().stepBatch();
+    BatchSource source =
+        sequences == step
+            ? source(index)
+            : new DealtExamples(source(index), (Batch.Tokens) dataset.newBatch(step));
+    trainer.trainOn(source, transform(), config.seed());
+  }
+
+  private BatchSource source(int index) {
     BatchSource source = counted != null ? counted : dataset::fill;
     BatchSource local = (batch, _, step) -> source.fill(batch, index % dataset.shards(), step);
-    trainer.trainOn(
-        own ? local : shared() ? source.dealtTo(shards()) : source, transform(), config.seed());
+    return own ? local : shared() ? source.dealtTo(shards()) : source;
   }
 }

@@ -3,6 +3,7 @@ package org.estafette.actor.run;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
@@ -13,6 +14,7 @@ import org.estafette.actor.config.ModelSection;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.model.Decoder;
+import org.estafette.algorithm.model.DecoderStages;
 import org.estafette.algorithm.model.FrozenBase;
 import org.estafette.algorithm.model.LanguageModel;
 import org.estafette.algorithm.model.Model;
@@ -32,6 +34,7 @@ import org.estafette.kernel.WeightFormat;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Footprint;
 import org.estafette.memory.Layout;
+import org.estafette.memory.StoredWeights;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,7 +56,11 @@ public final class ConfiguredModel {
   private final @Nullable FrozenModel frozen;
   private final ConfiguredLoss loss;
   private final Consumer<String> notices;
+  private final int vocabulary;
   private volatile boolean recompute;
+
+  /** Whether validation streams the frozen base. */
+  private volatile boolean streams;
 
   /**
    * @param device on which the model is created once to obtain its layout
@@ -64,6 +71,7 @@ public final class ConfiguredModel {
     this.device = device;
     this.notices = notices;
     this.recompute = config.model().recompute().orElse(false);
+    this.streams = config.stages().fixed();
     if (!config.model().adapter().isEmpty() && config.model().init().isEmpty()) {
       throw new IllegalArgumentException(
           "model.adapter without model.init (expected the model that it adapts, or --model DIR)");
@@ -77,6 +85,7 @@ public final class ConfiguredModel {
     try (Model probe = createBase(device, recompute)) {
       DeviceTrainer.checkExamples(probe, dataset);
       this.languageModel = probe instanceof LanguageModel;
+      this.vocabulary = probe instanceof LanguageModel text ? text.vocabulary() : 0;
       this.baseLayout = probe.layout();
       this.frozen =
           config
@@ -91,7 +100,20 @@ public final class ConfiguredModel {
     inspect().close(); // A loss that does not suit the model says so before the run starts.
   }
 
-  private ModelProvider.Request request(Device on, ModelProvider provider, TextLimits limits) {
+  /** The model without adapters or weights. */
+  static Model architecture(RunConfig config, Dataset dataset, Device on, boolean recomputing) {
+    return architecture(config, dataset, on, limits(config, recomputing));
+  }
+
+  private static Model architecture(
+      RunConfig config, Dataset dataset, Device on, TextLimits limits) {
+    return MethodKind.MODEL.make(
+        config.model().kind(),
+        provider -> provider.create(request(config, dataset, on, provider, limits)));
+  }
+
+  private static ModelProvider.Request request(
+      RunConfig config, Dataset dataset, Device on, ModelProvider provider, TextLimits limits) {
     ModelSection m = config.model();
     return new ModelProvider.Request(
         on,
@@ -104,6 +126,10 @@ public final class ConfiguredModel {
   }
 
   private TextLimits limits(boolean recomputing) {
+    return limits(config, recomputing);
+  }
+
+  private static TextLimits limits(RunConfig config, boolean recomputing) {
     ModelSection m = config.model();
     return new TextLimits(m.stepBatch(), m.batch(), m.context(), recomputing);
   }
@@ -115,7 +141,7 @@ public final class ConfiguredModel {
 
   /** The same for validation, which needs no gradient, and so the activations of one block only. */
   Model createValidated(Device on) {
-    return validated(on, SharedBase::on);
+    return validated(on, streams ? SharedBase::streamedOn : SharedBase::on);
   }
 
   /** Such a model only to look at, like {@link #inspect()}. */
@@ -218,6 +244,53 @@ public final class ConfiguredModel {
     }
   }
 
+  /** Has all validators from now on stream the frozen base. */
+  void stream() {
+    streams = true;
+  }
+
+  boolean streams() {
+    return streams;
+  }
+
+  /** The memory that it then takes. A model of the user's own holds it all the same. */
+  Footprint streamedBaseFootprint() {
+    return frozen != null && divided(false).isPresent()
+        ? frozen.weights().streamedFootprint(device)
+        : baseFootprint(config.model().base(), device);
+  }
+
+  /** How the model is divided into stages, only to look at; empty if it cannot be. */
+  Optional<DecoderStages> divided(boolean recomputing) {
+    try (Model probe = create(device, limits(recomputing), SharedBase::inspected)) {
+      return FrozenModels.stages(probe);
+    }
+  }
+
+  /** Of a language model; otherwise 0. */
+  int vocabulary() {
+    return vocabulary;
+  }
+
+  /** The size of a tensor of the frozen base. */
+  long baseBytes(String tensor) {
+    return Objects.requireNonNull(frozen).weights().bytes(tensor);
+  }
+
+  /** The frozen base of a run with adapters. */
+  StoredWeights openedBase() {
+    return Objects.requireNonNull(frozen).weights().open();
+  }
+
+  /** The frozen base, if there is one, after checking that its files are still the run's. */
+  Optional<StoredWeights> checkedBase() {
+    if (frozen == null) {
+      return Optional.empty();
+    }
+    InitialModel.checkModel(config.model());
+    return Optional.of(openedBase());
+  }
+
   /** The frozen base's format and size; empty without adapters. */
   Optional<String> describeBase() {
     return Optional.ofNullable(frozen).map(f -> f.weights().describe());
@@ -236,8 +309,7 @@ public final class ConfiguredModel {
   }
 
   private Model createBase(Device on, TextLimits limits) {
-    return MethodKind.MODEL.make(
-        config.model().kind(), provider -> provider.create(request(on, provider, limits)));
+    return architecture(config, dataset, on, limits);
   }
 
   /** The tensors of the model. */
@@ -295,7 +367,7 @@ public final class ConfiguredModel {
       return m.init().isEmpty() ? Map.of() : InitialModel.siblingConfig(Path.of(m.init()));
     }
     ModelProvider provider = MethodKind.MODEL.provider(m.kind());
-    return provider.transformersConfig(request(device, provider, limits(false)));
+    return provider.transformersConfig(request(config, dataset, device, provider, limits(false)));
   }
 
   /** Maps the names of the model's own tensors to those in files. */

@@ -83,6 +83,11 @@ public final class ConfiguredServers {
         .plus(node(betweenWorkers, 1, 0).ofNode().times(workers));
   }
 
+  /** The streams to that many further nodes. */
+  Footprint streams(int nodes) {
+    return node(streamBytes(), 0, 0).streams(nodes);
+  }
+
   private ServerFootprint node(long streamBytes, int local, int remote) {
     return new ServerFootprint(config, vectorBytes(), codecs, streamBytes, local, remote);
   }

@@ -8,6 +8,7 @@ public final class ConfiguredThreads {
   private final Processors config;
   private volatile WorkerChoice workers = new WorkerChoice(0, "");
   private volatile int each = 1;
+  private volatile int stages;
 
   ConfiguredThreads(Processors config) {
     this.config = config;
@@ -35,6 +36,17 @@ public final class ConfiguredThreads {
     ComputeThreads.setDefault(config.threadsOfAll(workers, cores()));
   }
 
+  /** The same for stages, which take the place of workers. */
+  void divideAmongStages(int hosts) {
+    divide(hosts);
+    this.workers = new WorkerChoice(0, "");
+    this.stages = hosts;
+  }
+
+  static String inWords(int threads) {
+    return threads + (threads == 1 ? " thread" : " threads");
+  }
+
   /** The workers on this machine. */
   public int workers() {
     return workers.count();
@@ -47,7 +59,10 @@ public final class ConfiguredThreads {
 
   /** The division, for users. */
   public String describe() {
-    String threads = each + (each == 1 ? " thread" : " threads");
+    String threads = inWords(each);
+    if (stages > 0) {
+      return stages == 1 ? "1 stage with " + threads : stages + " stages with " + threads + " each";
+    }
     String division =
         switch (workers()) {
           case 0 -> threads;

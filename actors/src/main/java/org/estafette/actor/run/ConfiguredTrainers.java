@@ -125,6 +125,11 @@ public final class ConfiguredTrainers {
     }
   }
 
+  /** What the worker of a chain holds beside its driver. */
+  Footprint exchangeFootprint() {
+    return new WorkerFootprint(config, model.layout(), codecs, false, false).ofExchange();
+  }
+
   /** What the validator holds at its peak, without the parameters that it is given. */
   public Footprint validatorFootprint() {
     if (config.model().external()) {

@@ -3,6 +3,7 @@ package org.estafette.actor.run;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceArena;
 import org.estafette.device.DeviceVector;
+import org.estafette.kernel.ComputeThreads;
 
 /** Measures how fast a device multiplies matrices, which is most of what a stage does. */
 final class DeviceSpeed {
@@ -16,14 +17,15 @@ final class DeviceSpeed {
   private DeviceSpeed() {}
 
   /**
-   * Multiply-adds per second with the caller's compute threads. The fastest product counts, as the
-   * others were disturbed by a JVM that is still starting.
+   * Multiply-adds per second with that many threads. The fastest product counts, as the others were
+   * disturbed by a JVM that is still starting.
    */
-  static double measure(Device device, int modelWidth) {
+  static double measure(Device device, int modelWidth, int threads) {
     int width = Math.min(modelWidth, WIDEST);
     long rows = (long) ROWS * width;
     long weights = (long) width * width;
-    try (DeviceArena arena = device.allocate("a trial of speed", 2 * rows + weights)) {
+    try (var _ = ComputeThreads.use(threads);
+        DeviceArena arena = device.allocate("a trial of speed", 2 * rows + weights)) {
       DeviceVector in = arena.all().slice(0, rows);
       DeviceVector out = arena.all().slice(rows, rows);
       DeviceVector matrix = arena.all().slice(2 * rows, weights);

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -20,6 +21,8 @@ import org.estafette.algorithm.model.lora.LoraLayout;
 import org.estafette.format.model.AdapterConfig;
 import org.estafette.format.model.BaseFormat;
 import org.estafette.format.model.FileDigests;
+import org.estafette.format.model.ModelArchitecture;
+import org.estafette.format.model.Transformers;
 
 /**
  * The base model, which is frozen while adapters are trained.
@@ -78,6 +81,24 @@ record FrozenModel(
             m.base(),
             notices),
         modules);
+  }
+
+  /** The same layout, from the configuration alone; empty if the run has no adapters. */
+  static Optional<LoraLayout> adapters(RunConfig config, Model model) {
+    ModelSection m = config.model();
+    boolean transposed = model instanceof Gpt;
+    if (m.lora().isEmpty() || m.loraConfig().isEmpty()) {
+      return m.lora().map(lora -> new LoraLayout(lora, model.layout(), transposed));
+    }
+    UnaryOperator<String> modules =
+        Optional.of(BaseSettings.architecture(config))
+            .filter(text -> !text.isEmpty())
+            .map(ModelArchitecture::parse)
+            .filter(ModelArchitecture::isNested)
+            .map(ModelArchitecture::moduleNames)
+            .orElse(Transformers.names());
+    return Optional.of(
+        AdapterConfig.parse(m.loraConfig()).layout(model.layout(), transposed, modules));
   }
 
   private static void reportUnusedTargets(

@@ -201,6 +201,19 @@ public final class InitialModel {
   }
 
   /**
+   * Refuses a model other than the one that the run began with.
+   *
+   * @throws UncheckedIOException naming the file that differs
+   */
+  static void checkModel(ModelSection m) {
+    try {
+      FileDigests.parse(m.digest()).checkModel(HubModel.folder(Path.of(m.init())));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /**
    * Refuses a tokenizer other than the one that the run began with.
    *
    * @throws UncheckedIOException naming the file that differs

@@ -54,6 +54,11 @@ public final class MemoryEstimate {
   }
 
   private String hostRoom() {
+    return describe(room, limited);
+  }
+
+  /** Such as "the 4.00 GB available". */
+  static String describe(MemoryNeed room, boolean limited) {
     return "the "
         + MemoryNeed.gigabytes(room.host())
         + (limited ? " of compute.memory" : " available");

@@ -163,13 +163,7 @@ record MemoryFit(Function<RunSize, MemoryNeed> needs, MemoryNeed room) {
 
   /** Each base without and with recomputation, the best first. */
   private static List<RunSize> models(RunSize size, Set<Saving> allowed) {
-    List<RunSize> bases = new ArrayList<>(List.of(size));
-    if (allowed.contains(Saving.BASE) && size.adapters()) {
-      if (!size.base().equals(Optional.of(WeightFormat.Q4_0))) {
-        bases.add(size.withBase(WeightFormat.Q8_0));
-      }
-      bases.add(size.withBase(WeightFormat.Q4_0));
-    }
+    List<RunSize> bases = allowed.contains(Saving.BASE) ? bases(size) : List.of(size);
     List<RunSize> models = new ArrayList<>();
     for (RunSize base : bases) {
       models.add(base);
@@ -178,6 +172,18 @@ record MemoryFit(Function<RunSize, MemoryNeed> needs, MemoryNeed room) {
       }
     }
     return models;
+  }
+
+  /** The size as it is, and with each smaller frozen model. */
+  static List<RunSize> bases(RunSize size) {
+    List<RunSize> bases = new ArrayList<>(List.of(size));
+    if (size.adapters()) {
+      if (!size.base().equals(Optional.of(WeightFormat.Q4_0))) {
+        bases.add(size.withBase(WeightFormat.Q8_0));
+      }
+      bases.add(size.withBase(WeightFormat.Q4_0));
+    }
+    return bases;
   }
 
   /** The batches that divide a step, the largest first. */

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -22,22 +23,24 @@ import org.estafette.memory.Footprint.Place;
  */
 final class MemoryPlan {
   /** What a JVM adds once the data is read: classes, compiled code, stacks and Aeron's buffers. */
-  private static final long JVM_LATER = 150_000_000;
+  static final long JVM_LATER = 150_000_000;
 
   /** The pages of the JDK and of native libraries that a run touches. */
-  private static final long LIBRARIES = 75_000_000;
+  static final long LIBRARIES = 75_000_000;
 
   /** The packed tiles of a thread's matrix products; for a small model, a byte per parameter. */
-  private static final long THREAD_SCRATCH = 8_000_000;
+  static final long THREAD_SCRATCH = 8_000_000;
 
   /**
    * What a run's parts hold with one model.
    *
    * @param shared once in each JVM, such as the frozen base
+   * @param streamed takes its place in a JVM that only validates
    * @param parameters of the model without adapters
    */
   record Holders(
       Footprint shared,
+      Footprint streamed,
       Footprint worker,
       Footprint validator,
       ConfiguredServers servers,
@@ -60,6 +63,30 @@ final class MemoryPlan {
           HostMemory.available(),
           first.name().equals("cpu") ? 0 : devices.count(),
           first.freeBytes());
+    }
+
+    /** What a run may use of it. */
+    MemoryNeed room(RunConfig config) {
+      long limit = config.device().memory();
+      long all = available == Long.MAX_VALUE ? Long.MAX_VALUE : available + held;
+      return new MemoryNeed(limit > 0 ? limit : all, gpuFree);
+    }
+  }
+
+  /** The cause of a refusal for lack of memory. */
+  static final class Shortage extends Exception {
+    private static final long serialVersionUID = 1L;
+
+    private final boolean layerFits;
+
+    Shortage(boolean layerFits) {
+      super("too little memory", null, false, false);
+      this.layerFits = layerFits;
+    }
+
+    /** Whether the machine could be a stage. */
+    boolean layerFits() {
+      return layerFits;
     }
   }
 
@@ -84,27 +111,22 @@ final class MemoryPlan {
     this.machine = machine;
     this.holders = holders;
     this.wanted = RunSize.of(config.model(), placement.workers().count());
-    long limit = config.device().memory();
-    long all =
-        machine.available() == Long.MAX_VALUE
-            ? Long.MAX_VALUE
-            : machine.available() + machine.held();
-    this.room = new MemoryNeed(limit > 0 ? limit : all, machine.gpuFree());
+    this.room = machine.room(config);
   }
 
   RunSize wanted() {
     return wanted;
   }
 
-  /**
-   * The size with which the run fits.
-   *
-   * @throws ConfigException if there is none; it says what would fit
-   */
-  RunSize choose() {
+  /** The size with which the run fits; empty if there is none. */
+  Optional<RunSize> choose() {
     holders(wanted); // A fault of the run as it is must not pass for a lack of memory.
-    MemoryFit fit = new MemoryFit(this::need, room);
-    return fit.choose(wanted, placement.allowed()).orElseThrow(() -> refusal(fit));
+    return new MemoryFit(this::need, room).choose(wanted, placement.allowed());
+  }
+
+  /** The size that needs least. */
+  RunSize smallest() {
+    return new MemoryFit(this::need, room).smallest(wanted, placement.allowed());
   }
 
   private MemoryNeed need(RunSize size) {
@@ -119,13 +141,26 @@ final class MemoryPlan {
     return known.computeIfAbsent(size.settingsSince(wanted), holders);
   }
 
+  /** Whether a server without workers has to stream the frozen base for its validation. */
+  boolean streams(RunSize size) {
+    Holders parts = holders(size);
+    return placement.server()
+        && size.workers() == 0
+        && parts.streamed().bytes() < parts.shared().bytes()
+        && !estimate(size, parts.shared()).need().fits(room);
+  }
+
   MemoryEstimate estimate(RunSize size) {
+    return estimate(size, streams(size) ? holders(size).streamed() : holders(size).shared());
+  }
+
+  private MemoryEstimate estimate(RunSize size, Footprint shared) {
     Holders parts = holders(size);
     int workers = size.workers();
     int children = placement.processes() ? workers : 0;
     Footprint validator = placement.server() ? parts.validator() : Footprint.NONE;
     Footprint all =
-        inJvms(parts.shared(), 1 + children)
+        inJvms(shared, 1 + children)
             .plus(parts.worker().times(workers))
             .plus(validator)
             .plus(exchange(parts.servers(), workers))
@@ -136,7 +171,7 @@ final class MemoryPlan {
     }
     // The first GPU has most workers, and the validator.
     long gpu =
-        parts.shared().bytes(Place.DEVICE) * (1 + Math.ceilDiv(children, machine.gpus()))
+        shared.bytes(Place.DEVICE) * (1 + Math.ceilDiv(children, machine.gpus()))
             + parts.worker().bytes(Place.DEVICE) * Math.ceilDiv(workers, machine.gpus())
             + validator.bytes(Place.DEVICE);
     long host = all.bytes() - all.bytes(Place.DEVICE);
@@ -157,21 +192,26 @@ final class MemoryPlan {
 
   /** What hardly grows with the model. */
   private Footprint fixed(int workers, long parameters) {
-    long scratch = Math.min(THREAD_SCRATCH, parameters);
     int children = placement.processes() ? workers : 0;
     int threads =
         config.device().threadsOfAll(workers, machine.cores())
             + children * config.device().threadsOfEach(workers, machine.cores());
+    return jvms(machine, 1 + children + placement.moreJvms(), threads, parameters);
+  }
+
+  /** So many JVMs that have read the data, and all their compute threads. */
+  static Footprint jvms(Machine machine, int count, int threads, long parameters) {
+    long scratch = Math.min(THREAD_SCRATCH, parameters);
     Footprint jvm =
         Footprint.of("JVM", "data, tokenizer and all that is loaded", Place.HOST, machine.held())
             .plus(Footprint.of("JVM", "code and buffers still to come", Place.HOST, JVM_LATER))
             .plus(Footprint.of("JVM", "libraries", Place.FILE, LIBRARIES));
-    return inJvms(jvm, 1 + children + placement.moreJvms())
+    return inJvms(jvm, count)
         .plus(Footprint.of("threads", "scratch space", Place.HOST, threads * scratch));
   }
 
   /** Processes share the pages of a file, and nothing else. */
-  private static Footprint inJvms(Footprint one, int jvms) {
+  static Footprint inJvms(Footprint one, int jvms) {
     return new Footprint(
         one.items().stream()
             .map(i ->
@@ -181,11 +221,20 @@ final class MemoryPlan {
             .toList());
   }
 
-  private ConfigException refusal(MemoryFit fit) {
+  /**
+   * Says what would fit, if {@link #choose} finds nothing.
+   *
+   * @param stages the options with which the machine would hold only some layers; empty for none
+   */
+  ConfigException refusal(String stages) {
+    MemoryFit fit = new MemoryFit(this::need, room);
     RunSize least = fit.smallest(wanted, placement.allowed());
     List<String> options =
         new ArrayList<>(fit.alternatives(wanted, placement.allowed(), placement.possible()));
     threadsThatFit(least).ifPresent(threads -> options.addFirst("--threads " + threads));
+    if (!stages.isEmpty()) {
+      options.add(stages + ", which lets other machines take some of its layers");
+    }
     long all = holders(least).parameters();
     long parameters = fit.parametersThatFit(least, all, fixed(least.workers(), all).bytes());
     StringBuilder text =
@@ -203,7 +252,7 @@ final class MemoryPlan {
       boolean limited = config.device().memory() > 0;
       text.append(limited ? "; raise that limit" : "; the run needs a machine with more memory");
     }
-    return new ConfigException(text.toString());
+    return new ConfigException(text.toString(), new Shortage(!stages.isEmpty()));
   }
 
   /** A container with little memory may see all cores of a large machine. */

@@ -122,7 +122,7 @@ record ServerFootprint(
   }
 
   /** One stream each way for every other node. */
-  private Footprint streams(long nodes) {
+  Footprint streams(long nodes) {
     return Footprint.of("channel", "streams", Place.HOST, 2 * nodes * streamBytes);
   }
 

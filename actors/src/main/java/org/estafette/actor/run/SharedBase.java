@@ -22,6 +22,7 @@ final class SharedBase {
   private final Consumer<String> notices;
   private final IdentityHashMap<Device, FrozenBase> onDevices = new IdentityHashMap<>();
   private final IdentityHashMap<Device, FrozenBase> inspected = new IdentityHashMap<>();
+  private final IdentityHashMap<Device, FrozenBase> streamed = new IdentityHashMap<>();
   private final Optional<WeightFormat> format;
   private @Nullable StoredWeights opened;
 
@@ -41,6 +42,20 @@ final class SharedBase {
     return files
         .footprint(in)
         .plus(Footprint.of("base", "frozen weights", Footprint.Place.DEVICE, copy));
+  }
+
+  Footprint streamedFootprint(Device device) {
+    return files.streamedFootprint(format, device);
+  }
+
+  /** The size of a tensor in the format. */
+  long bytes(String tensor) {
+    return files.bytes(tensor, format);
+  }
+
+  /** The weights for models that only validate or generate, where they need not fit in memory. */
+  synchronized FrozenBase streamedOn(Device device) {
+    return streamed.computeIfAbsent(device, d -> FrozenBase.streamed(d, open()));
   }
 
   String describe() {
@@ -91,6 +106,8 @@ final class SharedBase {
   synchronized void close() {
     onDevices.values().forEach(FrozenBase::close);
     inspected.values().forEach(FrozenBase::close);
+    streamed.values().forEach(FrozenBase::close);
+    streamed.clear();
     onDevices.clear();
     inspected.clear();
     opened = null;

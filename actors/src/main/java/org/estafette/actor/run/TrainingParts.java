@@ -3,6 +3,7 @@ package org.estafette.actor.run;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -24,6 +25,7 @@ import org.estafette.algorithm.data.DatasetRequest;
 import org.estafette.algorithm.data.ExampleDataset;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.format.data.UnreadableDataException;
+import org.estafette.memory.Footprint;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,6 +55,8 @@ public final class TrainingParts implements AutoCloseable {
   private final AtomicInteger users = new AtomicInteger(1);
   private final boolean ownData;
   private volatile @Nullable MemoryEstimate memory;
+  private volatile @Nullable LocalStages localStages;
+  private @Nullable ConfiguredStages stages;
   private volatile Runnable afterClose = () -> {};
 
   private TrainingParts(
@@ -84,6 +88,12 @@ public final class TrainingParts implements AutoCloseable {
     // Wrong codec options and personal tensors are reported before anything is started.
     codecs.pushMemory(false);
     ConfiguredPrivacy.personal(config, model.layout());
+    if (config.stages().fixed()) {
+      Optional<String> conflict = StageRules.conflict(config, model);
+      if (conflict.isPresent()) {
+        throw StageRules.refusal(config, conflict.get());
+      }
+    }
   }
 
   /**
@@ -258,6 +268,7 @@ public final class TrainingParts implements AutoCloseable {
   private static TrainingParts open(
       RunConfig config, Consumer<String> notices, @Nullable Processes processes, DataReader reader)
       throws UnreadableDataException {
+    StageRules.check(config);
     if (config.withoutServer()) {
       ConfiguredPeers.check(config);
       ConfiguredGraph.check(config, notices);
@@ -410,6 +421,41 @@ public final class TrainingParts implements AutoCloseable {
     return new ConfiguredServers(config, dataset, model.layout(), budget, privacy, codecs);
   }
 
+  /** Makes chains of stages; empty if the run rules them out. */
+  public Optional<ConfiguredStages> stages() {
+    return config.stages().count() == 1 ? Optional.empty() : possibleStages();
+  }
+
+  private synchronized Optional<ConfiguredStages> possibleStages() {
+    if (stages == null && StageRules.conflict(config, model).isEmpty()) {
+      // Not with this machine's own savings: the stages get the recorded configuration.
+      stages =
+          new ConfiguredStages(
+              config, dataset, batches, model, budget, devices, this::leastOfWorker);
+    }
+    return Optional.ofNullable(stages);
+  }
+
+  private StageFacts.Need leastOfWorker() {
+    RunSize wanted = RunSize.of(config.model(), 1);
+    RunSize least = wanted.withBatch(1);
+    least = config.model().recompute().isEmpty() ? least.recomputed() : least;
+    MemoryPlan.Holders parts = holders(least.settingsSince(wanted), false);
+    long device = parts.worker().bytes(Footprint.Place.DEVICE);
+    return new StageFacts.Need(
+        parts.shared().bytes() - parts.shared().bytes(Footprint.Place.DEVICE),
+        parts.worker().bytes() - device,
+        device);
+  }
+
+  /**
+   * The stage hosts of this machine, if it was {@linkplain #placed placed} as the coordinator of a
+   * run with stages, or the whole model does not fit here. It then has no workers of its own.
+   */
+  public Optional<LocalStages> localStages() {
+    return Optional.ofNullable(localStages);
+  }
+
   /** Makes the workers' participants. */
   public ConfiguredWorkers workers() {
     return new ConfiguredWorkers(config, model.layout(), codecs);
@@ -442,9 +488,15 @@ public final class TrainingParts implements AutoCloseable {
 
   private TrainingParts placed(Placement placement, MemoryPlan.Machine machine, boolean remote) {
     try {
+      if (placement.server() && config.stages().fixed()) {
+        return inStages(placement, machine);
+      }
       MemoryPlan plan =
           new MemoryPlan(config, placement, machine, changed -> holders(changed, remote));
-      RunSize size = plan.choose();
+      RunSize size = plan.choose().orElse(null);
+      if (size == null) {
+        return asStage(plan, placement, machine);
+      }
       Map<String, String> settings = size.settingsSince(plan.wanted());
       TrainingParts placed = this;
       if (!settings.isEmpty()) {
@@ -455,6 +507,10 @@ public final class TrainingParts implements AutoCloseable {
         model.close();
         notices.accept("memory    is short, so " + MemoryFit.describe(plan.wanted(), size));
       }
+      if (plan.streams(size)) {
+        placed.model.stream();
+        notices.accept("memory    is short, so each validation reads the frozen model from disk");
+      }
       placed.memory = plan.estimate(size);
       boolean fewer = size.workers() < placement.workers().count();
       threads.divide(fewer ? WorkerChoice.byMemory(size.workers()) : placement.workers());
@@ -463,6 +519,81 @@ public final class TrainingParts implements AutoCloseable {
       close();
       throw e;
     }
+  }
+
+  /** Places a run that asks for stages. Only a smaller base helps if they are all here. */
+  private TrainingParts inStages(Placement placement, MemoryPlan.Machine machine) {
+    RunSize wanted = RunSize.of(config.model(), 1);
+    boolean rounds =
+        placement.allowed().contains(Saving.BASE) && !StageMemoryPlan.othersCanJoin(config);
+    String refusal = "";
+    for (RunSize size : rounds ? MemoryFit.bases(wanted) : List.of(wanted)) {
+      TrainingParts parts = with(size.settingsSince(wanted));
+      StageMemoryPlan plan = new StageMemoryPlan(parts, placement, machine);
+      if (plan.fits()) {
+        if (parts != this) {
+          notices.accept("memory    is short, so " + MemoryFit.describe(wanted, size));
+        }
+        return replacedBy(parts, plan);
+      }
+      refusal = plan.refusal();
+      discard(parts);
+    }
+    throw new ConfigException(refusal);
+  }
+
+  /** Places a run whose model does not fit whole, after all savings, or refuses it. */
+  private TrainingParts asStage(MemoryPlan whole, Placement placement, MemoryPlan.Machine machine) {
+    if (possibleStages().isEmpty() || placement.workers().count() == 0) {
+      throw whole.refusal("");
+    }
+    String auto = config.stages().automatic() ? "" : "--stages auto ";
+    if (!placement.server()) {
+      long room = new HostRoom(config, machine).forStage(0, 0);
+      boolean layerFits = room >= possibleStages().orElseThrow().smallest();
+      throw whole.refusal(layerFits ? "--stages auto" : "");
+    }
+    RunSize wanted = whole.wanted();
+    RunSize size = whole.smallest().base().map(wanted::withBase).orElse(wanted);
+    Map<String, String> settings = new TreeMap<>(size.settingsSince(wanted));
+    boolean invites = StageMemoryPlan.othersCanJoin(config);
+    if (!invites || !auto.isEmpty()) {
+      settings.putAll(Map.of("gateway.enabled", "true", "stages.count", "auto"));
+    }
+    TrainingParts parts = with(settings);
+    StageMemoryPlan plan = new StageMemoryPlan(parts, placement, machine);
+    if (!plan.fits() || !invites || !auto.isEmpty()) {
+      discard(parts);
+      throw whole.refusal(plan.fits() ? (auto + (invites ? "" : "--invite")).strip() : "");
+    }
+    notices.accept(
+        "memory    is too short for the whole model, so this machine is a stage and needs others"
+            + (size.equals(wanted) ? "" : "; " + MemoryFit.describe(wanted, size)));
+    return replacedBy(parts, plan);
+  }
+
+  private TrainingParts with(Map<String, String> settings) {
+    if (settings.isEmpty()) {
+      return this;
+    }
+    RunConfig other = ConfigReader.with(config, settings);
+    return new TrainingParts(this, other, other, notices);
+  }
+
+  private void discard(TrainingParts other) {
+    if (other != this) {
+      other.model.close();
+    }
+  }
+
+  private TrainingParts replacedBy(TrainingParts parts, StageMemoryPlan plan) {
+    parts.discard(this);
+    parts.model.stream();
+    parts.memory = plan.estimate();
+    parts.localStages = plan.local();
+    threads.divideAmongStages(plan.local().hosts());
+    parts.stages().orElseThrow().caution().ifPresent(notices);
+    return parts;
   }
 
   /**
@@ -480,6 +611,10 @@ public final class TrainingParts implements AutoCloseable {
           new TrainingParts(
               this, ConfigReader.with(config, digest), ConfigReader.with(here, digest), notices);
       parts.memory = memory;
+      parts.localStages = localStages;
+      if (model.streams()) {
+        parts.model.stream();
+      }
       model.close();
       return parts;
     } catch (IOException | RuntimeException e) {
@@ -492,6 +627,7 @@ public final class TrainingParts implements AutoCloseable {
     if (settings.isEmpty()) {
       return new MemoryPlan.Holders(
           model.baseFootprint(config.model().base(), devices.of(0)),
+          model.streamedBaseFootprint(),
           trainers.workerFootprint(remote),
           trainers.validatorFootprint(),
           servers(),

@@ -83,6 +83,9 @@ public record WorkerChoice(int count, String reason) {
 
   /** Looks at the machine only to choose: a program may use GPUs that we cannot open. */
   static WorkerChoice ofCoordinator(RunConfig config, Supplier<Machine> machine) {
+    if (config.stages().fixed() && !isFixed(config)) {
+      return new WorkerChoice(1, "");
+    }
     return isFixed(config) || !config.tuned()
         ? new WorkerChoice(config.workers().count(), "")
         : choose(config, machine.get(), most(config));

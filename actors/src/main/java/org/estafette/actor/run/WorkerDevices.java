@@ -25,6 +25,9 @@ final class WorkerDevices implements AutoCloseable {
   /** Written under this object's lock, and read without: opening a device takes seconds. */
   private final AtomicReferenceArray<@Nullable Device> open;
 
+  /** The CPU, if it is needed beside a GPU. */
+  private @Nullable Device host;
+
   private WorkerDevices(List<String> names, @Nullable ComputePrecision precision) {
     this.names = names;
     this.precision = precision;
@@ -73,6 +76,17 @@ final class WorkerDevices implements AutoCloseable {
     return device;
   }
 
+  /** A device that computes in main memory. */
+  synchronized Device cpu() {
+    if (of(0).name().equals("cpu")) {
+      return of(0);
+    }
+    if (host == null) {
+      host = Devices.open("cpu", ComputePrecision.FLOAT32);
+    }
+    return host;
+  }
+
   int count() {
     return names.size();
   }
@@ -111,6 +125,10 @@ final class WorkerDevices implements AutoCloseable {
 
   @Override
   public synchronized void close() {
+    if (host != null) {
+      host.close();
+      host = null;
+    }
     for (int i = 0; i < open.length(); i++) {
       Device device = open.getAndSet(i, null);
       if (device != null) {

@@ -3,6 +3,7 @@ package org.estafette.algorithm.model;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.estafette.device.Device;
 import org.estafette.device.FrozenMatrix;
@@ -21,7 +22,7 @@ public final class FrozenBase implements AutoCloseable {
   private final Device device;
   private final StoredWeights weights;
   private final boolean quantized;
-  private final boolean streams;
+  private final Predicate<String> streams;
   private final Map<List<String>, Stack> stacks = new HashMap<>();
   private @Nullable Float32Vector widened;
   private boolean closed;
@@ -44,10 +45,11 @@ public final class FrozenBase implements AutoCloseable {
 
   /** Allocates nothing. */
   public FrozenBase(Device device, StoredWeights weights) {
-    this(device, weights, anyQuantized(weights), false);
+    this(device, weights, anyQuantized(weights), _ -> false);
   }
 
-  private FrozenBase(Device device, StoredWeights weights, boolean quantized, boolean streams) {
+  private FrozenBase(
+      Device device, StoredWeights weights, boolean quantized, Predicate<String> streams) {
     this.device = device;
     this.weights = weights;
     this.quantized = quantized;
@@ -59,12 +61,17 @@ public final class FrozenBase implements AutoCloseable {
    * each use. This suits validation and generation; see {@link Device#stream}.
    */
   public static FrozenBase streamed(Device device, StoredWeights weights) {
-    return new FrozenBase(device, weights, anyQuantized(weights), true);
+    return new FrozenBase(device, weights, anyQuantized(weights), _ -> true);
+  }
+
+  /** A base that streams only these tensors, such as a table that is only looked up. */
+  public static FrozenBase streamed(Device device, StoredWeights weights, List<String> tensors) {
+    return new FrozenBase(device, weights, anyQuantized(weights), tensors::contains);
   }
 
   /** A base whose models ask for the memory that they will need once the weights are quantized. */
   public static FrozenBase toBeQuantized(Device device, StoredWeights weights) {
-    return new FrozenBase(device, weights, true, false);
+    return new FrozenBase(device, weights, true, _ -> false);
   }
 
   /** For weights that are one vector in float32 already; it is not copied. */
@@ -96,7 +103,7 @@ public final class FrozenBase implements AutoCloseable {
     FrozenMatrix matrix = stack.matrix;
     if (matrix == null) {
       List<StoredMatrix> parts = stack.names.stream().map(weights::get).toList();
-      matrix = streams ? device.stream(parts) : device.freeze(parts);
+      matrix = streams.test(stack.names.getFirst()) ? device.stream(parts) : device.freeze(parts);
       // The operations of other threads do not wait for those of this one.
       device.synchronize();
       stack.matrix = matrix;
@@ -109,7 +116,7 @@ public final class FrozenBase implements AutoCloseable {
     StoredMatrix tensor = weights.get(name);
     Float32Vector wide = Float32Vector.allocate(tensor.size());
     tensor.widenInto(wide);
-    if (streams) {
+    if (streams.test(name)) {
       tensor.release();
     }
     return wide;

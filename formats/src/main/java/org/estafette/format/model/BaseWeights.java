@@ -123,6 +123,14 @@ public final class BaseWeights {
     return used().stream().mapToLong(t -> bytes(t, format)).sum();
   }
 
+  /** The size of one tensor in a format. */
+  public long bytes(String name, Optional<WeightFormat> format) {
+    return tensors.stream()
+        .filter(t -> t.name().equals(name) && t.origin() != Origin.UNUSED)
+        .mapToLong(t -> bytes(t, format))
+        .sum();
+  }
+
   /** The main memory that the weights take in a format. */
   public Footprint footprint(Optional<WeightFormat> format) {
     long own =

@@ -1,0 +1,76 @@
+package org.estafette.actor.run;
+
+import java.util.Locale;
+import java.util.Optional;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.algorithm.data.Dataset;
+import org.estafette.algorithm.data.Example;
+import org.estafette.algorithm.data.ExampleDataset;
+
+/**
+ * How a step is cut for a chain. The step keeps its samples, so a chain learns what one machine
+ * does.
+ *
+ * @param sequences of a step; more than the run's if its examples are {@linkplain DealtExamples
+ *     dealt out}
+ * @param size sequences of a micro-batch
+ */
+record MicroBatches(int sequences, int size) {
+  /** With so many for each stage but one, a flushed chain is busy for 8/9 of the time. */
+  private static final int PER_STAGE = 8;
+
+  /** With fewer tokens, reading the weights takes longer than computing with them. */
+  private static final int LEAST_TOKENS = 64;
+
+  /** More tokens at once take memory, and gain nothing. */
+  private static final int MOST_TOKENS = 2048;
+
+  /** The idle share from which users are told. */
+  private static final double IDLE = 0.21;
+
+  /**
+   * @param steps of the run
+   */
+  static MicroBatches of(RunConfig config, Dataset dataset, long steps, int stages) {
+    int step = config.model().stepBatch();
+    if (config.stages().microBatch() > 0) {
+      return new MicroBatches(step, config.stages().microBatch());
+    }
+    int wanted = wanted(stages);
+    if (step < wanted && dataset instanceof ExampleDataset packed) {
+      double length =
+          packed.examples().training().stream().mapToInt(Example::length).average().orElse(1);
+      long parts = Math.round((double) config.tokens() / steps / Math.max(LEAST_TOKENS, length));
+      return new MicroBatches(Math.clamp(parts, step, wanted), 1);
+    }
+    int most = Math.clamp(MOST_TOKENS / config.model().context(), 1, config.model().batch());
+    return new MicroBatches(step, Math.clamp(step / wanted, 1, most));
+  }
+
+  private static int wanted(int stages) {
+    return Math.max(1, PER_STAGE * (stages - 1));
+  }
+
+  int count() {
+    return Math.ceilDiv(sequences, size);
+  }
+
+  /** A line for users if that many stages, flushed after each step, would often wait. */
+  Optional<String> caution(RunConfig config, int stages) {
+    double idle = (stages - 1.0) / (count() + stages - 1);
+    if (idle < IDLE) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        String.format(
+            Locale.ROOT,
+            "caution   a step has only %d %s, so each of the %d stages waits for %.0f %% of the"
+                + " time; take larger steps with --set model.accumulate=%d, or go without a flush"
+                + " with --set stages.schedule=stash",
+            count(),
+            count() == 1 ? "micro-batch" : "micro-batches",
+            stages,
+            100 * idle,
+            config.model().accumulate() * Math.ceilDiv(wanted(stages), count())));
+  }
+}
