@@ -28,6 +28,11 @@ public record SimulationState(
     List<WorkerSnapshot> workers,
     List<ScheduledEvent> pending) {
 
+  /** This state with another server. */
+  public SimulationState withServer(ServerState other) {
+    return new SimulationState(now, sequence, handled, busyUntil, other, workers, pending);
+  }
+
   /**
    * One worker.
    *

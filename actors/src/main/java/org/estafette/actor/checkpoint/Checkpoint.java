@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import org.estafette.algorithm.path.Modules;
+import org.estafette.algorithm.path.Router;
 import org.estafette.format.model.Transformers;
 import org.estafette.format.safetensors.WeightFiles;
 import org.estafette.memory.FlatVector;
@@ -19,14 +21,19 @@ import org.jspecify.annotations.Nullable;
 public final class Checkpoint {
   static final String STATE = "state.safetensors";
   static final String CONFIG = "config.json";
-  private static final Set<String> RESERVED = Set.of(CONFIG, Manifest.NAME, WeightFiles.INDEX);
+  private static final Set<String> RESERVED =
+      Set.of(CONFIG, Manifest.NAME, WeightFiles.INDEX, ModuleFiles.INDEX);
 
   /** A vector with its layout, under a name. */
   record NamedVector(String name, Layout layout, FlatVector vector) {}
 
+  /** A model with paths. */
+  record Paths(Modules modules, Router router) {}
+
   private final String run;
   private final long version;
-  private final NamedVector model;
+  private final @Nullable NamedVector model;
+  private final @Nullable Paths paths;
   private final UnaryOperator<String> modelNames;
   private final boolean adapters;
   private final @Nullable ScriptWeights scriptWeights;
@@ -35,10 +42,11 @@ public final class Checkpoint {
   private final Map<String, byte[]> files;
   private final Map<String, Object> attributes;
 
-  private Checkpoint(Builder b, NamedVector model) {
+  private Checkpoint(Builder b) {
     this.run = b.run;
     this.version = b.version;
-    this.model = model;
+    this.model = b.model;
+    this.paths = b.paths;
     this.modelNames = b.modelNames;
     this.adapters = b.adapters;
     this.scriptWeights = b.scriptWeights;
@@ -71,8 +79,13 @@ public final class Checkpoint {
     return version;
   }
 
-  NamedVector model() {
+  /** Null if the model has paths. */
+  @Nullable NamedVector model() {
     return model;
+  }
+
+  @Nullable Paths paths() {
+    return paths;
   }
 
   UnaryOperator<String> modelNames() {
@@ -109,6 +122,7 @@ public final class Checkpoint {
     private final String run;
     private final long version;
     private @Nullable NamedVector model;
+    private @Nullable Paths paths;
     private UnaryOperator<String> modelNames = UnaryOperator.identity();
     private boolean adapters;
     private @Nullable ScriptWeights scriptWeights;
@@ -132,6 +146,13 @@ public final class Checkpoint {
      */
     public Builder model(Layout layout, FlatVector parameters, UnaryOperator<String> names) {
       this.model = new NamedVector("model", layout, parameters);
+      this.modelNames = names;
+      return this;
+    }
+
+    /** Instead of {@link #model}, for one with paths: see {@link ModuleFiles}. */
+    public Builder paths(Modules modules, Router router, UnaryOperator<String> names) {
+      this.paths = new Paths(modules, router);
       this.modelNames = names;
       return this;
     }
@@ -193,11 +214,10 @@ public final class Checkpoint {
      * @throws IllegalStateException if it has no model
      */
     public Checkpoint build() {
-      NamedVector parameters = model;
-      if (parameters == null) {
+      if (model == null && paths == null) {
         throw new IllegalStateException("a checkpoint needs a model: call model(...) first");
       }
-      return new Checkpoint(this, parameters);
+      return new Checkpoint(this);
     }
   }
 }

@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
@@ -239,7 +240,7 @@ public final class CheckpointStore {
         disk.rename(target, folder.resolve(REPLACED));
       }
       disk.rename(temporary, target);
-    } catch (IOException e) {
+    } catch (IOException | RuntimeException e) {
       deletePartial(temporary, e);
       throw e;
     }
@@ -260,7 +261,7 @@ public final class CheckpointStore {
   }
 
   /** Frees the space of the incomplete checkpoint: otherwise a full disk would stay full. */
-  private void deletePartial(Path temporary, IOException cause) {
+  private void deletePartial(Path temporary, Exception cause) {
     try {
       disk.deleteFolder(temporary);
     } catch (IOException e) {
@@ -272,7 +273,10 @@ public final class CheckpointStore {
     FolderWriter out = new FolderWriter(disk, into);
     NamedVector model = checkpoint.model();
     ScriptWeights script = checkpoint.scriptWeights();
-    if (script != null) {
+    if (model == null) {
+      Checkpoint.Paths paths = Objects.requireNonNull(checkpoint.paths());
+      ModuleFiles.write(checkpoint, paths.modules(), paths.router(), out);
+    } else if (script != null) {
       script.write(model, out);
     } else {
       new WeightWriter(
@@ -296,14 +300,16 @@ public final class CheckpointStore {
   }
 
   private static void requireFinite(Checkpoint checkpoint) throws CheckpointException {
-    requireFinite(checkpoint, checkpoint.model());
+    NamedVector model = checkpoint.model();
+    if (model != null) { // Modules are checked as they are written.
+      requireFinite(checkpoint, model);
+    }
     for (NamedVector vector : checkpoint.vectors()) {
       requireFinite(checkpoint, vector);
     }
   }
 
-  private static void requireFinite(Checkpoint checkpoint, NamedVector v)
-      throws CheckpointException {
+  static void requireFinite(Checkpoint checkpoint, NamedVector v) throws CheckpointException {
     if (v.vector().isFinite()) {
       return;
     }

@@ -33,6 +33,10 @@ record Manifest(
     String crc32c) {
   static final String NAME = "manifest.json";
   static final int SCHEMA = 1;
+
+  /** Of a checkpoint with paths, which releases that know none must refuse. */
+  private static final int SCHEMA_OF_PATHS = 2;
+
   private static final String ZEROS = "00000000";
   private static final String CRC_FIELD = "\"crc32c\" : \"";
   private static final JsonMapper JSON =
@@ -65,7 +69,9 @@ record Manifest(
   static byte[] encode(
       String run, long version, List<FileEntry> files, Map<String, Object> attributes) {
     try {
-      Manifest zeroed = new Manifest(SCHEMA, run, version, files, attributes, ZEROS);
+      boolean paths = files.stream().anyMatch(f -> f.name().equals(ModuleFiles.INDEX));
+      Manifest zeroed =
+          new Manifest(paths ? SCHEMA_OF_PATHS : SCHEMA, run, version, files, attributes, ZEROS);
       byte[] bytes = JSON.writeValueAsBytes(zeroed);
       byte[] crc = hex(crc(bytes)).getBytes(StandardCharsets.US_ASCII);
       System.arraycopy(crc, 0, bytes, crcPosition(bytes), crc.length);
@@ -96,13 +102,15 @@ record Manifest(
     }
     try {
       int schema = JSON.readTree(bytes).path("schema").asInt();
-      if (schema != SCHEMA) {
+      if (schema != SCHEMA && schema != SCHEMA_OF_PATHS) {
         throw new CheckpointException(
             file
                 + ": schema="
                 + schema
                 + " (expected "
                 + SCHEMA
+                + " or "
+                + SCHEMA_OF_PATHS
                 + ": use the version that wrote it)");
       }
       return JSON.readValue(bytes, Manifest.class);

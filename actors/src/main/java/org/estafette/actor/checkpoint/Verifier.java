@@ -28,7 +28,7 @@ final class Verifier {
   private static final long LARGEST_MANIFEST = 256L << 20;
 
   private static final Set<String> WEIGHTS =
-      Set.of(WeightFiles.MODEL, WeightFiles.ADAPTERS, WeightFiles.INDEX);
+      Set.of(WeightFiles.MODEL, WeightFiles.ADAPTERS, WeightFiles.INDEX, ModuleFiles.INDEX);
 
   private final Path folder;
   private final List<Problem> problems = new ArrayList<>();

@@ -100,6 +100,14 @@ final class TrainingOptions {
   @Nullable String stages;
 
   @Option(
+      names = "--paths",
+      paramLabel = "AxB",
+      description =
+          "Train a mixture of paths: levels of layers with A, B, ... alternative modules, such as"
+              + " 2x2. Each worker holds one path.")
+  @Nullable String paths;
+
+  @Option(
       names = "--threads",
       paramLabel = "N",
       description = "Threads of each worker. Default: the cores, divided among the workers.")
@@ -208,6 +216,7 @@ final class TrainingOptions {
     put(settings, "model.base", baseFormat == null ? null : quoted(baseFormat));
     put(settings, "workers.count", workers);
     put(settings, "stages.count", stages == null ? null : countOrWord(stages));
+    put(settings, "paths.modules", paths == null ? null : quoted(paths));
     put(settings, "compute.threads", threads);
     put(settings, "tokens", tokens);
     put(settings, "epochs", epochs);

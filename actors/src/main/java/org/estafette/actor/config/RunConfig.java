@@ -37,6 +37,7 @@ public record RunConfig(
     ScheduleSection schedule,
     ModelSection model,
     StagesSection stages,
+    PathsSection paths,
     DataSection data,
     FilesSection files,
     MailboxSection mailbox,
@@ -101,6 +102,7 @@ public record RunConfig(
           .include(ScheduleSection.KEYS)
           .include(ModelSection.KEYS)
           .include(StagesSection.KEYS)
+          .include(PathsSection.KEYS)
           .include(DataSection.KEYS)
           .include(FilesSection.KEYS)
           .include(MailboxSection.KEYS)
@@ -133,6 +135,7 @@ public record RunConfig(
     LocalStepsSection localSteps = LocalStepsSection.read(v, strategy);
     ExchangeSection exchange = ExchangeSection.read(v, strategy);
     ClusterSection cluster = ClusterSection.read(v);
+    PathsSection paths = PathsSection.read(v);
     return new RunConfig(
         v.get(NAME),
         v.get(SEED),
@@ -151,12 +154,13 @@ public record RunConfig(
         PrivacySection.read(v),
         StalenessSection.read(v, strategy),
         GraceSection.read(v, workers.count(), exchange.overlap()),
-        ShardsSection.read(v, strategy, workers.count()),
+        ShardsSection.read(v, strategy, workers.count(), paths),
         InnerSection.read(v, strategy),
         LossSection.read(v, strategy),
         ScheduleSection.read(v, strategy),
         ModelSection.read(v, strategy),
         StagesSection.read(v, strategy),
+        paths,
         DataSection.read(v, strategy),
         FilesSection.read(v),
         MailboxSection.read(v),

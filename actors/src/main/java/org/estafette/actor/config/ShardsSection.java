@@ -4,6 +4,7 @@ import java.util.Optional;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.Range;
 import org.estafette.algorithm.method.StrategyKind;
+import org.estafette.algorithm.path.PathShape;
 
 /** {@code estafette.shards}, with "auto" resolved. */
 public record ShardsSection(MethodChoice choice, int count) {
@@ -15,8 +16,10 @@ public record ShardsSection(MethodChoice choice, int count) {
           .method(MethodKind.SHARD_CHOICE, "own", "The shard that a worker trains on.")
           .add(COUNT);
 
-  static ShardsSection read(SectionReader v, StrategyKind strategy, int workers) {
+  static ShardsSection read(
+      SectionReader v, StrategyKind strategy, int workers, PathsSection paths) {
     return new ShardsSection(
-        MethodKind.SHARD_CHOICE.choose(v, strategy), v.get(COUNT).orElse(workers));
+        MethodKind.SHARD_CHOICE.choose(v, strategy),
+        paths.shape().map(PathShape::paths).orElse(v.get(COUNT).orElse(workers)));
   }
 }

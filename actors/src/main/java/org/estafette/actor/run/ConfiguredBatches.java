@@ -42,7 +42,7 @@ final class ConfiguredBatches {
    * @param own whether the data is this node's own, with a shard for each of its workers
    */
   ConfiguredBatches(RunConfig config, Dataset dataset, boolean own) {
-    this.own = own;
+    this.own = own && !config.paths().enabled(); // A round names its path, whoever has the data.
     this.config = config;
     this.dataset = dataset;
     DataOrder order = order(config);

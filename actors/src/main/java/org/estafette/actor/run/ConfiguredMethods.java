@@ -48,7 +48,7 @@ final class ConfiguredMethods {
 
   /** The outer optimizer, with the stages of a round if the inner optimizer needs several. */
   static OuterOptimizer outer(RunConfig config, long length, Precision precision) {
-    OuterOptimizer rule = rule(config, length, precision);
+    OuterOptimizer rule = rule(config, length, precision, config.outer().workers());
     return stages(config, length, precision)
         .<OuterOptimizer>map(stages -> new StagedOuter(stages, rule))
         .orElse(rule);
@@ -66,7 +66,10 @@ final class ConfiguredMethods {
         provider -> provider.stages(MethodKind.INNER.values(inner, provider), length, precision));
   }
 
-  private static OuterOptimizer rule(RunConfig config, long length, Precision precision) {
+  /**
+   * @param workers pushes that arrive while each worker sends one
+   */
+  static OuterOptimizer rule(RunConfig config, long length, Precision precision, int workers) {
     OuterSection o = config.outer();
     OuterProvider rule = MethodKind.OUTER.provider(o.rule());
     OuterProvider.Request request =
@@ -77,7 +80,7 @@ final class ConfiguredMethods {
             o.momentum(),
             o.weightDecay(),
             o.rule().options(),
-            o.workers(),
+            workers,
             MethodKind.OUTER.values(o.rule(), rule));
     return UserClasses.call(
         MethodKind.OUTER.key(),
@@ -148,7 +151,8 @@ final class ConfiguredMethods {
         stages(config, 1, Precision.FLOAT32).isEmpty()
             && !config.privacy().differentiallyPrivate()
             && !config.privacy().masked();
-    return comparable ? config.guard() : config.guard().withoutComparing();
+    GuardPlan guard = config.paths().enabled() ? config.guard().withoutOutliers() : config.guard();
+    return comparable ? guard : guard.withoutComparing();
   }
 
   /** The user's own strategy. */

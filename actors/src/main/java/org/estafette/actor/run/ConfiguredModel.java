@@ -55,6 +55,7 @@ public final class ConfiguredModel {
   private final boolean languageModel;
   private final @Nullable FrozenModel frozen;
   private final ConfiguredLoss loss;
+  private final Optional<ConfiguredPaths> paths;
   private final Consumer<String> notices;
   private final int vocabulary;
   private volatile boolean recompute;
@@ -86,6 +87,10 @@ public final class ConfiguredModel {
       DeviceTrainer.checkExamples(probe, dataset);
       this.languageModel = probe instanceof LanguageModel;
       this.vocabulary = probe instanceof LanguageModel text ? text.vocabulary() : 0;
+      if (config.paths().enabled() && !(probe instanceof Decoder)) {
+        throw PathRules.refusal(
+            config, "a model whose layers are not known (expected a built-in language model)");
+      }
       this.baseLayout = probe.layout();
       this.frozen =
           config
@@ -96,6 +101,7 @@ public final class ConfiguredModel {
               .orElse(null);
       this.layout = frozen == null ? probe.layout() : frozen.layout().adapters();
     }
+    this.paths = ConfiguredPaths.of(config, baseLayout, layout);
     this.loss = new ConfiguredLoss(config, dataset, this::initialParameters, notices);
     inspect().close(); // A loss that does not suit the model says so before the run starts.
   }
@@ -310,6 +316,11 @@ public final class ConfiguredModel {
 
   private Model createBase(Device on, TextLimits limits) {
     return architecture(config, dataset, on, limits);
+  }
+
+  /** Its paths, each of which has the {@link #layout}; empty if it has none. */
+  public Optional<ConfiguredPaths> paths() {
+    return paths;
   }
 
   /** The tensors of the model. */

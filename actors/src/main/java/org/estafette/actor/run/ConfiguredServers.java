@@ -1,11 +1,14 @@
 package org.estafette.actor.run;
 
 import java.util.Arrays;
+import java.util.Objects;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.config.UserClasses;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.outer.OuterOptimizer;
+import org.estafette.algorithm.path.ModuleStore;
+import org.estafette.algorithm.path.PathModel;
 import org.estafette.algorithm.privacy.MaskingServer;
 import org.estafette.algorithm.privacy.PrivateMean;
 import org.estafette.algorithm.random.KeyedNoise;
@@ -18,12 +21,17 @@ import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Footprint;
 import org.estafette.memory.Layout;
 import org.estafette.memory.Precision;
+import org.jspecify.annotations.Nullable;
 
 /** Makes the server of a run, with the configured strategy, privacy and codec. */
 public final class ConfiguredServers {
+  /** How long the first synchronous round waits for all workers. */
+  private static final double QUORUM_SECONDS = 30;
+
   private final RunConfig config;
   private final Dataset dataset;
   private final Layout layout;
+  private final @Nullable ConfiguredPaths paths;
   private final StepBudget budget;
   private final PrivacyBudget privacy;
   private final ConfiguredCodecs codecs;
@@ -31,13 +39,14 @@ public final class ConfiguredServers {
   ConfiguredServers(
       RunConfig config,
       Dataset dataset,
-      Layout layout,
+      ConfiguredModel model,
       StepBudget budget,
       PrivacyBudget privacy,
       ConfiguredCodecs codecs) {
     this.config = config;
     this.dataset = dataset;
-    this.layout = layout;
+    this.layout = model.layout();
+    this.paths = model.paths().orElse(null);
     this.budget = budget;
     this.privacy = privacy;
     this.codecs = codecs;
@@ -55,9 +64,38 @@ public final class ConfiguredServers {
    * @param key of {@link KeyedNoise#KEY_BYTES} bytes
    */
   public Server newServer(long run, Float32Vector parameters, byte[] key) {
+    if (paths != null) {
+      return newServer(run, parameters, paths.newStore());
+    }
     Server plain = plainServer(run, parameters, key);
     return codecs.encoding(
         config.privacy().masked() ? new MaskingServer(plain, config.privacy().range()) : plain);
+  }
+
+  /**
+   * The server of a run with paths.
+   *
+   * @param initial what every path begins with, unless the server is restored
+   * @param store holds the modules, and is closed with the server
+   */
+  public Server newServer(long run, Float32Vector initial, ModuleStore store) {
+    PathModel model = Objects.requireNonNull(paths).newModel(store, dataset, budget.steps());
+    return codecs.encoding(
+        config.synchronous()
+            ? new RoundCoordinator(
+                plan(run),
+                initial,
+                model,
+                config.outer().averaging(),
+                config.workers().count(),
+                QUORUM_SECONDS)
+            : new ParameterServer(plan(run), initial, model));
+  }
+
+  private ServerPlan plan(long run) {
+    long[] sizes = new long[dataset.shards()];
+    Arrays.setAll(sizes, dataset::shardTokens);
+    return ConfiguredMethods.plan(config, run, budget.steps(), sizes);
   }
 
   /**
@@ -89,7 +127,13 @@ public final class ConfiguredServers {
   }
 
   private ServerFootprint node(long streamBytes, int local, int remote) {
-    return new ServerFootprint(config, vectorBytes(), codecs, streamBytes, local, remote);
+    return new ServerFootprint(
+        config, vectorBytes(), moduleBytes(), codecs, streamBytes, local, remote);
+  }
+
+  /** Bytes of the parameters of all modules that the server's process holds. */
+  private long moduleBytes() {
+    return paths == null ? 0 : paths.plan().parameters() * Float.BYTES;
   }
 
   private long streamBytes() {
@@ -125,9 +169,7 @@ public final class ConfiguredServers {
 
   private Server plainServer(long run, Float32Vector parameters, byte[] key) {
     OuterOptimizer outer = ConfiguredMethods.outer(config, layout.length(), Precision.FLOAT32);
-    long[] sizes = new long[dataset.shards()];
-    Arrays.setAll(sizes, dataset::shardTokens);
-    ServerPlan plan = ConfiguredMethods.plan(config, run, budget.steps(), sizes);
+    ServerPlan plan = plan(run);
     if (config.ownStrategy().named()) {
       Strategy.ServerParts parts =
           new Strategy.ServerParts(
@@ -149,7 +191,7 @@ public final class ConfiguredServers {
                 ? new PrivateMean(privacy.plan(), privacy.account(), layout, key)
                 : ConfiguredMethods.aggregation(config),
             config.workers().count(),
-            30);
+            QUORUM_SECONDS);
     if (config.privacy().masked()) {
       rounds.requireSeveralWorkers();
     }

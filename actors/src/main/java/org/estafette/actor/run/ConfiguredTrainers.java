@@ -208,6 +208,9 @@ public final class ConfiguredTrainers {
   public DeviceTrainer newTrainer(int index, @Nullable PushEncoder encoder) {
     DeviceTrainer trainer = newTrainer(index, encoder, copiesDuringSteps(devices.of(index)));
     batches.feed(trainer, index);
+    if (config.paths().enabled()) {
+      trainer.trainPaths();
+    }
     return trainer;
   }
 

@@ -76,7 +76,8 @@ public final class ConfiguredWorkers {
     PrivacySection privacy = config.privacy();
     ServerWorker worker =
         encoder != null
-            ? new EncodingWorker(plain, encoder, config.exchange().stepAhead())
+            ? new EncodingWorker(
+                plain, encoder, config.exchange().stepAhead(), config.paths().enabled())
             : privacy.masked()
                 ? new MaskingWorker(
                     plain,

@@ -36,6 +36,7 @@ public final class EpochRules {
                   c.privacy().differentiallyPrivate()
                       || c.privacy().masked()
                       || !c.privacy().personal().isEmpty()),
+          new Conflict("paths, each of which has its own data" + SHARED, c -> c.paths().enabled()),
           new Conflict("data.partition" + SHARED, c -> !c.data().partition().name().equals("iid")),
           new Conflict("shards.count" + SHARED, c -> !ConfigReader.isDefault(c, "shards.count")),
           new Conflict("shards.choice" + SHARED, c -> !c.shards().choice().name().equals("own")),
@@ -66,7 +67,8 @@ public final class EpochRules {
    */
   static void check(RunConfig config) {
     Optional<String> conflict = conflict(config);
-    if (conflict.isPresent() && config.epochs().count() > 0) {
+    // Paths turn epochs into tokens, and share these by the sizes of their shards.
+    if (conflict.isPresent() && config.epochs().count() > 0 && !config.paths().enabled()) {
       throw refusal(config, conflict.get());
     }
   }

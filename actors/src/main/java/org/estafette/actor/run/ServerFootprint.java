@@ -9,6 +9,7 @@ import org.estafette.memory.Precision;
  * What the server and the port of a node hold at their peak, as long as no link is slow.
  *
  * @param vector bytes of the model
+ * @param modules bytes of the modules that the server's process holds; 0 without paths
  * @param codecs of the run
  * @param streamBytes what this node pays for one stream
  * @param local workers of the node
@@ -17,6 +18,7 @@ import org.estafette.memory.Precision;
 record ServerFootprint(
     RunConfig config,
     long vector,
+    long modules,
     ConfiguredCodecs codecs,
     long streamBytes,
     int local,
@@ -31,12 +33,39 @@ record ServerFootprint(
     }
     int outer = ConfiguredMethods.outer(config, 1, Precision.FLOAT32).vectors().size();
     int sending = port.handsOver() && !codecs.alwaysEncodes() ? remote : workers();
+    if (config.paths().enabled()) {
+      return ofPaths(outer).plus(ofExchange(port, sending));
+    }
     return vectors("server", "parameters", 1)
         .plus(vectors("server", "outer optimizer", outer + aggregates()))
         .plus(vectors("server", "pushes", pushes(port, sending)))
         .plus(vectors("server", "earlier versions in answers", versions(port, sending)))
         .plus(inBackground("server"))
         .plus(vectors("checkpoint", "copy of the outer optimizer", outer))
+        .plus(vectors("channel", "answers to the workers here", answersHere(port)))
+        .plus(ofCodec())
+        .plus(decoding(codecs.alwaysEncodes() ? codecs.pushMemory(false).push() : 0))
+        .plus(streams(remote));
+  }
+
+  /** A snapshot copies every module that changes while it is validated or saved. */
+  private Footprint ofPaths(int outer) {
+    int snapshots = PortPlan.large(vector) ? 1 : 2;
+    return Footprint.of("server", "modules", Place.HOST, modules)
+        .plus(Footprint.of("server", "outer optimizer", Place.HOST, outer * modules))
+        .plus(
+            Footprint.of(
+                "server",
+                "modules being validated or saved",
+                Place.HOST,
+                (snapshots + outer) * modules))
+        .plus(vectors("server", "paths being assembled, validated and saved", 4 + aggregates()));
+  }
+
+  /** No two workers share the answer with their path. */
+  private Footprint ofExchange(PortPlan port, int sending) {
+    return vectors("server", "pushes", pushes(port, sending))
+        .plus(vectors("server", "answers", codecs.answerBytes() > 0 ? 0 : workers()))
         .plus(vectors("channel", "answers to the workers here", answersHere(port)))
         .plus(ofCodec())
         .plus(decoding(codecs.alwaysEncodes() ? codecs.pushMemory(false).push() : 0))

@@ -200,7 +200,7 @@ record SettledData(RunConfig config, Dataset dataset, @Nullable RunData run) {
     if (epochs.off()) {
       return overridden ? settings("off", 0, config.tokens()) : Map.of();
     }
-    if (!counts && !epochs.automatic()) {
+    if (!counts && !epochs.automatic() && !config.paths().enabled()) {
       throw EpochRules.refusal(
           config,
           "data of kind " + config.data().kind().name() + ", whose samples have no numbers");

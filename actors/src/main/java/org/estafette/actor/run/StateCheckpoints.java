@@ -18,6 +18,7 @@ import org.estafette.actor.checkpoint.Checkpoint;
 import org.estafette.actor.checkpoint.CheckpointException;
 import org.estafette.actor.checkpoint.CheckpointStore;
 import org.estafette.actor.checkpoint.FencingEpochs;
+import org.estafette.actor.checkpoint.ModuleFiles;
 import org.estafette.actor.checkpoint.StoredCheckpoint;
 import org.estafette.actor.checkpoint.VectorDigests;
 import org.estafette.actor.checkpoint.Verification;
@@ -27,6 +28,7 @@ import org.estafette.actor.monitor.SavedCounters;
 import org.estafette.actor.record.RunFolder;
 import org.estafette.algorithm.guard.GuardState;
 import org.estafette.algorithm.outer.AveragingOuter;
+import org.estafette.algorithm.path.Modules;
 import org.estafette.algorithm.server.OpenSteps;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.algorithm.server.WorkerRecord;
@@ -51,10 +53,15 @@ public final class StateCheckpoints {
   private final CheckpointStore store;
   private final Layout layout;
   private final SavedModel model;
+  private final @Nullable ConfiguredPaths paths;
   private final String run;
   private final PrivacyBudget privacy;
   private final ScriptFiles scriptFiles;
   private volatile WriteGuard extraGuard = WriteGuard.NONE;
+
+  /** Modules have no digests, but are those of this checkpoint while they have its version. */
+  private volatile @Nullable Path resumedFrom;
+
   private volatile long firstRun;
   private volatile long epoch;
   private volatile WriteGuard guard = WriteGuard.NONE;
@@ -79,6 +86,7 @@ public final class StateCheckpoints {
     this.store = new CheckpointStore(folder, keep);
     this.layout = model.layout();
     this.model = model.saved();
+    this.paths = model.paths().orElse(null);
     this.run = run;
     this.privacy = privacy;
     this.scriptFiles = ScriptFiles.beside(folder);
@@ -128,8 +136,22 @@ public final class StateCheckpoints {
   public StoredCheckpoint writeBest(
       FlatVector parameters, long version, long tokens, Map<String, byte[]> files)
       throws IOException {
-    Checkpoint.Builder b =
-        Checkpoint.builder(run, version).model(layout, parameters, model.names());
+    return writeBest(
+        Checkpoint.builder(run, version).model(layout, parameters, model.names()), tokens, files);
+  }
+
+  /** The same for a model with paths. */
+  public StoredCheckpoint writeBest(
+      Modules modules, long version, long tokens, Map<String, byte[]> files) throws IOException {
+    return writeBest(withModules(Checkpoint.builder(run, version), modules), tokens, files);
+  }
+
+  private Checkpoint.Builder withModules(Checkpoint.Builder b, Modules modules) {
+    return b.paths(modules, Objects.requireNonNull(paths).router(), model.names());
+  }
+
+  private StoredCheckpoint writeBest(Checkpoint.Builder b, long tokens, Map<String, byte[]> files)
+      throws IOException {
     describeModel(b);
     files.forEach(b::file);
     b.attribute("tokens", tokens).attribute("vectors", List.of(ServerState.PARAMETERS));
@@ -199,7 +221,12 @@ public final class StateCheckpoints {
     Object epoch = newest.attributes().get(EPOCH);
     Object digests = newest.attributes().get(DIGESTS);
     boolean formerServer = epoch instanceof Number n && n.longValue() != state.epoch();
-    if (formerServer && digests != null && !digests.equals(VectorDigests.of(state.vectors()))) {
+    boolean differs =
+        formerServer
+            && (state.modules() != null
+                ? !newest.path().equals(resumedFrom)
+                : digests != null && !digests.equals(VectorDigests.of(state.vectors())));
+    if (differs) {
       // The previous server's last pushes were lost with it, so this version now has different
       // contents.
       store.setAside(newest);
@@ -214,7 +241,8 @@ public final class StateCheckpoints {
     if (existing != null) {
       return existing;
     }
-    SimulationCodec.Encoded encoded = SimulationCodec.write(state);
+    SimulationCodec.Encoded encoded =
+        SimulationCodec.write(state.withServer(state.server().withModules(null)));
     Checkpoint.Builder b = builder(state.server());
     b.file(SIMULATION, encoded.json());
     b.attribute("simulation_vectors", encoded.vectors().size());
@@ -255,6 +283,9 @@ public final class StateCheckpoints {
             b.vector(name, layout, vector);
           }
         });
+    if (state.modules() != null) {
+      withModules(b, state.modules());
+    }
     describeModel(b);
     scriptFiles.addTo(b);
     GuardState guard = state.guard();
@@ -310,6 +341,8 @@ public final class StateCheckpoints {
   public ServerState read(StoredCheckpoint checkpoint) throws IOException {
     Scalars s = JSON.readValue(checkpoint.file(STATE), Scalars.class);
     SequencedMap<String, FlatVector> vectors = new LinkedHashMap<>();
+    Modules modules = modules(checkpoint);
+    resumedFrom = checkpoint.path();
     for (Object name : vectorNames(checkpoint)) {
       FlatVector vector = Float32Vector.allocate(layout.length());
       if (name.equals(ServerState.PARAMETERS)) {
@@ -340,7 +373,36 @@ public final class StateCheckpoints {
         Double.NaN,
         vectors,
         s.guard() == null ? GuardState.NONE : s.guard(),
-        s.open() == null ? List.of() : s.open());
+        s.open() == null ? List.of() : s.open(),
+        modules);
+  }
+
+  /**
+   * The modules of a checkpoint, which are read when they are asked for; null without paths.
+   *
+   * @throws CheckpointException if only one of the run and the checkpoint has paths
+   */
+  public @Nullable Modules modules(StoredCheckpoint checkpoint) throws IOException {
+    return modules(checkpoint, paths, model);
+  }
+
+  /** The same for a checkpoint of that model. */
+  public static @Nullable Modules modules(StoredCheckpoint checkpoint, ConfiguredModel model)
+      throws IOException {
+    return modules(checkpoint, model.paths().orElse(null), model.saved());
+  }
+
+  private static @Nullable Modules modules(
+      StoredCheckpoint checkpoint, @Nullable ConfiguredPaths paths, SavedModel model)
+      throws IOException {
+    if (ModuleFiles.areIn(checkpoint) != (paths != null)) {
+      throw new CheckpointException(
+          checkpoint.path()
+              + (paths == null ? " has paths, and the run has none" : " has no paths")
+              + " (expected the paths.modules that the run began with); to change them, start a new"
+              + " run with --model");
+    }
+    return paths == null ? null : ModuleFiles.of(checkpoint).modules(paths.plan(), model.names());
   }
 
   /** The model parameters in a checkpoint of that model. */
@@ -387,7 +449,9 @@ public final class StateCheckpoints {
       checkpoint.readVector(SIMULATION_VECTOR + i, form, vector);
       vectors.add(prefix(vector, length));
     }
-    return SimulationCodec.read(checkpoint.file(SIMULATION), vectors, lease);
+    Modules modules = modules(checkpoint);
+    SimulationState state = SimulationCodec.read(checkpoint.file(SIMULATION), vectors, lease);
+    return state.withServer(state.server().withModules(modules));
   }
 
   private static List<?> vectorNames(StoredCheckpoint checkpoint) throws IOException {

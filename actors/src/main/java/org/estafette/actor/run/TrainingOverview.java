@@ -61,6 +61,12 @@ public final class TrainingOverview {
     }
     facts.put("model", model.describe());
     model.describeBase().ifPresent(base -> facts.put("base", base));
+    model
+        .paths()
+        .ifPresent(paths -> {
+          facts.put("paths", paths.describe());
+          facts.put("router", paths.describeShards(dataset));
+        });
     model.loss().describe().ifPresent(loss -> facts.put("loss", loss));
     if (processes == null) {
       facts.put("device", devices.describe());

@@ -226,7 +226,9 @@ public final class TrainingParts implements AutoCloseable {
         config,
         notices,
         null,
-        () -> SettledData.fresh(config, source, opener(progress, notices), notices));
+        () ->
+            ConfiguredPaths.withoutRouter(
+                SettledData.fresh(config, source, opener(progress, notices), notices)));
   }
 
   /**
@@ -269,6 +271,7 @@ public final class TrainingParts implements AutoCloseable {
       RunConfig config, Consumer<String> notices, @Nullable Processes processes, DataReader reader)
       throws UnreadableDataException {
     StageRules.check(config);
+    PathRules.check(config);
     if (config.withoutServer()) {
       ConfiguredPeers.check(config);
       ConfiguredGraph.check(config, notices);
@@ -282,7 +285,7 @@ public final class TrainingParts implements AutoCloseable {
     WorkerDevices devices =
         WorkerDevices.open(config.model().external() ? Processors.CPU : config.device(), notices);
     try {
-      SettledData data = reader.read();
+      SettledData data = ConfiguredPaths.routed(reader.read());
       UnusedKeys.report(config, data.dataset(), notices);
       return new TrainingParts(
           data.config(), data.dataset(), devices, notices, processes, data.run());
@@ -328,7 +331,7 @@ public final class TrainingParts implements AutoCloseable {
                   read,
                   new DatasetRequest(
                       options,
-                      shards,
+                      config.paths().enabled() ? 1 : shards, // The router divides it.
                       config.model().context(),
                       config.seed(),
                       ConfiguredMethods.partition(config),
@@ -418,7 +421,7 @@ public final class TrainingParts implements AutoCloseable {
 
   /** Makes servers. */
   public ConfiguredServers servers() {
-    return new ConfiguredServers(config, dataset, model.layout(), budget, privacy, codecs);
+    return new ConfiguredServers(config, dataset, model, budget, privacy, codecs);
   }
 
   /** Makes chains of stages; empty if the run rules them out. */

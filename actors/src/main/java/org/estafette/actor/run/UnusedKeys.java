@@ -83,6 +83,17 @@ final class UnusedKeys {
           new Rule("stages.schedule", "stages", c -> c.stages().count() != 1),
           new Rule("stages.micro-batch", "stages", c -> c.stages().count() != 1),
           new Rule("stages.activations", "stages", c -> c.stages().count() != 1),
+          new Rule("paths.", "--paths", c -> c.paths().enabled()),
+          new Rule(
+              "shards.", "no --paths, whose router makes the shards", c -> !c.paths().enabled()),
+          new Rule(
+              "data.partition",
+              "no --paths, whose router makes the shards",
+              c -> !c.paths().enabled()),
+          new Rule(
+              "guard.outliers",
+              "no --paths, whose pushes differ by design",
+              c -> !c.paths().enabled()),
           new Rule("gateway.host", "--invite", c -> c.gateway().enabled()),
           new Rule("gateway.port", "--invite", c -> c.gateway().enabled()),
           new Rule("gateway.bind-host", "--invite", c -> c.gateway().enabled()),

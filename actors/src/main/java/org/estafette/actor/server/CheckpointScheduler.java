@@ -20,6 +20,7 @@ import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.monitor.SavedCounters;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.run.StateCheckpoints;
+import org.estafette.algorithm.path.Modules;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
@@ -114,7 +115,8 @@ final class CheckpointScheduler {
           leases.add(lease);
           held.put(name, lease.vector());
         });
-    ServerState state = live.with(held);
+    Modules modules = live.modules() == null ? null : live.modules().hold(true);
+    ServerState state = live.with(held).withModules(modules);
     SavedCounters counters = monitor.counters();
     CompletableFuture<Path> written =
         CompletableFuture.supplyAsync(
@@ -125,6 +127,9 @@ final class CheckpointScheduler {
                 throw new UncheckedIOException(e);
               } finally {
                 leases.forEach(Lease::close);
+                if (modules != null) {
+                  modules.close();
+                }
               }
             },
             io);

@@ -8,6 +8,7 @@ import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.monitor.Validation;
 import org.estafette.actor.validation.ModelAt;
 import org.estafette.actor.validation.Validator;
+import org.estafette.algorithm.path.Modules;
 import org.estafette.device.Cancellation;
 import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
@@ -30,13 +31,26 @@ final class Evaluator implements ModelEvaluator {
   @Override
   public CompletionStage<@Nullable Validation> validate(
       Lease parameters, long version, long tokens, RunConfig config, boolean last) {
+    return validate(
+        new ModelAt(parameters.vector(), version, tokens), parameters::close, config, last);
+  }
+
+  /** The same for a model with paths; closes the modules. */
+  CompletionStage<@Nullable Validation> validate(
+      Modules modules, long version, long tokens, RunConfig config, boolean last) {
+    return validate(new ModelAt(modules, version, tokens), modules::close, config, last);
+  }
+
+  private CompletionStage<@Nullable Validation> validate(
+      ModelAt model, Runnable release, RunConfig config, boolean last) {
     return CompletableFuture.supplyAsync(
         () -> {
-          try (parameters) {
-            ModelAt model = new ModelAt(parameters.vector(), version, tokens);
+          try {
             boolean sample = last || validator.hasTimeForSample();
             return Cancellation.call(
                 () -> closed, () -> validator.validate(model, config, sample, last));
+          } finally {
+            release.run();
           }
         },
         executor);

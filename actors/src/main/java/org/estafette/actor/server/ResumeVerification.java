@@ -49,7 +49,9 @@ final class ResumeVerification {
             epoch,
             from.version(),
             from.counter(),
-            VectorDigests.text(now)));
+            from.modules() == null
+                ? VectorDigests.text(now)
+                : from.modules().plan().shape().modules() + " modules"));
     CrashInjection.reached(CrashInjection.RESTORED);
   }
 }

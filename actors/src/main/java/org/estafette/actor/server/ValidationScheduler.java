@@ -3,6 +3,7 @@ package org.estafette.actor.server;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
 import java.util.Objects;
+import java.util.concurrent.CompletionStage;
 import java.util.function.DoubleSupplier;
 import org.estafette.actor.control.LiveConfig;
 import org.estafette.actor.monitor.RunMonitor;
@@ -104,13 +105,21 @@ final class ValidationScheduler implements AutoCloseable {
     if (last) {
       announce(true);
     }
-    Lease parameters =
-        model.hold(Objects.requireNonNull(state.vectors().get(ServerState.PARAMETERS)));
     context.pipeToSelf(
-        evaluator.validate(parameters, state.version(), state.tokens(), config.now(), last),
+        validate(state, last),
         (result, e) ->
             new ServerMessage.Validated(
                 state.version(), result, e == null ? "" : e.toString(), true));
+  }
+
+  private CompletionStage<@Nullable Validation> validate(ServerState state, boolean last) {
+    if (state.modules() != null && evaluator instanceof Evaluator own) {
+      return own.validate(
+          state.modules().hold(false), state.version(), state.tokens(), config.now(), last);
+    }
+    Lease parameters =
+        model.hold(Objects.requireNonNull(state.vectors().get(ServerState.PARAMETERS)));
+    return evaluator.validate(parameters, state.version(), state.tokens(), config.now(), last);
   }
 
   void done(ServerMessage.Validated m) {

@@ -26,6 +26,7 @@ import org.estafette.actor.validation.Validator;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.codec.PushEncoder;
+import org.estafette.algorithm.path.Modules;
 import org.estafette.algorithm.peer.Peer;
 import org.estafette.algorithm.peer.PeerPaces;
 import org.estafette.algorithm.random.CounterRandom;
@@ -398,8 +399,16 @@ public final class SimulatedRun implements AutoCloseable {
     if (simulator instanceof PeerSimulator p) {
       monitor.consensus(p.now(), Math.sqrt(p.consensusDistance2()));
     }
-    ModelAt model = new ModelAt(parameters(), monitor.now().version(), monitor.now().tokens());
-    monitor.validated(simulator.now(), validator.validate(model, config, sample, last));
+    long version = monitor.now().version();
+    long tokens = monitor.now().tokens();
+    Modules live = config.paths().enabled() ? server().state().modules() : null;
+    try (Modules modules = live == null ? null : live.hold(false)) {
+      ModelAt model =
+          modules == null
+              ? new ModelAt(parameters(), version, tokens)
+              : new ModelAt(modules, version, tokens);
+      monitor.validated(simulator.now(), validator.validate(model, config, sample, last));
+    }
   }
 
   private FlatVector parameters() {

@@ -4,6 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import org.estafette.actor.run.ConfiguredTrainers;
+import org.estafette.algorithm.data.Batch;
+import org.estafette.algorithm.data.RoutedValidation;
+import org.estafette.algorithm.path.Modules;
+import org.estafette.algorithm.path.PathScores;
 import org.estafette.algorithm.train.DeviceValidator;
 import org.estafette.algorithm.train.Measurement;
 import org.estafette.memory.FlatVector;
@@ -18,9 +22,18 @@ final class BatchScorer implements AutoCloseable {
   private final ConfiguredTrainers trainers;
   private final HeldOutBatches batches;
   private @Nullable DeviceValidator own;
+  private final int samplePath;
+
+  /** The path that is loaded, if the model has paths. */
+  private @Nullable Float32Vector assembled;
+
   private volatile boolean cancelled;
 
-  BatchScorer(ConfiguredTrainers trainers, HeldOutBatches batches) {
+  /**
+   * @param samplePath the path that writes samples
+   */
+  BatchScorer(ConfiguredTrainers trainers, HeldOutBatches batches, int samplePath) {
+    this.samplePath = samplePath;
     this.trainers = trainers;
     this.batches = batches;
   }
@@ -53,6 +66,45 @@ final class BatchScorer implements AutoCloseable {
           new BatchScore(batches.checksum(i), m.score().loss(), m.score().accuracy(), m.terms()));
     }
     return scores;
+  }
+
+  /** The same for a model that may have paths, each of which scores its own samples. */
+  List<BatchScore> extend(List<BatchScore> known, ModelAt model, int count, Job first) {
+    Modules modules = model.modules();
+    if (modules == null) {
+      return extend(known, model.dense(), count, first);
+    }
+    DeviceValidator loaded = load(modules, samplePath);
+    first.with(loaded);
+    PathScores measured =
+        PathScores.measure(
+            loaded,
+            (RoutedValidation) trainers.dataset(),
+            (Batch.Tokens) batches.newBatch(),
+            modules.plan().shape().paths(),
+            path -> load(modules, path),
+            known.size(),
+            count);
+    List<BatchScore> scores = new ArrayList<>(known);
+    for (Measurement m : measured.ofBatches()) {
+      scores.add(
+          new BatchScore(
+              batches.checksum(scores.size()), m.score().loss(), m.score().accuracy(), m.terms()));
+    }
+    return scores;
+  }
+
+  private DeviceValidator load(Modules modules, int path) {
+    if (assembled == null) {
+      assembled = Float32Vector.allocate(modules.plan().path().length());
+    }
+    modules.readPath(path, assembled);
+    return load(assembled);
+  }
+
+  /** The number of validation batches. */
+  int batches() {
+    return batches.count();
   }
 
   /** Other work with the loaded model. */

@@ -8,7 +8,7 @@ import org.estafette.actor.checkpoint.StoredCheckpoint;
 import org.estafette.actor.record.Json;
 import org.estafette.actor.run.ConfiguredModel;
 import org.estafette.actor.run.StateCheckpoints;
-import org.estafette.memory.FlatVector;
+import org.estafette.algorithm.path.Modules;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,12 +29,11 @@ record BestModel(StoredCheckpoint checkpoint, List<BatchScore> scores) {
   /** Replaces the best checkpoint. */
   static BestModel write(StateCheckpoints checkpoints, ModelAt model, List<BatchScore> scores)
       throws IOException {
+    Map<String, byte[]> files = Map.of(SCORES, Json.LINES.writeValueAsBytes(scores));
     return new BestModel(
-        checkpoints.writeBest(
-            model.parameters(),
-            model.version(),
-            model.tokens(),
-            Map.of(SCORES, Json.LINES.writeValueAsBytes(scores))),
+        model.modules() == null
+            ? checkpoints.writeBest(model.dense(), model.version(), model.tokens(), files)
+            : checkpoints.writeBest(model.modules(), model.version(), model.tokens(), files),
         scores);
   }
 
@@ -47,9 +46,13 @@ record BestModel(StoredCheckpoint checkpoint, List<BatchScore> scores) {
     return checkpoint.attributes().get("tokens") instanceof Number n ? n.longValue() : 0;
   }
 
-  FlatVector parameters(ConfiguredModel model) {
+  ModelAt read(ConfiguredModel model) {
     try {
-      return StateCheckpoints.parameters(checkpoint, model);
+      Modules modules = StateCheckpoints.modules(checkpoint, model);
+      return modules == null
+          ? new ModelAt(
+              StateCheckpoints.parameters(checkpoint, model), checkpoint.version(), tokens())
+          : new ModelAt(modules, checkpoint.version(), tokens());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -7,6 +7,7 @@ import org.estafette.actor.record.HeldOutQuestion;
 import org.estafette.actor.run.TextSampler;
 import org.estafette.algorithm.data.Example;
 import org.estafette.algorithm.data.Examples;
+import org.estafette.algorithm.data.Routing;
 import org.estafette.algorithm.model.Generator;
 import org.estafette.algorithm.model.Sampling;
 import org.estafette.algorithm.tokenizer.ChatTurns;
@@ -27,6 +28,7 @@ final class ChosenQuestion {
 
   private final Tokenizer tokenizer;
   private final int[] prompt;
+  private final int[] firstPrompt;
   private final int[] expected;
   private final Set<Integer> stops;
 
@@ -35,6 +37,7 @@ final class ChosenQuestion {
     int start = answerStart(example, end);
     this.tokenizer = tokenizer;
     this.prompt = example.tokens(0, start);
+    this.firstPrompt = Routing.prompt(example);
     this.stops = new HashSet<>(ChatTurns.stops(tokenizer));
     int stop = start;
     while (stop < end && !stops.contains(example.token(stop))) {
@@ -62,6 +65,11 @@ final class ChosenQuestion {
       }
     }
     return chosen == null ? null : new ChosenQuestion(chosen, tokenizer);
+  }
+
+  /** The prompt of the chat's first answer. */
+  int[] firstPrompt() {
+    return firstPrompt;
   }
 
   private static int answerEnd(Example example) {

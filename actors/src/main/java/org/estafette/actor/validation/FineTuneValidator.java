@@ -149,7 +149,7 @@ final class FineTuneValidator implements Validator {
         time.validation(
             last,
             () -> {
-              List<BatchScore> own = scorer.extend(List.of(), now.parameters(), count, job);
+              List<BatchScore> own = scorer.extend(List.of(), now, count, job);
               keepIfBest(now, own, plan.curve());
               completeUntrained(count);
               return own;
@@ -172,6 +172,13 @@ final class FineTuneValidator implements Validator {
     } finally {
       Pages.release(read);
     }
+  }
+
+  private List<BatchScore> extend(BestModel saved, int count) {
+    ModelAt read = saved.read(model);
+    return read.modules() == null
+        ? extend(saved.scores(), read.dense(), count)
+        : scorer.extend(saved.scores(), read, count, BatchScorer.Job.NONE);
   }
 
   /** Catches up if the run has become longer, or its keys have changed. */
@@ -220,7 +227,7 @@ final class FineTuneValidator implements Validator {
       return true;
     }
     if (common < scores.size()) {
-      rival = rival.with(extend(rival.scores(), rival.parameters(model), scores.size()));
+      rival = rival.with(extend(rival, scores.size()));
       best = rival;
     }
     return loss(scores, scores.size()) <= loss(rival.scores(), scores.size());

@@ -12,6 +12,7 @@ import org.estafette.algorithm.data.ExampleDataset;
 /** What the validation batches of a dataset contain. Thread-safe. */
 final class HeldOutBatches {
   private final Dataset data;
+  private final int batchSize;
   private final Batch batch;
   private final List<Contents> known = new ArrayList<>();
 
@@ -22,7 +23,13 @@ final class HeldOutBatches {
 
   HeldOutBatches(Dataset data, int batchSize) {
     this.data = data;
-    this.batch = data.newBatch(batchSize);
+    this.batchSize = batchSize;
+    this.batch = newBatch();
+  }
+
+  /** An empty batch of their size. */
+  Batch newBatch() {
+    return data.newBatch(batchSize);
   }
 
   /** Their number. */

@@ -43,6 +43,11 @@ final class SampleWriter {
     return data instanceof ExampleDataset && ChatTurns.hasTemplate(data.tokenizer());
   }
 
+  /** The tokens by which the samples are routed to a path. */
+  int[] prompt() {
+    return question == null ? new int[0] : question.firstPrompt();
+  }
+
   /** Leaves the samples so far out of the share of time. */
   void restartShare() {
     share = new TimeShare(SHARE, System::nanoTime);

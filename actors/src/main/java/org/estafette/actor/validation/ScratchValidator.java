@@ -1,9 +1,12 @@
 package org.estafette.actor.validation;
 
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.monitor.Validation;
 import org.estafette.algorithm.model.Score;
 import org.estafette.algorithm.train.DeviceValidator;
+import org.jspecify.annotations.Nullable;
 
 /** Validates a model that is trained from scratch, exactly as {@code evaluation} configures it. */
 final class ScratchValidator implements Validator {
@@ -34,10 +37,21 @@ final class ScratchValidator implements Validator {
   }
 
   private Validation measure(ModelAt model, RunConfig config, boolean sample) {
-    DeviceValidator loaded = scorer.load(model.parameters());
-    Score score = loaded.score(config.evaluation().batches());
-    int tokens = config.evaluation().sample();
-    String text = sample ? samples.write(loaded, tokens, tokens) : null;
+    int tokens = sample ? config.evaluation().sample() : 0;
+    int batches = config.evaluation().batches();
+    if (model.modules() == null) {
+      DeviceValidator loaded = scorer.load(model.dense());
+      return validation(loaded.score(batches), samples.write(loaded, tokens, tokens));
+    }
+    AtomicReference<@Nullable String> text = new AtomicReference<>();
+    int count = Math.min(batches, scorer.batches());
+    List<BatchScore> scores =
+        scorer.extend(
+            List.of(), model, count, loaded -> text.set(samples.write(loaded, tokens, tokens)));
+    return validation(BatchScore.mean(scores, count), text.get());
+  }
+
+  private Validation validation(Score score, @Nullable String text) {
     return new Validation(score, text, text == null ? null : samples.question(null), null);
   }
 

@@ -31,9 +31,10 @@ public interface Validator extends AutoCloseable {
       Consumer<String> activity) {
     TimeAccount time = new TimeAccount(activity, trainers::threadsOfEach);
     HeldOutBatches batches = new HeldOutBatches(trainers.dataset(), config.model().stepBatch());
-    BatchScorer scorer = new BatchScorer(trainers, batches);
     boolean secret = checkpoints == null || checkpoints.ofPrivateRun();
     SampleWriter samples = new SampleWriter(config, trainers.dataset(), secret, time);
+    int samplePath = model.paths().map(paths -> paths.router().route(samples.prompt())).orElse(0);
+    BatchScorer scorer = new BatchScorer(trainers, batches, samplePath);
     return checkpoints == null || config.model().init().isEmpty()
         ? new ScratchValidator(scorer, samples, time)
         : new FineTuneValidator(model, checkpoints, batches, scorer, samples, time, timed);

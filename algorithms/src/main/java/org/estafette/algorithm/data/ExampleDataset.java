@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.tokenizer.Tokenizer;
@@ -16,7 +17,7 @@ import org.estafette.algorithm.tokenizer.Tokenizer;
  * <p>A batch of preferences has two sequences for each of its size: sequence 2r packs chosen
  * answers, and sequence 2r + 1 the rejected ones in the same order.
  */
-public final class ExampleDataset implements CountedValidation, CountedEpochs {
+public final class ExampleDataset implements CountedValidation, CountedEpochs, RoutedValidation {
   private static final long PARTITION_KEY = CounterRandom.key("dealing of examples");
 
   private final Examples examples;
@@ -27,6 +28,13 @@ public final class ExampleDataset implements CountedValidation, CountedEpochs {
   private final long[] shardTokens;
   private final Packs validation;
   private final double bytesPerToken;
+  private final DatasetRequest request;
+
+  /** Tokens up to which a sequence is filled. */
+  private final int limit;
+
+  /** The shard of each held-out sample; 0 unless they were routed. */
+  private final int[] validationShards;
 
   /**
    * Assigns the training examples to shards.
@@ -42,17 +50,41 @@ public final class ExampleDataset implements CountedValidation, CountedEpochs {
     checkLengths(examples.training());
     checkLengths(examples.validation());
     int wanted = request.batching().packTokens();
-    int limit = wanted == 0 ? length : Math.min(wanted, length);
+    this.request = request;
+    this.limit = wanted == 0 ? length : Math.min(wanted, length);
     this.shards = new PackedShard[examples.training().isEmpty() ? 0 : request.shards()];
     this.shardTokens = new long[Math.max(1, shards.length)];
     if (shards.length > 0) {
-      deal(request, limit);
+      fillShards(deal());
     }
     // Shuffled, so that the first few batches are a sample of the whole.
     int[] heldOut = new int[examples.validation().size() / sides];
     Arrays.setAll(heldOut, position -> RowShards.validationRow(heldOut.length, position));
     this.validation = new Packs(examples.validation(), sides, heldOut, limit);
+    this.validationShards = new int[heldOut.length];
     this.bytesPerToken = bytesPerCountedToken(examples.validation(), tokenizer);
+  }
+
+  /** The same examples in other shards. A pair goes where its chosen answer goes. */
+  ExampleDataset(ExampleDataset other, int count, ToIntFunction<Example> shardOf) {
+    this.examples = other.examples;
+    this.tokenizer = other.tokenizer;
+    this.length = other.length;
+    this.sides = other.sides;
+    this.request = other.request;
+    this.limit = other.limit;
+    this.validation = other.validation;
+    this.bytesPerToken = other.bytesPerToken;
+    this.shards = new PackedShard[examples.training().isEmpty() ? 0 : count];
+    this.shardTokens = new long[count];
+    this.validationShards = route(examples.validation(), shardOf);
+    fillShards(route(examples.training(), shardOf));
+  }
+
+  private int[] route(List<Example> all, ToIntFunction<Example> shardOf) {
+    return IntStream.range(0, all.size() / sides)
+        .map(sample -> shardOf.applyAsInt(all.get(sample * sides)))
+        .toArray();
   }
 
   private void checkLengths(List<Example> all) {
@@ -63,7 +95,8 @@ public final class ExampleDataset implements CountedValidation, CountedEpochs {
     }
   }
 
-  private void deal(DatasetRequest request, int limit) {
+  /** The shard of each training sample. */
+  private int[] deal() {
     List<Example> training = examples.training();
     int count = training.size() / sides;
     Partition partition = request.partition();
@@ -82,16 +115,26 @@ public final class ExampleDataset implements CountedValidation, CountedEpochs {
               count,
               shards.length));
     }
-    long[] weights = new long[count];
-    for (int i = 0; i < count * sides; i++) {
-      weights[i / sides] += training.get(i).length();
-    }
     long[] hashes = new long[count];
     long key = CounterRandom.key(PARTITION_KEY, request.seed());
     Arrays.setAll(hashes, sample -> CounterRandom.bits(key, sample));
-    int[] shardOf =
-        ShardAssigner.assign(
-            partition, weights, hashes, new int[count], 1, shards.length, 1, request.seed());
+    return ShardAssigner.assign(
+        partition, weights(), hashes, new int[count], 1, shards.length, 1, request.seed());
+  }
+
+  /** The tokens of each training sample. */
+  private long[] weights() {
+    long[] weights = new long[examples.training().size() / sides];
+    for (int i = 0; i < weights.length * sides; i++) {
+      weights[i / sides] += examples.training().get(i).length();
+    }
+    return weights;
+  }
+
+  private void fillShards(int[] shardOf) {
+    List<Example> training = examples.training();
+    long[] weights = weights();
+    int count = shardOf.length;
     for (int s = 0; s < shards.length; s++) {
       int shard = s;
       int[] own = IntStream.range(0, count).filter(sample -> shardOf[sample] == shard).toArray();
@@ -165,6 +208,21 @@ public final class ExampleDataset implements CountedValidation, CountedEpochs {
   @Override
   public void fillValidation(Batch batch, long step) {
     validation.fill(check(batch), step * batch.size());
+  }
+
+  @Override
+  public void fillValidation(Batch.Tokens batch, long step, int shard) {
+    validation.fill(check(batch), step * batch.size(), sample -> validationShards[sample] == shard);
+  }
+
+  @Override
+  public long coveringBatches(int batchSize) {
+    return validationBatches(batchSize);
+  }
+
+  @Override
+  public long coveredTokens() {
+    return examples.validation().stream().mapToLong(Example::length).sum();
   }
 
   /**

@@ -2,6 +2,7 @@ package org.estafette.algorithm.data;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.IntPredicate;
 
 /**
  * Examples divided into packs, each of which fills one sequence. A pack of preferences fills two:
@@ -66,6 +67,11 @@ final class Packs {
 
   /** Fills a batch with the sequences from {@code first} on. Those beyond the last are padding. */
   void fill(Batch.Tokens batch, long first) {
+    fill(batch, first, _ -> true);
+  }
+
+  /** The same with only the samples whose numbers are wanted. */
+  void fill(Batch.Tokens batch, long first, IntPredicate wanted) {
     for (int row = 0; row < batch.size(); row++) {
       long pack = (first + row) / sides;
       int side = (int) ((first + row) % sides);
@@ -73,9 +79,11 @@ final class Packs {
       int end = at + batch.length();
       if (pack < count()) {
         for (int i = starts[(int) pack]; i < starts[(int) pack + 1]; i++) {
-          Example example = example(i, side);
-          example.copyTo(batch, at);
-          at += example.length();
+          if (wanted.test(samples[i])) {
+            Example example = example(i, side);
+            example.copyTo(batch, at);
+            at += example.length();
+          }
         }
       }
       Arrays.fill(batch.inputs(), at, end, 0);

@@ -129,6 +129,22 @@ public final class TextDataset extends WindowDataset {
   }
 
   @Override
+  void readTraining(int shard, long from, int count, int[] into, int at) {
+    read(shards[shard], (int) from, count, into, at);
+  }
+
+  @Override
+  void readValidation(long from, int count, int[] into, int at) {
+    read(validation, (int) from, count, into, at);
+  }
+
+  private static void read(byte[] text, int from, int count, int[] into, int at) {
+    for (int i = 0; i < count; i++) {
+      into[at + i] = text[from + i] & 0xFF;
+    }
+  }
+
+  @Override
   void copyTraining(int shard, long start, Batch.Tokens into, int row) {
     copy(shards[shard], (int) start, into, row);
   }

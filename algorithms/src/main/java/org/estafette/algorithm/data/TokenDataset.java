@@ -179,21 +179,31 @@ public final class TokenDataset extends WindowDataset {
     return corpus.validation().length();
   }
 
+  @Override
+  void readTraining(int shard, long from, int count, int[] into, int at) {
+    copy(shards[shard], from, count, into, at);
+    check(into, at, count);
+  }
+
+  @Override
+  void readValidation(long from, int count, int[] into, int at) {
+    corpus.validation().copy(from, count, into, at);
+    check(into, at, count);
+  }
+
   /** A window may span consecutive pieces. */
   @Override
   void copyTraining(int shard, long start, Batch.Tokens into, int row) {
     int to = row * into.length();
-    copy(shards[shard], start, into.length(), into.inputs(), to);
-    copy(shards[shard], start + 1, into.length(), into.targets(), to);
-    check(into, to);
+    readTraining(shard, start, into.length(), into.inputs(), to);
+    readTraining(shard, start + 1, into.length(), into.targets(), to);
   }
 
   @Override
   void copyValidation(long start, Batch.Tokens into, int row) {
     int to = row * into.length();
-    corpus.validation().copy(start, into.length(), into.inputs(), to);
-    corpus.validation().copy(start + 1, into.length(), into.targets(), to);
-    check(into, to);
+    readValidation(start, into.length(), into.inputs(), to);
+    readValidation(start + 1, into.length(), into.targets(), to);
   }
 
   @Override
@@ -221,10 +231,10 @@ public final class TokenDataset extends WindowDataset {
   }
 
   /** Tokens may come from users' files made with a different tokenizer. */
-  private void check(Batch.Tokens batch, int from) {
+  private void check(int[] tokens, int from, int count) {
     int largest = 0;
-    for (int i = from; i < from + batch.length(); i++) {
-      largest = Math.max(largest, Math.max(batch.inputs()[i], batch.targets()[i]));
+    for (int i = from; i < from + count; i++) {
+      largest = Math.max(largest, tokens[i]);
     }
     if (largest >= tokenizer.vocabulary()) {
       throw new IllegalArgumentException(

@@ -26,6 +26,11 @@ abstract class WindowDataset implements CountedValidation, IndexedDataset {
     this.seed = seed;
   }
 
+  /** With the windows and the seed of another. */
+  WindowDataset(WindowDataset other) {
+    this(other.length, other.seed);
+  }
+
   /** Tokens of a sequence, T. */
   public final int sequenceLength() {
     return length;
@@ -33,6 +38,12 @@ abstract class WindowDataset implements CountedValidation, IndexedDataset {
 
   /** Tokens kept for validation. */
   public abstract long validationTokens();
+
+  /** Copies tokens of a shard into an array. */
+  abstract void readTraining(int shard, long from, int count, int[] into, int at);
+
+  /** Copies tokens of the validation text into an array. */
+  abstract void readValidation(long from, int count, int[] into, int at);
 
   /** Copies a window of a shard into a row. */
   abstract void copyTraining(int shard, long start, Batch.Tokens into, int row);
@@ -81,8 +92,13 @@ abstract class WindowDataset implements CountedValidation, IndexedDataset {
     }
     for (int row = 0; row < tokens.size(); row++) {
       long index = (step * tokens.size() + row) % windows;
-      copyValidation(Permutations.at(VALIDATION_KEY, windows, index) * length, tokens, row);
+      copyValidation(validationStart(index), tokens, row);
     }
+  }
+
+  /** Where the validation sample with that number begins. */
+  final long validationStart(long index) {
+    return Permutations.at(VALIDATION_KEY, validationSamples(), index) * length;
   }
 
   @Override

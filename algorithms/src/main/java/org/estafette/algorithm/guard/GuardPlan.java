@@ -119,6 +119,11 @@ public record GuardPlan(
         Double.POSITIVE_INFINITY, window, warmup, clip, refusals, within, probation, false);
   }
 
+  /** This plan for pushes that are not meant to have the same direction. */
+  public GuardPlan withoutOutliers() {
+    return new GuardPlan(normFactor, window, warmup, clip, refusals, within, probation, false);
+  }
+
   /** This plan with other clipping. */
   public GuardPlan with(Clipping other) {
     return new GuardPlan(normFactor, window, warmup, other, refusals, within, probation, outliers);

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import org.estafette.algorithm.Assignment;
 import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.Event;
 import org.estafette.algorithm.ForwardingEffects;
@@ -37,6 +38,7 @@ public final class EncodingServer extends ForwardingServer {
   private static final String KNOWN = "known-";
 
   private final Function<Encoding, Optional<PushEncoder>> encoders;
+  private final boolean shardsArePaths;
   private final Map<PeerId, Receiver> receivers = new HashMap<>();
 
   /** A worker that can receive differences. */
@@ -53,6 +55,9 @@ public final class EncodingServer extends ForwardingServer {
     /** Sequence number of the message that it answers. */
     private long request;
 
+    /** The path of the latest answer; 0 in a model without paths. */
+    private int path;
+
     void setKnown(@Nullable Lease parameters) {
       if (known != null) {
         known.close();
@@ -68,7 +73,19 @@ public final class EncodingServer extends ForwardingServer {
    *     encoding; empty if answers cannot be encoded like this
    */
   public EncodingServer(Server server, Function<Encoding, Optional<PushEncoder>> encoders) {
+    this(server, encoders, false);
+  }
+
+  /**
+   * Wraps a server whose answers may be different paths.
+   *
+   * @param shardsArePaths whether a worker gets whole parameters when its shard changes, because
+   *     the difference between two paths is too large to compress
+   */
+  public EncodingServer(
+      Server server, Function<Encoding, Optional<PushEncoder>> encoders, boolean shardsArePaths) {
     super(server);
+    this.shardsArePaths = shardsArePaths;
     this.encoders = encoders;
   }
 
@@ -132,7 +149,11 @@ public final class EncodingServer extends ForwardingServer {
     }
 
     private GlobalModel encoded(GlobalModel model, Float32Vector x, PeerId to, Receiver receiver) {
-      Lease known = model.answers() == receiver.request ? null : receiver.known;
+      Assignment next = model.assignment();
+      int path = shardsArePaths && next != null ? next.order().shard() : receiver.path;
+      Lease known =
+          model.answers() == receiver.request || path != receiver.path ? null : receiver.known;
+      receiver.path = path;
       long base = receiver.answer;
       receiver.answer = model.header().sequence();
       receiver.request = model.answers();
@@ -197,6 +218,12 @@ public final class EncodingServer extends ForwardingServer {
           }
         });
     super.restore(state.with(others));
+    for (WorkerRecord worker : state.workers()) {
+      Receiver receiver = receivers.get(PeerId.worker(worker.slot()));
+      if (shardsArePaths && receiver != null) {
+        receiver.path = worker.busyShard();
+      }
+    }
   }
 
   private void restore(String[] name, FlatVector vector) {

@@ -60,6 +60,9 @@ public final class DeviceTrainer implements LocalTrainer {
 
   private long shardStep;
 
+  /** Whether each shard trains other parameters, which the moments of another do not fit. */
+  private boolean shardsArePaths;
+
   /** Whether the gradient holds the answer to an exchange. */
   private boolean answered;
 
@@ -157,6 +160,11 @@ public final class DeviceTrainer implements LocalTrainer {
     });
   }
 
+  /** Resets the inner optimizer whenever a round has another shard, which is another path. */
+  public void trainPaths() {
+    shardsArePaths = true;
+  }
+
   @Override
   public long dimension() {
     return parameters.length();
@@ -206,7 +214,8 @@ public final class DeviceTrainer implements LocalTrainer {
 
   @Override
   public TrainedRound train(TrainOrder order, BooleanSupplier interrupted) {
-    if (options.resetEachRound() && order.stage() == 0) {
+    if ((options.resetEachRound() && order.stage() == 0)
+        || (shardsArePaths && order.shard() != shard)) {
       resetOptimizer();
     }
     shard = order.shard();
@@ -461,19 +470,30 @@ public final class DeviceTrainer implements LocalTrainer {
       device.download(moment, copy);
       copies.add(copy);
     }
-    return TrainerState.of(optimizerStep, copies, step);
+    return withPath(TrainerState.of(optimizerStep, copies, step));
   }
 
   @Override
   public TrainerState liveState() {
     return memory.onHost()
-        ? TrainerState.of(
-            optimizerStep,
-            Arrays.stream(moments)
-                .<FlatVector>map(m -> Objects.requireNonNull(device.onHost(m)))
-                .toList(),
-            step)
+        ? withPath(
+            TrainerState.of(
+                optimizerStep,
+                Arrays.stream(moments)
+                    .<FlatVector>map(m -> Objects.requireNonNull(device.onHost(m)))
+                    .toList(),
+                step))
         : state();
+  }
+
+  /** The path that the moments belong to follows the optimizer's numbers. */
+  private TrainerState withPath(TrainerState state) {
+    if (!shardsArePaths) {
+      return state;
+    }
+    List<Double> numbers = new ArrayList<>(state.numbers());
+    numbers.add((double) shard);
+    return new TrainerState(state.optimizerStep(), state.moments(), numbers);
   }
 
   @Override
@@ -494,6 +514,9 @@ public final class DeviceTrainer implements LocalTrainer {
       device.upload(inFloat32(state.moments().get(i)), moments[i]);
     }
     state.restoreNumbers(step);
+    if (shardsArePaths && !state.numbers().isEmpty()) {
+      shard = state.numbers().getLast().intValue();
+    }
     optimizerStep = state.optimizerStep();
   }
 

@@ -128,6 +128,11 @@ public final class DeviceValidator implements AutoCloseable {
     return pass().measureBatch(index);
   }
 
+  /** Measures a batch of the caller's, in which at least one token counts. */
+  public Measurement measure(Batch given) {
+    return pass().measure(given);
+  }
+
   /** See {@link DeviceTrainer#measure}. */
   public Measurement measure(long batches) {
     return pass().measure(batches);

@@ -95,7 +95,12 @@ final class ValidationPass {
       return measure(Long.MAX_VALUE);
     }
     data.fillValidation(batch, index);
-    add(model.score(batch, parameters), batch);
+    return measure(batch);
+  }
+
+  /** Measures a batch in which something counts. */
+  Measurement measure(Batch given) {
+    add(model.score(given, parameters), given);
     return result(tokens);
   }
 

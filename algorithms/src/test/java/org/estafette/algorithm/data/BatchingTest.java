@@ -144,6 +144,12 @@ final class BatchingTest {
     WindowDataset text =
         new WindowDataset(8, 1) {
           @Override
+          void readTraining(int shard, long from, int count, int[] into, int at) {}
+
+          @Override
+          void readValidation(long from, int count, int[] into, int at) {}
+
+          @Override
           public long validationTokens() {
             return 2;
           }

@@ -1,0 +1,231 @@
+package org.estafette.actor.run;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.PathsSection;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.algorithm.data.Dataset;
+import org.estafette.algorithm.data.Routing;
+import org.estafette.algorithm.model.LayerRange;
+import org.estafette.algorithm.outer.OuterOptimizer;
+import org.estafette.algorithm.path.LocalModules;
+import org.estafette.algorithm.path.ModuleStore;
+import org.estafette.algorithm.path.PathModel;
+import org.estafette.algorithm.path.PathPlan;
+import org.estafette.algorithm.path.PathShape;
+import org.estafette.algorithm.path.Router;
+import org.estafette.algorithm.path.RouterFit;
+import org.estafette.memory.Layout;
+import org.estafette.memory.Precision;
+
+/** The levels, the router and the modules of a run with paths. */
+public final class ConfiguredPaths {
+  /** Even in a short run, each path gets about this many turns. */
+  private static final int TURNS = 8;
+
+  private final RunConfig config;
+  private final List<LayerRange> layers;
+  private final PathPlan plan;
+  private final Router router;
+
+  private ConfiguredPaths(RunConfig config, List<LayerRange> layers, PathPlan plan) {
+    this.config = config;
+    this.layers = layers;
+    this.plan = plan;
+    this.router = router(config);
+  }
+
+  /**
+   * The paths of a run whose router is fitted; empty if it has none.
+   *
+   * @param base the tensors of the model without adapters
+   * @param trained those that are trained
+   * @throws ConfigException if the model cannot be divided like this
+   */
+  static Optional<ConfiguredPaths> of(RunConfig config, Layout base, Layout trained) {
+    return config
+        .paths()
+        .shape()
+        .map(shape -> {
+          List<LayerRange> layers = layers(config, shape, PathPlan.blocks(base));
+          return new ConfiguredPaths(config, layers, PathPlan.of(shape, trained, layers));
+        });
+  }
+
+  private static List<LayerRange> layers(RunConfig config, PathShape shape, int blocks) {
+    if (blocks < shape.levels()) {
+      throw PathRules.refusal(
+          config,
+          "a model of "
+              + blocks
+              + (blocks == 1 ? " layer" : " layers")
+              + " (expected a built-in language model with at least one layer for each of the "
+              + shape.levels()
+              + " levels)");
+    }
+    List<LayerRange> ranges = new ArrayList<>();
+    int end = 0;
+    for (int size : config.paths().layers()) {
+      ranges.add(new LayerRange(end, end + size));
+      end += size;
+    }
+    if (!ranges.isEmpty() && end != blocks) {
+      throw PathRules.refusal(
+          config,
+          "paths.layers = "
+              + config.paths().layers()
+              + " (expected a sum of "
+              + blocks
+              + ", the model's layers)");
+    }
+    return ranges.isEmpty() ? PathPlan.evenly(blocks, shape.levels()) : List.copyOf(ranges);
+  }
+
+  /** A new run fits its own router, even if its file is a copy of another run's. */
+  static SettledData withoutRouter(SettledData data) {
+    RunConfig config = data.config();
+    return config.paths().router().isEmpty() || config.typed(PathsSection.ROUTER_KEY)
+        ? data
+        : new SettledData(
+            ConfigReader.with(config, Map.of(PathsSection.ROUTER_KEY, "\"\"")), data.dataset());
+  }
+
+  /**
+   * The data with a shard for each path, if the run has paths. The router is fitted and added to
+   * the configuration, unless that has one.
+   *
+   * @param data with one shard
+   */
+  static SettledData routed(SettledData data) {
+    RunConfig config = data.config();
+    PathShape shape = config.paths().shape().orElse(null);
+    if (shape == null) {
+      return data;
+    }
+    Dataset whole = data.dataset();
+    if (!Routing.supports(whole)) {
+      throw PathRules.refusal(
+          config,
+          "data of kind "
+              + config.data().kind().name()
+              + ", which has no documents (expected text or chats)");
+    }
+    if (config.paths().router().isEmpty()) {
+      int prefix = config.paths().prefix() > 0 ? config.paths().prefix() : RouterFit.prefix(whole);
+      Router fitted =
+          RouterFit.fit(whole, shape.paths(), prefix, config.model().context(), config.seed());
+      config =
+          ConfigReader.with(config, Map.of(PathsSection.ROUTER_KEY, '"' + fitted.encode() + '"'));
+    }
+    Router router = router(config);
+    return new SettledData(
+        config, Routing.route(whole, shape.paths(), router.passage(), router::route), data.run());
+  }
+
+  private static Router router(RunConfig config) {
+    Router router = Router.decode(config.paths().router());
+    int prefix = config.paths().prefix();
+    if (router.paths() != config.paths().shape().orElseThrow().paths()
+        || (prefix > 0 && prefix != router.prefix())) {
+      throw PathRules.refusal(
+          config,
+          "a router that was fitted for "
+              + router.paths()
+              + " paths and paths.prefix = "
+              + router.prefix()
+              + " (expected the values that the run began with)");
+    }
+    return router;
+  }
+
+  /** Which tensors each module has. */
+  public PathPlan plan() {
+    return plan;
+  }
+
+  /** The layers of each level. */
+  public List<LayerRange> layers() {
+    return layers;
+  }
+
+  /** Sends documents to paths. */
+  public Router router() {
+    return router;
+  }
+
+  /** A new outer optimizer for a module, which only a part of the workers train. */
+  public OuterOptimizer newOptimizer(int module) {
+    return optimizer(plan.shape().level(module), plan.module(module).length());
+  }
+
+  private OuterOptimizer optimizer(int level, long length) {
+    int workers = Math.ceilDiv(config.outer().workers(), plan.shape().choices().get(level));
+    return ConfiguredMethods.rule(config, length, Precision.FLOAT32, workers);
+  }
+
+  /** The names of the vectors of each module's optimizer. */
+  public List<String> optimizerVectors() {
+    return List.copyOf(optimizer(0, 1).vectors().keySet());
+  }
+
+  /** A store in this process, which takes memory only for the modules that are written to it. */
+  public LocalModules newStore() {
+    return new LocalModules(plan, Precision.FLOAT32, this::newOptimizer);
+  }
+
+  /**
+   * A server's model.
+   *
+   * @param steps of the whole run
+   */
+  PathModel newModel(ModuleStore store, Dataset data, long steps) {
+    int paths = plan.shape().paths();
+    return new PathModel(
+        plan,
+        Precision.FLOAT32,
+        store,
+        optimizerVectors(),
+        new PathModel.Rules(
+            IntStream.range(0, paths).mapToObj(data::shardTokens).toList(),
+            config.paths().rescale(),
+            Math.clamp(steps / paths / TURNS, 1, config.paths().turn()),
+            // A length that follows from the data's size is a number of passes over each shard.
+            config.data().size() > 0));
+  }
+
+  /** The levels, for users. */
+  String describe() {
+    String levels =
+        IntStream.range(0, layers.size())
+            .mapToObj(level -> plan.shape().choices().get(level) + " for " + layers.get(level))
+            .collect(Collectors.joining(" and "));
+    return String.format(
+        Locale.ROOT,
+        "%d through %d modules (%s), %,d parameters in all",
+        plan.shape().paths(),
+        plan.shape().modules(),
+        levels,
+        plan.parameters());
+  }
+
+  /** How the data is divided, for users. */
+  String describeShards(Dataset data) {
+    double all = ConfiguredBatches.size(config, data);
+    String shares =
+        IntStream.range(0, data.shards())
+            .mapToObj(path -> String.valueOf(Math.round(100 * data.shardTokens(path) / all)))
+            .collect(Collectors.joining(", "));
+    return "reads "
+        + router.prefix()
+        + " tokens of a document; the paths get "
+        + shares
+        + " % of the data";
+  }
+}

@@ -1,0 +1,101 @@
+package org.estafette.algorithm.data;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.function.IntFunction;
+import java.util.function.ToIntFunction;
+import java.util.stream.IntStream;
+import org.estafette.algorithm.random.CounterRandom;
+import org.estafette.algorithm.random.Permutations;
+
+/**
+ * Divides text or examples into shards by how each document begins. An example begins with its
+ * prompt, so that the tokens that are scored have no say. A long document is cut into passages,
+ * each of which counts as a document.
+ */
+public final class Routing {
+  /** The tokens of a document that are looked at. */
+  public static final int READ = 2048;
+
+  private static final long SAMPLE_KEY = CounterRandom.key("sample of documents");
+
+  private Routing() {}
+
+  /**
+   * The beginning of a document.
+   *
+   * @param length of the whole document, in tokens
+   */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  public record Beginning(int[] tokens, int length) {}
+
+  /** Whether the data consists of documents, as the built-in text and chats do. */
+  public static boolean supports(Dataset data) {
+    return data instanceof WindowDataset || data instanceof ExampleDataset;
+  }
+
+  /**
+   * Up to {@code most} training documents, drawn at random.
+   *
+   * @param data with one shard
+   * @param passage tokens after which a document of a text is cut
+   */
+  public static List<Beginning> sample(Dataset data, int passage, int most) {
+    if (data instanceof ExampleDataset packed) {
+      List<Example> all = packed.examples().training();
+      int sides = packed.examples().paired() ? 2 : 1;
+      return sample(
+          all.size() / sides,
+          most,
+          i -> new Beginning(prompt(all.get(i * sides)), all.get(i * sides).length()));
+    }
+    Passages passages = RoutedText.training((WindowDataset) data, passage);
+    return sample(
+        passages.count(), most, i -> new Beginning(passages.beginning(i), passages.length(i)));
+  }
+
+  private static List<Beginning> sample(int count, int most, IntFunction<Beginning> document) {
+    return IntStream.range(0, Math.min(count, most))
+        .mapToObj(i -> document.apply((int) Permutations.at(SAMPLE_KEY, count, i)))
+        .toList();
+  }
+
+  /**
+   * The same data in shards.
+   *
+   * @param data with one shard, which may be empty if the data is only measured
+   * @param shardOf the shard of a document that begins with these tokens
+   * @throws IllegalArgumentException if a shard gets too little to fill a batch
+   */
+  public static RoutedValidation route(
+      Dataset data, int shards, int passage, ToIntFunction<int[]> shardOf) {
+    RoutedValidation routed =
+        data instanceof ExampleDataset packed
+            ? new ExampleDataset(packed, shards, example -> shardOf.applyAsInt(prompt(example)))
+            : new RoutedText((WindowDataset) data, shards, passage, shardOf);
+    int least = data instanceof WindowDataset text ? text.sequenceLength() + 1 : 1;
+    for (int shard = 0; shard < shards && data.shardTokens(0) > 0; shard++) {
+      if (routed.shardTokens(shard) < least) {
+        throw new IllegalArgumentException(
+            String.format(
+                Locale.ROOT,
+                "path %d of %d gets %d tokens of the data (expected at least %d): use fewer paths,"
+                    + " or more documents that begin differently",
+                shard,
+                shards,
+                routed.shardTokens(shard),
+                least));
+      }
+    }
+    return routed;
+  }
+
+  /** The tokens before the first that counts, or the whole if it has no prompt. */
+  public static int[] prompt(Example example) {
+    int end = 0;
+    while (end < example.length() && !example.counts(end)) {
+      end++;
+    }
+    return example.tokens(0, Math.min(READ, end > 1 ? end : example.length()));
+  }
+}
