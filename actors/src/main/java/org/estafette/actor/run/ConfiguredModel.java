@@ -107,12 +107,7 @@ public final class ConfiguredModel {
   }
 
   /** The model without adapters or weights. */
-  static Model architecture(RunConfig config, Dataset dataset, Device on, boolean recomputing) {
-    return architecture(config, dataset, on, limits(config, recomputing));
-  }
-
-  private static Model architecture(
-      RunConfig config, Dataset dataset, Device on, TextLimits limits) {
+  static Model architecture(RunConfig config, Dataset dataset, Device on, TextLimits limits) {
     return MethodKind.MODEL.make(
         config.model().kind(),
         provider -> provider.create(request(config, dataset, on, provider, limits)));
@@ -132,12 +127,12 @@ public final class ConfiguredModel {
   }
 
   private TextLimits limits(boolean recomputing) {
-    return limits(config, recomputing);
+    return limits(config, config.model().context(), recomputing);
   }
 
-  private static TextLimits limits(RunConfig config, boolean recomputing) {
+  static TextLimits limits(RunConfig config, int length, boolean recomputing) {
     ModelSection m = config.model();
-    return new TextLimits(m.stepBatch(), m.batch(), m.context(), recomputing);
+    return new TextLimits(m.stepBatch(), m.batch(), length, recomputing);
   }
 
   /** A new model for one trainer, with the run's loss. */
@@ -189,7 +184,10 @@ public final class ConfiguredModel {
 
   /** As {@link #createValidated(Device)}, on weights that {@link #canMap} accepts. */
   Model createValidated(Device on, MappedModel weights) {
-    return weights.create(on, (LanguageModel) createBase(on, limits(true).withoutGradients()));
+    return weights.create(
+        on,
+        (LanguageModel) createBase(on, limits(true).withoutGradients()),
+        config.device().memory());
   }
 
   /** A model only to look at, for which no base is converted: the format may still change. */
@@ -261,14 +259,19 @@ public final class ConfiguredModel {
 
   /** The memory that it then takes. A model of the user's own holds it all the same. */
   Footprint streamedBaseFootprint() {
-    return frozen != null && divided(false).isPresent()
+    return frozen != null && divided().isPresent()
         ? frozen.weights().streamedFootprint(device)
         : baseFootprint(config.model().base(), device);
   }
 
   /** How the model is divided into stages, only to look at; empty if it cannot be. */
-  Optional<DecoderStages> divided(boolean recomputing) {
-    try (Model probe = create(device, limits(recomputing), SharedBase::inspected)) {
+  Optional<DecoderStages> divided() {
+    return divided(config.model().context(), false);
+  }
+
+  /** The same for sequences of at most that length. */
+  Optional<DecoderStages> divided(int length, boolean recomputing) {
+    try (Model probe = create(device, limits(config, length, recomputing), SharedBase::inspected)) {
       return FrozenModels.stages(probe);
     }
   }

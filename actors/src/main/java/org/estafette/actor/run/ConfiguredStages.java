@@ -83,7 +83,7 @@ public final class ConfiguredStages {
   /** The plan of a chain of these stages, with micro-batches that suit its length. */
   public ChainPlan plan(long id, List<ChainPlan.Member> stages) {
     MicroBatches step = microBatches(stages.size());
-    return new ChainPlan(id, stages, step.sequences(), config.model().context(), step.size());
+    return new ChainPlan(id, stages, step.sequences(), step.length(), step.size());
   }
 
   /**

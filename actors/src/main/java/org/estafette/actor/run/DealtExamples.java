@@ -26,7 +26,21 @@ final class DealtExamples implements BatchSource {
     this.packed = packed;
   }
 
-  /** Fills a batch that has at least as many sequences as a packed one, of the same length. */
+  /**
+   * The tokens that a sequence gets at most. An example that is not the first in its sequence has
+   * {@code sequences} longer ones before it, and goes to one that is at most as full as the mean.
+   *
+   * @param tokens of a step at most
+   * @param longest example
+   */
+  static long length(long tokens, int longest, int sequences) {
+    return Math.max(longest, tokens / sequences + tokens / (sequences + 1));
+  }
+
+  /**
+   * Fills a batch that has at least as many sequences as a packed one. They are as long as those,
+   * or have the {@link #length}.
+   */
   @Override
   public void fill(Batch batch, int shard, long step) {
     source.fill(packed, shard, step);

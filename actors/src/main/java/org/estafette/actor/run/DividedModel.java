@@ -11,6 +11,7 @@ import org.estafette.algorithm.model.FrozenBase;
 import org.estafette.algorithm.model.LanguageModel;
 import org.estafette.algorithm.model.LayerRange;
 import org.estafette.algorithm.model.Model;
+import org.estafette.algorithm.model.TextLimits;
 import org.estafette.algorithm.model.lora.FrozenModels;
 import org.estafette.algorithm.model.lora.LoraLayout;
 import org.estafette.device.Device;
@@ -33,7 +34,7 @@ final class DividedModel {
     this.config = config;
     this.dataset = dataset;
     this.device = device;
-    try (Model probe = ConfiguredModel.architecture(config, dataset, device, false)) {
+    try (Model probe = ConfiguredModel.architecture(config, dataset, device, limits(1, false))) {
       this.architecture = probe.layout();
       this.adapters = FrozenModel.adapters(config, probe).orElse(null);
     }
@@ -43,7 +44,7 @@ final class DividedModel {
             tensor -> {
               throw new AssertionError(tensor);
             });
-    this.shapes = divide(new FrozenBase(device, none), false);
+    this.shapes = divide(new FrozenBase(device, none), limits(1, false));
   }
 
   /**
@@ -83,14 +84,19 @@ final class DividedModel {
   }
 
   /** The model with the frozen weights of that range, which it loads into the base. */
-  DecoderStages on(StageBase base, LayerRange range, boolean recompute) throws IOException {
+  DecoderStages on(StageBase base, LayerRange range, int length, boolean recompute)
+      throws IOException {
     return divide(
         adapters == null ? null : base.of(shapes.baseTensors(range), range.end() == layers()),
-        recompute);
+        limits(length, recompute));
   }
 
-  private DecoderStages divide(@Nullable FrozenBase base, boolean recompute) {
-    Model plain = ConfiguredModel.architecture(config, dataset, device, recompute);
+  private TextLimits limits(int length, boolean recompute) {
+    return ConfiguredModel.limits(config, length, recompute);
+  }
+
+  private DecoderStages divide(@Nullable FrozenBase base, TextLimits limits) {
+    Model plain = ConfiguredModel.architecture(config, dataset, device, limits);
     try (Model model =
         adapters == null || base == null
             ? plain

@@ -1,5 +1,6 @@
 package org.estafette.actor.run;
 
+import java.util.IntSummaryStatistics;
 import java.util.Locale;
 import java.util.Optional;
 import org.estafette.actor.config.RunConfig;
@@ -13,9 +14,10 @@ import org.estafette.algorithm.data.ExampleDataset;
  *
  * @param sequences of a step; more than the run's if its examples are {@linkplain DealtExamples
  *     dealt out}
+ * @param length tokens of each; fewer than the context if that leaves them room, to save memory
  * @param size sequences of a micro-batch
  */
-record MicroBatches(int sequences, int size) {
+record MicroBatches(int sequences, int length, int size) {
   /** With so many for each stage but one, a flushed chain is busy for 8/9 of the time. */
   private static final int PER_STAGE = 8;
 
@@ -26,25 +28,31 @@ record MicroBatches(int sequences, int size) {
   private static final int MOST_TOKENS = 2048;
 
   /** The idle share from which users are told. */
-  private static final double IDLE = 0.21;
+  private static final double IDLE = 0.15;
 
   /**
    * @param steps of the run
    */
   static MicroBatches of(RunConfig config, Dataset dataset, long steps, int stages) {
     int step = config.model().stepBatch();
+    int context = config.model().context();
     if (config.stages().microBatch() > 0) {
-      return new MicroBatches(step, config.stages().microBatch());
+      return new MicroBatches(step, context, config.stages().microBatch());
     }
     int wanted = wanted(stages);
     if (step < wanted && dataset instanceof ExampleDataset packed) {
-      double length =
-          packed.examples().training().stream().mapToInt(Example::length).average().orElse(1);
-      long parts = Math.round((double) config.tokens() / steps / Math.max(LEAST_TOKENS, length));
-      return new MicroBatches(Math.clamp(parts, step, wanted), 1);
+      IntSummaryStatistics lengths =
+          packed.examples().training().stream().mapToInt(Example::length).summaryStatistics();
+      double each = Math.max(LEAST_TOKENS, lengths.getAverage());
+      int sequences = Math.clamp(Math.round((double) config.tokens() / steps / each), step, wanted);
+      int limit = config.data().packTokens() == 0 ? context : config.data().packTokens();
+      long most = (long) step * Math.min(context, Math.max(limit, lengths.getMax()));
+      long length = DealtExamples.length(most, lengths.getMax(), sequences);
+      return new MicroBatches(
+          sequences, sequences == step ? context : Math.clamp(length, 1, context), 1);
     }
-    int most = Math.clamp(MOST_TOKENS / config.model().context(), 1, config.model().batch());
-    return new MicroBatches(step, Math.clamp(step / wanted, 1, most));
+    int most = Math.clamp(MOST_TOKENS / context, 1, config.model().batch());
+    return new MicroBatches(step, context, Math.clamp(step / wanted, 1, most));
   }
 
   private static int wanted(int stages) {

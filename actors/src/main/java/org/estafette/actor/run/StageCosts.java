@@ -29,16 +29,19 @@ import org.estafette.memory.TensorSpec;
 final class StageCosts implements LayerCosts {
   private record Share(LayerRange range, int stage, int stages, boolean recompute) {}
 
+  private record Shape(int length, boolean recompute) {}
+
   private final RunConfig config;
   private final ConfiguredModel model;
   private final Device device;
   private final Schedule schedule;
   private final InnerOptimizer optimizer;
   private final IntFunction<MicroBatches> microBatches;
-  private final DecoderStages keeping;
-  private final DecoderStages recomputing;
+  private final DecoderStages whole;
+  private final boolean slowLinks;
   private final double blockCost;
   private final double outputCost;
+  private final Map<Shape, DecoderStages> shapes = new ConcurrentHashMap<>();
   private final Map<Share, Long> known = new ConcurrentHashMap<>();
 
   /**
@@ -56,10 +59,21 @@ final class StageCosts implements LayerCosts {
     this.schedule = StageRules.schedule(config);
     this.optimizer = StageRules.optimizer(config);
     this.microBatches = microBatches;
-    this.keeping = model.divided(config.model().recompute().orElse(false)).orElseThrow();
-    this.recomputing = model.divided(config.model().recompute().orElse(true)).orElseThrow();
-    this.blockCost = keeping.blockCost();
-    this.outputCost = keeping.outputCost() * countedShare(dataset);
+    this.whole = divided(config.model().context(), false);
+    this.slowLinks =
+        switch (config.stages().activations()) {
+          case FLOAT32 -> false;
+          case EIGHT_BIT -> true;
+          case AUTO -> StageMemoryPlan.othersCanJoin(config);
+        };
+    this.blockCost = whole.blockCost();
+    this.outputCost = whole.outputCost() * countedShare(dataset);
+  }
+
+  private DecoderStages divided(int length, boolean recompute) {
+    return shapes.computeIfAbsent(
+        new Shape(length, config.model().recompute().orElse(recompute)),
+        shape -> model.divided(length, shape.recompute()).orElseThrow());
   }
 
   /** The output layer computes only the tokens that enter the loss. */
@@ -74,12 +88,12 @@ final class StageCosts implements LayerCosts {
 
   /** The tensors that a stage trains. */
   Layout parameters(LayerRange range) {
-    return keeping.parameters(range);
+    return whole.parameters(range);
   }
 
   @Override
   public int layers() {
-    return keeping.layers();
+    return whole.layers();
   }
 
   @Override
@@ -89,7 +103,7 @@ final class StageCosts implements LayerCosts {
 
   @Override
   public double boundaryBytes() {
-    int width = keeping.width();
+    int width = whole.width();
     return config.stages().activations() == Activations.FLOAT32
         ? (double) Float.BYTES * width
         : EightBits.bytes(width);
@@ -107,9 +121,9 @@ final class StageCosts implements LayerCosts {
     MicroBatches step = microBatches.apply(stages);
     int later = stages - 1 - stage;
     // Links are judged after the layers are placed, and each slow one adds a micro-batch in flight.
-    int slow = config.stages().activations() == Activations.FLOAT32 ? 0 : later;
+    int slow = slowLinks ? later : 0;
     StageNeeds needs = StageNeeds.of(schedule, new Schedule.Position(later, slow, step.count()));
-    DecoderStages divided = recompute ? recomputing : keeping;
+    DecoderStages divided = divided(step.length(), recompute);
     try (StageModel probe = divided.create(range, step.size(), needs.modelSlots())) {
       return Footprint.of(holder, "frozen weights of " + range, Place.FILE, baseBytes(range))
           .plus(DeviceStageWork.footprint(holder, device, probe, optimizer, needs));
@@ -120,13 +134,12 @@ final class StageCosts implements LayerCosts {
     if (config.model().lora().isEmpty()) {
       return 0;
     }
-    Layout tensors = keeping.baseTensors(range);
+    Layout tensors = whole.baseTensors(range);
     List<String> lookedUp = StageBase.lookedUp(tensors, range.end() == layers());
     long bytes = 0;
     for (TensorSpec tensor : tensors.tensors()) {
-      long whole = model.baseBytes(tensor.name());
-      bytes +=
-          lookedUp.contains(tensor.name()) ? Math.min(whole, FrozenMatrix.STREAMED_BYTES) : whole;
+      long all = model.baseBytes(tensor.name());
+      bytes += lookedUp.contains(tensor.name()) ? Math.min(all, FrozenMatrix.STREAMED_BYTES) : all;
     }
     return bytes;
   }

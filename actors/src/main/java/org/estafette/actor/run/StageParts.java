@@ -172,7 +172,8 @@ public final class StageParts implements AutoCloseable {
     LayerRange range = plan.stages().get(index).layers();
     Schedule schedule = StageRules.schedule(config);
     StageNeeds needs = StageNeeds.of(schedule, plan.position(index));
-    DecoderStages divided = model.on(base, range, config.model().recompute().orElse(recompute));
+    DecoderStages divided =
+        model.on(base, range, plan.length(), config.model().recompute().orElse(recompute));
     StageModel layers = divided.create(range, plan.microBatch(), needs.modelSlots());
     return new Stage(
         plan,
@@ -185,7 +186,7 @@ public final class StageParts implements AutoCloseable {
   private void check(ChainPlan plan) {
     int layers = plan.stages().getLast().layers().end();
     if (layers != model.layers()
-        || plan.length() != config.model().context()
+        || plan.length() > config.model().context()
         || plan.microBatch() > config.model().stepBatch()) {
       throw new IllegalArgumentException(
           String.format(

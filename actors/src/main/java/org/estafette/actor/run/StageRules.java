@@ -78,7 +78,7 @@ public final class StageRules {
   }
 
   private static Optional<String> ofModel(RunConfig config, ConfiguredModel model) {
-    Optional<DecoderStages> divided = model.divided(false);
+    Optional<DecoderStages> divided = model.divided();
     if (divided.isEmpty()) {
       return Optional.of(
           "model.kind = "
