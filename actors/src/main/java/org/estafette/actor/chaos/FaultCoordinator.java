@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.estafette.actor.config.FaultFormat;
 import org.estafette.actor.control.RegisteredWorker;
+import org.estafette.actor.host.HostInfo;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.actor.run.PausableClock;
@@ -159,6 +160,7 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
       if (concerns(a.fault(), worker.id()) && !(a.fault() instanceof Fault.Freeze)) {
         tell(worker, id, a);
       }
+      tellHosts(id, a); // A chain may have new ones.
     });
   }
 
@@ -202,7 +204,7 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
       case Fault.SkewClock f ->
           refuse(f, "a run uses only monotonic clocks, so the wall clock has no effect");
       case Fault.KillDriver f -> killDriver(f);
-      case Fault.OfStage f -> refuse(f, f.who() + " is not a chain of stages");
+      case Fault.OfStage f -> strikeStage(f);
       default -> begin(fault);
     }
   }
@@ -230,6 +232,29 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
     if (!run.processes().kill(worker.key(), k.downtime())) {
       worker.actor().tell(new WorkerMessage.Kill(id, k.downtime()));
     }
+  }
+
+  private void strikeStage(Fault.OfStage f) {
+    List<HostInfo> stages = run.stagesOf(f.who());
+    if (f.stage() >= stages.size()) {
+      refuse(
+          f,
+          stages.isEmpty()
+              ? f.who() + " is not a chain of stages at the moment"
+              : "the last stage of " + f.who() + " is " + (stages.size() - 1));
+      return;
+    }
+    HostInfo host = stages.get(f.stage());
+    long id = tracker.began(now(), f);
+    if (f.fault() instanceof Fault.Kill k) {
+      if (host.guest() || !run.processes().kill(host.key(), k.downtime())) {
+        run.inject(host, id, f, 0, seed);
+      }
+      return;
+    }
+    run.inject(host, id, f, f.seconds(), seed);
+    active.put(id, new Active(f, System.nanoTime() + (long) (f.seconds() * 1e9)));
+    timers.startSingleTimer(new Over(id), Duration.ofNanos((long) (f.seconds() * 1e9)));
   }
 
   private void killDriver(Fault.KillDriver k) {
@@ -262,6 +287,7 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
     workers.values().stream()
         .filter(w -> concerns(fault, w.id()))
         .forEach(worker -> tell(worker, id, a));
+    tellHosts(id, a);
     timers.startSingleTimer(
         new Over(id),
         Duration.ofNanos((long) (seconds * 1e9))
@@ -274,9 +300,18 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
       case Fault.Freeze f -> f.who().equals(worker);
       case Fault.Slow f -> f.who().equals(worker);
       case Fault.Poison f -> f.who().equals(worker);
-      case Fault.FillDisk f -> false;
+      case Fault.FillDisk _, Fault.OfStage _ -> false;
       default -> true;
     };
+  }
+
+  /** Hosts inject the faults of the messages that they send. */
+  private void tellHosts(long id, Active a) {
+    if (concerns(a.fault(), PeerId.SERVER)
+        && !(a.fault() instanceof Fault.Freeze)
+        && a.left() > 0) {
+      run.hosts().forEach(host -> run.inject(host, id, a.fault(), a.left(), seed));
+    }
   }
 
   private static boolean reported(Fault fault) {
@@ -304,7 +339,9 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
   private void over(long id) {
     Active a = active.remove(id);
     long here = run.activeFaults().met(id);
-    tracker.addEffects(id, a != null && a.fault() instanceof Fault.Freeze ? 1 : here);
+    boolean once =
+        a != null && (a.fault() instanceof Fault.Freeze || a.fault() instanceof Fault.OfStage);
+    tracker.addEffects(id, once ? 1 : here);
     tracker.ended(now(), id);
   }
 

@@ -4,6 +4,7 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -16,14 +17,18 @@ import org.estafette.actor.config.FaultPlanReader;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.fault.NodeFaults;
+import org.estafette.actor.host.HostInfo;
+import org.estafette.actor.host.Hosts;
 import org.estafette.actor.monitor.RunControl.Reply;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.run.ConfiguredFaults;
 import org.estafette.actor.run.PausableClock;
 import org.estafette.actor.server.FaultHooks;
 import org.estafette.actor.server.ResumePosition;
+import org.estafette.actor.stage.Chains;
 import org.estafette.actor.transport.TensorPort;
 import org.estafette.algorithm.PeerId;
+import org.estafette.fault.Fault;
 import org.estafette.fault.FaultKind;
 import org.estafette.fault.FaultPlan;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +55,8 @@ public final class FaultInjection implements FaultHooks {
   private final List<ServerMessage> buffered = new ArrayList<>();
   private @Nullable Consumer<ServerMessage> serving;
   private volatile boolean over;
+  private @Nullable Hosts hosts;
+  private @Nullable Chains chains;
 
   private FaultInjection(RunConfig config) {
     this.workers = config.workers().count();
@@ -81,6 +88,24 @@ public final class FaultInjection implements FaultHooks {
   /** Allows crashing this process: it hosts only the server, and a standby can take over. */
   public void serverMayCrash() {
     serverMayCrash = true;
+  }
+
+  /** Lets faults reach the hosts of a divided model. Must come before {@link #begin}. */
+  public void reach(Hosts all, Chains ofStages) {
+    hosts = all;
+    chains = ofStages;
+  }
+
+  List<HostInfo> hosts() {
+    return hosts == null ? List.of() : hosts.all();
+  }
+
+  List<HostInfo> stagesOf(PeerId worker) {
+    return chains == null ? List.of() : chains.stagesOf(worker);
+  }
+
+  void inject(HostInfo host, long id, Fault fault, double left, long seed) {
+    Objects.requireNonNull(hosts).inject(host.number(), id, fault, left, seed);
   }
 
   ProcessKiller processes() {

@@ -16,10 +16,12 @@ import org.estafette.actor.cluster.Node;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.record.RunFolder;
+import org.estafette.actor.run.LocalStages;
 import org.estafette.actor.session.InvitedRun;
 import org.estafette.actor.session.OpenedRun;
 import org.estafette.actor.transport.ChannelSettings;
 import org.estafette.channel.SharedDriver;
+import org.jspecify.annotations.Nullable;
 
 /**
  * {@code train --processes --standby}: this process neither trains nor runs the server. It holds
@@ -32,12 +34,14 @@ final class LauncherProcess {
   /**
    * Returns when the run has ended.
    *
+   * @param stages that take the place of the run's workers; null if there are none
    * @param standby number of standby processes besides the one with the server
    * @param program the user's training program; empty if workers train in their JVM
    * @return the run's exit status
    */
   static int start(
       OpenedRun run,
+      @Nullable LocalStages stages,
       int standby,
       boolean processes,
       boolean nodesOnly,
@@ -51,7 +55,7 @@ final class LauncherProcess {
     RunFolder folder = run.begin();
     int status = ExitStatus.UNEXPECTED.code();
     try {
-      status = start(folder, config, standby, nodesOnly, program, plain, json, out);
+      status = start(folder, config, stages, standby, nodesOnly, program, plain, json, out);
       return status;
     } finally {
       if (status != ExitStatus.OK.code() && status != ExitStatus.INTERRUPTED.code()) {
@@ -63,6 +67,7 @@ final class LauncherProcess {
   private static int start(
       RunFolder folder,
       RunConfig recorded,
+      @Nullable LocalStages stages,
       int standby,
       boolean nodesOnly,
       List<String> program,
@@ -95,7 +100,7 @@ final class LauncherProcess {
       invited.ifPresent(run -> JoinLines.of(node.address(), run, folder).forEach(out::println));
       servers.start(standby);
       if (!nodesOnly) {
-        workers.start(config.workers().count());
+        workers.start(stages);
       }
       int status = await(servers, node, driver, folder, out);
       workers.stopRestarting();

@@ -8,6 +8,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.run.LocalStages;
 import org.estafette.actor.run.Placement;
 import org.estafette.actor.run.Saving;
 import org.estafette.actor.run.StageRules;
@@ -46,6 +47,7 @@ final class MachineSetup {
   private boolean open;
 
   private @Nullable WorkerChoice choice;
+  private @Nullable LocalStages stages;
   private OpenedRun run;
 
   /**
@@ -83,6 +85,11 @@ final class MachineSetup {
 
   OpenedRun run() {
     return run;
+  }
+
+  /** The stages that this machine starts in place of workers, once the run is {@link #fit}. */
+  @Nullable LocalStages stages() {
+    return stages;
   }
 
   /** Goes on with this version of the run. */
@@ -153,6 +160,7 @@ final class MachineSetup {
                       Saving.allowed(config, open, fresh, options::userSets),
                       Placement.possible(config, fresh)));
       if (parts.localStages().isPresent() || parts.threads().workers() == workers) {
+        stages = parts.localStages().orElse(null);
         run = run.with(parts);
         return parts;
       }

@@ -137,6 +137,9 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
     if (parent != null) {
       overrides.put("cluster.rejoin-within", "0s"); // Its launcher replaces it.
     }
+    if (program.given()) {
+      overrides.putIfAbsent("stages.count", "1"); // A program holds its whole model.
+    }
     machine.addTo(overrides);
     if (keys != null) {
       overrides.put("security.keys", TrainingOptions.absolute(keys));

@@ -211,6 +211,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
     if (standby != null) {
       return LauncherProcess.start(
           program.given() ? probeModel(run, out) : settled(setup, out),
+          setup.stages(),
           standby,
           processes,
           nodesOnly,
@@ -374,7 +375,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
           }
         });
         if (processes && !nodesOnly) {
-          children.start(config.workers().count());
+          children.start(parts.localStages().orElse(null));
         }
         ended = ProgressPrinter.await(coordinator.result(), display, run.monitor(), began);
       } catch (ExecutionException e) {

@@ -6,15 +6,20 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.run.ConfiguredThreads;
+import org.estafette.actor.run.LocalStages;
+import org.estafette.device.Devices;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Runs one JVM for each worker. A worker that dies is restarted with the same key, so that its
- * replacement gets its slot. After repeated failures the delay before a restart grows.
+ * Runs one JVM for each worker, or for each stage. A worker that dies is restarted with the same
+ * key, so that its replacement gets its slot. After repeated failures the delay before a restart
+ * grows.
  */
 final class WorkerChildren implements AutoCloseable {
   /** Starts in a row that a process must have refused before it counts as unable to start. */
@@ -28,6 +33,7 @@ final class WorkerChildren implements AutoCloseable {
   private final ObjIntConsumer<String> died;
   private final Supervisor supervisor = new Supervisor();
   private final Set<Integer> unable = new HashSet<>();
+  private @Nullable LocalStages stages;
   private List<String> shownCause = List.of();
   private volatile Runnable noneAble = () -> {};
   private volatile Runnable lastFinished = () -> {};
@@ -64,7 +70,12 @@ final class WorkerChildren implements AutoCloseable {
     noneAble = action;
   }
 
-  void start(int count) throws IOException {
+  /**
+   * @param local the stages that take the place of the run's workers; null if there are none
+   */
+  void start(@Nullable LocalStages local) throws IOException {
+    stages = local;
+    int count = local == null ? config.workers().count() : local.hosts();
     for (int i = 0; i < count; i++) {
       start(i, 0);
     }
@@ -172,9 +183,17 @@ final class WorkerChildren implements AutoCloseable {
             "--set",
             "history.folder=" + logs.resolveSibling("history").toAbsolutePath()));
     command.addAll(ChildJvm.clusterOptions(config));
+    if (stages != null) {
+      new TreeMap<>(stages.settings())
+          .forEach((key, value) -> command.addAll(List.of("--set", key + "=" + value)));
+      List<String> devices = Devices.named(config.device().names());
+      command.addAll(List.of("--device", devices.get(index % devices.size())));
+      return command;
+    }
     int threads =
         config.device().threadsOfEach(config.workers().count(), ConfiguredThreads.cores());
-    command.addAll(List.of("--workers", "1", "--threads", Integer.toString(threads)));
+    command.addAll(
+        List.of("--workers", "1", "--stages", "1", "--threads", Integer.toString(threads)));
     if (config.device().memory() > 0) {
       // Or a child would refuse what the run may do beyond the available memory.
       command.addAll(List.of("--set", "compute.memory=" + config.device().memory()));

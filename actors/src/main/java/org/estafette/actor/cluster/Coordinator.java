@@ -8,6 +8,7 @@ import akka.actor.typed.javadsl.ActorContext;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.estafette.actor.chaos.ProcessKiller;
 import org.estafette.actor.config.ConfigException;
@@ -20,6 +21,7 @@ import org.estafette.actor.monitor.RunView;
 import org.estafette.actor.protocol.NodeFacts;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
+import org.estafette.actor.run.LocalStages;
 import org.estafette.actor.run.PortPlan;
 import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TrainingParts;
@@ -45,6 +47,7 @@ public final class Coordinator extends Role implements AutoCloseable {
   private final ServerRole server;
   private final ServerRole.Hosted hosted;
   private final TrainingThreads threads = new TrainingThreads();
+  private final OwnStages stages = new OwnStages();
   private final CompletableFuture<Void> begun = new CompletableFuture<>();
   private final CompletableFuture<Void> managed = new CompletableFuture<>();
   private final boolean hasSeeds;
@@ -62,7 +65,8 @@ public final class Coordinator extends Role implements AutoCloseable {
    * @param monitor tracks its progress
    * @param checkpoints of the run
    * @param resume state to resume from, whose vectors the run takes over; null for a new run
-   * @param localWorkers workers in this JVM
+   * @param localWorkers workers in this JVM; unless it is 0, the parts' {@linkplain
+   *     TrainingParts#localStages stages} take their place
    * @param moreWorkers workers expected from other JVMs
    * @param origin name and folder of the run
    */
@@ -93,6 +97,15 @@ public final class Coordinator extends Role implements AutoCloseable {
           localWorkers,
           moreWorkers,
           Origin.none(parts.config().name()));
+    }
+
+    private Optional<LocalStages> stages() {
+      return parts.localStages().filter(_ -> localWorkers > 0);
+    }
+
+    /** Those in this JVM that hold the whole model. */
+    private int wholeWorkers() {
+      return stages().isPresent() ? 0 : localWorkers;
     }
   }
 
@@ -170,7 +183,7 @@ public final class Coordinator extends Role implements AutoCloseable {
 
   @Override
   void started(Node started) {
-    server.manage(started, hosted.live(), hosted.control(), threads, plan.localWorkers());
+    server.manage(started, hosted.live(), hosted.control(), threads, plan.wholeWorkers());
     managed.complete(null);
   }
 
@@ -187,7 +200,13 @@ public final class Coordinator extends Role implements AutoCloseable {
         guardian.getSystem(), server.runActor(hosted, plan.resume(), epoch), Duration.ZERO);
     server.startServices(guardian, hosted, new ResumePosition(startSeconds, 0));
     NodeFacts facts = LocalFacts.of(plan.parts(), "same process", false);
-    for (int i = 0; i < plan.localWorkers(); i++) {
+    try {
+      plan.stages().ifPresent(local -> stages.start(guardian, plan.parts(), local, server.port));
+    } catch (RuntimeException e) {
+      server.result.completeExceptionally(e);
+      return;
+    }
+    for (int i = 0; i < plan.wholeWorkers(); i++) {
       WorkerSpawner.spawn(
           guardian,
           new WorkerSetup(
@@ -208,7 +227,11 @@ public final class Coordinator extends Role implements AutoCloseable {
   void terminated(Terminated worker) {
     endedWorkers++;
     anyFailed |= worker instanceof ChildFailed;
-    if (endedWorkers == plan.localWorkers() && plan.moreWorkers() == 0) {
+    if (plan.stages().isPresent()) {
+      if (endedWorkers == plan.stages().get().hosts() && !othersHaveLayers()) {
+        stop("all stages have ended; see the log for why");
+      }
+    } else if (endedWorkers == plan.localWorkers() && plan.moreWorkers() == 0) {
       // A user's training process may simply have run out of data.
       stop(
           plan.parts().trainers().trainsInProcesses() && !anyFailed
@@ -217,8 +240,15 @@ public final class Coordinator extends Role implements AutoCloseable {
     }
   }
 
+  /** Or may come to have some. */
+  private boolean othersHaveLayers() {
+    return plan.parts().config().gateway().enabled()
+        || server.hosts.all().stream().anyMatch(host -> !host.key().startsWith("local-"));
+  }
+
   @Override
   void release() {
+    stages.close();
     NodeWorkers.end(threads);
   }
 

@@ -30,7 +30,6 @@ import org.estafette.actor.https.PortLimits;
 import org.estafette.actor.protocol.ProtocolVersions;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.record.PlainText;
-import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.security.KeyFolder;
 import org.estafette.actor.security.TlsProbe;
 import org.estafette.actor.wire.UpdateCodec;
@@ -168,8 +167,12 @@ public final class JoinCheck {
           "not checked: this run's workers are your own program, which `node` needs after --");
       return;
     }
-    try (TrainingParts parts = JoinedParts.open(run, plan, files, ownDriver)) {
-      report(true, "it loads on this machine: " + LocalFacts.of(parts, "", false).hardware());
+    try (NodeWork work = JoinedParts.work(run, plan, files, ownDriver)) {
+      String how =
+          work instanceof NodeStage
+              ? "this machine can be a stage: "
+              : "it loads on this machine: ";
+      report(true, how + work.facts("").hardware());
     }
   }
 

@@ -3,6 +3,7 @@ package org.estafette.actor.cluster;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
@@ -34,7 +35,17 @@ final class JoinedParts {
    */
   static NodeWork work(
       RunDescription run, WorkerRole.Plan plan, @Nullable FileSource source, boolean ownDriver) {
-    return new NodeWorkers(open(run, plan, source, ownDriver));
+    RunConfig config = config(run, plan.overrides(), _ -> {});
+    JoinedStage stage = new JoinedStage(run, plan, config, source, ownDriver);
+    Optional<NodeWork> needed = stage.ifNeeded();
+    if (needed.isPresent()) {
+      return needed.get();
+    }
+    try {
+      return new NodeWorkers(open(run, plan, source, ownDriver));
+    } catch (ConfigException e) {
+      return stage.insteadOf(e);
+    }
   }
 
   /**

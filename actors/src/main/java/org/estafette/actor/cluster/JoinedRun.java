@@ -59,15 +59,7 @@ public final class JoinedRun implements AutoCloseable {
   synchronized TrainingParts parts(
       RunDescription found, @Nullable FileSource files, Supplier<TrainingParts> open) {
     RunDescription before = run;
-    boolean same = before != null && before.identity() == found.identity();
-    if (before != null && !same && !anyRun) {
-      throw JoinException.permanent(
-          "the coordinator has started "
-              + found.title()
-              + " (expected this node's "
-              + before.title()
-              + "); start the node again to join it, or with --stay to join every run");
-    }
+    boolean same = isSame(found);
     boolean reusable = before != null && same && before.config().equals(found.config());
     if (keeps && (before == null || before.run() != found.run())) {
       String former = stamps;
@@ -85,6 +77,41 @@ public final class JoinedRun implements AutoCloseable {
     }
     back();
     return parts;
+  }
+
+  /**
+   * For a node that hosts a part of the model, and so keeps nothing open between two attempts.
+   *
+   * @throws JoinException if it is not this node's run
+   */
+  synchronized <T> T host(RunDescription found, Supplier<T> open) {
+    boolean _ = isSame(found);
+    close();
+    run = found;
+    T opened = open.get();
+    back();
+    return opened;
+  }
+
+  /** Whether it has the parts of workers for this run, which then are known to fit. */
+  synchronized boolean keepsParts(RunDescription found) {
+    RunDescription before = run;
+    return kept != null && before != null && before.identity() == found.identity();
+  }
+
+  /** Whether it is the run of the last attempt; throws if the node may join no other. */
+  private boolean isSame(RunDescription found) {
+    RunDescription before = run;
+    boolean same = before != null && before.identity() == found.identity();
+    if (before != null && !same && !anyRun) {
+      throw JoinException.permanent(
+          "the coordinator has started "
+              + found.title()
+              + " (expected this node's "
+              + before.title()
+              + "); start the node again to join it, or with --stay to join every run");
+    }
+    return same;
   }
 
   private static @Nullable String stamps(@Nullable FileSource files) {

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletionException;
 import org.estafette.actor.protocol.NodeFacts;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.record.MachineInfo;
+import org.estafette.actor.run.StageParts;
 import org.estafette.actor.run.TrainingParts;
 import org.estafette.channel.Endpoint;
 
@@ -29,6 +30,12 @@ public final class LocalFacts {
    */
   static NodeFacts of(TrainingParts parts, String route, boolean ownData) {
     return new NodeFacts(hostName(), hardware(parts.trainers().gpus()), route, ownData);
+  }
+
+  /** The same for a stage host. */
+  static NodeFacts of(StageParts parts, String route) {
+    List<String> gpus = parts.device().equals("cpu") ? List.of() : List.of(parts.device());
+    return new NodeFacts(hostName(), hardware(gpus), route, false);
   }
 
   /** Tells the run why this guest cannot take part. */

@@ -39,6 +39,7 @@ import org.estafette.actor.server.FaultHooks;
 import org.estafette.actor.server.ResumePosition;
 import org.estafette.actor.server.RunActor;
 import org.estafette.actor.server.RunResult;
+import org.estafette.actor.stage.Chains;
 import org.estafette.actor.transport.ChannelSettings;
 import org.estafette.actor.transport.TensorPort;
 import org.estafette.actor.worker.TrainingThreads;
@@ -62,6 +63,8 @@ final class ServerRole extends Role {
   final CompletableFuture<RunResult> result = new CompletableFuture<>();
 
   private final long run;
+  private final Chains chains = new Chains();
+  private final TrainingThreads drivers = new TrainingThreads();
   private final Object salvaging = new Object();
   private final TrainingParts parts;
   private final StateCheckpoints checkpoints;
@@ -206,9 +209,17 @@ final class ServerRole extends Role {
     actor.complete(ClusterSingleton.get(system).init(singleton));
   }
 
-  /** Spawns the actors that inject faults, describe the run and announce its end. */
+  /** Spawns the actors that form chains, inject faults, describe the run and announce its end. */
   void startServices(ActorContext<?> guardian, Hosted hosted, ResumePosition position) {
+    EventLog log = new EventLog(hosted.monitor(), hosted.live(), hosted.clock());
+    if (parts.config().stages().count() != 1) {
+      chains.begin(
+          guardian,
+          new Chains.Setup(
+              run, parts, port, hosts, drivers, log, why -> tell(new ServerMessage.StopRun(why))));
+    }
     if (faults != null) {
+      faults.reach(hosts, chains);
       long lastFault = hosted.live().faults().stream().mapToLong(FaultStatus::id).max().orElse(0);
       faults.begin(guardian, hosted.clock(), position, port, lastFault + 1);
     }
@@ -224,11 +235,7 @@ final class ServerRole extends Role {
     guardian.spawn(
         RouteService.create(run, parts.config(), gateway::openOnDemand), RouteService.NAME);
     FailoverNotice.announce(guardian, result);
-    gateway.serve(
-        guardian,
-        description,
-        folder(),
-        new EventLog(hosted.monitor(), hosted.live(), hosted.clock()));
+    gateway.serve(guardian, description, folder(), log);
   }
 
   /**
@@ -269,6 +276,7 @@ final class ServerRole extends Role {
 
   @Override
   void release() {
+    NodeWorkers.end(drivers);
     files.close();
     // A large checkpoint takes longer than the node waits for its actors.
     synchronized (salvaging) {

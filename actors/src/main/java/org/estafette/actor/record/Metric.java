@@ -27,6 +27,9 @@ public sealed interface Metric {
   /** How the note begins that says what a run does after Ctrl+C. */
   String INTERRUPTED = "interrupted: ";
 
+  /** How the notes begin that say who has which layers, and what a chain waits for. */
+  String STAGES = "stages: ";
+
   /** How the event begins that says why a node has gone without starting a worker. */
   String NOT_JOINED = "failed to join: ";
 

@@ -71,12 +71,16 @@ final class MemberMonitor {
       return new Cause("its process died (status " + status + ")", false);
     }
 
-    /** The cause that the worker itself has reported, or the gateway for a guest. */
-    static Cause reported(ServerMessage.Deregister m, boolean guest) {
+    /**
+     * The cause that the worker itself has reported, or the gateway for a guest.
+     *
+     * @param complete whether the reason needs no introduction, like that of a guest or a chain
+     */
+    static Cause reported(ServerMessage.Deregister m, boolean complete) {
       String failure = m.failure();
       return failure == null
           ? LEFT
-          : new Cause(guest ? failure : "its actor failed: " + failure, false);
+          : new Cause(complete ? failure : "its actor failed: " + failure, false);
     }
   }
 

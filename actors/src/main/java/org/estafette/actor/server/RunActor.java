@@ -441,8 +441,10 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
 
   private void deregister(ServerMessage.Deregister m) {
     PeerId id = PeerId.worker(m.slot());
-    boolean guest = workers.present().stream().anyMatch(w -> w.id().equals(id) && w.guest());
-    gone(id, m.incarnation(), MemberMonitor.Cause.reported(m, guest));
+    boolean complete =
+        workers.present().stream()
+            .anyMatch(w -> w.id().equals(id) && (w.guest() || w.key().startsWith("chain-")));
+    gone(id, m.incarnation(), MemberMonitor.Cause.reported(m, complete));
   }
 
   private void gone(@Nullable RegisteredWorker worker, MemberMonitor.Cause cause) {

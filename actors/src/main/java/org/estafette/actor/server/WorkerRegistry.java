@@ -24,8 +24,8 @@ final class WorkerRegistry {
   /** Upper bound on the incarnations that one server assigns to a slot. */
   private static final int PER_EPOCH = 1000;
 
-  /** Keys of workers in this process, and in processes of their own. */
-  private static final Pattern STARTED = Pattern.compile("(?:local|process)-(\\d{1,5})");
+  /** Keys of workers in this process, in processes of their own, and of chains. */
+  private static final Pattern STARTED = Pattern.compile("(?:local|process|chain)-(\\d{1,5})");
 
   private final Map<String, Integer> slots = new HashMap<>();
   private final BitSet taken = new BitSet();

@@ -22,6 +22,7 @@ import org.estafette.algorithm.Event;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.model.Score;
+import org.estafette.algorithm.stage.ChainLostException;
 import org.estafette.algorithm.train.TrainedRound;
 import org.jspecify.annotations.Nullable;
 
@@ -152,6 +153,9 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
       case WorkerMessage.Stop m -> {
         return onStop();
       }
+      case WorkerMessage.TrainingFailed m -> {
+        return onFailure(m);
+      }
       case WorkerMessage.Servers m -> server.onServers(m);
       case WorkerMessage.TimerDue m -> onTimer(m.timer());
       case WorkerMessage.Pause m -> onPause(m);
@@ -219,19 +223,26 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
       case WorkerMessage.RoundDropped m -> dropped(m);
       case WorkerMessage.Evaluated m -> evaluated(m);
       case WorkerMessage.Paused m -> reportPaused(m.pause());
-      // Fails this actor, so that its node does not mistake this for the end of the run.
       case WorkerMessage.TrainingFailed m -> {
-        ProcessFailure process = ProcessFailure.in(m.cause());
-        if (process != null && process.orderly()) {
-          deregister(null);
-          return Behaviors.stopped();
-        }
-        deregister(m.what().lines().findFirst().orElse("")); // The others see a single line.
-        throw new IllegalStateException(key + " cannot train: " + m.what(), m.cause());
+        return onFailure(m);
       }
       case null, default -> {}
     }
     return this;
+  }
+
+  /** Fails this actor, so that its node does not mistake this for the end of the run. */
+  private Behavior<WorkerMessage> onFailure(WorkerMessage.TrainingFailed m) {
+    ProcessFailure process = ProcessFailure.in(m.cause());
+    if (process != null && process.orderly()) {
+      deregister(null);
+      return Behaviors.stopped();
+    }
+    deregister(m.what().lines().findFirst().orElse("")); // The others see a single line.
+    if (m.cause() instanceof ChainLostException) {
+      return Behaviors.stopped(); // Its parent forms the chain anew.
+    }
+    throw new IllegalStateException(key + " cannot train: " + m.what(), m.cause());
   }
 
   /** Whether a round of that registration was ordered by the present participant. */

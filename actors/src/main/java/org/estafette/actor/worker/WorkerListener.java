@@ -53,6 +53,9 @@ public interface WorkerListener {
    */
   default void trained(int steps, long tokens, double loss, boolean roundOver) {}
 
+  /** The node hosts a part of the model, and this line says how that goes; empty for none. */
+  default void hosting(String state) {}
+
   /** A worker has sent or received that many further bytes of tensors. */
   default void exchanged(long sent, long received) {}
 }

@@ -1,5 +1,6 @@
 package org.estafette.actor.worker;
 
+import java.util.function.Function;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.protocol.NodeFacts;
 import org.estafette.actor.run.ConfiguredModel;
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param computeThreads how many threads compute its steps
  * @param facts what it tells the run about its machine
  * @param listener follows its progress
+ * @param trainer makes its trainer from its encoder, on its own thread
  */
 public record WorkerSetup(
     String key,
@@ -40,7 +42,38 @@ public record WorkerSetup(
     TrainingThreads threads,
     int computeThreads,
     NodeFacts facts,
-    WorkerListener listener) {
+    WorkerListener listener,
+    Function<@Nullable PushEncoder, LocalTrainer> trainer) {
+  /** For a worker that holds the whole model. */
+  public WorkerSetup(
+      String key,
+      int index,
+      long run,
+      RunConfig config,
+      ConfiguredModel model,
+      ConfiguredTrainers trainers,
+      ConfiguredWorkers factory,
+      TensorPort port,
+      TrainingThreads threads,
+      int computeThreads,
+      NodeFacts facts,
+      WorkerListener listener) {
+    this(
+        key,
+        index,
+        run,
+        config,
+        model,
+        trainers,
+        factory,
+        port,
+        threads,
+        computeThreads,
+        facts,
+        listener,
+        encoder -> trainers.newLocalTrainer(index, encoder));
+  }
+
   /** Takes from a node's parts those that a worker needs. */
   public WorkerSetup(
       String key,
@@ -69,6 +102,24 @@ public record WorkerSetup(
   /** Makes the trainer on the worker's own thread, which keeps its share of the cores for good. */
   LocalTrainer newTrainer(@Nullable PushEncoder encoder) {
     ComputeThreads.use(computeThreads);
-    return trainers.newLocalTrainer(index, encoder);
+    return trainer.apply(encoder);
+  }
+
+  /** A copy that trains in another way. */
+  public WorkerSetup training(Function<@Nullable PushEncoder, LocalTrainer> other) {
+    return new WorkerSetup(
+        key,
+        index,
+        run,
+        config,
+        model,
+        trainers,
+        factory,
+        port,
+        threads,
+        computeThreads,
+        facts,
+        listener,
+        other);
   }
 }

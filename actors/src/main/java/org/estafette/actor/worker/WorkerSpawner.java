@@ -5,6 +5,7 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.MailboxSelector;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Adapter;
+import java.util.OptionalDouble;
 import org.estafette.actor.mailbox.MailboxRegistry;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.actor.run.ConfiguredMailbox;
@@ -18,10 +19,6 @@ public final class WorkerSpawner {
    * whose process is lost.
    */
   public static ActorRef<WorkerMessage> spawn(ActorContext<?> context, WorkerSetup setup) {
-    if (setup.config().withoutServer()) {
-      MailboxRegistry.get(Adapter.toClassic(context.getSystem()))
-          .choose(() -> ConfiguredMailbox.create(setup.config()));
-    }
     ActorRef<WorkerMessage> worker =
         setup.port().activeFaults() == null && !setup.trainers().trainsInProcesses()
             ? start(context, setup, setup.key())
@@ -39,7 +36,22 @@ public final class WorkerSpawner {
         .subscribe(Adapter.toClassic(to), WorkerMessage.RunOver.class);
   }
 
-  static ActorRef<WorkerMessage> start(ActorContext<?> context, WorkerSetup setup, String name) {
+  /**
+   * Seconds until the replacement of a worker that has failed so; empty unless a fault killed it.
+   */
+  public static OptionalDouble downtime(Throwable failure) {
+    return failure instanceof WorkerFaults.Killed killed
+        ? OptionalDouble.of(killed.downtime())
+        : OptionalDouble.empty();
+  }
+
+  /** Starts a worker under that name, which is neither watched nor replaced. */
+  public static ActorRef<WorkerMessage> start(
+      ActorContext<?> context, WorkerSetup setup, String name) {
+    if (setup.config().withoutServer()) {
+      MailboxRegistry.get(Adapter.toClassic(context.getSystem()))
+          .choose(() -> ConfiguredMailbox.create(setup.config()));
+    }
     return setup.config().withoutServer()
         ? context.spawn(
             TrainingActor.create(setup),

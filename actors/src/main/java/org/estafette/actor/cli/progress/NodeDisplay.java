@@ -45,6 +45,11 @@ public final class NodeDisplay implements WorkerListener, AutoCloseable {
   private long printedWait;
   private boolean closed;
 
+  /** The state of a node that has no workers, and the last one that was printed as a plain line. */
+  private String hosting = "";
+
+  private String printedHosting = "";
+
   /**
    * @param line null for plain lines
    */
@@ -134,6 +139,26 @@ public final class NodeDisplay implements WorkerListener, AutoCloseable {
     totals.exchanged(sent, received);
   }
 
+  @Override
+  public synchronized void hosting(String state) {
+    hosting = state;
+    if (state.isEmpty() && line != null) {
+      line.erase();
+    }
+  }
+
+  private void showHosting() {
+    long now = nanos.getAsLong();
+    if (line != null) {
+      String text = "  " + hosting;
+      line.draw(columns -> text.substring(0, Math.clamp(columns, 0, text.length())));
+    } else if (now - printedAt >= PLAIN_NANOS && !hosting.equals(printedHosting)) {
+      message("  " + hosting);
+      printedAt = now;
+      printedHosting = hosting;
+    }
+  }
+
   /** Adds the time since the last call, if it was spent on rounds, and returns the present. */
   private long count() {
     long now = nanos.getAsLong();
@@ -148,6 +173,9 @@ public final class NodeDisplay implements WorkerListener, AutoCloseable {
 
   /** Shows the progress if that is due; returns false once the display is closed. */
   synchronized boolean tick() {
+    if (!closed && !hosting.isEmpty()) {
+      showHosting();
+    }
     if (closed || phase == Phase.ENDED) {
       return !closed;
     }

@@ -1,0 +1,98 @@
+package org.estafette.actor.cluster;
+
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.files.FileSource;
+import org.estafette.actor.files.StageFiles;
+import org.estafette.actor.https.NotAdmittedException;
+import org.estafette.actor.protocol.RunDescription;
+import org.estafette.actor.run.StageParts;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether a node that joins is a stage, and opens it as one.
+ *
+ * @param config the run's, with the node's own settings
+ * @param source as for {@link JoinedParts#open}, like {@code ownDriver}
+ */
+record JoinedStage(
+    RunDescription run,
+    WorkerRole.Plan plan,
+    RunConfig config,
+    @Nullable FileSource source,
+    boolean ownDriver) {
+  /** Empty if the node is to try whole-model workers. It has then fetched nothing. */
+  Optional<NodeWork> ifNeeded() {
+    if (config.stages().fixed()) {
+      checkCount();
+      return Optional.of(open(files().orElseThrow(this::undivided)));
+    }
+    if (!config.stages().automatic() || plan.workers() > 1 || plan.joined().keepsParts(run)) {
+      return Optional.empty();
+    }
+    Optional<StageFiles> files = files();
+    if (files.isPresent() && StageParts.isNeeded(config, files.get().facts())) {
+      return Optional.of(forLackOfMemory(files.get()));
+    }
+    files.ifPresent(StageFiles::close);
+    return Optional.empty();
+  }
+
+  /** A stage in place of workers that were refused; throws their refusal if it cannot be. */
+  NodeWork insteadOf(ConfigException refusal) {
+    if (plan.workers() > 1 || !StageParts.wouldHelp(config, refusal)) {
+      throw refusal;
+    }
+    return forLackOfMemory(files().orElseThrow(() -> refusal));
+  }
+
+  private NodeWork forLackOfMemory(StageFiles files) {
+    plan.notices().accept("  memory    is too short for the whole model, so this node is a stage");
+    return open(files);
+  }
+
+  private void checkCount() {
+    if (plan.workers() > 1) {
+      throw new ConfigException(
+          "--workers "
+              + plan.workers()
+              + " on a node that is one stage (expected none); start a node for each stage, or add"
+              + " --stages 1 for workers with the whole model");
+    }
+    int ofRun = ConfigReader.parse(run.config(), Map.of(), _ -> {}).stages().count();
+    if (ofRun != config.stages().count() && ofRun != 1) {
+      plan.notices()
+          .accept("  note      this node is a stage, and the run decides how many a chain has");
+    }
+  }
+
+  private ConfigException undivided() {
+    return new ConfigException(
+        "--stages "
+            + config.stages().count()
+            + " in a run that does not divide its model (expected 1 or auto); only `train` chooses"
+            + " the stages");
+  }
+
+  private Optional<StageFiles> files() {
+    try {
+      return source == null
+          ? Optional.empty()
+          : StageFiles.of(config, source, NotAdmittedException.class, plan.notices());
+    } catch (IOException e) {
+      throw JoinedParts.cannotFetch(e);
+    }
+  }
+
+  private NodeWork open(StageFiles files) {
+    if (config.typed("data.path") || config.typed("data.validation")) {
+      plan.notices().accept("  note      a stage reads no data, so it does not use this node's");
+    }
+    return plan.joined()
+        .host(run, () -> new NodeStage(StageParts.open(config, files, ownDriver, plan.notices())));
+  }
+}

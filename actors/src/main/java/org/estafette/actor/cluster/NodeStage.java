@@ -1,0 +1,84 @@
+package org.estafette.actor.cluster;
+
+import akka.actor.typed.javadsl.ActorContext;
+import java.util.List;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.monitor.NodeHealth.Check;
+import org.estafette.actor.protocol.NodeFacts;
+import org.estafette.actor.run.PortPlan;
+import org.estafette.actor.run.StageParts;
+import org.estafette.actor.stage.StageActor;
+import org.estafette.actor.stage.StageSetup;
+import org.estafette.actor.stage.StageThreads;
+import org.estafette.actor.transport.TensorPort;
+import org.estafette.actor.wire.Payloads;
+import org.estafette.memory.Layout;
+
+/** The work of a node that is one stage of a chain. */
+final class NodeStage implements NodeWork {
+  private final StageParts parts;
+  private final StageThreads threads = new StageThreads();
+  private Runnable leave = () -> {};
+
+  NodeStage(StageParts parts) {
+    this.parts = parts;
+  }
+
+  @Override
+  public RunConfig config() {
+    return parts.config();
+  }
+
+  /** A stage neither pushes nor gets the model: all that it exchanges are packets. */
+  @Override
+  public Payloads payloads() {
+    return new Payloads(Layout.of("none", 1), List.of());
+  }
+
+  @Override
+  public PortPlan portPlan() {
+    return PortPlan.holding(1);
+  }
+
+  @Override
+  public NodeFacts facts(String route) {
+    return LocalFacts.of(parts, route);
+  }
+
+  @Override
+  public int start(
+      ActorContext<?> context, WorkerRole.Plan plan, long run, TensorPort port, NodeFacts facts) {
+    leave =
+        StageActor.spawn(
+            context,
+            new StageSetup(
+                plan.key(), facts, parts, port, threads, plan.notices(), plan.listener()));
+    return 1;
+  }
+
+  @Override
+  public void leave() {
+    leave.run();
+  }
+
+  @Override
+  public String device() {
+    return parts.device();
+  }
+
+  @Override
+  public Check model() {
+    boolean loading = threads.loading();
+    return new Check("model", !loading, loading ? "a stage that loads its layers" : "a stage");
+  }
+
+  @Override
+  public void end() {
+    threads.end();
+  }
+
+  @Override
+  public void close() {
+    parts.close();
+  }
+}

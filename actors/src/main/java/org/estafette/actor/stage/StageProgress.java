@@ -1,0 +1,88 @@
+package org.estafette.actor.stage;
+
+import java.util.Locale;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.estafette.actor.record.NumberFormats;
+import org.estafette.algorithm.model.LayerRange;
+
+/** Tells the user of a stage host's machine what it does. Thread-safe. */
+final class StageProgress {
+  private static final String IDLE = "waiting for the coordinator to give it layers";
+
+  private final Consumer<String> notices;
+  private final Consumer<String> line;
+  private final LongSupplier nanos;
+  private boolean joined;
+  private String layers = "";
+  private long loadingSince;
+  private long tokens;
+  private long counted;
+  private boolean training;
+
+  /**
+   * @param notices receives lines that stay
+   * @param line shows the present state; empty for none
+   */
+  StageProgress(Consumer<String> notices, Consumer<String> line, LongSupplier nanos) {
+    this.notices = notices;
+    this.line = line;
+    this.nanos = nanos;
+  }
+
+  synchronized void registered(String route) {
+    notices.accept((joined ? "  rejoined  " : "  joined    ") + "as a stage, over " + route);
+    joined = true;
+    line.accept(IDLE);
+  }
+
+  synchronized void loading(int stage, int stages, LayerRange range) {
+    layers = range.toString();
+    loadingSince = nanos.getAsLong();
+    training = false;
+    line.accept(""); // A download needs the last line.
+    notices.accept("  stage     " + stage + " in a chain of " + stages + ": loading " + range);
+  }
+
+  synchronized void loaded() {
+    training = true;
+    double seconds = (nanos.getAsLong() - loadingSince) / 1e9;
+    notices.accept(String.format(Locale.ROOT, "  loaded    %s in %.1f s", layers, seconds));
+    line.accept("waiting for the other stages");
+  }
+
+  /**
+   * @param sinceStart tokens of the host's present life
+   * @param busy NaN unless it has begun to train
+   */
+  synchronized void update(long sinceStart, double busy) {
+    tokens += sinceStart >= counted ? sinceStart - counted : sinceStart;
+    counted = sinceStart;
+    if (training && !Double.isNaN(busy)) {
+      line.accept(
+          String.format(
+              Locale.ROOT,
+              "%s: %s tokens, busy %.0f %% of the time",
+              layers,
+              NumberFormats.count(tokens),
+              100 * busy));
+    }
+  }
+
+  synchronized void released() {
+    training = false;
+    line.accept(IDLE);
+  }
+
+  synchronized void lost(String why) {
+    notices.accept("  lost      its place in the run: " + why);
+    line.accept("waiting for the coordinator");
+  }
+
+  synchronized void ended() {
+    line.accept("");
+    if (joined) {
+      notices.accept("  computed  " + NumberFormats.count(tokens) + " tokens as a stage");
+    }
+  }
+}
