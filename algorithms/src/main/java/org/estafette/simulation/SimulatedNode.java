@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class SimulatedNode<P extends Participant> implements Effects {
   final PeerId id;
   final Map<String, Long> timers = new HashMap<>(2);
+  final StageFaults stageFaults = new StageFaults();
   private final Simulator<P> simulator;
   private final Network network;
   int incarnation;
@@ -150,15 +151,35 @@ final class SimulatedNode<P extends Participant> implements Effects {
 
   @Override
   public void train(long round, TrainOrder order) {
-    double seconds = seconds(round, order);
     double begins = Math.max(simulator.now, freeAt);
+    double seconds = seconds(round, order, begins);
     simulator.schedule(
         begins + seconds, id, incarnation, new ScheduledEvent.Trained(round, order, seconds, era));
   }
 
-  private double seconds(long round, TrainOrder order) {
-    return setup().stepTime().seconds(round, order.steps())
-        * simulator.activeFaults.slowness(simulator.now, id);
+  private double seconds(long round, TrainOrder order, double begins) {
+    double slowness = simulator.activeFaults.slowness(simulator.now, id);
+    return setup().stepTime() instanceof ChainTime chain
+        ? stageFaults.seconds(chain, round, order, begins, slowness)
+        : setup().stepTime().seconds(round, order.steps()) * slowness;
+  }
+
+  /** Moves the end of a round, if a stage has been held up since it began; returns whether. */
+  boolean postpone(ScheduledEvent.Trained t) {
+    if (!(setup().stepTime() instanceof ChainTime chain)) {
+      return false;
+    }
+    StageFaults.End end = stageFaults.changedEnd(chain, t.round());
+    if (end == null || end.at() <= simulator.now) {
+      return false;
+    }
+    ScheduledEvent.Trained later =
+        new ScheduledEvent.Trained(t.round(), t.order(), end.seconds(), era);
+    if (overlapped != null && overlapped.end == t) {
+      overlapped.end = later;
+    }
+    simulator.schedule(end.at(), id, incarnation, later);
+    return true;
   }
 
   @Override
@@ -184,7 +205,7 @@ final class SimulatedNode<P extends Participant> implements Effects {
 
   private void begin(
       boolean overlaps, long round, TrainOrder order, @Nullable TrainOrder next, double at) {
-    double seconds = seconds(round, order);
+    double seconds = seconds(round, order, at);
     SimulatedOverlap begun = new SimulatedOverlap(overlaps, round, order, next, at, seconds, era);
     simulator.schedule(at + seconds, id, incarnation, begun.end);
     overlapped = begun;

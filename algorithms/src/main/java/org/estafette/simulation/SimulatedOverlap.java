@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class SimulatedOverlap {
   final long round;
   final TrainOrder order;
-  final ScheduledEvent.Trained end;
+  ScheduledEvent.Trained end;
   private final double began;
 
   /** Whether it started from the previous round's result, before the server answered. */

@@ -220,7 +220,7 @@ public abstract sealed class Simulator<P extends Participant> implements AutoClo
   abstract void deliver(SimulatedNode<P> node, Event event);
 
   private void trained(SimulatedNode<P> node, ScheduledEvent.Trained t) {
-    if (!node.awaits(t)) {
+    if (!node.awaits(t) || node.postpone(t)) {
       return;
     }
     SimulatedOverlap overlapped =

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class ProgressPrinter {
   private ProgressPrinter() {}
 
-  /** Prints the events that a simulated run shows too: faults, and long validations. */
+  /** Prints the events that a simulated run shows too: faults, long validations and stages. */
   static void showSimulated(ProgressDisplay display, Metric metric) {
     if (metric instanceof Metric.FaultRecord f) {
       display.message(
@@ -28,6 +28,8 @@ final class ProgressPrinter {
         && e.kind() == Metric.RunKind.NOTE
         && e.text().startsWith(Metric.VALIDATING)) {
       display.message("  " + e.text());
+    } else if (metric instanceof Metric.RunEvent e && e.text().startsWith(Metric.STAGES)) {
+      display.message("  stages    " + e.text().substring(Metric.STAGES.length()));
     }
   }
 

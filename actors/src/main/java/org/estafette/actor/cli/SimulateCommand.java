@@ -19,8 +19,11 @@ import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.session.OpenedRun;
 import org.estafette.actor.session.RecordedRun;
 import org.estafette.actor.session.Resumption;
+import org.estafette.actor.simulation.SimulatedHistory;
 import org.estafette.actor.simulation.SimulatedRun;
+import org.estafette.history.HistoryListener;
 import org.estafette.simulation.SimulationState;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -37,6 +40,7 @@ import picocli.CommandLine.Mixin;
       "  estafette simulate conf/sim/mixture.conf",
       "  estafette simulate conf/sim/mixture.conf --seed 43 --set outer.rate=0.35",
       "  estafette simulate conf/sim/mixture.conf --faults kill-worker",
+      "  estafette simulate --stages 4 --workers 1   a chain of four machines",
       "  estafette simulate --resume                 continue the newest run",
     })
 final class SimulateCommand implements Callable<Integer> {
@@ -77,7 +81,13 @@ final class SimulateCommand implements Callable<Integer> {
                 checkpoints,
                 metric -> ProgressPrinter.showSimulated(display, metric),
                 display::message);
-        SimulatedRun run = new SimulatedRun(parts, record.monitor(), checkpoints)) {
+        SimulatedHistory history = history(folder, config, out);
+        SimulatedRun run =
+            new SimulatedRun(
+                parts,
+                record.monitor(),
+                checkpoints,
+                history == null ? HistoryListener.NONE : history)) {
       RunMonitor monitor = record.monitor();
       if (options.resume) {
         if (config.withoutServer()) {
@@ -97,6 +107,7 @@ final class SimulateCommand implements Callable<Integer> {
       }
       ProgressPrinter.header(display, parts.overview());
       display.message("  run       " + folder.path() + " (seconds are virtual)");
+      run.reportDivision();
       monitor.activity().showOn(display::activity);
       var shown = new ProgressPrinter.LastShownValidation();
       long[] savedAt = {System.nanoTime()};
@@ -113,6 +124,7 @@ final class SimulateCommand implements Callable<Integer> {
       if (!interrupted.get()) {
         run.validate();
       }
+      run.reportBusyShares();
       Path checkpoint;
       if (run.cannotResume()) {
         run.endFaults();
@@ -132,6 +144,19 @@ final class SimulateCommand implements Callable<Integer> {
       }
     }
     return interrupted.get() ? ExitStatus.INTERRUPTED.code() : ExitStatus.OK.code();
+  }
+
+  /** Null if none is recorded. */
+  private @Nullable SimulatedHistory history(RunFolder folder, RunConfig config, PrintStream out) {
+    if (!config.history().record() || config.withoutServer()) {
+      return null;
+    }
+    if (options.resume) {
+      // The pushes in flight, which the first part has recorded as lost, would arrive after all.
+      out.println("  caution   the history ends where this simulation was interrupted");
+      return null;
+    }
+    return new SimulatedHistory(config, folder.path());
   }
 
   private static RunFailedException endedEarly(Summary summary, RunConfig config, String why) {

@@ -14,7 +14,8 @@ public record SimulationSection(
     double serverSeconds,
     double jitter,
     List<SimulationPlan.Death> deaths,
-    RegionsSection regions) {
+    RegionsSection regions,
+    SimulatedStagesSection stages) {
   private static final Option<Double> LATENCY =
       seconds("simulation.latency", "Message delay between worker and server.");
   private static final Option<Double> BANDWIDTH =
@@ -39,7 +40,8 @@ public record SimulationSection(
       new Keys()
           .section("simulation", "In virtual time.")
           .add(LATENCY, BANDWIDTH, SERVER_SECONDS, JITTER, DEATHS)
-          .include(RegionsSection.KEYS);
+          .include(RegionsSection.KEYS)
+          .include(SimulatedStagesSection.KEYS);
 
   static SimulationSection read(SectionReader v, int workers) {
     List<SimulationPlan.Death> deaths = v.get(DEATHS);
@@ -52,7 +54,8 @@ public record SimulationSection(
         v.get(SERVER_SECONDS),
         v.get(JITTER),
         deaths,
-        RegionsSection.read(v, workers));
+        RegionsSection.read(v, workers),
+        SimulatedStagesSection.read(v, workers, v.get(BANDWIDTH), v.get(LATENCY)));
   }
 
   private static Option<Double> seconds(String name, String meaning) {

@@ -9,6 +9,7 @@ import org.estafette.actor.config.RunConfig;
 import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.model.LayerRange;
+import org.estafette.algorithm.model.StageModel;
 import org.estafette.algorithm.stage.ChainLink;
 import org.estafette.algorithm.stage.ChainPlan;
 import org.estafette.algorithm.stage.ChainTrainer;
@@ -145,16 +146,33 @@ public final class ConfiguredStages {
     double speed =
         speeds.computeIfAbsent(
             device, _ -> DeviceSpeed.measure(device, divided.width(), local.threads()));
+    return newHost(
+        new StageParts.Means(device, local.threads(), speed, local.memory()),
+        divided,
+        local.hosts() > 1);
+  }
+
+  /** The same for virtual time, where speeds are not measured and all hosts share a device. */
+  public StageParts newSimulatedHost() {
+    Device device = devices.of(0);
+    return newHost(
+        new StageParts.Means(device, 1, 1, Long.MAX_VALUE),
+        new DividedModel(config, dataset, device),
+        true);
+  }
+
+  /** A stage's layers without weights or memory, to be asked for sizes. */
+  public StageModel probe(ChainPlan plan, int index) {
+    return costs.probe(plan.stages().get(index).layers(), plan.microBatch(), plan.length());
+  }
+
+  private StageParts newHost(StageParts.Means means, DividedModel divided, boolean shared) {
     StageBase.Loader loader =
         tensors -> {
           StoredWeights all = model.openedBase();
           return new StoredWeights(tensors, tensor -> all.get(tensor.name()));
         };
     return new StageParts(
-        config,
-        new StageParts.Means(device, local.threads(), speed, local.memory()),
-        divided,
-        new StageBase(device, loader, local.hosts() > 1),
-        () -> {});
+        config, means, divided, new StageBase(means.device(), loader, shared), () -> {});
   }
 }

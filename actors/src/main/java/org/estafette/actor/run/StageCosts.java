@@ -91,6 +91,10 @@ final class StageCosts implements LayerCosts {
     return whole.parameters(range);
   }
 
+  StageModel probe(LayerRange range, int sequences, int length) {
+    return divided(length, false).create(range, sequences, 1);
+  }
+
   @Override
   public int layers() {
     return whole.layers();

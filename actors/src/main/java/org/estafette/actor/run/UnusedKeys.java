@@ -94,6 +94,7 @@ final class UnusedKeys {
               "guard.outliers",
               "no --paths, whose pushes differ by design",
               c -> !c.paths().enabled()),
+          new Rule("simulation.stages.", "--stages with a number", c -> c.stages().fixed()),
           new Rule("gateway.host", "--invite", c -> c.gateway().enabled()),
           new Rule("gateway.port", "--invite", c -> c.gateway().enabled()),
           new Rule("gateway.bind-host", "--invite", c -> c.gateway().enabled()),

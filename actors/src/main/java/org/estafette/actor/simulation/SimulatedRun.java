@@ -3,6 +3,7 @@ package org.estafette.actor.simulation;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
@@ -19,6 +20,7 @@ import org.estafette.actor.run.ConfiguredFaults;
 import org.estafette.actor.run.ConfiguredMailbox;
 import org.estafette.actor.run.ConfiguredPeers;
 import org.estafette.actor.run.ConfiguredRegions;
+import org.estafette.actor.run.ConfiguredStages;
 import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.validation.ModelAt;
@@ -61,7 +63,7 @@ import org.jspecify.annotations.Nullable;
  * simulated clock.
  */
 public final class SimulatedRun implements AutoCloseable {
-  private static final long RUN = 1;
+  static final long RUN = 1;
 
   /** Training tokens per token of sample text. */
   private static final long TOKENS_PER_SAMPLED_TOKEN = 100;
@@ -73,7 +75,11 @@ public final class SimulatedRun implements AutoCloseable {
   private final VectorPool pool;
   private final Simulator<?> simulator;
   private final Validator validator;
+  private final HistoryListener history;
   private final @Nullable DeviceTrainer[] trainers;
+
+  /** Of the first workers, which are chains of stages. */
+  private final @Nullable SimulatedChain[] chains;
 
   /** A worker's replacement inherits the state of its codec. */
   private final @Nullable PushEncoder[] encoders;
@@ -110,7 +116,29 @@ public final class SimulatedRun implements AutoCloseable {
    */
   public SimulatedRun(
       TrainingParts parts, RunMonitor monitor, @Nullable StateCheckpoints checkpoints) {
+    this(parts, monitor, checkpoints, HistoryListener.NONE);
+  }
+
+  /**
+   * The same with a history.
+   *
+   * @param history learns what becomes of each push, in a run with a server
+   */
+  public SimulatedRun(
+      TrainingParts parts,
+      RunMonitor monitor,
+      @Nullable StateCheckpoints checkpoints,
+      HistoryListener history) {
     this.config = parts.config();
+    this.history = history;
+    this.chains = new SimulatedChain[config.simulation().stages().chains()];
+    if (chains.length > 0
+        && (config.simulation().regions().count() > 1 || config.simulation().regions().servers())) {
+      throw new ConfigException(
+          "estafette.simulation.regions with stages (expected only one of the two: a chain is"
+              + " driven from the run's server; give its machines simulation.stages.latencies"
+              + " instead)");
+    }
     this.parts = parts;
     this.monitor = monitor;
     this.faults = ConfiguredFaults.plan(config);
@@ -158,7 +186,7 @@ public final class SimulatedRun implements AutoCloseable {
             monitor.decided(at, decision);
           }
         },
-        HistoryListener.NONE,
+        history,
         monitor::fault);
   }
 
@@ -187,7 +215,8 @@ public final class SimulatedRun implements AutoCloseable {
     Link link = new Link(s.latency(), perElement);
     Links links =
         s.regions().count() == 1
-            ? Links.uniform(link)
+            // A chain's worker is at the server; only its stages are far away.
+            ? (from, to) -> Math.max(from, to) < chains.length ? Link.INSTANT : link
             : (from, to) -> region(from) == region(to) ? Link.INSTANT : link;
     return new SimulationPlan(
         servers + config.workers().count(),
@@ -226,17 +255,62 @@ public final class SimulatedRun implements AutoCloseable {
   }
 
   private SimulatedWorkerParts<ServerWorker> worker(int slot, int incarnation) {
-    double seconds = config.workers().stepSeconds() / config.workers().speed(slot);
     // Without faults no message is lost, so no timeouts are needed, and the simulation has no timer
     // events.
     double timeout =
         faults.isEmpty() ? Double.POSITIVE_INFINITY : config.workers().timeout().toNanos() / 1e9;
     // Within a region, links are fast.
     PushEncoder encoder = regions == null ? encoder(slot) : null;
+    if (slot < chains.length) {
+      SimulatedChain chain = chain(slot, incarnation, encoder);
+      return new SimulatedWorkerParts<>(
+          parts
+              .workers()
+              .newWorker(RUN, timeout, chain.stepSeconds(), encoder, key(slot, incarnation)),
+          chain.trainer(),
+          chain.time());
+    }
+    double seconds = config.workers().stepSeconds() / config.workers().speed(slot);
     return new SimulatedWorkerParts<>(
         parts.workers().newWorker(RUN, timeout, seconds, encoder, key(slot, incarnation)),
         trainer(slot, encoder),
         stepTime(slot, incarnation));
+  }
+
+  private SimulatedChain chain(int slot, int incarnation, @Nullable PushEncoder encoder) {
+    ConfiguredStages stages = parts.stages().orElseThrow();
+    SimulatedChain former = chains[slot];
+    ChainMachines machines =
+        former == null ? ChainMachines.of(config, stages.costs(), slot) : former.survivors();
+    if (former != null) {
+      chains[slot] = null;
+      former.close();
+    }
+    SimulatedChain chain =
+        new SimulatedChain(stages, machines, slot, incarnation, encoder, pool::lease);
+    chains[slot] = chain;
+    if (former != null && !former.division().equals(chain.division())) {
+      chain.division().forEach(this::noteOnStages);
+    }
+    return chain;
+  }
+
+  private void noteOnStages(String line) {
+    monitor.event(now(), Metric.RunKind.NOTE, Metric.STAGES + line);
+  }
+
+  private Stream<SimulatedChain> chains() {
+    return Arrays.stream(chains).filter(Objects::nonNull);
+  }
+
+  /** Reports who has which layers, if the run has chains and has started. */
+  public void reportDivision() {
+    chains().flatMap(chain -> chain.division().stream()).forEach(this::noteOnStages);
+  }
+
+  /** Reports the busy share of each stage, if the run has chains. */
+  public void reportBusyShares() {
+    chains().map(SimulatedChain::busy).filter(Objects::nonNull).forEach(this::noteOnStages);
   }
 
   private @Nullable PushEncoder encoder(int slot) {
@@ -245,7 +319,7 @@ public final class SimulatedRun implements AutoCloseable {
       encoder = parts.workers().newEncoder();
       encoders[slot] = encoder;
     }
-    if (encoder != null && config.simulation().bandwidth() > 0) {
+    if (encoder != null && config.simulation().bandwidth() > 0 && slot >= chains.length) {
       encoder.link(config.simulation().bandwidth());
     }
     return encoder;
@@ -515,6 +589,8 @@ public final class SimulatedRun implements AutoCloseable {
         trainer.close();
       }
     }
+    chains().forEach(SimulatedChain::close);
+    Arrays.fill(chains, null);
     validator.close();
   }
 

@@ -42,7 +42,8 @@ import org.jspecify.annotations.Nullable;
  * more vector. The shift of an overlapped round reaches the stages only when the next one starts.
  *
  * <p>If the stages step on their own, the two copies of a tied table drift apart during a round.
- * What both have learned is added up, and a saved state has the moments of the output's copy.
+ * What both have learned is added up, and a saved state has a second set of moments for the input's
+ * copy.
  */
 public final class ChainTrainer implements LocalTrainer {
   private final ChainPlan plan;
@@ -175,7 +176,7 @@ public final class ChainTrainer implements LocalTrainer {
 
   private void sendStart() {
     shifted = false;
-    stages.scatter(StageWork.PARAMETERS, start());
+    stages.scatter(StageWork.PARAMETERS, start(), start());
   }
 
   private Float32Vector start() {
@@ -333,9 +334,11 @@ public final class ChainTrainer implements LocalTrainer {
   @Override
   public TrainerState state() {
     List<FlatVector> moments = new ArrayList<>();
-    for (int i = 0; i < options.optimizer().moments(); i++) {
+    int count = options.optimizer().moments();
+    for (int i = 0; i < (drifts() ? 2 * count : count); i++) {
       Float32Vector moment = Float32Vector.allocate(dimension());
-      stages.gather(1 + i, false, (piece, values) -> piece.whole().of(moment).copyFrom(values));
+      stages.gather(
+          1 + i % count, i >= count, (piece, values) -> piece.whole().of(moment).copyFrom(values));
       moments.add(moment);
     }
     return new TrainerState(optimizerStep, moments, numbers);
@@ -344,7 +347,8 @@ public final class ChainTrainer implements LocalTrainer {
   @Override
   public void restore(TrainerState state) {
     int moments = options.optimizer().moments();
-    if (state.moments().size() != moments) {
+    boolean twice = drifts() && state.moments().size() == 2 * moments;
+    if (state.moments().size() != moments && !twice) {
       throw new IllegalArgumentException(
           "state with "
               + state.moments().size()
@@ -356,7 +360,10 @@ public final class ChainTrainer implements LocalTrainer {
     }
     state.moments().forEach(moment -> checkLength("moment", moment));
     for (int i = 0; i < moments; i++) {
-      stages.scatter(1 + i, inFloat32(state.moments().get(i)));
+      stages.scatter(
+          1 + i,
+          inFloat32(state.moments().get(i)),
+          inFloat32(state.moments().get(twice ? moments + i : i)));
     }
     stages.restore(_ -> new Message.Restore(false, state.numbers()));
     numbers = state.numbers();

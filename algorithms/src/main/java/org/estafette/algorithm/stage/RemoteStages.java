@@ -75,8 +75,12 @@ final class RemoteStages {
         "stage " + (stage + 1) + " (" + plan.stages().get(stage).layers() + ") sent " + what);
   }
 
-  /** Sends each stage its slice of a vector. */
-  void scatter(int vector, Float32Vector from) {
+  /**
+   * Sends each stage its slice of a vector.
+   *
+   * @param copies where the first stage's copies of tied tensors come from
+   */
+  void scatter(int vector, Float32Vector from, Float32Vector copies) {
     transfer(
         slices::pieces,
         (stage, piece) ->
@@ -84,7 +88,7 @@ final class RemoteStages {
                 plan.host(stage),
                 new Message.Put(vector, piece.own()),
                 piece.own().count() * Float.BYTES,
-                to -> to.copyFrom(piece.whole().of(from))),
+                to -> to.copyFrom(piece.whole().of(piece.copy() ? copies : from))),
         Message.Taken.class,
         (_, _) -> {});
   }

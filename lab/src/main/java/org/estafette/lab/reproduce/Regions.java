@@ -132,7 +132,7 @@ final class Regions implements Experiment {
               name,
               loss,
               seconds));
-      return new VirtualRun(loss, seconds, bytes, curve);
+      return new VirtualRun(loss, seconds, bytes, curve, List.of());
     }
 
     private static VirtualRun train(String name, Map<String, String> settings) {

@@ -25,8 +25,10 @@ import org.estafette.lab.experiment.ExperimentResult.Series;
  * @param seconds it took
  * @param bytesPerToken between workers and server, both ways; NaN without a server
  * @param curve loss by time
+ * @param trainingLosses of each push
  */
-record VirtualRun(double loss, double seconds, double bytesPerToken, Series curve) {
+record VirtualRun(
+    double loss, double seconds, double bytesPerToken, Series curve, List<Double> trainingLosses) {
   /**
    * Simulates a run.
    *
@@ -37,6 +39,7 @@ record VirtualRun(double loss, double seconds, double bytesPerToken, Series curv
     RunConfig config = ConfigReader.read(null, settings);
     List<Double> seconds = new ArrayList<>();
     List<Double> losses = new ArrayList<>();
+    List<Double> trainingLosses = new ArrayList<>();
     try (TrainingParts parts = TrainingParts.open(config, ReadProgress.NONE, notice -> {})) {
       RunMonitor monitor =
           new RunMonitor(
@@ -45,6 +48,8 @@ record VirtualRun(double loss, double seconds, double bytesPerToken, Series curv
                 if (metric instanceof Metric.ProgressPoint p && p.validationLoss() != null) {
                   seconds.add(p.seconds());
                   losses.add(p.validationLoss());
+                } else if (metric instanceof Metric.PushRecord push) {
+                  trainingLosses.add(push.loss());
                 }
               });
       try (SimulatedRun run = new SimulatedRun(parts, monitor)) {
@@ -56,7 +61,8 @@ record VirtualRun(double loss, double seconds, double bytesPerToken, Series curv
             Objects.requireNonNull(monitor.now().validationLoss()),
             run.now(),
             bytes == null ? Double.NaN : bytes.pushes() + bytes.answers(),
-            new Series(name, seconds, losses));
+            new Series(name, seconds, losses),
+            trainingLosses);
       }
     }
   }

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class SpeedupTest {
   private static VirtualRun run(double seconds, double loss) {
-    return new VirtualRun(loss, seconds, 0, new Series("", List.of(), List.of()));
+    return new VirtualRun(loss, seconds, 0, new Series("", List.of(), List.of()), List.of());
   }
 
   @Test
