@@ -142,6 +142,21 @@ final class ToyMethodsTest {
     assertThat(finalLoss(other)).isEqualTo(finalLoss(plain));
   }
 
+  /** Both orders add the same gradients in the same order, which one without a flush does not. */
+  @Test
+  void aUsersScheduleOfStagesShouldTrainLikeAFlush(@TempDir Path dir) throws Exception {
+    Path text = Files.writeString(dir.resolve("text.txt"), "the quick brown fox\n".repeat(500));
+    String chain =
+        "data.kind=text model.kind=gpt model.context=16 model.batch=4 model.gpt.width=16"
+            + " model.gpt.layers=2 workers.count=1 tokens=1000 stages.count=2 stages.micro-batch=1"
+            + (" data.path=" + text + " stages.schedule=");
+
+    assertThat(finalLoss(chain + "gpipe"))
+        .isEqualTo(finalLoss(chain + GPipe.class.getName()))
+        .isEqualTo(finalLoss(chain + "flush"))
+        .isNotEqualTo(finalLoss(chain + "dsp"));
+  }
+
   /** A graph that ignores the number of workers. */
   public static final class Pair implements GraphProvider {
     @Override
