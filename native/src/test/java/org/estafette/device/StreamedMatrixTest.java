@@ -87,7 +87,8 @@ class StreamedMatrixTest {
           List.of(mapped(inMemory(70, format), arena), inMemory(33, WeightFormat.BFLOAT16));
       float[] expected = results(DEVICE.freeze(parts));
       TileGemm gemm = TileGemm.of(GemmProviders.get());
-      assertThat(results(new CpuStreamedMatrix(gemm, parts, 1000))).containsExactly(expected, within(1e-5f));
+      assertThat(results(new CpuStreamedMatrix(gemm, parts, 1000)))
+          .containsExactly(expected, within(1e-5f));
       assertThat(results(new StreamedMatrix(DEVICE, parts))).isEqualTo(expected);
     }
   }

@@ -1,6 +1,7 @@
 package org.estafette.algorithm.model;
 
 import java.util.Locale;
+import java.util.Objects;
 import java.util.function.Function;
 import org.estafette.device.AttentionShape;
 import org.estafette.device.Device;
@@ -68,7 +69,20 @@ public final class DecoderStages {
       attention += 2.0 * shape.width() * Math.min(shape.window(), (shape.tokens() + 1) / 2.0);
     }
     int again = limits.recompute() ? 1 : 0;
-    return ((double) weights * (products() + again) + attention * (3 + again)) / layers();
+    return ((double) weights * (products() + again) + (attention + adapters()) * (3 + again))
+        / layers();
+  }
+
+  /** The weights of the blocks' adapters. */
+  private long adapters() {
+    if (adaptation == null) {
+      return 0;
+    }
+    return architecture.hidden().stream()
+        .map(h -> adaptation.adapters().get(h.tensor().name()))
+        .filter(Objects::nonNull)
+        .mapToLong(adapter -> adapter.a().size() + adapter.b().size())
+        .sum();
   }
 
   /** The same for the output layer, which only computes the tokens that count in the loss. */

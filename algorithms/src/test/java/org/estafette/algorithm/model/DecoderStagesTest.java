@@ -429,8 +429,11 @@ class DecoderStagesTest {
     DecoderStages trained = withoutWeights(full(GPT), false);
     assertThat(trained.blockCost()).isEqualTo(3 * (12 * WIDTH * WIDTH + WIDTH * (LENGTH + 1)));
     assertThat(trained.outputCost()).isEqualTo(3 * VOCABULARY * WIDTH);
-    assertThat(withoutWeights(adapted(GPT, WeightFormat.Q8_0), false).outputCost())
-        .isEqualTo(2 * VOCABULARY * WIDTH);
+    DecoderStages frozen = withoutWeights(adapted(GPT, WeightFormat.Q8_0), false);
+    // The matrices have no gradient, but their adapters of rank 3 have.
+    assertThat(frozen.blockCost())
+        .isEqualTo(trained.blockCost() - 12 * WIDTH * WIDTH + 3 * 3 * 16 * WIDTH);
+    assertThat(frozen.outputCost()).isEqualTo(2 * VOCABULARY * WIDTH);
   }
 
   @Test

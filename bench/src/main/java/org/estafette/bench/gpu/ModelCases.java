@@ -8,16 +8,20 @@ import org.estafette.algorithm.data.ImageForm;
 import org.estafette.algorithm.model.ConvNet;
 import org.estafette.algorithm.model.ConvNetConfig;
 import org.estafette.algorithm.model.DecoderConfig;
+import org.estafette.algorithm.model.DecoderStages;
+import org.estafette.algorithm.model.FrozenBase;
 import org.estafette.algorithm.model.Gpt;
 import org.estafette.algorithm.model.GptConfig;
 import org.estafette.algorithm.model.KeyValueCache;
 import org.estafette.algorithm.model.LanguageModel;
+import org.estafette.algorithm.model.LayerRange;
 import org.estafette.algorithm.model.Logistic;
 import org.estafette.algorithm.model.Mlp;
 import org.estafette.algorithm.model.MlpConfig;
 import org.estafette.algorithm.model.Model;
 import org.estafette.algorithm.model.Quadratic;
 import org.estafette.algorithm.model.QuadraticTerm;
+import org.estafette.algorithm.model.StageModel;
 import org.estafette.algorithm.model.TextLimits;
 import org.estafette.algorithm.model.llama.Llama;
 import org.estafette.algorithm.model.llama.LlamaConfig;
@@ -30,6 +34,7 @@ import org.estafette.algorithm.model.llama.LongRope;
 import org.estafette.algorithm.model.llama.Rotary;
 import org.estafette.algorithm.model.llama.Rotation;
 import org.estafette.algorithm.model.llama.Yarn;
+import org.estafette.algorithm.model.lora.FrozenModels;
 import org.estafette.algorithm.model.lora.LoraConfig;
 import org.estafette.algorithm.model.lora.LoraLayout;
 import org.estafette.algorithm.model.lora.LoraModel;
@@ -38,6 +43,7 @@ import org.estafette.device.Device;
 import org.estafette.device.DeviceVector;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
+import org.estafette.memory.StoredWeights;
 
 /** Cases for the loss and gradient of every model. */
 final class ModelCases {
@@ -171,9 +177,21 @@ final class ModelCases {
           return new LoraModel(d, model, layout, weights);
         },
         new Batch.Tokens(2, 41, inputs, numbers.below(2 * 41, config.vocabulary())));
+    cases.add(new Case("streamed base of " + config, s -> streamed(s, config, inputs)));
   }
 
-  /** Adds a case with the tokens as a text, and two with them as packed examples. */
+  private static void streamed(Side s, DecoderConfig config, int[] tokens) {
+    LanguageModel model = config.create(s.device, TextLimits.ofOneText(41));
+    Float32Vector weights = Float32Vector.allocate(model.layout().length());
+    model.initialize(weights, 1);
+    try (FrozenBase base =
+            FrozenBase.streamed(s.device, StoredWeights.of(model.layout(), weights));
+        Model plain = FrozenModels.plain(s.device, model, base)) {
+      s.result(plain.loss(new Batch.Tokens(1, 41, tokens, tokens), new DeviceVector(0, 0)));
+    }
+  }
+
+  /** Adds a case with the tokens as a text, and some with them as packed examples. */
   private void addDecoder(String name, BiFunction<Device, Integer, Model> make, Batch.Tokens text) {
     add(name, make, text, 0);
     int[] targets = text.targets().clone();
@@ -192,9 +210,36 @@ final class ModelCases {
       alike[i] = text.inputs()[position < 10 ? position : i];
       position = targets[i] < Batch.Tokens.IGNORED ? 0 : position + 1;
     }
-    Batch sharing = new Batch.Tokens(text.size(), text.length(), alike, targets);
+    Batch.Tokens sharing = new Batch.Tokens(text.size(), text.length(), alike, targets);
     add(name + ", packed with shared beginnings", make, sharing, 0);
     add(name + ", packed", make, packed, 0);
+    if (name.startsWith("adapters")) {
+      cases.add(new Case(name + ", in two stages", s -> staged(s, make, sharing)));
+    }
+  }
+
+  /** The loss and both gradients of a model with two blocks. */
+  private static void staged(Side s, BiFunction<Device, Integer, Model> make, Batch.Tokens batch) {
+    try (Model model = make.apply(s.device, batch.size())) {
+      DecoderStages stages = FrozenModels.stages(model).orElseThrow();
+      try (StageModel first = stages.create(new LayerRange(0, 1), batch.size(), 2);
+          StageModel last = stages.create(new LayerRange(1, 2), batch.size(), 1)) {
+        DeviceVector x = s.of(new Numbers(1).normal(first.layout().length(), 0.02));
+        DeviceVector y = s.of(new Numbers(2).normal(last.layout().length(), 0.02));
+        DeviceVector dx = s.empty(x.length());
+        DeviceVector dy = s.empty(y.length());
+        DeviceVector boundary = s.empty(first.boundary(batch));
+        first.beginGradient(dx);
+        last.beginGradient(dy);
+        first.forward(1, batch, x, null, boundary);
+        s.result(last.lossAndBackward(batch, y, boundary, 1, boundary));
+        first.backward(1, x, boundary, null);
+        first.endGradient();
+        last.endGradient();
+        s.result(dx);
+        s.result(dy);
+      }
+    }
   }
 
   /** The logits after a prefill, and after two more tokens decoded with the cache. */
