@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -78,7 +79,7 @@ final class ChainRoster {
   void ended(int chain, double now) {
     boolean planned = retiring.remove(chain);
     double until = broken.remove(chain) || !planned ? now + patience : now;
-    for (Host host : chains.remove(chain)) {
+    for (Host host : Objects.requireNonNull(chains.remove(chain))) {
       free.put(host.id(), host);
       survivors.put(host.id(), until);
     }

@@ -417,7 +417,7 @@ final class ChainsActor extends AbstractBehavior<ChainsActor.Message> {
   private void workerEnded(Terminated ended) {
     RunningChain chain =
         chains.values().stream()
-            .filter(c -> ended.getRef().equals(c.worker))
+            .filter(c -> c.worker != null && c.worker.path().equals(ended.getRef().path()))
             .findFirst()
             .orElseThrow();
     chain.link.close();

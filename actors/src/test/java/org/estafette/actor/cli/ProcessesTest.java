@@ -133,6 +133,43 @@ final class ProcessesTest {
   }
 
   @Test
+  void shouldReplaceAStageThatIsKilledAndEndWell() throws Exception {
+    List<String> command = new ArrayList<>(List.of(train(TinyRuns.text(dir), "100000000")));
+    command.addAll(List.of("--processes", "--stages", "2"));
+    for (String setting :
+        List.of(
+            "model.gpt.layers=2",
+            "model.context=4",
+            "local-steps.count=5",
+            "evaluation.sample=4",
+            "workers.speeds=[0.3]",
+            "workers.count=1",
+            "workers.timeout=10m", // So that the other stage waits for the replacement.
+            "history.record=true",
+            "management.writes=true",
+            "management.port=0")) {
+      command.addAll(List.of("--set", setting));
+    }
+    Process p = start(command.toArray(String[]::new));
+    Duration timeout = Duration.ofSeconds(60);
+    await().atMost(timeout).until(() -> pushes("worker-0") > 0);
+    Set<Path> shared = Programs.shared(p);
+    List<ProcessHandle> children = p.descendants().toList();
+    assertThat(children).hasSize(2);
+    assertThat(process(p, 1).destroyForcibly()).isTrue();
+    await().atMost(timeout).until(() -> output().contains("worker-0 restarted"));
+    await().atMost(timeout).until(this::finishSoon);
+    assertThat(status(p)).as(output()).isZero();
+    assertThat(output())
+        .containsPattern("stages +1: layer 1 and the output on process-")
+        .containsPattern("worker-0 lost: stage . .* on process-1 is lost: its process died")
+        .doesNotContain("instead of 2");
+    assertThat(InProcessCli.call("history", "check", run().toString()).status()).isZero();
+    assertThat(children).noneMatch(ProcessHandle::isAlive);
+    assertThat(shared).isNotEmpty().noneMatch(Files::exists);
+  }
+
+  @Test
   @Tag("nightly")
   @Timeout(300)
   void shouldInjectPlannedFaultsIntoWorkerProcesses() throws Exception {

@@ -32,7 +32,7 @@ final class ChainRosterTest {
 
         @Override
         public long memory(LayerRange range, int stage, int stages, boolean recompute) {
-          return range.size() * 10 * MB;
+          return range.size() * 10L * MB;
         }
 
         @Override

@@ -1,0 +1,271 @@
+package org.estafette.actor.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
+import static org.awaitility.Awaitility.await;
+
+import com.typesafe.config.ConfigUtil;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.estafette.actor.control.Origin;
+import org.estafette.actor.history.CombinedHistory;
+import org.estafette.actor.https.HttpsDialer;
+import org.estafette.actor.invitation.Invitations;
+import org.estafette.actor.monitor.RunControl.Reply;
+import org.estafette.actor.monitor.RunMonitor;
+import org.estafette.actor.monitor.RunState;
+import org.estafette.actor.monitor.StageStatus;
+import org.estafette.actor.record.Metric;
+import org.estafette.actor.run.Placement;
+import org.estafette.actor.run.TinyRuns;
+import org.estafette.actor.run.TrainingParts;
+import org.estafette.actor.run.WorkerChoice;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Runs with chains of stages, whose hosts are threads, members and guests in this JVM. */
+@Timeout(180)
+final class ChainsTest {
+  private static final Duration PATIENCE = Duration.ofSeconds(90);
+
+  @TempDir Path dir;
+
+  @Test
+  void shouldLearnWhatAWorkerWithTheWholeModelLearns() throws Exception {
+    List<Double> losses = new ArrayList<>();
+    for (String stages : List.of("1", "3")) {
+      try (Run run = new Run(true, "stages.count", stages, "tokens", "1280")) {
+        run.finish();
+        losses.add(run.coordinator.now().validationLoss());
+      }
+    }
+    assertThat(losses.getFirst()).isLessThan(5);
+    assertThat(losses.getLast()).isCloseTo(losses.getFirst(), within(1e-3));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "strategy sync workers.count 2 exchange.codec 8-bit",
+        "exchange.overlap true stages.schedule stash stages.activations 8bit"
+      })
+  void shouldCombineWithOtherFeatures(String settings) throws Exception {
+    try (Run run = new Run(true, (settings + " tokens 2560").split(" ", -1))) {
+      run.finish();
+      assertThat(run.coordinator.now().validationLoss()).isLessThan(5);
+      assertThat(run.losses()).isEmpty();
+    }
+  }
+
+  @Test
+  void shouldPauseAndSurviveTheFaultsOfItsStages() throws Exception {
+    try (Run run = new Run(true, "faults.enabled", "true", "workers.timeout", "4s")) {
+      run.awaitRounds();
+      until(() -> run.stages().stream().allMatch(s -> s.busy() != null && s.busy() > 0));
+      done(run.coordinator.control().pause("test"));
+      done(run.coordinator.control().checkpoint("test"));
+      done(run.coordinator.control().resume("test"));
+      run.awaitRounds();
+
+      run.fault("kind = slow, who = worker-0, stage = 0, factor = 3, seconds = 0.2");
+      run.fault("kind = kill, who = worker-0, stage = 1");
+      until(() -> run.losses().size() == 1);
+      assertThat(run.losses().getFirst().reason()).matches("stage 1 .* killed by a fault.*");
+      assertThat(run.losses().getFirst().stepsLost()).isPositive();
+      run.awaitStages(2);
+
+      // The other stage takes all layers, and gives some back when this one answers again.
+      run.fault("kind = freeze, who = worker-0, stage = 0, seconds = 8");
+      until(() -> run.losses().stream().anyMatch(e -> e.reason().contains("has been silent")));
+      until(() -> run.said("answers again"));
+      run.awaitStages(2);
+
+      run.fault("kind = kill, who = worker-0, stage = 0, downtime = never");
+      run.awaitStages(1);
+      run.fault("kind = kill, who = worker-0, stage = 1");
+      until(() -> run.faults().anyMatch(f -> f.reason().contains("last stage of worker-0 is 0")));
+      run.stop();
+    }
+  }
+
+  @Test
+  void shouldChainAMemberAndAGuestAndWaitForWhatIsMissing() throws Exception {
+    try (Run run = new Run(false, "faults.enabled", "true", "workers.timeout", "20s")) {
+      JoinedNode member = run.member("member");
+      until(() -> run.said("waiting for 1 more of 2 stages"));
+      assertThat(run.coordinator.view().status().reason()).contains("1 more of 2 stages");
+      CuttableDialer network = run.guest("guest");
+      run.awaitStages(2);
+
+      run.fault("kind = lose, probability = 0.05, seconds = 1");
+      until(() -> run.faults().anyMatch(f -> f.phase().equals("ended")));
+      run.awaitRounds();
+
+      int before = run.losses().size();
+      network.reset();
+      until(() -> run.losses().size() > before);
+      run.awaitStages(2);
+
+      int lost = run.losses().size();
+      member.stop("interrupted");
+      member.result().get(60, TimeUnit.SECONDS);
+      assertThat(run.losses()).as("one that leaves finishes the round").hasSize(lost);
+      until(() -> run.coordinator.view().status().state() == RunState.WAITING);
+      assertThat(run.notices).anyMatch(line -> line.matches(" *computed .* tokens as a stage"));
+
+      run.guest("whole", "stages.count", "1");
+      run.awaitStages(1);
+      until(() -> run.coordinator.now().workers() == 2);
+      run.stop();
+    }
+  }
+
+  private static void until(Callable<Boolean> condition) {
+    await().atMost(PATIENCE).until(condition);
+  }
+
+  private static void done(CompletionStage<Reply> command) throws Exception {
+    assertThat(command.toCompletableFuture().get(60, TimeUnit.SECONDS))
+        .isInstanceOf(Reply.Done.class);
+  }
+
+  /** A run with chains of two that goes on until it is stopped, unless the settings say more. */
+  private final class Run implements AutoCloseable {
+    final Coordinator coordinator;
+    final Queue<String> notices = new ConcurrentLinkedQueue<>();
+    private final Queue<Metric> metrics = new ConcurrentLinkedQueue<>();
+    private final Path folder = Files.createTempDirectory(dir, "run");
+    private final String history = ConfigUtil.quoteString(folder.resolve("history").toString());
+    private final List<AutoCloseable> nodes = new ArrayList<>();
+    private final TrainingParts parts;
+
+    /**
+     * @param local whether the stages are threads of the coordinator, or else have to join
+     */
+    Run(boolean local, String... settings) throws Exception {
+      String usual =
+          "tokens 1000000000 workers.count 1 stages.count 2 model.gpt.layers 3 model.batch 4"
+              + " management.enabled false history.record true compute.threads 1"
+              + (local ? "" : " gateway.enabled true gateway.bind-host 127.0.0.1");
+      String[] all =
+          Stream.of(usual.split(" ", -1), new String[] {"history.folder", history}, settings)
+              .flatMap(Stream::of)
+              .toArray(String[]::new);
+      TrainingParts opened = TinyRuns.parts(TinyRuns.text(dir), all);
+      int workers = opened.config().workers().count();
+      WorkerChoice here = new WorkerChoice(local ? workers : 0, "");
+      parts = opened.placed(new Placement(here, true, false, 0, Set.of(), Set.of()));
+      if (!local) {
+        Invitations _ = Invitations.open(Invitations.folderOf(folder));
+      }
+      coordinator =
+          Coordinator.start(
+              new Coordinator.Plan(
+                  System.nanoTime(),
+                  parts,
+                  new RunMonitor(parts.config().tokens(), metrics::add),
+                  parts.checkpoints(folder.resolve("checkpoints"), 3, "tiny"),
+                  null,
+                  here.count(),
+                  workers - here.count(),
+                  new Origin("tiny", "test", hocon -> {}).at(folder)));
+    }
+
+    private WorkerRole.Plan plan(String key, String... settings) {
+      Map<String, String> own =
+          new HashMap<>(Map.of("akka.loglevel", "WARNING", "history.folder", history));
+      for (int i = 0; i < settings.length; i += 2) {
+        own.put(settings[i], settings[i + 1]);
+      }
+      return new WorkerRole.Plan(
+          coordinator.address(), "127.0.0.1", 0, key, 0, 0, own, notices::add);
+    }
+
+    JoinedNode member(String key) {
+      Node node = WorkerRole.start(plan(key, "management.enabled", "false"));
+      nodes.add(node);
+      return node;
+    }
+
+    CuttableDialer guest(String key, String... settings) throws Exception {
+      coordinator.gateway().bound().get(60, TimeUnit.SECONDS);
+      CuttableDialer network =
+          new CuttableDialer(HttpsDialer.of(coordinator.gateway().openOnDemand()));
+      nodes.add(network);
+      nodes.add(GuestNode.start(plan(key, settings), network));
+      return network;
+    }
+
+    void fault(String text) throws Exception {
+      done(coordinator.control().fault(text, "test"));
+    }
+
+    List<StageStatus> stages() {
+      return Objects.requireNonNullElse(coordinator.view().status().stages(), List.of());
+    }
+
+    private <M> Stream<M> all(Class<M> type) {
+      return metrics.stream().filter(type::isInstance).map(type::cast);
+    }
+
+    Stream<Metric.FaultRecord> faults() {
+      return all(Metric.FaultRecord.class);
+    }
+
+    List<Metric.WorkerEvent> losses() {
+      return all(Metric.WorkerEvent.class).filter(e -> e.kind() == Metric.Kind.LOST).toList();
+    }
+
+    boolean said(String text) {
+      return all(Metric.RunEvent.class).anyMatch(e -> e.text().contains(text));
+    }
+
+    void awaitRounds() {
+      long before = coordinator.now().version();
+      until(() -> coordinator.now().version() >= before + 2);
+    }
+
+    void awaitStages(int count) {
+      until(() -> stages().size() == count && stages().stream().allMatch(s -> s.busy() != null));
+      awaitRounds();
+    }
+
+    void stop() throws Exception {
+      coordinator.stop("stopped by the test");
+      coordinator.result().get(60, TimeUnit.SECONDS);
+    }
+
+    void finish() throws Exception {
+      assertThat(coordinator.result().get(120, TimeUnit.SECONDS).finished()).isTrue();
+    }
+
+    /** Also checks the history, and that no vector stays leased. */
+    @Override
+    public void close() throws Exception {
+      try (parts;
+          coordinator) {
+        for (AutoCloseable node : nodes.reversed()) {
+          node.close();
+        }
+      }
+      assertThat(coordinator.port().leased()).as("leased vectors").isZero();
+      assertThat(CombinedHistory.read(List.of(folder)).check().violations()).isEmpty();
+    }
+  }
+}
