@@ -1,0 +1,138 @@
+package org.estafette.actor.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.algorithm.model.LayerRange;
+import org.estafette.algorithm.stage.LayerCosts;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class StageMemoryPlanTest {
+  private static final long HELD = 100_000_000;
+  private static final long PLENTY = Long.MAX_VALUE;
+
+  @TempDir Path dir;
+  private final List<String> notices = new ArrayList<>();
+
+  /** A GPT of 10 million parameters, all of which are trained. */
+  private TrainingParts gpt(String... more) throws IOException {
+    List<String> settings =
+        new ArrayList<>(
+            List.of(
+                "model.gpt.layers", "12",
+                "model.gpt.width", "256",
+                "model.batch", "16",
+                "workers.count", "1",
+                "outer.rule", "sgd"));
+    settings.addAll(List.of(more));
+    return TinyRuns.parts(TinyRuns.text(dir), settings.toArray(String[]::new));
+  }
+
+  private static TrainingParts placed(
+      TrainingParts parts, int workers, boolean server, long bytes, Saving... allowed) {
+    return parts.placed(
+        new Placement(
+            new WorkerChoice(workers, ""), server, false, 0, Set.of(allowed), Set.of(allowed)),
+        new MemoryPlan.Machine(4, HELD, bytes == PLENTY ? PLENTY : bytes - HELD, 0, PLENTY));
+  }
+
+  private static long need(TrainingParts parts, int workers, boolean server) {
+    try (TrainingParts placed = placed(parts, workers, server, PLENTY)) {
+      return placed.memory().orElseThrow().bytes();
+    }
+  }
+
+  @Test
+  void theMachineHasAllStagesUnlessOthersCanJoin() throws IOException {
+    try (TrainingParts alone = placed(gpt("stages.count", "4"), 1, true, PLENTY);
+        TrainingParts open =
+            placed(gpt("stages.count", "4", "gateway.enabled", "true"), 1, true, PLENTY);
+        TrainingParts server = placed(gpt("stages.count", "4"), 0, true, PLENTY);
+        TrainingParts usual = placed(gpt(), 1, true, PLENTY)) {
+      assertThat(alone.localStages().orElseThrow().hosts()).isEqualTo(4);
+      assertThat(alone.memory().orElseThrow().lines()).anyMatch(l -> l.contains("stage 4"));
+      assertThat(open.localStages().orElseThrow().hosts()).isEqualTo(1);
+      assertThat(server.localStages().orElseThrow().hosts()).isZero();
+      assertThat(server.memory().orElseThrow().lines()).noneMatch(l -> l.contains("stage"));
+      assertThat(usual.localStages()).isEmpty();
+    }
+  }
+
+  @Test
+  void aStageOfFourNeedsAboutAQuarterOfAWorker() throws IOException {
+    try (TrainingParts parts = gpt("model.gpt.width", "768", "model.context", "128")) {
+      long whole = parts.trainers().workerFootprint(false).bytes();
+      LayerCosts costs = parts.stages().orElseThrow().costs();
+      for (int stage = 0; stage < 4; stage++) {
+        LayerRange range = new LayerRange(3 * stage, 3 * stage + 3);
+        assertThat(costs.memory(range, stage, 4, false)).isBetween(whole / 5, whole * 5 / 16);
+        assertThat(costs.memory(range, stage, 4, true))
+            .isLessThan(costs.memory(range, stage, 4, false));
+      }
+    }
+  }
+
+  @Test
+  void aCoordinatorOnWhichTheModelDoesNotFitIsAStageIfOthersCanJoin() throws IOException {
+    long room = need(gpt(), 1, true) - 1;
+    try (TrainingParts placed = placed(gpt("gateway.enabled", "true"), 1, true, room)) {
+      assertThat(placed.localStages().orElseThrow().hosts()).isEqualTo(1);
+      assertThat(placed.memory().orElseThrow().bytes()).isLessThanOrEqualTo(room);
+    }
+    assertThatThrownBy(() -> placed(gpt(), 1, true, room))
+        .hasMessageContaining("with --invite, which lets other machines take some of its layers");
+    assertThatThrownBy(() -> placed(gpt("stages.count", "1"), 1, true, room))
+        .hasMessageContaining("with --stages auto --invite, ");
+    assertThatThrownBy(() -> placed(gpt(), 1, true, 2 * HELD)).hasMessageNotContaining("--invite");
+    assertThatThrownBy(() -> placed(gpt("inner.gradient.source", "zo-sgd"), 1, true, room - 50 * 1000_000))
+        .hasMessageNotContaining("--invite");
+  }
+
+  @Test
+  void aNodeThatIsRefusedLearnsWhetherItCanBeAStage() throws IOException {
+    long room = need(gpt(), 1, false) - 1;
+    assertThat(helps(gpt(), room)).isTrue();
+    assertThat(helps(gpt(), 2 * HELD)).isFalse();
+    assertThat(helps(gpt("stages.count", "1"), room)).isFalse();
+  }
+
+  private static boolean helps(TrainingParts parts, long room) {
+    RunConfig config = parts.config();
+    return StageParts.wouldHelp(
+        config, catchThrowableOfType(ConfigException.class, () -> placed(parts, 1, false, room)));
+  }
+
+  @Test
+  void stagesOnOneMachineThatDoNotFitAreRefusedWithTheWayOut() throws IOException {
+    long room = need(gpt("stages.count", "2"), 1, true) - 100_000_000;
+    assertThatThrownBy(() -> placed(gpt("stages.count", "2"), 1, true, room))
+        .hasMessageContaining("the server and 2 stages need at least")
+        .hasMessageEndingWith("let others join, with --invite");
+  }
+
+  @Test
+  void aRunWithTooFewMicroBatchesSaysSo() throws IOException {
+    for (String batch : List.of("2", "8")) {
+      notices.clear();
+      placed(
+              StagedRuns.open(
+                  dir, StagedRuns.STORIES, notices::add, "stages.count", "2", "model.batch", batch,
+                  "data.pack-tokens", "64"),
+              1,
+              true,
+              PLENTY)
+          .close();
+      assertThat(notices.stream().anyMatch(line -> line.contains("only 2 micro-batches")))
+          .isEqualTo(batch.equals("2"));
+    }
+  }
+}
