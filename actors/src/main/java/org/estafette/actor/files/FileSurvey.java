@@ -41,6 +41,10 @@ public final class FileSurvey {
    */
   public static List<Finding> of(
       RunConfig config, @Nullable FileSource source, Consumer<String> notices) {
+    if (config.stages().fixed()) {
+      return List.of(
+          new Finding(true, "a stage needs no data, and fetches its layers when it is given some"));
+    }
     return source == null
         ? unchecked(config)
         : of(config, source, FileCache.ofUser(config.files().cacheSize()), notices);

@@ -72,9 +72,7 @@ final class ServedStages implements AutoCloseable {
   /** As {@link FileSource#open}; null if the name is none of these. */
   @Nullable InputStream open(String name, long from) throws IOException {
     if (name.equals(FACTS)) {
-      StageFacts known =
-          facts.get().orElseThrow(() -> new FileNotFoundException("the run has no stages"));
-      return rest(FileManifest.JSON.writeValueAsBytes(known), from);
+      return rest(FileManifest.JSON.writeValueAsBytes(facts()), from);
     }
     if (name.equals(TENSORS)) {
       return rest(list(), from);
@@ -84,6 +82,17 @@ final class ServedStages implements AutoCloseable {
             ? index.resultNow().byDigest().get(name)
             : null;
     return tensor == null || from < 0 ? null : new TensorStream(tensor, from);
+  }
+
+  /** Every node asks, so a failure here must not keep workers with the whole model out. */
+  private StageFacts facts() throws FileNotFoundException {
+    Optional<StageFacts> known = Optional.empty();
+    try {
+      known = facts.get();
+    } catch (RuntimeException e) {
+      LOG.warn("no node can be a stage", e);
+    }
+    return known.orElseThrow(() -> new FileNotFoundException("the run has no stages"));
   }
 
   private static InputStream rest(byte[] whole, long from) {

@@ -54,6 +54,18 @@ public final class StageRules {
               + config.strategyKind()
               + " has none; choose async or sync");
     }
+    if (config.paths().enabled()) {
+      return Optional.of(
+          "paths divide the model already, and a worker holds its path whole; leave out --stages or"
+              + " --paths");
+    }
+    // With auto, a node that joins would become a stage without anybody having asked.
+    if (!config.files().serveData()
+        && (config.stages().automatic() || StageMemoryPlan.othersCanJoin(config))) {
+      return Optional.of(
+          "every stage is sent the tokens that it trains on, and this run keeps its data on the"
+              + " coordinator; if the other machines may see it, set files.serve-data = true");
+    }
     if (ConfiguredMethods.hasStages(config)) {
       return Optional.of(
           "inner.optimizer = "
@@ -79,7 +91,7 @@ public final class StageRules {
 
   private static Optional<String> ofModel(RunConfig config, ConfiguredModel model) {
     Optional<DecoderStages> divided = model.divided();
-    if (divided.isEmpty()) {
+    if (divided.isEmpty() || !isDivisible(divided.get())) {
       return Optional.of(
           "model.kind = "
               + config.model().kind().name()
@@ -110,6 +122,16 @@ public final class StageRules {
                 "the model has %d %s (expected at least one for each stage)",
                 layers,
                 layers == 1 ? "layer" : "layers"));
+  }
+
+  /** A user's own decoder need not say where its blocks end. */
+  private static boolean isDivisible(DecoderStages model) {
+    try {
+      model.parameters(new LayerRange(0, 1));
+      return true;
+    } catch (IllegalArgumentException e) {
+      return false;
+    }
   }
 
   static InnerOptimizer optimizer(RunConfig config) {

@@ -14,6 +14,7 @@ import java.util.function.Consumer;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.DataSection;
+import org.estafette.actor.config.ExchangeSection;
 import org.estafette.actor.config.MethodKind;
 import org.estafette.actor.config.Processors;
 import org.estafette.actor.config.RunConfig;
@@ -559,6 +560,11 @@ public final class TrainingParts implements AutoCloseable {
     RunSize wanted = whole.wanted();
     RunSize size = whole.smallest().base().map(wanted::withBase).orElse(wanted);
     Map<String, String> settings = new TreeMap<>(size.settingsSince(wanted));
+    if (config.exchange().overlap() == ExchangeSection.Overlap.AUTO) {
+      // What a chain sends around between two rounds looks like a slow exchange, but cannot
+      // overlap.
+      settings.put("exchange.overlap", "false");
+    }
     boolean invites = StageMemoryPlan.othersCanJoin(config);
     if (!invites || !auto.isEmpty()) {
       settings.putAll(Map.of("gateway.enabled", "true", "stages.count", "auto"));

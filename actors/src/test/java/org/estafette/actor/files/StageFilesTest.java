@@ -15,17 +15,16 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.estafette.actor.run.StageFacts;
+import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.run.ConfiguredStages;
+import org.estafette.actor.run.StageFacts;
 import org.estafette.actor.run.StageParts;
 import org.estafette.actor.run.StagedRuns;
 import org.estafette.actor.run.TrainingParts;
 import org.estafette.algorithm.stage.ChainPlan;
-import org.estafette.algorithm.stage.Stage;
 import org.estafette.algorithm.train.LocalTrainer;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.algorithm.train.TrainedRound;
@@ -180,7 +179,8 @@ class StageFilesTest {
         (in, from) -> {
           byte[] all = in.readAllBytes();
           offsets.add(from);
-          boolean json = all.length > 0 && new String(all, StandardCharsets.UTF_8).startsWith("{\"");
+          boolean json =
+              all.length > 0 && new String(all, StandardCharsets.UTF_8).startsWith("{\"");
           return new ByteArrayInputStream(all, 0, json ? all.length : Math.min(all.length, 30_000));
         };
     assertThat(fetched(host, 1, 1, 2, 5)).isEqualTo(bytes(".*\\.1\\..*"));
@@ -260,5 +260,7 @@ class StageFilesTest {
   void aRunThatCannotHaveStagesOffersNone() throws IOException {
     begin("stages.count", "1");
     assertThat(files(run.onNode())).isEmpty();
+    begin("files.serve-data", "false");
+    assertThat(files(run.onNode())).as("a stage would see the data").isEmpty();
   }
 }

@@ -3,16 +3,25 @@ package org.estafette.actor.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
+import static org.assertj.core.api.Assertions.within;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.algorithm.model.LayerRange;
 import org.estafette.algorithm.stage.LayerCosts;
+import org.estafette.algorithm.train.DeviceValidator;
+import org.estafette.format.model.ModelArchitecture;
+import org.estafette.format.model.ModelFolder;
+import org.estafette.memory.Float32Vector;
+import org.estafette.memory.Layout;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -93,7 +102,8 @@ class StageMemoryPlanTest {
     assertThatThrownBy(() -> placed(gpt("stages.count", "1"), 1, true, room))
         .hasMessageContaining("with --stages auto --invite, ");
     assertThatThrownBy(() -> placed(gpt(), 1, true, 2 * HELD)).hasMessageNotContaining("--invite");
-    assertThatThrownBy(() -> placed(gpt("inner.gradient.source", "zo-sgd"), 1, true, room - 50 * 1000_000))
+    assertThatThrownBy(
+            () -> placed(gpt("inner.gradient.source", "zo-sgd"), 1, true, room - 50 * 1000_000))
         .hasMessageNotContaining("--invite");
   }
 
@@ -120,13 +130,68 @@ class StageMemoryPlanTest {
   }
 
   @Test
+  void aServerOnWhichTheBaseDoesNotFitStreamsItAndValidatesAlike() throws IOException {
+    Path model = wideModel();
+    double[] losses = new double[2];
+    long room = PLENTY;
+    for (int i = 0; i < 2; i++) {
+      try (TrainingParts placed =
+              placed(StagedRuns.open(dir, model, notices::add), 0, true, room, Saving.BASE);
+          DeviceValidator validator = placed.trainers().newValidator()) {
+        assertThat(placed.config().model().base()).isEmpty();
+        assertThat(notices.stream().anyMatch(line -> line.contains("from disk"))).isEqualTo(i == 1);
+        validator.load(placed.model().initialParameters());
+        losses[i] = validator.measureBatch(0).score().loss();
+        room = placed.memory().orElseThrow().bytes() - 1;
+      }
+    }
+    assertThat(losses[1]).isCloseTo(losses[0], within(1e-5));
+  }
+
+  @Test
+  void aStoredModelIsStreamedOnlyIfItDoesNotFit() throws IOException {
+    ModelFolder folder = ModelFolder.open(StagedRuns.STORIES);
+    for (String limit : List.of("auto", "1MB")) {
+      try (TrainingParts parts =
+              StagedRuns.open(
+                  dir, folder.path(), _ -> {}, "compute.memory", limit, "model.lora.rank", "0");
+          MappedModel weights = new MappedModel(folder, Optional.empty(), notices::add)) {
+        parts.trainers().newValidator(weights).close();
+        assertThat(notices).hasSize(limit.equals("auto") ? 0 : 1);
+      }
+    }
+  }
+
+  /** Of 50 MB, which is more than streaming holds. */
+  private Path wideModel() throws IOException {
+    String config =
+        Files.readString(StagedRuns.STORIES.resolve("config.json"))
+            .replaceFirst("(\"intermediate_size\": *)\\d+", "$1 12800");
+    Layout layout = ModelArchitecture.parse(config).layout();
+    Float32Vector weights = Float32Vector.allocate(layout.length());
+    Random random = new Random(1);
+    for (long i = 0; i < weights.length(); i++) {
+      weights.set(i, random.nextFloat(-0.1f, 0.1f));
+    }
+    InitialModel.write(dir.resolve("wide"), layout, weights, config);
+    return dir.resolve("wide");
+  }
+
+  @Test
   void aRunWithTooFewMicroBatchesSaysSo() throws IOException {
     for (String batch : List.of("2", "8")) {
       notices.clear();
       placed(
               StagedRuns.open(
-                  dir, StagedRuns.STORIES, notices::add, "stages.count", "2", "model.batch", batch,
-                  "data.pack-tokens", "64"),
+                  dir,
+                  StagedRuns.STORIES,
+                  notices::add,
+                  "stages.count",
+                  "2",
+                  "model.batch",
+                  batch,
+                  "data.pack-tokens",
+                  "64"),
               1,
               true,
               PLENTY)

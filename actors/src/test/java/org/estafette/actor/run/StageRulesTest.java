@@ -38,6 +38,7 @@ class StageRulesTest {
           model.kind=mlp data.kind=mixture             | model.kind = mlp cannot be divided
           inner.gradient.source=zo-sgd                   | inner.gradient.source estimates
           inner.optimizer=newton strategy=sync         | takes further gradients of the whole model
+          files.serve-data=false gateway.enabled=true  | keeps its data on the coordinator
           exchange.on-device=true                      | leave out exchange.on-device
           """)
   void whatAChainCannotDoIsRefusedWithTheReason(String settings, String reason) {
@@ -88,7 +89,8 @@ class StageRulesTest {
   @Test
   void stashingBringsNadamWithoutTuningTooUnlessAnOptimizerIsNamed() throws IOException {
     Path file =
-        Files.writeString(dir.resolve("a.conf"), "estafette.stages { count = 2, schedule = stash }");
+        Files.writeString(
+            dir.resolve("a.conf"), "estafette.stages { count = 2, schedule = stash }");
     assertThat(optimizer(file, Map.of())).isEqualTo("nadam");
     assertThat(optimizer(file, Map.of("inner.optimizer", "adamw"))).isEqualTo("adamw");
     assertThat(optimizer(file, Map.of("stages.count", "1"))).isEqualTo("adamw");

@@ -1,7 +1,6 @@
 package org.estafette.actor.run;
 
 import com.typesafe.config.ConfigUtil;
-import org.estafette.format.model.PretrainedModelsTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +12,7 @@ import org.estafette.actor.config.ConfigReader;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.model.LayerRange;
 import org.estafette.algorithm.stage.ChainPlan;
+import org.estafette.format.model.PretrainedModelsTest;
 
 /** Fine-tunes of a trained model with five layers, on short examples. */
 public final class StagedRuns {
