@@ -108,6 +108,7 @@ final class Rules {
           "transport",
           "control",
           "host",
+          "module",
           "worker",
           "server",
           "stage",

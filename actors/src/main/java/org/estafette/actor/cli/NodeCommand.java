@@ -50,6 +50,8 @@ import picocli.CommandLine.Option;
 final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
   private static final String LEAVING =
       "  interrupted: leaving after the current round, or after cluster.leave-within";
+  private static final String LEAVING_MODULES =
+      "  interrupted: leaving when the modules are saved, or after cluster.leave-within";
 
   private final TrainingProgram program = new TrainingProgram();
 
@@ -108,6 +110,13 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
               + " with the coordinator's machine.")
   @Nullable Path standby;
 
+  @Option(
+      names = "--modules",
+      description =
+          "Run no workers; hold some modules of a run with --paths and paths.servers. This needs"
+              + " no data and no weights.")
+  boolean modules;
+
   @Option(names = "--plain", description = "Plain lines instead of a progress line.")
   boolean plain;
 
@@ -139,6 +148,9 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
     }
     if (program.given()) {
       overrides.putIfAbsent("stages.count", "1"); // A program holds its whole model.
+    }
+    if (modules) {
+      refuseOptionsOfWorkers();
     }
     machine.addTo(overrides);
     if (keys != null) {
@@ -178,11 +190,26 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
               // if they fail.
               parent == null ? display : WorkerListener.NONE);
       plan = plan.routed(new RouteRequest(route.mode, target.invitation()));
+      plan = modules ? plan.forModules() : plan;
       System.out.println("  joining   " + where + " as " + name);
       if (log != null) {
         System.out.println("  log       " + log);
       }
       return takePart(plan);
+    }
+  }
+
+  private void refuseOptionsOfWorkers() throws IOException {
+    Map<String, String> settings = new LinkedHashMap<>();
+    machine.addTo(settings);
+    if (!settings.isEmpty() || machine.workers != null || standby != null || program.given()) {
+      throw new ConfigException(
+          "--modules with "
+              + (standby != null
+                  ? "--standby"
+                  : program.given() ? "a program" : "options for workers")
+              + " (expected none: a module server only holds modules; start another node for the"
+              + " rest)");
     }
   }
 
@@ -206,10 +233,16 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
 
   private int takePart(WorkerRole.Plan plan) throws InterruptedException {
     try (RejoinLoop node = stay ? new RejoinLoop(plan) : RejoinLoop.forOneRun(plan)) {
-      InterruptHandler.onFirst(() -> {
-        plan.notices().accept(LEAVING);
-        node.leave();
-      });
+      Runnable leave =
+          () -> {
+            plan.notices().accept(modules ? LEAVING_MODULES : LEAVING);
+            node.leave();
+          };
+      if (modules && parent != null) {
+        InterruptHandler.onTermination(leave); // After Ctrl+C, the last checkpoint needs it.
+      } else {
+        InterruptHandler.onFirst(leave);
+      }
       node.run();
       plan.notices().accept(node.left() ? "  left the run" : "  the run is over");
       return node.left() ? ExitStatus.INTERRUPTED.code() : ExitStatus.OK.code();

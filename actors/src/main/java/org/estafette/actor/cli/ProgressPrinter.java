@@ -45,6 +45,8 @@ final class ProgressPrinter {
       display.message("  run " + e.kind().json() + ": " + e.text());
     } else if (metric instanceof Metric.RunEvent e && e.text().startsWith(Metric.INTERRUPTED)) {
       display.message("  " + e.text());
+    } else if (metric instanceof Metric.RunEvent e && e.text().startsWith(Metric.MODULES)) {
+      display.message("  modules   " + e.text().substring(Metric.MODULES.length()));
     }
   }
 

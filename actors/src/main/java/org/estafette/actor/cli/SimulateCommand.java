@@ -57,6 +57,9 @@ final class SimulateCommand implements Callable<Integer> {
       if (parts.config().gateway().enabled()) {
         out.println("  caution   no effect in this run: gateway.* (needs `estafette train`)");
       }
+      if (parts.config().paths().servers() > 0) {
+        out.println("  caution   no effect in this run: paths.servers (needs `estafette train`)");
+      }
       parts.threads().divide(0); // The workers take turns.
       RunFolder folder = run.with(parts).begin();
       try {

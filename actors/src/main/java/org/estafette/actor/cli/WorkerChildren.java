@@ -11,15 +11,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.run.ConfiguredModules;
 import org.estafette.actor.run.ConfiguredThreads;
 import org.estafette.actor.run.LocalStages;
 import org.estafette.device.Devices;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs one JVM for each worker, or for each stage. A worker that dies is restarted with the same
- * key, so that its replacement gets its slot. After repeated failures the delay before a restart
- * grows.
+ * Runs one JVM for each worker, or for each stage, and for each module server. A worker that dies
+ * is restarted with the same key, so that its replacement gets its slot. After repeated failures
+ * the delay before a restart grows.
  */
 final class WorkerChildren implements AutoCloseable {
   /** Starts in a row that a process must have refused before it counts as unable to start. */
@@ -34,6 +35,10 @@ final class WorkerChildren implements AutoCloseable {
   private final Supervisor supervisor = new Supervisor();
   private final Set<Integer> unable = new HashSet<>();
   private @Nullable LocalStages stages;
+
+  /** The children from this index on are module servers. */
+  private int firstServer;
+
   private List<String> shownCause = List.of();
   private volatile Runnable noneAble = () -> {};
   private volatile Runnable lastFinished = () -> {};
@@ -75,8 +80,8 @@ final class WorkerChildren implements AutoCloseable {
    */
   void start(@Nullable LocalStages local) throws IOException {
     stages = local;
-    int count = local == null ? config.workers().count() : local.hosts();
-    for (int i = 0; i < count; i++) {
+    firstServer = local == null ? config.workers().count() : local.hosts();
+    for (int i = 0; i < firstServer + ConfiguredModules.local(config); i++) {
       start(i, 0);
     }
   }
@@ -92,8 +97,10 @@ final class WorkerChildren implements AutoCloseable {
         exit -> ended(exit, index, offset, failures));
   }
 
-  private static String key(int index) {
-    return "process-" + index;
+  private String key(int index) {
+    return index < firstServer
+        ? "process-" + index
+        : ConfiguredModules.localKey(index - firstServer);
   }
 
   private Path output(int index) {
@@ -136,7 +143,9 @@ final class WorkerChildren implements AutoCloseable {
     } else {
       unable.remove(index);
     }
-    if (unable.size() == supervisor.expected()) {
+    // Module servers alone train nothing, and the workers wait for them.
+    long workers = Math.max(1, supervisor.expected() - ConfiguredModules.local(config));
+    if (unable.size() >= workers || unable.stream().anyMatch(i -> i >= firstServer)) {
       noneAble.run();
     }
   }
@@ -183,6 +192,11 @@ final class WorkerChildren implements AutoCloseable {
             "--set",
             "history.folder=" + logs.resolveSibling("history").toAbsolutePath()));
     command.addAll(ChildJvm.clusterOptions(config));
+    if (index >= firstServer) {
+      // It may have to wait for a large checkpoint, and ends with this process in any case.
+      command.addAll(List.of("--modules", "--set", "cluster.leave-within=1h"));
+      return command;
+    }
     if (stages != null) {
       new TreeMap<>(stages.settings())
           .forEach((key, value) -> command.addAll(List.of("--set", key + "=" + value)));

@@ -15,12 +15,14 @@ import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.control.Origin;
 import org.estafette.actor.discovery.PortInUseException;
+import org.estafette.actor.module.ModuleHost;
 import org.estafette.actor.monitor.RunControl;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.monitor.RunView;
 import org.estafette.actor.protocol.NodeFacts;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
+import org.estafette.actor.run.ConfiguredModules;
 import org.estafette.actor.run.LocalStages;
 import org.estafette.actor.run.PortPlan;
 import org.estafette.actor.run.StateCheckpoints;
@@ -219,7 +221,32 @@ public final class Coordinator extends Role implements AutoCloseable {
               facts,
               WorkerListener.NONE));
     }
+    if (plan.localWorkers() > 0) {
+      startModuleServers(guardian.getSystem(), facts);
+    }
     begun.complete(null);
+  }
+
+  /** The run's estimate of this machine's memory includes their shares. */
+  private void startModuleServers(ActorSystem<?> system, NodeFacts facts) {
+    RunConfig config = plan.parts().config();
+    int servers = ConfiguredModules.local(config);
+    for (int i = 0; i < servers; i++) {
+      long share =
+          ConfiguredModules.largestShare(
+              plan.parts().model().paths().orElseThrow().placement(), servers);
+      long room = Math.max(share, ConfiguredModules.room(config) / servers);
+      var _ =
+          ModuleHost.start(
+                  system,
+                  server.port,
+                  new ModuleHost.Setup(ConfiguredModules.localKey(i), config, facts, room, _ -> {}))
+              .ended()
+              .exceptionally(failure -> {
+                stop("a module server has failed: " + failure.getMessage());
+                return "";
+              });
+    }
   }
 
   /** Stops the run when its last worker has terminated, unless remote workers are expected. */

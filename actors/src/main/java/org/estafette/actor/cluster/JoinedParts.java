@@ -36,6 +36,9 @@ final class JoinedParts {
   static NodeWork work(
       RunDescription run, WorkerRole.Plan plan, @Nullable FileSource source, boolean ownDriver) {
     RunConfig config = config(run, plan.overrides(), _ -> {});
+    if (plan.modules()) {
+      return plan.joined().host(run, () -> new NodeModules(config));
+    }
     JoinedStage stage = new JoinedStage(run, plan, config, source, ownDriver);
     Optional<NodeWork> needed = stage.ifNeeded();
     if (needed.isPresent()) {

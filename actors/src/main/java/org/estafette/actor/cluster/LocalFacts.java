@@ -38,6 +38,11 @@ public final class LocalFacts {
     return new NodeFacts(hostName(), hardware(gpus), route, false);
   }
 
+  /** The same for a module server. */
+  static NodeFacts withoutDevice(String route) {
+    return new NodeFacts(hostName(), hardware(List.of()), route, false);
+  }
+
   /** Tells the run why this guest cannot take part. */
   static ServerMessage.NodeFailed failure(Throwable cause) {
     return failure("", cause);

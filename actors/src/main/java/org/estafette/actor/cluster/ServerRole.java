@@ -149,8 +149,7 @@ final class ServerRole extends Role {
     Runnable renew =
         () -> {
           try {
-            claim.check();
-            claim.alive();
+            checkpoints.renewClaim();
           } catch (FencingEpochs.SupersededException e) {
             result.completeExceptionally(e);
           } catch (IOException e) {

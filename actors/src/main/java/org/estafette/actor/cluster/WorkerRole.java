@@ -61,6 +61,7 @@ public final class WorkerRole extends Role {
    * @param listener follows the progress of its workers
    * @param joined what it keeps from one attempt to join to the next
    * @param route its invitation, and the routes that it may take
+   * @param modules whether it is a module server, and has no workers
    */
   public record Plan(
       String join,
@@ -74,7 +75,38 @@ public final class WorkerRole extends Role {
       LongFunction<@Nullable Processes> processes,
       WorkerListener listener,
       JoinedRun joined,
-      RouteRequest route) {
+      RouteRequest route,
+      boolean modules) {
+    /** For a node that is no module server. */
+    public Plan(
+        String join,
+        String host,
+        int port,
+        String key,
+        int workers,
+        int firstIndex,
+        Map<String, String> overrides,
+        Consumer<String> notices,
+        LongFunction<@Nullable Processes> processes,
+        WorkerListener listener,
+        JoinedRun joined,
+        RouteRequest route) {
+      this(
+          join,
+          host,
+          port,
+          key,
+          workers,
+          firstIndex,
+          overrides,
+          notices,
+          processes,
+          listener,
+          joined,
+          route,
+          false);
+    }
+
     /** For a node that has not joined yet. */
     public Plan(
         String join,
@@ -162,7 +194,8 @@ public final class WorkerRole extends Role {
           processes,
           listener,
           joined,
-          route);
+          route,
+          modules);
     }
 
     /** A copy with an invitation, or with fewer routes to choose from. */
@@ -179,7 +212,26 @@ public final class WorkerRole extends Role {
           processes,
           listener,
           joined,
-          request);
+          request,
+          modules);
+    }
+
+    /** A copy for a module server. */
+    public Plan forModules() {
+      return new Plan(
+          join,
+          host,
+          port,
+          key,
+          workers,
+          firstIndex,
+          overrides,
+          notices,
+          processes,
+          listener,
+          joined,
+          route,
+          true);
     }
 
     /** A copy for a node that makes several attempts. */
@@ -196,7 +248,8 @@ public final class WorkerRole extends Role {
           processes,
           listener,
           run,
-          route);
+          route,
+          modules);
     }
   }
 

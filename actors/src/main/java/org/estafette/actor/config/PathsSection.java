@@ -1,5 +1,6 @@
 package org.estafette.actor.config;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.estafette.algorithm.method.Option;
@@ -13,6 +14,8 @@ import org.estafette.algorithm.path.PathShape;
  * @param layers how many each level has; empty to divide them evenly
  * @param prefix 0 for the usual one
  * @param router as {@code Router.encode} writes it; empty until it is fitted
+ * @param servers that hold the modules; 0 if the coordinator does
+ * @param patience how long a lost one is awaited
  */
 public record PathsSection(
     Optional<PathShape> shape,
@@ -20,7 +23,9 @@ public record PathsSection(
     int prefix,
     int turn,
     boolean rescale,
-    String router) {
+    String router,
+    int servers,
+    Duration patience) {
   /** The key under which a run records its router. */
   public static final String ROUTER_KEY = "paths.router";
 
@@ -60,10 +65,25 @@ public record PathsSection(
   private static final Option<String> ROUTER =
       Option.text(ROUTER_KEY, "", "The fitted router, which a run records for itself.");
 
+  private static final Option<Integer> SERVERS =
+      Option.integer(
+          "paths.servers",
+          0,
+          Range.within(0, PathShape.MOST_PATHS),
+          "Module servers, among which the modules are divided; 0 keeps them all at the"
+              + " coordinator. If others can join the run, they join with `node --modules`.");
+  private static final Option<Duration> PATIENCE =
+      Option.duration(
+          "paths.patience",
+          "30s",
+          Range.atLeast(0),
+          "How long a run waits for a lost module server before it moves that one's modules to the"
+              + " others, if they fit.");
+
   static final Keys KEYS =
       new Keys()
           .section("paths", "A mixture of paths through alternative modules (docs/paths.md).")
-          .add(MODULES, LAYERS, PREFIX, TURN, RESCALE, ROUTER);
+          .add(MODULES, LAYERS, PREFIX, TURN, RESCALE, SERVERS, PATIENCE, ROUTER);
 
   static PathsSection read(SectionReader v) {
     Optional<PathShape> shape = shape(v);
@@ -71,8 +91,18 @@ public record PathsSection(
     if (shape.isPresent() && !layers.isEmpty() && layers.size() != shape.get().levels()) {
       throw v.invalid(LAYERS, "a number for each level of paths.modules = " + shape.get());
     }
+    if (shape.isPresent() && v.get(SERVERS) > shape.get().modules()) {
+      throw v.invalid(SERVERS, "at most one for each of the " + shape.get().modules() + " modules");
+    }
     return new PathsSection(
-        shape, layers, v.get(PREFIX).orElse(0), v.get(TURN), v.get(RESCALE), v.get(ROUTER));
+        shape,
+        layers,
+        v.get(PREFIX).orElse(0),
+        v.get(TURN),
+        v.get(RESCALE),
+        v.get(ROUTER),
+        shape.isPresent() ? v.get(SERVERS) : 0,
+        v.get(PATIENCE));
   }
 
   private static Optional<PathShape> shape(SectionReader v) {

@@ -43,6 +43,11 @@ public final class PausableTimers<M> {
     timers.cancel(key);
   }
 
+  public void cancelAll() {
+    pending.keySet().forEach(timers::cancel);
+    pending.clear();
+  }
+
   /** Must be called when a timer's message has arrived. */
   public void fired(Object key) {
     pending.remove(key);

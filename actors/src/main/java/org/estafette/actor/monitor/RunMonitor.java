@@ -313,6 +313,20 @@ public final class RunMonitor {
     snapshot = takeSnapshot(startsAt);
   }
 
+  /** The run continues from an earlier version, and the training since then is wasted. */
+  public void goBack(double at, long toTokens, long toSteps, long toVersion) {
+    if (toSteps < localSteps) {
+      counts.wasted(Math.clamp(localSteps - toSteps, 0, Integer.MAX_VALUE), tokens - toTokens);
+    }
+    tokens = toTokens;
+    localSteps = toSteps;
+    version = toVersion;
+    tokensBefore = Math.min(tokensBefore, tokens);
+    nextPoint = tokens + Math.max(1, budgetTokens / POINTS);
+    throughput.clear();
+    snapshot = takeSnapshot(at);
+  }
+
   /** Marks a worker from before the resume as still live. */
   public void present(PeerId worker) {
     participants.present(worker);

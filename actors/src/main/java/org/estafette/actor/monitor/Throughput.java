@@ -18,6 +18,11 @@ final class Throughput {
     marks.add(new Mark(at, tokens));
   }
 
+  /** Forgets the points, whose tokens no longer count. */
+  void clear() {
+    marks.clear();
+  }
+
   /** Adds a point and returns the rate up to it. */
   double point(double at, long tokens) {
     Mark since = marks.isEmpty() ? new Mark(at, tokens) : marks.getFirst();

@@ -357,6 +357,13 @@ public sealed interface ServerMessage {
   /** It is time for a checkpoint. */
   record CheckpointDue() implements ServerMessage {}
 
+  /**
+   * Something has happened at the module servers. Within this JVM only.
+   *
+   * @param overdue whether it is that a missing one has been awaited long enough
+   */
+  record ModulesChanged(boolean overdue) implements ServerMessage {}
+
   /** Ends the run: writes a checkpoint, then notifies the workers. */
   record StopRun(String reason) implements ServerMessage {}
 

@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 })
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public sealed interface Metric {
+  /** How the notes on module servers begin. */
+  String MODULES = "modules: ";
+
   /** The first word of the notes that announce a long validation. */
   String VALIDATING = "validating";
 

@@ -16,6 +16,7 @@ import org.estafette.algorithm.data.Routing;
 import org.estafette.algorithm.model.LayerRange;
 import org.estafette.algorithm.outer.OuterOptimizer;
 import org.estafette.algorithm.path.LocalModules;
+import org.estafette.algorithm.path.ModulePlacement;
 import org.estafette.algorithm.path.ModuleStore;
 import org.estafette.algorithm.path.PathModel;
 import org.estafette.algorithm.path.PathPlan;
@@ -162,17 +163,23 @@ public final class ConfiguredPaths {
 
   /** A new outer optimizer for a module, which only a part of the workers train. */
   public OuterOptimizer newOptimizer(int module) {
-    return optimizer(plan.shape().level(module), plan.module(module).length());
+    return optimizer(config, plan.shape().level(module), plan.module(module).length());
   }
 
-  private OuterOptimizer optimizer(int level, long length) {
-    int workers = Math.ceilDiv(config.outer().workers(), plan.shape().choices().get(level));
+  static OuterOptimizer optimizer(RunConfig config, int level, long length) {
+    PathShape shape = config.paths().shape().orElseThrow();
+    int workers = Math.ceilDiv(config.outer().workers(), shape.choices().get(level));
     return ConfiguredMethods.rule(config, length, Precision.FLOAT32, workers);
   }
 
   /** The names of the vectors of each module's optimizer. */
   public List<String> optimizerVectors() {
-    return List.copyOf(optimizer(0, 1).vectors().keySet());
+    return List.copyOf(optimizer(config, 0, 1).vectors().keySet());
+  }
+
+  /** Divides the modules among module servers. */
+  public ModulePlacement placement() {
+    return new ModulePlacement(plan, 1 + optimizerVectors().size());
   }
 
   /** A store in this process, which takes memory only for the modules that are written to it. */

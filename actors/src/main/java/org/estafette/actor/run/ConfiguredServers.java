@@ -79,7 +79,21 @@ public final class ConfiguredServers {
    * @param store holds the modules, and is closed with the server
    */
   public Server newServer(long run, Float32Vector initial, ModuleStore store) {
-    PathModel model = Objects.requireNonNull(paths).newModel(store, dataset, budget.steps());
+    return newServer(run, initial, newModel(store));
+  }
+
+  /** The same for a new run, but it fills the store now, instead of when it is started. */
+  public Server filledServer(long run, Float32Vector initial, ModuleStore store) {
+    PathModel model = newModel(store);
+    model.start(initial);
+    return newServer(run, initial, model);
+  }
+
+  private PathModel newModel(ModuleStore store) {
+    return Objects.requireNonNull(paths).newModel(store, dataset, budget.steps());
+  }
+
+  private Server newServer(long run, Float32Vector initial, PathModel model) {
     return codecs.encoding(
         config.synchronous()
             ? new RoundCoordinator(
@@ -104,7 +118,24 @@ public final class ConfiguredServers {
    * answers that its own workers start their rounds from.
    */
   public Footprint footprint(int localWorkers, int remoteWorkers) {
-    return node(streamBytes(), localWorkers, remoteWorkers).ofCoordinator();
+    Footprint own = node(streamBytes(), localWorkers, remoteWorkers).ofCoordinator();
+    return localWorkers > 0 ? own.plus(localModules(0)) : own;
+  }
+
+  /**
+   * What the module servers hold that the run starts itself.
+   *
+   * @param streamBytes what each pays for a stream
+   */
+  private Footprint localModules(long streamBytes) {
+    int servers = ConfiguredModules.local(config);
+    if (paths == null || servers == 0) {
+      return Footprint.NONE;
+    }
+    long bytes =
+        ConfiguredModules.shares(paths.placement(), servers).stream().mapToLong(n -> n).sum();
+    return Footprint.of("modules", "modules, their copies and pieces", Footprint.Place.HOST, bytes)
+        .plus(Footprint.of("channel", "streams", Footprint.Place.HOST, 2L * servers * streamBytes));
   }
 
   /** What the port of a node that only has workers holds at its peak, their answers included. */
@@ -118,7 +149,8 @@ public final class ConfiguredServers {
     long betweenWorkers = config.withoutServer() ? stream / 2 : 0;
     return node(stream, 0, workers)
         .ofCoordinator()
-        .plus(node(betweenWorkers, 1, 0).ofNode().times(workers));
+        .plus(node(betweenWorkers, 1, 0).ofNode().times(workers))
+        .plus(localModules(stream));
   }
 
   /** The streams to that many further nodes. */
@@ -133,7 +165,9 @@ public final class ConfiguredServers {
 
   /** Bytes of the parameters of all modules that the server's process holds. */
   private long moduleBytes() {
-    return paths == null ? 0 : paths.plan().parameters() * Float.BYTES;
+    return paths == null || config.paths().servers() > 0
+        ? 0
+        : paths.plan().parameters() * Float.BYTES;
   }
 
   private long streamBytes() {

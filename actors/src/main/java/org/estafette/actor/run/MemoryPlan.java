@@ -196,7 +196,8 @@ final class MemoryPlan {
     int threads =
         config.device().threadsOfAll(workers, machine.cores())
             + children * config.device().threadsOfEach(workers, machine.cores());
-    return jvms(machine, 1 + children + placement.moreJvms(), threads, parameters);
+    int modules = children > 0 && placement.server() ? ConfiguredModules.local(config) : 0;
+    return jvms(machine, 1 + children + modules + placement.moreJvms(), threads, parameters);
   }
 
   /** So many JVMs that have read the data, and all their compute threads. */

@@ -59,7 +59,15 @@ record ServerFootprint(
                 "modules being validated or saved",
                 Place.HOST,
                 (snapshots + outer) * modules))
-        .plus(vectors("server", "paths being assembled, validated and saved", 4 + aggregates()));
+        .plus(vectors("server", "paths being assembled, validated and saved", 4 + aggregates()))
+        .plus(ofModuleServers());
+  }
+
+  /** Servers in this JVM need no streams. */
+  private Footprint ofModuleServers() {
+    int servers = config.paths().servers();
+    return vectors("channel", "pieces for module servers", Math.min(1, servers))
+        .plus(streams(local > 0 ? servers - ConfiguredModules.local(config) : servers));
   }
 
   /** No two workers share the answer with their path. */

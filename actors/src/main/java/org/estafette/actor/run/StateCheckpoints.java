@@ -66,6 +66,11 @@ public final class StateCheckpoints {
   private volatile long epoch;
   private volatile WriteGuard guard = WriteGuard.NONE;
 
+  private final Object claiming = new Object();
+  private volatile @Nullable Held held;
+
+  private record Held(FencingEpochs.Claim claim, String holder, long number) {}
+
   /** The part of a {@link ServerState} that is not a vector. */
   private record Scalars(
       int schema,
@@ -193,7 +198,41 @@ public final class StateCheckpoints {
     store.guard(guard);
     firstRun = FencingEpochs.firstRun(store.folder()).orElse(number);
     epoch = claim.epoch();
+    held = new Held(claim, holder, number);
     return claim;
+  }
+
+  /**
+   * Claims another epoch for a server that goes back to a checkpoint, and returns it.
+   *
+   * @throws FencingEpochs.SupersededException if another server has taken over
+   */
+  public long claimNext() throws IOException {
+    synchronized (claiming) {
+      Held former = Objects.requireNonNull(held, "the first claim");
+      former.claim().check();
+      return claim(former.holder(), former.number()).epoch();
+    }
+  }
+
+  /**
+   * Shows that the server with this object's latest claim is alive.
+   *
+   * @throws FencingEpochs.SupersededException if another server has taken over
+   */
+  public void renewClaim() throws IOException {
+    synchronized (claiming) {
+      FencingEpochs.Claim claim = Objects.requireNonNull(held, "the first claim").claim();
+      claim.check();
+      claim.alive();
+    }
+  }
+
+  /** The latest epoch that this object has claimed; 0 if none. */
+  public long claimedEpoch() {
+    synchronized (claiming) {
+      return epoch;
+    }
   }
 
   /** Whether {@link #claim} was called, and no other server has made a later claim. */

@@ -84,6 +84,7 @@ final class UnusedKeys {
           new Rule("stages.micro-batch", "stages", c -> c.stages().count() != 1),
           new Rule("stages.activations", "stages", c -> c.stages().count() != 1),
           new Rule("paths.", "--paths", c -> c.paths().enabled()),
+          new Rule("paths.patience", "paths.servers", c -> c.paths().servers() > 0),
           new Rule(
               "shards.", "no --paths, whose router makes the shards", c -> !c.paths().enabled()),
           new Rule(

@@ -17,6 +17,19 @@ interface ModelSource extends AutoCloseable {
   /** Called once, when workers can reach the actor. */
   void start();
 
+  /** Called after each message of the actor. */
+  default void advance() {}
+
+  /** Why the model cannot be reached at the moment; empty if it can. */
+  default String absence() {
+    return "";
+  }
+
+  /** Whether a worker can register now; otherwise this keeps the message for later. */
+  default boolean admits(ServerMessage.Register registration) {
+    return true;
+  }
+
   /** Tells a worker that it is registered. Repeated until the worker has received it. */
   void welcome(RegisteredWorker worker);
 

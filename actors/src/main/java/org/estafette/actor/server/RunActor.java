@@ -227,7 +227,9 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     this.model =
         withoutServer
             ? new MeanModel(context, timers, pausable, setup, workers)
-            : new ServerDriver(context, pausable, setup, workers);
+            : setup.config().paths().servers() > 0
+                ? new ModuleDriver(context, timers, pausable, setup, workers, new ForModules())
+                : new ServerDriver(context, pausable, setup, workers);
     Executor io =
         context
             .getSystem()
@@ -349,6 +351,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
 
   /** After each message: starts any work that has become due. */
   private void runDueWork() {
+    model.advance();
     if (ending.isEmpty()) {
       setup.faults().version(monitor.now().version());
       if (model.finished() || tokensUsedUp() || scripts.completed()) {
@@ -408,6 +411,9 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
   private void register(ServerMessage.Register m) {
     if (!ending.isEmpty()) {
       m.worker().tell(new WorkerMessage.RunOver(ending));
+      return;
+    }
+    if (!model.admits(m)) {
       return;
     }
     CrashInjection.reached(CrashInjection.HELLO);
@@ -499,6 +505,35 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     model.left(worker);
   }
 
+  /** What a run with module servers does when it has to go back to a checkpoint. */
+  private final class ForModules implements ModuleDriver.Run {
+    @Override
+    public void register(ServerMessage.Register registration) {
+      RunActor.this.register(registration);
+    }
+
+    @Override
+    public void sendAway(RegisteredWorker worker, String why) {
+      monitor.expectBack(worker.id());
+      gone(worker, new MemberMonitor.Cause(why, true));
+    }
+
+    @Override
+    public boolean saving() {
+      return checkpoints.inProgress();
+    }
+
+    @Override
+    public void save(CompletableFuture<Reply> reply) {
+      checkpoints.request(reply);
+    }
+
+    @Override
+    public void wentBack() {
+      validations.startInterval();
+    }
+  }
+
   private void telemetry(ServerMessage.Telemetry m) {
     RegisteredWorker worker = workers.find(PeerId.worker(m.slot()));
     if (worker != null && worker.incarnation() == m.incarnation()) {
@@ -553,7 +588,9 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
   }
 
   private void checkpoint(ServerMessage.CheckpointNow m) {
-    if (monitor.now().version() == 0) {
+    if (!model.absence().isEmpty()) {
+      m.reply().complete(new Reply.Conflict(model.absence()));
+    } else if (monitor.now().version() == 0) {
       m.reply().complete(new Reply.Conflict("nothing to save yet: the model has not been updated"));
     } else if (pauses.paused() && !model.atRest()) {
       m.reply()
@@ -593,6 +630,9 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
   }
 
   private String whatAnInterruptDoes() {
+    if (!model.absence().isEmpty()) {
+      return "there is nothing new to save";
+    }
     if (ending.equals(FINISHED) && !savedLast) {
       return "saving the final model without its last validation";
     }

@@ -28,6 +28,7 @@ import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Pull;
 import org.estafette.algorithm.Update;
 import org.estafette.algorithm.View;
+import org.estafette.algorithm.path.ModuleStore;
 import org.estafette.algorithm.server.Server;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.algorithm.train.TrainOrder;
@@ -44,6 +45,7 @@ final class ServerDriver implements ModelSource {
   private final RunActor.Setup setup;
   private final WorkerRegistry workers;
   private final Server server;
+  private final long epoch;
   private final Effects effects = new ServerEffects();
   private final @Nullable UpdateMessageQueue mailbox;
   private boolean unregisteredJoined;
@@ -57,33 +59,30 @@ final class ServerDriver implements ModelSource {
       PausableTimers<ServerMessage> timers,
       RunActor.Setup setup,
       WorkerRegistry workers) {
+    this(context, timers, setup, workers, newServer(setup), setup.resume(), setup.epoch());
+  }
+
+  /**
+   * Drives a server that was made elsewhere.
+   *
+   * @param resume what the server was restored from; null if it is new
+   * @param epoch claimed for it
+   */
+  ServerDriver(
+      ActorContext<ServerMessage> context,
+      PausableTimers<ServerMessage> timers,
+      RunActor.Setup setup,
+      WorkerRegistry workers,
+      Server server,
+      @Nullable ServerState resume,
+      long epoch) {
     this.context = context;
     this.timers = timers;
     this.setup = setup;
     this.workers = workers;
-    ServerState resume = setup.resume();
-    if (resume != null) {
-      setup.budget().measured(resume.localSteps(), resume.tokens());
-    }
-    this.server =
-        setup
-            .servers()
-            .newServer(
-                setup.run(),
-                resume == null
-                    ? setup.model().initialParameters()
-                    : Float32Vector.allocate(setup.model().layout().length()));
-    if (resume != null) {
-      // A finished run continues if its budget has been raised.
-      boolean finished = resume.finished() && resume.localSteps() >= setup.budget().steps();
-      try {
-        int shards = setup.trainers().dataset().shards();
-        server.restore(resume.finished(finished).withShards(shards));
-      } catch (IllegalArgumentException e) {
-        throw new UncheckedIOException(new CheckpointException(String.valueOf(e.getMessage())));
-      }
-    }
-    ResumeVerification.check(resume, setup.epoch(), setup.log(), server);
+    this.server = server;
+    this.epoch = epoch;
+    ResumeVerification.check(resume, epoch, setup.log(), server);
     if (PortPlan.builtIn(setup.config())) {
       server.shareParameters();
       if (resume != null) {
@@ -95,14 +94,48 @@ final class ServerDriver implements ModelSource {
             .find(Adapter.toClassic(context.getSelf()));
   }
 
+  private static Server newServer(RunActor.Setup setup) {
+    ServerState resume = setup.resume();
+    if (resume == null) {
+      return setup.servers().newServer(setup.run(), setup.model().initialParameters());
+    }
+    setup.budget().measured(resume.localSteps(), resume.tokens());
+    return restored(setup, resume, setup.servers().newServer(setup.run(), empty(setup)));
+  }
+
+  /**
+   * A server that has filled a store with its modules. Any thread may call this.
+   *
+   * @param resume null for a new one
+   */
+  static Server onModules(RunActor.Setup setup, @Nullable ServerState resume, ModuleStore store) {
+    return resume == null
+        ? setup.servers().filledServer(setup.run(), setup.model().initialParameters(), store)
+        : restored(setup, resume, setup.servers().newServer(setup.run(), empty(setup), store));
+  }
+
+  private static Float32Vector empty(RunActor.Setup setup) {
+    return Float32Vector.allocate(setup.model().layout().length());
+  }
+
+  private static Server restored(RunActor.Setup setup, ServerState resume, Server server) {
+    // A finished run continues if its budget has been raised.
+    boolean finished = resume.finished() && resume.localSteps() >= setup.budget().steps();
+    try {
+      int shards = setup.trainers().dataset().shards();
+      server.restore(resume.finished(finished).withShards(shards));
+      return server;
+    } catch (IllegalArgumentException e) {
+      throw new UncheckedIOException(new CheckpointException(String.valueOf(e.getMessage())));
+    }
+  }
+
   @Override
   public void start() {
     setup
         .live()
-        .server(
-            MemberMonitor.text(Cluster.get(context.getSystem()).selfMember().address()),
-            setup.epoch());
-    setup.port().history().serving(setup.epoch(), server.version());
+        .server(MemberMonitor.text(Cluster.get(context.getSystem()).selfMember().address()), epoch);
+    setup.port().history().serving(epoch, server.version());
     tell(new Event.Started(view(), now()));
   }
 
@@ -114,7 +147,7 @@ final class ServerDriver implements ModelSource {
             new WorkerMessage.Registered(
                 worker.id().slot(),
                 worker.incarnation(),
-                setup.epoch(),
+                epoch,
                 setup.port().endpoint(),
                 setup.port().readable(),
                 true));
@@ -195,7 +228,7 @@ final class ServerDriver implements ModelSource {
   private View view() {
     SortedSet<PeerId> live = new TreeSet<>();
     workers.all().forEach(w -> live.add(w.id()));
-    return new View(PeerId.SERVER, 1, setup.epoch(), live);
+    return new View(PeerId.SERVER, 1, epoch, live);
   }
 
   private void tell(Event event) {
@@ -319,12 +352,13 @@ final class ServerDriver implements ModelSource {
     return server.state();
   }
 
-  private void closeRound() {
+  /** Takes no more pushes, and applies those of an open round. */
+  void closeRound() {
     ended = true;
     if (!server.atRest()) {
       // Nobody will complete the open round. Without workers to wait for, its pushes are applied.
       setup.port().history().turn();
-      View nobody = new View(PeerId.SERVER, 1, setup.epoch(), new TreeSet<>());
+      View nobody = new View(PeerId.SERVER, 1, epoch, new TreeSet<>());
       handle(new Event.PeersChanged(nobody, now()));
     }
   }

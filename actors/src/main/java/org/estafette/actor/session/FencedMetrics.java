@@ -17,6 +17,7 @@ final class FencedMetrics implements Consumer<Metric> {
   private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
 
   private final Path checkpoints;
+  private final LongSupplier claimed;
   private final LongSupplier nanos;
   private final Consumer<Metric> sink;
   private long epoch;
@@ -25,9 +26,11 @@ final class FencedMetrics implements Consumer<Metric> {
 
   /**
    * @param checkpoints folder of the run's checkpoints, which also holds the servers' epochs
+   * @param claimed the latest epoch that this process has claimed
    * @param nanos a clock
    */
-  FencedMetrics(Path checkpoints, LongSupplier nanos, Consumer<Metric> sink) {
+  FencedMetrics(Path checkpoints, LongSupplier claimed, LongSupplier nanos, Consumer<Metric> sink) {
+    this.claimed = claimed;
     this.checkpoints = checkpoints;
     this.nanos = nanos;
     this.sink = sink;
@@ -50,7 +53,7 @@ final class FencedMetrics implements Consumer<Metric> {
       if (epoch == 0) {
         epoch = newest;
       }
-      superseded = newest > epoch;
+      superseded = newest > Math.max(epoch, claimed.getAsLong());
       checkedAt = nanos.getAsLong();
     } catch (IOException e) {
       // While the folder cannot be read, no other server can claim an epoch either.

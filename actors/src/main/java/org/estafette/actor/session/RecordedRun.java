@@ -64,7 +64,10 @@ public final class RecordedRun implements AutoCloseable {
       this.monitor =
           new RunMonitor(
               parts.config().tokens(),
-              fenced ? new FencedMetrics(folder.checkpoints(), System::nanoTime, sink) : sink);
+              fenced
+                  ? new FencedMetrics(
+                      folder.checkpoints(), checkpoints::claimedEpoch, System::nanoTime, sink)
+                  : sink);
       if (parts.budget().estimated()) {
         monitor.budgetIsEstimated();
       }

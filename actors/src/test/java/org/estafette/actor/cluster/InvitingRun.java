@@ -16,6 +16,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.estafette.actor.control.Origin;
 import org.estafette.actor.history.CombinedHistory;
 import org.estafette.actor.https.HttpsDialer;
@@ -75,6 +76,15 @@ final class InvitingRun implements AutoCloseable {
   }
 
   Guest join(String key, int workers, String... settings) {
+    return join(key, workers, UnaryOperator.identity(), settings);
+  }
+
+  Guest joinWithModules(String key, String... settings) {
+    return join(key, 0, WorkerRole.Plan::forModules, settings);
+  }
+
+  private Guest join(
+      String key, int workers, UnaryOperator<WorkerRole.Plan> role, String... settings) {
     Map<String, String> own = new HashMap<>(Map.of("akka.loglevel", "WARNING"));
     own.put("history.folder", ConfigUtil.quoteString(folder.resolve("history").toString()));
     for (int i = 0; i < settings.length; i += 2) {
@@ -85,7 +95,7 @@ final class InvitingRun implements AutoCloseable {
     WorkerRole.Plan plan =
         new WorkerRole.Plan("test", "auto", 0, key, workers, 0, own, notices::add);
     try {
-      Guest guest = new Guest(key, GuestNode.start(plan, network), network, notices);
+      Guest guest = new Guest(key, GuestNode.start(role.apply(plan), network), network, notices);
       guests.add(guest);
       return guest;
     } catch (RuntimeException e) {

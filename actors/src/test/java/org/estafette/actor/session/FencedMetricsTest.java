@@ -22,7 +22,7 @@ final class FencedMetricsTest {
   @Test
   void shouldDropMetricsAfterATakeoverDuringAFreeze() throws Exception {
     List<Metric> lines = new ArrayList<>();
-    FencedMetrics own = new FencedMetrics(dir, () -> nanos, lines::add);
+    FencedMetrics own = new FencedMetrics(dir, () -> 0, () -> nanos, lines::add);
     FencingEpochs.claim(dir, 1, "this one", 9);
     own.accept(note("first"));
     nanos += 1_000_000_000L;

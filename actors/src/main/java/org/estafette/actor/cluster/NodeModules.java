@@ -1,0 +1,97 @@
+package org.estafette.actor.cluster;
+
+import akka.actor.typed.javadsl.ActorContext;
+import java.util.List;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.module.ModuleActor;
+import org.estafette.actor.module.ModuleHost;
+import org.estafette.actor.monitor.NodeHealth.Check;
+import org.estafette.actor.protocol.NodeFacts;
+import org.estafette.actor.run.ConfiguredModules;
+import org.estafette.actor.run.PortPlan;
+import org.estafette.actor.transport.TensorPort;
+import org.estafette.actor.wire.Payloads;
+import org.estafette.memory.Layout;
+import org.jspecify.annotations.Nullable;
+
+/** A node as a module server. It opens no file of the run, and carries only packets. */
+final class NodeModules implements NodeWork {
+  private final RunConfig config;
+  private volatile @Nullable ModuleHost host;
+
+  /**
+   * @throws ConfigException if the run has no module servers
+   */
+  NodeModules(RunConfig config) {
+    if (config.paths().servers() == 0) {
+      throw new ConfigException(
+          "--modules for a run without module servers (expected one that was started with --paths"
+              + " and --set paths.servers=N); without --modules, this node joins with workers");
+    }
+    // A user's optimizer that is missing here should end this node, and not disturb the run.
+    ConfiguredModules.optimizers(config).of(0, 1);
+    this.config = config;
+  }
+
+  @Override
+  public RunConfig config() {
+    return config;
+  }
+
+  @Override
+  public Payloads payloads() {
+    return new Payloads(Layout.of("unused", 1), List.of());
+  }
+
+  @Override
+  public PortPlan portPlan() {
+    return PortPlan.holding(1);
+  }
+
+  @Override
+  public NodeFacts facts(String route) {
+    return LocalFacts.withoutDevice(route);
+  }
+
+  @Override
+  public int start(
+      ActorContext<?> context, WorkerRole.Plan plan, long run, TensorPort port, NodeFacts facts) {
+    long room = ConfiguredModules.room(config);
+    plan.notices().accept("  memory    offers " + ConfiguredModules.size(room) + " for modules");
+    ModuleHost started =
+        ModuleHost.start(
+            context.getSystem(),
+            port,
+            new ModuleHost.Setup(plan.key(), config, facts, room, plan.notices()));
+    host = started;
+    ModuleActor.spawn(context, started);
+    return 1;
+  }
+
+  @Override
+  public void leave() {
+    ModuleHost started = host;
+    if (started != null) {
+      started.leave();
+    }
+  }
+
+  @Override
+  public String device() {
+    return "cpu";
+  }
+
+  /** A spare is ready, too. */
+  @Override
+  public Check model() {
+    ModuleHost started = host;
+    return new Check("model", started != null, started == null ? "starting" : started.state());
+  }
+
+  @Override
+  public void end() {}
+
+  @Override
+  public void close() {}
+}

@@ -1,0 +1,50 @@
+package org.estafette.actor.module;
+
+import akka.actor.typed.PostStop;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
+
+/** Stands for a module server among a node's actors: either ends when the other does. */
+public final class ModuleActor {
+  private record Ended(@Nullable Throwable failure) {}
+
+  private ModuleActor() {}
+
+  /** Spawns the actor, and watches it. */
+  public static void spawn(ActorContext<?> parent, ModuleHost host) {
+    parent.watch(
+        parent.spawn(
+            Behaviors.<Ended>setup(context -> {
+              context.pipeToSelf(host.ended(), (_, failure) -> new Ended(failure));
+              return Behaviors.receive(Ended.class)
+                  .onMessage(
+                      Ended.class,
+                      m -> {
+                        if (m.failure() != null) {
+                          throw unchecked(m.failure());
+                        }
+                        return Behaviors.stopped();
+                      })
+                  .onSignal(
+                      PostStop.class,
+                      s -> {
+                        host.leaveNow();
+                        return Behaviors.same();
+                      })
+                  .build();
+            }),
+            "modules"));
+  }
+
+  private static RuntimeException unchecked(Throwable failure) {
+    Throwable cause =
+        failure instanceof CompletionException && failure.getCause() != null
+            ? failure.getCause()
+            : failure;
+    return cause instanceof RuntimeException e
+        ? e
+        : new IllegalStateException("the module server cannot go on: " + cause, cause);
+  }
+}
