@@ -175,7 +175,7 @@ final class SimulatedNode<P extends Participant> implements Effects {
     }
     ScheduledEvent.Trained later =
         new ScheduledEvent.Trained(t.round(), t.order(), end.seconds(), era);
-    if (overlapped != null && overlapped.end == t) {
+    if (overlapped != null && overlapped.end.equals(t)) {
       overlapped.end = later;
     }
     simulator.schedule(end.at(), id, incarnation, later);

@@ -224,7 +224,7 @@ public abstract sealed class Simulator<P extends Participant> implements AutoClo
       return;
     }
     SimulatedOverlap overlapped =
-        node.overlapped != null && node.overlapped.end == t ? node.overlapped : null;
+        node.overlapped != null && node.overlapped.end.equals(t) ? node.overlapped : null;
     if (overlapped != null && overlapped.awaitsBase()) {
       overlapped.stalled = true;
       return;
