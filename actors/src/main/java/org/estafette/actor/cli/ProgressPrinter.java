@@ -39,8 +39,6 @@ final class ProgressPrinter {
       show(display, e);
     } else if (metric instanceof Metric.RunEvent e && e.text().startsWith(Metric.NOT_JOINED)) {
       display.event("  " + e.text());
-    } else if (metric instanceof Metric.RunEvent e && e.text().startsWith(Metric.STAGES)) {
-      display.message("  stages    " + e.text().substring(Metric.STAGES.length()));
     } else if (metric instanceof Metric.RunEvent e && isWorthShowing(e.kind())) {
       display.message("  run " + e.kind().json() + ": " + e.text());
     } else if (metric instanceof Metric.RunEvent e && e.text().startsWith(Metric.INTERRUPTED)) {

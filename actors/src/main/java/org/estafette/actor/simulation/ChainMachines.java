@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.config.SimulatedStagesSection;
+import org.estafette.actor.stage.Boundaries;
 import org.estafette.algorithm.PacketSender;
 import org.estafette.algorithm.model.LayerRange;
 import org.estafette.algorithm.stage.ChainPlan;
-import org.estafette.algorithm.stage.EightBits;
 import org.estafette.algorithm.stage.LayerCosts;
 import org.estafette.algorithm.stage.LayerPlacement;
 import org.estafette.algorithm.stage.LayerPlacement.Chain;
@@ -52,28 +52,8 @@ record ChainMachines(RunConfig config, List<Host> hosts) {
   }
 
   List<ChainPlan.Member> members(Chain chain, LayerCosts costs) {
-    List<LayerPlacement.Share> shares = chain.shares();
-    double bytes =
-        costs.boundaryBytes()
-            * Float.BYTES
-            * 1024
-            / EightBits.bytes(1024)
-            * (shares.size() > 2 ? 2 : 1);
-    return IntStream.range(0, shares.size())
-        .mapToObj(s -> {
-          int host = shares.get(s).host().id();
-          boolean eightBits =
-              s + 1 < shares.size()
-                  && switch (config.stages().activations()) {
-                    case FLOAT32 -> false;
-                    case EIGHT_BIT -> true;
-                    case AUTO ->
-                        bytes / bandwidth(host, shares.get(s + 1).host().id())
-                            > chain.computeSeconds() / 2;
-                  };
-          return new ChainPlan.Member(host, shares.get(s).layers(), eightBits);
-        })
-        .toList();
+    return Boundaries.members(
+        chain, config.stages().activations(), costs.boundaryBytes(), this::bandwidth);
   }
 
   /** A link is as slow as the worse of its two lines. */

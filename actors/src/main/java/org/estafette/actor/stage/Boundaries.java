@@ -2,6 +2,7 @@ package org.estafette.actor.stage;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.ToDoubleBiFunction;
 import org.estafette.actor.config.StagesSection.Activations;
 import org.estafette.algorithm.stage.ChainPlan;
 import org.estafette.algorithm.stage.EightBits;
@@ -9,7 +10,7 @@ import org.estafette.algorithm.stage.LayerPlacement.Chain;
 import org.estafette.algorithm.stage.LayerPlacement.Share;
 
 /** Chooses the format in which activations cross each boundary of a chain. */
-final class Boundaries {
+public final class Boundaries {
   /** A link is slow if float32 would keep it busy for this share of the time. */
   private static final double SLOW = 0.5;
 
@@ -18,11 +19,17 @@ final class Boundaries {
   private Boundaries() {}
 
   /**
+   * The stages of a placed chain, for its plan.
+   *
    * @param tokenBytes that cross a boundary for one token in one direction; with {@code AUTO} in 8
    *     bits
+   * @param links gives the bytes per second between two hosts
    */
-  static List<ChainPlan.Member> members(
-      Chain chain, Activations wanted, double tokenBytes, LinkTable links) {
+  public static List<ChainPlan.Member> members(
+      Chain chain,
+      Activations wanted,
+      double tokenBytes,
+      ToDoubleBiFunction<Integer, Integer> links) {
     List<Share> shares = chain.shares();
     // Of any two neighbours in a longer chain, one sends both ways over the same line.
     double bytes = tokenBytes * SAVING * (shares.size() > 2 ? 2 : 1);
@@ -35,7 +42,7 @@ final class Boundaries {
                 case FLOAT32 -> false;
                 case EIGHT_BIT -> true;
                 case AUTO ->
-                    bytes / links.between(host, shares.get(s + 1).host().id())
+                    bytes / links.applyAsDouble(host, shares.get(s + 1).host().id())
                         > SLOW * chain.computeSeconds();
               };
       members.add(new ChainPlan.Member(host, shares.get(s).layers(), eightBits));

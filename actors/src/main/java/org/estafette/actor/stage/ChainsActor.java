@@ -346,7 +346,8 @@ final class ChainsActor extends AbstractBehavior<ChainsActor.Message> {
     double tokenBytes = stages.costs().boundaryBytes();
     ChainPlan plan =
         stages.plan(
-            ++lastId, Boundaries.members(placed, wanted.activations(), tokenBytes, pool.links));
+            ++lastId,
+            Boundaries.members(placed, wanted.activations(), tokenBytes, pool.links::between));
     List<KnownHost> members = plan.stages().stream().map(m -> pool.get(m.host())).toList();
     RunningChain chain = new RunningChain(number, plan, placed, members, new DriverLink(hosts));
     chains.put(number, chain);
