@@ -3,8 +3,10 @@ package org.estafette.actor.checkpoint;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
@@ -39,10 +41,10 @@ public final class ModuleFiles {
 
   /**
    * @param versions of each module
-   * @param weights the file in which an ordinary checkpoint would have the parameters
+   * @param adapters whether they adapt another model
    */
   private record Index(
-      String modules, List<Long> versions, List<String> vectors, String weights, String router) {}
+      String modules, List<Long> versions, List<String> vectors, boolean adapters, String router) {}
 
   private final StoredCheckpoint checkpoint;
   private final Index index;
@@ -85,7 +87,7 @@ public final class ModuleFiles {
             shape.toString(),
             IntStream.range(0, shape.modules()).mapToObj(modules::version).toList(),
             modules.vectors(),
-            checkpoint.modelFile(),
+            checkpoint.modelFile().equals(WeightFiles.ADAPTERS),
             router.encode()));
   }
 
@@ -166,24 +168,34 @@ public final class ModuleFiles {
   }
 
   /**
-   * Writes a path into an empty folder, as the model or the adapter that an ordinary checkpoint
-   * would hold.
+   * Fills an empty folder with a path, as the model or the adapter that an ordinary checkpoint
+   * would hold. A model's weights are only linked, so the folder is of no use without the
+   * checkpoint.
    */
   public void writePath(int path, Path folder) throws IOException {
-    if (!List.of(WeightFiles.MODEL, WeightFiles.ADAPTERS).contains(index.weights())) {
-      throw new CheckpointException(checkpoint.path() + ": " + INDEX + " names no model's file");
-    }
     FolderWriter out = new FolderWriter(new DurableFiles(CrashPoints.NONE), folder);
+    // Adapters must be in one file, and are small.
+    SafetensorsWriter adapters = new SafetensorsWriter().metadata("format", "pt");
+    Map<String, String> linked = new LinkedHashMap<>();
     List<SafetensorsFile> files = new ArrayList<>();
     try {
-      SafetensorsWriter weights = new SafetensorsWriter().metadata("format", "pt");
       for (int level = 0; level < shape.levels(); level++) {
+        String name = fileName(shape, shape.module(path, level), ModuleStore.PARAMETERS);
         files.add(open(shape.module(path, level), ModuleStore.PARAMETERS));
         for (StoredTensor tensor : files.getLast().tensors()) {
-          weights.copy(files.getLast(), tensor);
+          adapters.copy(files.getLast(), tensor);
+          linked.put(tensor.name(), name);
+        }
+        if (!index.adapters()) {
+          Files.createSymbolicLink(
+              folder.resolve(name), checkpoint.path().resolve(name).toAbsolutePath());
         }
       }
-      out.tensors(index.weights(), weights);
+      if (index.adapters()) {
+        out.tensors(WeightFiles.ADAPTERS, adapters);
+      } else {
+        out.json(WeightFiles.INDEX, Map.of("weight_map", linked));
+      }
     } finally {
       files.forEach(SafetensorsFile::close);
     }

@@ -8,12 +8,16 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.concurrent.Callable;
 import org.estafette.actor.checkpoint.CheckpointException;
 import org.estafette.actor.checkpoint.CheckpointStore;
+import org.estafette.actor.checkpoint.ModuleFiles;
 import org.estafette.actor.checkpoint.StoredCheckpoint;
 import org.estafette.actor.checkpoint.Verification;
 import org.estafette.actor.record.RunFolder;
+import org.estafette.algorithm.path.ModuleStore;
+import org.estafette.algorithm.path.PathShape;
 import org.estafette.format.safetensors.SafetensorsFile;
 import org.estafette.format.safetensors.StoredTensor;
 import org.estafette.format.safetensors.WeightFiles;
@@ -156,6 +160,10 @@ final class CheckpointCommand {
       System.out.println("  run      " + c.run() + ", version " + c.version());
       c.attributes().forEach((k, v) -> System.out.println("  " + k + " = " + v));
       System.out.println("  files    " + String.join(", ", c.files()));
+      if (ModuleFiles.areIn(c)) {
+        showModules(ModuleFiles.of(c));
+        return ExitStatus.OK.code();
+      }
       try (WeightFiles model = c.openModel()) {
         long total = 0;
         for (SafetensorsFile file : model.files()) {
@@ -167,6 +175,31 @@ final class CheckpointCommand {
         System.out.printf(Locale.ROOT, "  %,d parameters%n", total);
       }
       return ExitStatus.OK.code();
+    }
+
+    private static void showModules(ModuleFiles modules) throws IOException {
+      PathShape shape = modules.shape();
+      long total = 0;
+      for (int module = 0; module < shape.modules(); module++) {
+        try (SafetensorsFile file = modules.open(module, ModuleStore.PARAMETERS)) {
+          long size = file.tensors().stream().mapToLong(StoredTensor::size).sum();
+          total += size;
+          System.out.printf(
+              Locale.ROOT,
+              "  module %s  version %d, %,d parameters%n",
+              shape.name(module),
+              modules.version(module),
+              size);
+        }
+      }
+      for (int number = 0; number < shape.paths(); number++) {
+        StringJoiner names = new StringJoiner(", ");
+        for (int level = 0; level < shape.levels(); level++) {
+          names.add(shape.name(shape.module(number, level)));
+        }
+        System.out.println("  path " + number + "      modules " + names);
+      }
+      System.out.printf(Locale.ROOT, "  %,d parameters%n", total);
     }
   }
 }

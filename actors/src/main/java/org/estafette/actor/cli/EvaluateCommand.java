@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import org.estafette.actor.checkpoint.StoredCheckpoint;
 import org.estafette.actor.config.ConfigException;
@@ -23,8 +24,11 @@ import org.estafette.actor.run.TrainingParts;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.CountedValidation;
 import org.estafette.algorithm.data.Dataset;
+import org.estafette.algorithm.data.RoutedValidation;
 import org.estafette.algorithm.loss.CrossEntropy;
 import org.estafette.algorithm.loss.Dpo;
+import org.estafette.algorithm.path.Modules;
+import org.estafette.algorithm.path.PathScores;
 import org.estafette.algorithm.train.DeviceValidator;
 import org.estafette.algorithm.train.GradientReport;
 import org.estafette.algorithm.train.Measurement;
@@ -139,6 +143,11 @@ final class EvaluateCommand implements Callable<Integer> {
       config = withChats(config);
     }
     try (TrainingParts parts = open(config, other)) {
+      Modules modules = StateCheckpoints.modules(checkpoint, parts.model());
+      if (modules != null) {
+        measurePaths(parts, limit(other), modules, checkpoint.path());
+        return ExitStatus.OK.code();
+      }
       Float32Vector average = StateCheckpoints.average(checkpoint, parts.model()).orElse(null);
       if (config.model().lora().isEmpty()) {
         ModelFolder folder = average == null && !gradients ? folder(parts, checkpoint) : null;
@@ -155,6 +164,48 @@ final class EvaluateCommand implements Callable<Integer> {
       }
     }
     return ExitStatus.OK.code();
+  }
+
+  /** Has each document scored by its own path. */
+  private void measurePaths(TrainingParts parts, long limit, Modules modules, Path of) {
+    if (gradients) {
+      throw new ConfigException(
+          "--gradients with "
+              + of
+              + ", whose paths each have their own (expected a run without --paths)");
+    }
+    if (parts.config().model().lora().isEmpty() && inference.given().isPresent()) {
+      throw new ConfigException(
+          "--base-format "
+              + inference.format
+              + " for "
+              + of
+              + ", whose paths are measured in float32 (expected adapters, or a path that"
+              + " `checkpoint export --path P` has written)");
+    }
+    RoutedValidation routed = (RoutedValidation) parts.dataset();
+    Batch.Tokens batch = (Batch.Tokens) routed.newBatch(parts.config().model().stepBatch());
+    Float32Vector parameters = Float32Vector.allocate(parts.model().layout().length());
+    try (DeviceValidator validator = parts.trainers().newValidator()) {
+      long count = Math.min(limit, routed.coveringBatches(batch.size()));
+      IntConsumer load =
+          number -> {
+            modules.readPath(number, parameters);
+            validator.load(parameters);
+          };
+      PathScores scores =
+          PathScores.measure(
+              validator, routed, batch, modules.plan().shape().paths(), load, 0, count);
+      EvaluationReport report =
+          new EvaluationReport(
+              of,
+              scores.total(routed.coveredTokens()),
+              routed.bytesPerToken(),
+              count == limit,
+              Double.NaN,
+              scores.ofPaths());
+      System.out.println(json ? report.toJson() : report.toString());
+    }
   }
 
   /** A checkpoint as a folder whose weights can be mapped; null if it is none. */
@@ -341,7 +392,8 @@ final class EvaluateCommand implements Callable<Integer> {
               measured,
               text ? dataset.bytesPerToken() : 0,
               measured.batches() == limit,
-              ofAverage);
+              ofAverage,
+              List.of());
       System.out.println(json ? report.toJson() : report.toString());
     } catch (IllegalArgumentException unsuitableData) {
       throw new ConfigException(String.valueOf(unsuitableData.getMessage()), unsuitableData);

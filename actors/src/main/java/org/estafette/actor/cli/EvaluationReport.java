@@ -1,7 +1,9 @@
 package org.estafette.actor.cli;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
 import org.estafette.actor.record.NumberFormats;
 import org.estafette.algorithm.model.Score;
 import org.estafette.algorithm.train.Measurement;
@@ -13,9 +15,15 @@ import org.estafette.algorithm.train.Measurement;
  * @param bytesPerToken bytes of text that a token stands for; 0 for models of other data
  * @param limited whether the limit on batches was reached
  * @param ofAverage loss of the running mean of the parameters; NaN if there is none
+ * @param ofPaths what each path measured; empty if the model has none
  */
 record EvaluationReport(
-    Path model, Measurement measured, double bytesPerToken, boolean limited, double ofAverage) {
+    Path model,
+    Measurement measured,
+    double bytesPerToken,
+    boolean limited,
+    double ofAverage,
+    List<Measurement> ofPaths) {
   private static final double BIT = Math.log(2);
 
   /** Whether the loss is a mean over tokens, and not over pairs of preferences. */
@@ -46,6 +54,12 @@ record EvaluationReport(
     if (!Double.isNaN(ofAverage)) {
       json.append(String.format(Locale.ROOT, " \"validation_loss_of_average\": %.6f,", ofAverage));
     }
+    if (!ofPaths.isEmpty()) {
+      json.append(
+          ofPaths.stream()
+              .map(EvaluationReport::pathAsJson)
+              .collect(Collectors.joining(", ", " \"paths\": [", "],")));
+    }
     if (bytesPerToken > 0) {
       json.append(" \"counted_tokens\": ").append(measured.counted()).append(',');
     }
@@ -57,6 +71,28 @@ record EvaluationReport(
             measured.available(),
             measured.batches()));
     return json.toString();
+  }
+
+  private static String pathAsJson(Measurement path) {
+    return String.format(
+        Locale.ROOT,
+        "{\"validation_loss\": %s, \"counted_tokens\": %d}",
+        path.terms() == 0 ? "null" : String.format(Locale.ROOT, "%.6f", path.score().loss()),
+        path.counted());
+  }
+
+  private String linesOfPaths() {
+    StringBuilder lines = new StringBuilder();
+    for (int number = 0; number < ofPaths.size(); number++) {
+      Measurement path = ofPaths.get(number);
+      lines.append(String.format(Locale.ROOT, "%npath %-2d         ", number));
+      lines.append(
+          path.terms() == 0
+              ? "got none of the data"
+              : String.format(
+                  Locale.ROOT, "%.4f nats over %,d tokens", path.score().loss(), path.counted()));
+    }
+    return lines.toString();
   }
 
   @Override
@@ -102,6 +138,7 @@ record EvaluationReport(
                   ? "the limit is --batches " + measured.batches()
                   : "this model reads only full sequences");
     }
+    text += linesOfPaths();
     return Double.isNaN(ofAverage)
         ? text
         : text

@@ -66,9 +66,20 @@ final class ExportCommand implements Callable<Integer> {
               + " one.")
   @Nullable String dtype;
 
+  @Option(
+      names = "--path",
+      paramLabel = "P",
+      description = "For a run with --paths: the path to write, from 0.")
+  @Nullable Integer chosen;
+
+  /** Null unless the model has paths. */
+  private @Nullable StoredPaths paths;
+
   @Override
   public Integer call() throws Exception {
-    try (var _ = ComputeThreads.use(ConfiguredThreads.cores())) {
+    try (var _ = ComputeThreads.use(ConfiguredThreads.cores());
+        StoredPaths found = StoredPaths.find(path, chosen)) {
+      paths = found;
       if (target.toString().toLowerCase(Locale.ROOT).endsWith(".gguf")) {
         writeGguf();
       } else {
@@ -78,10 +89,20 @@ final class ExportCommand implements Callable<Integer> {
     return ExitStatus.OK.code();
   }
 
+  private ModelFolder open() throws IOException {
+    if (paths == null) {
+      return StoredModel.open(path, base.folder);
+    }
+    if (chosen == null) {
+      throw paths.noneChosen();
+    }
+    return paths.open(chosen, base.folder);
+  }
+
   private void writeGguf() throws IOException {
     GgufType type = dtype == null ? GgufType.F16 : ggufType(dtype);
     GgufExport export = new GgufExport(target);
-    GgufModel model = GgufModel.of(StoredModel.open(path, base.folder), type);
+    GgufModel model = GgufModel.of(open(), type);
     model.cautions().forEach(caution -> System.err.println("  caution   " + caution));
     Path modelfile = export.write(model);
     if (!modelfile.endsWith(GgufExport.MODELFILE)) {
@@ -96,7 +117,7 @@ final class ExportCommand implements Callable<Integer> {
   }
 
   private void writeFolder() throws IOException {
-    ModelFolder folder = StoredModel.open(path, base.folder);
+    ModelFolder folder = open();
     ModelArchitecture form = folder.form();
     String type = dtype == null ? originalDtype(folder) : fullName(dtype);
     Dtype written = dtype(type); // Fail before reading the weights, which can take minutes.

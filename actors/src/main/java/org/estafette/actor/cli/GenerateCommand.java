@@ -5,8 +5,12 @@ import java.io.Console;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import org.estafette.actor.config.ConfigException;
@@ -25,6 +29,7 @@ import org.estafette.device.DeviceArena;
 import org.estafette.device.DeviceVector;
 import org.estafette.device.Devices;
 import org.estafette.format.model.ModelFolder;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -110,22 +115,31 @@ final class GenerateCommand implements Callable<Integer> {
       description = "Print the weights' format, and the tokens per second, on standard error.")
   boolean speed;
 
+  @Option(
+      names = "--path",
+      paramLabel = "P",
+      description = "For a run with --paths: the path that writes. Default: that of the prompt.")
+  @Nullable Integer chosen;
+
   @Override
   public Integer call() throws Exception {
-    try (var _ = inference.begin()) {
-      generate();
+    try (var _ = inference.begin();
+        StoredPaths paths = StoredPaths.find(path, chosen)) {
+      generate(paths);
     }
     return ExitStatus.OK.code();
   }
 
-  private void generate() throws IOException {
+  private void generate(@Nullable StoredPaths paths) throws IOException {
     TrainingOptions.atLeast(0, "--tokens", tokens);
     TrainingOptions.atLeast(0, "--temperature", temperature);
     TrainingOptions.atLeast(0, "--top-k", topK);
     if (!chat && !system.isEmpty()) {
       throw new ConfigException("--system without --chat (expected both, or neither)");
     }
-    ModelFolder folder = StoredModel.open(path, base.folder);
+    // All paths have the same tokenizer and architecture.
+    ModelFolder folder =
+        paths == null ? StoredModel.open(path, base.folder) : paths.open(0, base.folder);
     Tokenizer tokenizer = folder.tokenizer();
     int context = Math.min(CHAT_CONTEXT, folder.form().positions());
     int room = context - Math.min(tokens, context / 4);
@@ -136,27 +150,76 @@ final class GenerateCommand implements Callable<Integer> {
     int length = chat ? CHAT_CONTEXT : text.length + tokens;
     int seen = Math.clamp(length, 1, folder.form().positions());
     PrintStream out = new PrintStream(System.out, false, StandardCharsets.UTF_8);
+    // A byte-level model continues past the end of a document.
+    Set<Integer> stops = chat ? ChatTurns.stops(tokenizer) : bytes ? Set.of() : tokenizer.stops();
     try (Device opened = Devices.open(device);
-        MappedModel weights = inference.map(folder);
-        LoraModel model =
-            weights.create(opened, folder.form().create(opened, TextLimits.ofOneText(seen)));
-        DeviceArena arena = opened.allocate("adapters", model.layout().length())) {
-      DeviceVector adapters = arena.all().slice(0, model.layout().length());
-      opened.upload(weights.parameters(), adapters);
-      Generator generator = model.generator(adapters);
-      if (speed) {
-        System.err.println("  base      " + weights.describe());
+        LoadedModel model = new LoadedModel(opened, seen)) {
+      if (paths == null) {
+        model.load(folder);
       }
-      // A byte-level model continues past the end of a document.
-      Set<Integer> stops = chat ? ChatTurns.stops(tokenizer) : bytes ? Set.of() : tokenizer.stops();
       if (conversation == null) {
+        Generator generator = model.generator(paths, text);
         out.print(start);
         complete(generator, seen, tokenizer, text, stops, out);
       } else {
-        talk(conversation, input -> complete(generator, seen, tokenizer, input, stops, out), out);
+        talk(
+            conversation,
+            input -> complete(model.generator(paths, input), seen, tokenizer, input, stops, out),
+            out);
       }
     }
     out.flush();
+  }
+
+  /** The model on its device. One with paths is loaded when the first prompt has chosen a path. */
+  private final class LoadedModel implements AutoCloseable {
+    private final Device on;
+    private final int context;
+    private final Deque<Runnable> closers = new ArrayDeque<>();
+    private @Nullable Generator generator;
+
+    LoadedModel(Device on, int context) {
+      this.on = on;
+      this.context = context;
+    }
+
+    void load(ModelFolder folder) throws IOException {
+      MappedModel weights = inference.map(folder);
+      closers.push(weights::close);
+      LoraModel model = weights.create(on, folder.form().create(on, TextLimits.ofOneText(context)));
+      closers.push(model::close);
+      DeviceArena arena = on.allocate("adapters", model.layout().length());
+      closers.push(arena::close);
+      DeviceVector adapters = arena.all().slice(0, model.layout().length());
+      on.upload(weights.parameters(), adapters);
+      generator = model.generator(adapters);
+      if (speed) {
+        System.err.println("  base      " + weights.describe());
+      }
+    }
+
+    Generator generator(@Nullable StoredPaths paths, int[] text) {
+      if (generator == null && paths != null) {
+        int number = chosen != null ? chosen : paths.route(text);
+        System.err.println(
+            "  path      "
+                + number
+                + " of "
+                + paths.count()
+                + (chosen != null ? "" : ", chosen by the router"));
+        try {
+          load(paths.open(number, base.folder));
+        } catch (IOException e) {
+          throw new UncheckedIOException(e);
+        }
+      }
+      return Objects.requireNonNull(generator);
+    }
+
+    @Override
+    public void close() {
+      closers.forEach(Runnable::run);
+    }
   }
 
   private static int[] beginning(Tokenizer tokenizer, String start) {

@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.estafette.actor.checkpoint.CheckpointException;
+import org.estafette.actor.checkpoint.ModuleFiles;
+import org.estafette.actor.checkpoint.StoredCheckpoint;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.record.RunFolder;
 import org.estafette.format.hub.HubName;
@@ -22,7 +24,11 @@ final class StoredModel {
    * @param base the value of {@code --base}; null if it is not given
    */
   static ModelFolder open(Path path, @Nullable Path base) throws IOException {
-    Path found = isExternal(path) ? path : CheckpointLocator.open(path).path();
+    StoredCheckpoint checkpoint = isExternal(path) ? null : CheckpointLocator.open(path);
+    if (checkpoint != null && ModuleFiles.areIn(checkpoint)) {
+      throw StoredPaths.notOneModel(checkpoint);
+    }
+    Path found = checkpoint == null ? path : checkpoint.path();
     HubName name = HubName.of(found);
     if (name == null && !ModelFolder.is(found)) {
       throw new CheckpointException(

@@ -85,7 +85,8 @@ final class SummaryPrinter {
               + command()
               + " checkpoint export "
               + path
-              + " my-model.gguf --dtype q8_0");
+              + " my-model.gguf --dtype q8_0"
+              + (config.paths().enabled() ? " --path 0" : ""));
     } else {
       out.println(
           "  sample    "

@@ -22,7 +22,9 @@ public record ProtocolVersions(String release, int newest, int oldest, int wire)
       Objects.requireNonNullElse(
           ProtocolVersions.class.getPackage().getImplementationVersion(), "0.1.0-SNAPSHOT");
 
-  private static final int NEWEST = 1;
+  private static final int NEWEST = 2;
+  // The first version whose nodes route their data.
+  private static final int PATHS = 2;
   // Releases before version 1 report none, which is read as 0.
   private static final int OLDEST = 0;
 
@@ -33,6 +35,11 @@ public record ProtocolVersions(String release, int newest, int oldest, int wire)
    */
   public static ProtocolVersions own(int wire) {
     return new ProtocolVersions(RELEASE, NEWEST, OLDEST, wire);
+  }
+
+  /** These versions for a run with paths, in which an older node would train on the wrong data. */
+  public ProtocolVersions withPaths() {
+    return new ProtocolVersions(release, newest, Math.max(oldest, PATHS), wire);
   }
 
   /** Why this release cannot join a cluster of the other one; empty if it can. */

@@ -67,7 +67,8 @@ public record RunDescription(
       Endpoint server,
       @Nullable String keys,
       ActorSystem<?> system) {
-    ProtocolVersions own = ProtocolVersions.own(UpdateCodec.VERSION);
+    ProtocolVersions any = ProtocolVersions.own(UpdateCodec.VERSION);
+    ProtocolVersions own = config.paths().enabled() ? any.withPaths() : any;
     return new RunDescription(
         run,
         own.wire(),

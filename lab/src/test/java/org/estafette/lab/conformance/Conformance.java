@@ -83,6 +83,7 @@ public final class Conformance {
     REPLAYS.put(
         Pattern.compile("entropy_sgd_quadratic_fixed_point"), LocalMethodReplays::entropyGradient);
     REPLAYS.put(Pattern.compile("delayed_nesterov"), LocalMethodReplays::delayedNesterov);
+    REPLAYS.put(Pattern.compile("dipaco_outer_step"), PathReplays::outerStep);
     REPLAYS.put(Pattern.compile("adamw_trace"), LocalMethodReplays::adamW);
   }
 
