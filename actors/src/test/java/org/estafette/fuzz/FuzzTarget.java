@@ -10,6 +10,7 @@ import org.estafette.actor.https.HttpsFuzz;
 import org.estafette.actor.invitation.InvitationFuzz;
 import org.estafette.actor.invitation.NodeKeysFuzz;
 import org.estafette.actor.manage.HttpFuzz;
+import org.estafette.actor.transport.PacketFuzz;
 import org.estafette.channel.FrameFuzz;
 
 /** The fuzz targets; {@code dev/fuzz TARGET} takes these names in lower case. */
@@ -25,7 +26,8 @@ public enum FuzzTarget {
   MANIFEST(ManifestFuzz.class, ManifestFuzz::fuzzerTestOneInput, ManifestFuzz::seeds),
   KEYS(NodeKeysFuzz.class, NodeKeysFuzz::fuzzerTestOneInput, NodeKeysFuzz::seeds),
   CONTROL(ControlFuzz.class, ControlFuzz::fuzzerTestOneInput, ControlFuzz::seeds),
-  GUESTFRAME(GuestFrameFuzz.class, GuestFrameFuzz::fuzzerTestOneInput, GuestFrameFuzz::seeds);
+  GUESTFRAME(GuestFrameFuzz.class, GuestFrameFuzz::fuzzerTestOneInput, GuestFrameFuzz::seeds),
+  PACKET(PacketFuzz.class, PacketFuzz::fuzzerTestOneInput, PacketFuzz::seeds);
 
   /** Accepts any bytes; throws only if it finds a bug. */
   @FunctionalInterface

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.estafette.actor.config.FaultFormat;
 import org.estafette.actor.monitor.Newest;
@@ -39,6 +40,7 @@ public final class Hosts implements PacketSender {
   private static final int PER_EPOCH = 100_000;
 
   private static final long MAX_BYTES = 1L << 50;
+  private static final long PROBE_SECONDS = 120;
   private static final int REMEMBERED = 1024;
 
   private final TensorPort port;
@@ -151,7 +153,7 @@ public final class Hosts implements PacketSender {
    */
   public synchronized CompletableFuture<LinkSpeed> measure(int from, int to) {
     Entry asked = live.get(from);
-    if (from == COORDINATOR && live.containsKey(to)) {
+    if (from == COORDINATOR) {
       return packets.measure(to);
     }
     if (asked == null || (to != COORDINATOR && !live.containsKey(to))) {
@@ -160,7 +162,8 @@ public final class Hosts implements PacketSender {
     Probe probe = new Probe(from, to, new CompletableFuture<>());
     probes.put(++lastProbe, probe);
     asked.actor.tell(new HostMessage.MeasureHostLink(lastProbe, to));
-    return probe.result().copy();
+    // A member's control messages may be lost.
+    return probe.result().copy().orTimeout(PROBE_SECONDS, TimeUnit.SECONDS);
   }
 
   private static IllegalStateException noLink(int from, int to) {

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.estafette.actor.protocol.HostMessage;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
@@ -66,7 +67,7 @@ public final class ControlFuzz {
   public static List<byte[]> seeds() {
     List<byte[]> seeds = new ArrayList<>();
     seeds.add(ControlCodec.toCbor(sample(RunDescription.class)));
-    Stream.of(LinkMessage.class, ServerMessage.class, WorkerMessage.class)
+    Stream.of(LinkMessage.class, ServerMessage.class, WorkerMessage.class, HostMessage.class)
         .flatMap(type -> Stream.of(type.getDeclaredClasses()))
         .filter(type -> CODECS.stream().anyMatch(c -> c.names().contains(type.getSimpleName())))
         .filter(Class::isRecord)

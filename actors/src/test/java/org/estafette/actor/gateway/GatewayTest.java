@@ -18,12 +18,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.https.Caller;
+import org.estafette.actor.protocol.HostMessage;
+import org.estafette.actor.protocol.HostOffer;
+import org.estafette.actor.protocol.HostPurpose;
+import org.estafette.actor.protocol.NodeFacts;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.actor.run.PortPlan;
 import org.estafette.actor.transport.ChannelSettings;
 import org.estafette.actor.transport.Frame;
+import org.estafette.actor.transport.PacketFrames;
 import org.estafette.actor.transport.TensorPort;
 import org.estafette.actor.wire.Payloads;
 import org.estafette.actor.wire.UpdateCodec;
@@ -34,6 +39,7 @@ import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Update;
 import org.estafette.channel.FrameHeader;
 import org.estafette.channel.SendCallback;
+import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.Lease;
 import org.junit.jupiter.api.AfterAll;
@@ -61,6 +67,7 @@ final class GatewayTest {
           lost -> {});
 
   private final TestProbe<ServerMessage> server = KIT.createTestProbe();
+  private final TestProbe<HostMessage.ToCoordinator> hosts = KIT.createTestProbe();
   private final Pipe control = new Pipe();
   private final Pipe bulk = new Pipe();
   private Gateway gateway;
@@ -89,6 +96,7 @@ final class GatewayTest {
             run,
             PORT,
             CompletableFuture.completedFuture(server.ref()),
+            hosts.ref()::tell,
             id -> true,
             tick);
     Caller caller = new Caller("id", InetAddress.getLoopbackAddress());
@@ -170,6 +178,64 @@ final class GatewayTest {
           new FrameHeader(RUN, frameSlot, frameIncarnation, 1, PeerId.SERVER.slot());
       new FrameWriter(bulk).write(new Frame(frame, meta, vector, 512, -1, SendCallback.IGNORE));
     }
+  }
+
+  private static LinkMessage.EnrolHost host(String key) {
+    return new LinkMessage.EnrolHost(
+        key, HostPurpose.STAGE, new NodeFacts("", "", "", false), new HostOffer(1, 1, 1), 0, 0);
+  }
+
+  @Test
+  void aGuestShouldSpeakOnlyForItsOwnHosts() throws Exception {
+    link(Duration.ofMinutes(1));
+    tell(2, host("laptop"));
+    hosts
+        .expectMessageClass(HostMessage.RegisterHost.class, PATIENCE)
+        .actor()
+        .tell(new HostMessage.HostRegistered(7, PORT.endpoint(), 7, List.of()));
+    next(HostMessage.HostRegistered.class);
+
+    tell(0, new HostMessage.HostLeft(6, null));
+    tell(0, new HostMessage.HostLeft(0, null));
+    tell(0, new HostMessage.HostLinkFailed(7, 6));
+    hosts.expectMessage(PATIENCE, new HostMessage.HostLinkFailed(7, 6));
+
+    long before = PORT.stats().framesReceived();
+    try (Lease vector = PORT.lease()) {
+      for (int sender : new int[] {6, 0, 7}) {
+        FrameHeader header = PacketFrames.header(RUN, sender, 5, 0);
+        new FrameWriter(bulk)
+            .write(new Frame(header, new byte[0], vector, 4, -1, SendCallback.IGNORE));
+      }
+      new FrameWriter(bulk)
+          .write(
+              new Frame(
+                  PacketFrames.header(RUN, 7, 0, 0),
+                  new byte[0],
+                  Lease.unpooled(Float32Vector.allocate(40_000)),
+                  131_073,
+                  -1,
+                  SendCallback.IGNORE));
+    }
+    assertGone("131073 bytes (expected at most 131072)");
+    assertThat(PORT.stats().framesReceived()).isEqualTo(before + 1);
+    assertThat(hosts.expectMessageClass(HostMessage.HostLeft.class, PATIENCE).host()).isEqualTo(7);
+  }
+
+  @Test
+  void aHostWithTheKeyOfAnotherNodeShouldEndTheLink() throws IOException {
+    link(Duration.ofMinutes(1));
+    tell(2, host("local-0"));
+    assertGone("a host's key is not that of its node");
+  }
+
+  @Test
+  void tooManyHostsShouldEndTheLink() throws IOException {
+    link(Duration.ofMinutes(1));
+    for (int i = 0; i <= GuestHosts.MAX_HOSTS; i++) {
+      tell(2 + i, host("laptop-" + i));
+    }
+    assertGone("more than 16 hosts");
   }
 
   @Test
