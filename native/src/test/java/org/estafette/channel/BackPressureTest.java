@@ -94,6 +94,28 @@ class BackPressureTest {
   }
 
   @Test
+  void framesBeyondTheLimitShouldNeitherBeRefusedNorKeepOthersOut() {
+    try (TestNode host = TestNode.open(TestNode.config());
+        TestNode guest =
+            TestNode.open(
+                TestNode.config()
+                    .queueFrames(2)
+                    .directory(host.directory())
+                    .driver(ChannelConfig.Driver.ELSEWHERE))) {
+      host.pool.limit(0);
+      guest.send(host, TestNode.header(1, 0), NO_META, new byte[5_000_000]);
+      for (int i = 1; i <= 10; i++) {
+        guest.channel.sendBeyondLimit(
+            host.channel.endpoint(), TestNode.header(1, i), NO_META, null, 0, SendCallback.IGNORE);
+      }
+      guest.send(host, TestNode.header(1, 11), NO_META, new byte[100]);
+      host.pool.limit(1);
+      host.awaitArrivals(12);
+      assertThat(host.arrivals.getLast().header().sequence()).isEqualTo(11);
+    }
+  }
+
+  @Test
   void shouldFailFramesForAMissingPeer() {
     try (TestNode node =
         TestNode.open(TestNode.udpConfig().connectTimeout(Duration.ofMillis(200)))) {

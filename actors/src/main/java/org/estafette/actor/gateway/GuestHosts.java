@@ -40,7 +40,10 @@ final class GuestHosts {
             if (message instanceof Stop) {
               return Behaviors.stopped();
             }
-            forward(id, this, message);
+            if (passes(id, this, message)) {
+              // Outside the lock, as this may end the link, which takes the session's lock.
+              toGuest.accept(new Envelope(id, message));
+            }
             return Behaviors.same();
           });
       this.actor = gateway.spawn(standIn, key);
@@ -77,16 +80,17 @@ final class GuestHosts {
     return number > 0 && hosts.values().stream().anyMatch(h -> h.number == number);
   }
 
-  private synchronized void forward(int id, Entry host, Object message) {
+  /** Notes the host's number; returns false if the host has ended. */
+  private synchronized boolean passes(int id, Entry host, Object message) {
     if (!host.equals(hosts.get(id))) {
-      return;
+      return false;
     }
     if (message instanceof HostMessage.HostRegistered m) {
       host.number = m.host();
     } else if (message instanceof HostMessage.HostDropped m && m.host() == host.number) {
       host.number = 0;
     }
-    toGuest.accept(new Envelope(id, message));
+    return true;
   }
 
   /** A host's actor has stopped at the guest. */

@@ -232,12 +232,13 @@ final class HostActor extends AbstractBehavior<Object> {
     int as = number;
     if (packets != null) {
       // If it fails, a host is lost, and the coordinator knows that.
-      packets
-          .measure(m.to())
-          .thenAccept(speed ->
-              self.tell(
-                  new HostMessage.HostLinkMeasured(
-                      as, m.id(), speed.bytesPerSecond(), speed.roundTripSeconds())));
+      var _ =
+          packets
+              .measure(m.to())
+              .thenAccept(speed ->
+                  self.tell(
+                      new HostMessage.HostLinkMeasured(
+                          as, m.id(), speed.bytesPerSecond(), speed.roundTripSeconds())));
     }
   }
 

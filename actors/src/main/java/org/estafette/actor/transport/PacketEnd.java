@@ -67,7 +67,7 @@ public final class PacketEnd implements PacketSender, AutoCloseable {
     if (first != null && first.beside != null) {
       first.beside.greetedBy(number);
     } else if (first != null) {
-      first.out.send(Kind.GREETING, PacketPort.EMPTY, 0);
+      var _ = first.out.send(Kind.GREETING, PacketPort.EMPTY, 0);
     }
   }
 

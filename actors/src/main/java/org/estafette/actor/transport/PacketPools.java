@@ -43,7 +43,7 @@ final class PacketPools {
   }
 
   private static long idleBytes(VectorPool pool) {
-    return (pool.made() - pool.outstanding()) * Float.BYTES * pool.length();
+    return pool.length() * Float.BYTES * (pool.made() - pool.outstanding());
   }
 
   /** Vectors in use. */

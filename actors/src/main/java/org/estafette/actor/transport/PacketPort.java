@@ -139,7 +139,7 @@ public final class PacketPort {
   }
 
   void after(long nanos, Runnable action) {
-    timers.schedule(action, nanos, TimeUnit.NANOSECONDS);
+    var _ = timers.schedule(action, nanos, TimeUnit.NANOSECONDS);
   }
 
   /** Sends a frame or loses it, and takes over its payload. */

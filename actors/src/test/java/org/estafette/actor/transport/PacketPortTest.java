@@ -82,15 +82,16 @@ final class PacketPortTest {
       bytesSent.addAndGet(bytes);
       for (int delay : fate.apply(number, to.stream() - 1)) {
         payload.retain();
-        network.schedule(
-            () -> {
-              Lease copy = other.lease(bytes);
-              MemorySegment.copy(segment(payload), 0, segment(copy), 0, bytes);
-              payload.close();
-              other.received(header, ByteBuffer.wrap(meta), copy, bytes);
-            },
-            delay,
-            TimeUnit.MILLISECONDS);
+        var _ =
+            network.schedule(
+                () -> {
+                  Lease copy = other.lease(bytes);
+                  MemorySegment.copy(segment(payload), 0, segment(copy), 0, bytes);
+                  payload.close();
+                  other.received(header, ByteBuffer.wrap(meta), copy, bytes);
+                },
+                delay,
+                TimeUnit.MILLISECONDS);
       }
       payload.close();
       done.done(SendOutcome.SENT, "");
