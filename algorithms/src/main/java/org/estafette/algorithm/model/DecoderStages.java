@@ -1,7 +1,11 @@
 package org.estafette.algorithm.model;
 
+import java.util.HashSet;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.estafette.device.AttentionShape;
 import org.estafette.device.Device;
@@ -20,6 +24,9 @@ public final class DecoderStages {
   private final TextLimits limits;
   private final Decoder.PassesFactory factory;
   private final @Nullable Adaptation adaptation;
+
+  /** Kept, because placing layers asks about many ranges. */
+  private final Map<Integer, Set<String>> namesByLayer = new ConcurrentHashMap<>();
 
   DecoderStages(
       Device device,
@@ -49,7 +56,7 @@ public final class DecoderStages {
 
   /** The tensors that a stage trains: its {@link StageModel#layout}. */
   public Layout parameters(LayerRange range) {
-    return parameters.only(inspect(range).used());
+    return parameters.only(names(range));
   }
 
   /**
@@ -57,7 +64,7 @@ public final class DecoderStages {
    * base needs no others.
    */
   public Layout baseTensors(LayerRange range) {
-    return architecture.only(inspect(range).used());
+    return architecture.only(names(range));
   }
 
   /** The multiply-adds of a block for each token, in both passes together. */
@@ -114,7 +121,7 @@ public final class DecoderStages {
     }
     Layout own = parameters(range);
     boolean trainsBefore =
-        range.first() > 0 && inspect(new LayerRange(0, range.first())).trainsAny();
+        range.first() > 0 && parameters(new LayerRange(0, range.first())).length() > 0;
     PassShape largest = new PassShape(config, sequences, limits.length());
     int count = range.end() == layers() ? 1 : slots;
     Function<SliceAllocator, DecoderPasses[]> passes =
@@ -122,12 +129,22 @@ public final class DecoderStages {
     return new DecoderStage(device, config, range, own, trainsBefore, largest, passes);
   }
 
-  /** The weights of a range, without memory. */
-  private DecoderWeights inspect(LayerRange range) {
+  /** The tensors of a range, trained or frozen. */
+  private Set<String> names(LayerRange range) {
     if (range.end() > layers()) {
       throw new IllegalArgumentException(
           range + " (expected some of the model's " + new LayerRange(0, layers()) + ")");
     }
+    Set<String> names = new HashSet<>();
+    for (int l = range.first(); l < range.end(); l++) {
+      names.addAll(namesByLayer.computeIfAbsent(l, this::inspect));
+    }
+    return names;
+  }
+
+  /** Makes the passes of one block without memory, to see which tensors they ask for. */
+  private Set<String> inspect(int layer) {
+    LayerRange range = new LayerRange(layer, layer + 1);
     PassShape smallest = new PassShape(config, 1, 1);
     DecoderPasses passes =
         passes(range, parameters, false, smallest, 1, SliceAllocator.unbounded())[0];
@@ -135,7 +152,7 @@ public final class DecoderStages {
       throw new IllegalArgumentException(
           config + " cannot be divided into stages (expected GPT-2 or a model like Llama)");
     }
-    return passes.weights;
+    return passes.weights.used();
   }
 
   private DecoderPasses[] passes(
