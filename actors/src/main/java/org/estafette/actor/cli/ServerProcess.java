@@ -73,6 +73,9 @@ record ServerProcess(
     List<String> notices = new CopyOnWriteArrayList<>();
     try (TrainingParts parts = TrainingParts.open(config, ReadProgress.NONE, notices::add)) {
       parts.threads().divide(0);
+      if (config.stages().fixed()) {
+        parts.model().stream();
+      }
       StateCheckpoints checkpoints = RecordedRun.checkpoints(folder, parts);
       Takeover takeover = new Takeover(folder, parts, hocon, checkpoints, plain, out);
       ServerOutput output = new ServerOutput(folder, config, out, json);

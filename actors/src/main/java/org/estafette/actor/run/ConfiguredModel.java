@@ -249,7 +249,7 @@ public final class ConfiguredModel {
   }
 
   /** Has all validators from now on stream the frozen base. */
-  void stream() {
+  public void stream() {
     streams = true;
   }
 

@@ -5,6 +5,7 @@ import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.ActorContext;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.estafette.actor.control.EventLog;
@@ -28,6 +29,9 @@ public final class Chains {
 
   /** The hosts of each chain whose worker has registered. */
   final Map<PeerId, List<HostInfo>> stages = new ConcurrentHashMap<>();
+
+  /** The hosts that have sent a driver something since the actor last looked. */
+  final Set<Integer> active = ConcurrentHashMap.newKeySet();
 
   /**
    * What the chains need.
@@ -82,6 +86,7 @@ public final class Chains {
       long chain = ChainPlan.idOf(packet).orElse(Signal.NO_CHAIN);
       DriverLink driver = drivers.get(chain);
       if (driver != null) {
+        active.add(from);
         driver.arrived(from, packet);
       } else if (chain != Signal.NO_CHAIN) {
         packet.close();

@@ -48,8 +48,13 @@ final class ChainsActor extends AbstractBehavior<ChainsActor.Message> {
   /** Hosts report every second, so a shorter timeout would lose healthy ones. */
   private static final int LEAST_TIMEOUT = 4;
 
-  /** After this many chains in a row that broke down by themselves, another would too. */
-  private static final int MAX_DEFECTS = 3;
+  private static final double QUEUED_BYTES = 8 << 20;
+
+  /** After this many workers in a row have failed, another would too. */
+  private static final int MAX_FAILURES = 3;
+
+  /** A chain whose packets were wrong may well fail again, and must not do so in a tight loop. */
+  private static final double BACKOFF_SECONDS = 5;
 
   /** A wait that is over sooner is not worth a line. */
   private static final int ANNOUNCE_AFTER = 2;
@@ -85,8 +90,9 @@ final class ChainsActor extends AbstractBehavior<ChainsActor.Message> {
   private boolean changed = true;
   private double deadline = Double.POSITIVE_INFINITY;
   private String lacking = "";
-  private int lackingSince;
-  private int defects;
+  private String awaited = "";
+  private int awaitedSince;
+  private int failures;
   private boolean over;
 
   /** Most runs never see a stage host, so nothing is prepared before the first one comes. */
@@ -208,7 +214,7 @@ final class ChainsActor extends AbstractBehavior<ChainsActor.Message> {
     KnownHost host = pool.remove(m.host());
     if (host != null) {
       String why = PlainText.line(m.why(), PlainText.REASON);
-      dismiss(host, m.orderly() ? "has left" : "is lost: " + why);
+      dismiss(host, m.orderly() ? "has left" : "is gone: " + why);
     }
   }
 
@@ -237,7 +243,8 @@ final class ChainsActor extends AbstractBehavior<ChainsActor.Message> {
     }
     RunningChain chain = chainOf(host);
     if (m.signal() instanceof Signal.Report report) {
-      if (host.silence >= timeout) {
+      if (host.silent) {
+        host.silent = false;
         say(host.name() + " answers again");
       }
       host.report = report;
@@ -253,27 +260,35 @@ final class ChainsActor extends AbstractBehavior<ChainsActor.Message> {
         && chain != null
         && b.chain() == chain.plan.id()) {
       lose(chain, chain.describe(host) + " cannot go on: " + b.why());
-      defect(b.why());
+      chain.planned = false;
     }
   }
 
   private void tick() {
     now++;
     for (KnownHost host : pool.all()) {
-      if (++host.silence == timeout) {
-        dismiss(host, "has been silent for " + timeout + " s (workers.timeout)");
+      host.silence = owner.active.remove(host.number()) ? 0 : host.silence + 1;
+      if (!host.silent && host.silence >= patience(host)) {
+        host.silent = true;
+        dismiss(host, "has been silent for " + host.silence + " s (workers.timeout)");
       }
     }
     for (RunningChain chain : List.copyOf(chains.values())) {
       // Later than a silent host is noticed, which is the better explanation.
-      if (chain.tick() == timeout + LEAST_TIMEOUT) {
-        lose(
-            chain, "nothing has passed between its stages for " + timeout + " s (workers.timeout)");
+      int still = chain.tick();
+      if (chain.members.stream().allMatch(host -> still >= patience(host) + LEAST_TIMEOUT)) {
+        lose(chain, "nothing has passed between its stages for " + still + " s (workers.timeout)");
       }
     }
-    if (!lacking.isEmpty() && now - lackingSince == ANNOUNCE_AFTER) {
-      say(lacking);
+    if (!awaited.isEmpty() && now - awaitedSince == ANNOUNCE_AFTER) {
+      say(awaited);
     }
+  }
+
+  /** The timeout, and what a slow link needs for the pieces that may be queued at once. */
+  private double patience(KnownHost host) {
+    double transfer = Math.floor(QUEUED_BYTES / pool.links.worst(host.number()));
+    return timeout + Math.min(transfer, 10.0 * timeout);
   }
 
   private @Nullable RunningChain chainOf(KnownHost host) {
@@ -304,14 +319,17 @@ final class ChainsActor extends AbstractBehavior<ChainsActor.Message> {
         .filter(chain -> chain.worker == null && chain.loading().isEmpty())
         .forEach(this::startWorker);
     setup.log().live().stages(chains.values().stream().flatMap(c -> c.status().stream()).toList());
-    setup.log().live().awaiting(lacking.isEmpty() ? loading() : lacking);
+    String next = lacking.isEmpty() ? loading() : lacking;
+    awaitedSince = next.equals(awaited) ? awaitedSince : now;
+    awaited = next;
+    setup.log().live().awaiting(awaited);
   }
 
   private boolean canEnlist(KnownHost host) {
     return !host.enlisted
         && host.report != null
         && !host.report.leaving()
-        && host.silence < timeout
+        && !host.silent
         && pool.measured(host)
         && chainOf(host) == null;
   }
@@ -328,9 +346,7 @@ final class ChainsActor extends AbstractBehavior<ChainsActor.Message> {
       }
     }
     deadline = roster.nextDeadline(now);
-    String awaited = roster.awaited(now);
-    lackingSince = awaited.equals(lacking) ? lackingSince : now;
-    lacking = awaited;
+    lacking = roster.awaited(now);
   }
 
   private String loading() {
@@ -369,7 +385,7 @@ final class ChainsActor extends AbstractBehavior<ChainsActor.Message> {
           @Override
           public void trained(int steps, long tokens, double loss, boolean roundOver) {
             if (roundOver) {
-              later.execute(() -> defects = 0);
+              later.execute(() -> failures = 0);
             }
           }
         };
@@ -408,6 +424,7 @@ final class ChainsActor extends AbstractBehavior<ChainsActor.Message> {
   }
 
   private void end(RunningChain chain, WorkerMessage how) {
+    chain.planned = true;
     if (chain.worker == null) {
       dissolve(chain);
     } else {
@@ -422,22 +439,19 @@ final class ChainsActor extends AbstractBehavior<ChainsActor.Message> {
             .findFirst()
             .orElseThrow();
     chain.link.close();
-    OptionalDouble downtime =
-        ended instanceof ChildFailed f ? WorkerSpawner.downtime(f.cause()) : OptionalDouble.empty();
-    if (downtime.isEmpty()) {
+    double downtime = chain.planned ? 0 : BACKOFF_SECONDS;
+    if (ended instanceof ChildFailed failed) {
+      OptionalDouble killed = WorkerSpawner.downtime(failed.cause());
+      downtime = killed.orElse(0);
+      if (killed.isEmpty() && ++failures == MAX_FAILURES) {
+        fail(String.valueOf(failed.cause().getMessage()));
+      }
+    }
+    if (over || downtime == 0) {
       dissolve(chain);
-    } else if (Double.isFinite(downtime.getAsDouble())) {
-      Duration wait = Duration.ofNanos((long) (downtime.getAsDouble() * 1e9));
+    } else if (Double.isFinite(downtime)) {
+      Duration wait = Duration.ofNanos((long) (downtime * 1e9));
       timers.startSingleTimer(new Task(() -> dissolve(chain)), wait);
-    }
-    if (downtime.isEmpty() && ended instanceof ChildFailed failed) {
-      defect(String.valueOf(failed.cause().getMessage()));
-    }
-  }
-
-  private void defect(String why) {
-    if (++defects == MAX_DEFECTS && !over) {
-      fail(why);
     }
   }
 

@@ -15,8 +15,11 @@ final class KnownHost {
   /** Null until the first has come. */
   Signal.@Nullable Report report;
 
-  /** Seconds since the last. */
+  /** Seconds since it was last heard. */
   int silence;
+
+  /** Whether that has lasted too long. */
+  boolean silent;
 
   /** Whether the roster counts on it. */
   boolean enlisted;

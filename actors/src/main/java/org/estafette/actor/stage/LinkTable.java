@@ -2,6 +2,7 @@ package org.estafette.actor.stage;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.stream.DoubleStream;
 
 /** The measured speeds of the links between stage hosts, in bytes per second. */
 final class LinkTable {
@@ -35,11 +36,18 @@ final class LinkTable {
     return known != null ? known : Math.min(best(one), best(other));
   }
 
+  /** The slowest link of a host. */
+  double worst(int host) {
+    return of(host).min().orElse(UNLIMITED);
+  }
+
   private double best(int host) {
+    return of(host).max().orElse(UNLIMITED);
+  }
+
+  private DoubleStream of(int host) {
     return speeds.entrySet().stream()
         .filter(e -> e.getKey().has(host))
-        .mapToDouble(Map.Entry::getValue)
-        .max()
-        .orElse(UNLIMITED);
+        .mapToDouble(Map.Entry::getValue);
   }
 }

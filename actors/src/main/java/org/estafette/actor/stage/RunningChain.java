@@ -24,6 +24,9 @@ final class RunningChain {
   /** Null until the worker has registered. */
   @Nullable PeerId id;
 
+  /** Whether the coordinator has ended it, and has no reason to expect the next one to fail. */
+  boolean planned;
+
   private long progress;
   private int stillSeconds;
 

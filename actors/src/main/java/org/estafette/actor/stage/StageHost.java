@@ -8,6 +8,7 @@ import java.util.concurrent.CompletionException;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.host.Host;
 import org.estafette.actor.record.PlainText;
+import org.estafette.actor.worker.WorkerSpawner;
 import org.estafette.algorithm.Packet;
 import org.estafette.algorithm.PacketSender;
 import org.estafette.algorithm.model.LayerRange;
@@ -33,6 +34,7 @@ final class StageHost implements Host.Listener, StageThread.Listener {
   private boolean loaded;
   private @Nullable LayerRange held;
   private boolean leaving;
+  private volatile boolean left;
   private volatile @Nullable Throwable failure;
 
   /** Ends a host as a crash would. */
@@ -63,6 +65,9 @@ final class StageHost implements Host.Listener, StageThread.Listener {
         .ended()
         .handle((reason, cause) -> {
           thread.end();
+          if (reason != null && !left) {
+            WorkerSpawner.announce(system, reason);
+          }
           Throwable seen = cause instanceof CompletionException ? cause.getCause() : cause;
           return seen == null ? null : Objects.requireNonNullElse(failure, seen);
         });
@@ -79,6 +84,7 @@ final class StageHost implements Host.Listener, StageThread.Listener {
   }
 
   void leaveNow() {
+    left = true;
     host.join().leave();
   }
 

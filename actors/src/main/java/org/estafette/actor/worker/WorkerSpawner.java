@@ -27,6 +27,11 @@ public final class WorkerSpawner {
     return worker;
   }
 
+  /** Does for a host what a worker does when it learns that the run is over. */
+  public static void announce(ActorSystem<?> system, String reason) {
+    system.classicSystem().eventStream().publish(new WorkerMessage.RunOver(reason));
+  }
+
   /** Tells {@code to} why the run is over, before each worker that ends for that reason. */
   public static void subscribe(ActorSystem<?> system, ActorRef<WorkerMessage.RunOver> to) {
     // The typed event stream is an actor, which the news of the worker's end could overtake.

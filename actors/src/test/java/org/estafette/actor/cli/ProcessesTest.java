@@ -162,7 +162,7 @@ final class ProcessesTest {
     assertThat(status(p)).as(output()).isZero();
     assertThat(output())
         .containsPattern("stages +1: layer 1 and the output on process-")
-        .containsPattern("worker-0 lost: stage . .* on process-1 is lost: its process died")
+        .containsPattern("worker-0 lost: stage . .* on process-1 is gone: its process died")
         .doesNotContain("instead of 2");
     assertThat(InProcessCli.call("history", "check", run().toString()).status()).isZero();
     assertThat(children).noneMatch(ProcessHandle::isAlive);

@@ -72,7 +72,7 @@ final class RemoteStages {
 
   private ChainLostException broken(int stage, @Nullable String what) {
     return new ChainLostException(
-        "stage " + (stage + 1) + " (" + plan.stages().get(stage).layers() + ") sent " + what);
+        "stage " + stage + " (" + plan.stages().get(stage).layers() + ") sent " + what);
   }
 
   /**

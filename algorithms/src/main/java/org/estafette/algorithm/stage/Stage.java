@@ -76,7 +76,7 @@ public final class Stage implements AutoCloseable {
       kept = handle(host, envelope.message(), packet);
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(
-          "stage " + (index + 1) + " got from host " + host + " " + e.getMessage(), e);
+          "stage " + index + " got from host " + host + " " + e.getMessage(), e);
     } finally {
       if (!kept) {
         packet.close();
