@@ -128,7 +128,7 @@ public final class VirtualChain implements ChainLink {
 
   /** Loses a stage, so that the driver fails when it next waits. */
   public void kill(int stage) {
-    lost = "stage " + (stage + 1) + " (" + plan.stages().get(stage).layers() + ") was killed";
+    lost = "stage " + stage + " (" + plan.stages().get(stage).layers() + ") was killed";
   }
 
   /** The number of payloads that have not been closed. */

@@ -120,6 +120,6 @@ class VirtualChainTest {
   void aKilledStageShouldEndTheChain() {
     assertThatThrownBy(() -> step(2, 1, false, INSTANT, chain -> chain.kill(1)))
         .isInstanceOf(ChainLostException.class)
-        .hasMessageContaining("stage 2");
+        .hasMessageContaining("stage 1");
   }
 }

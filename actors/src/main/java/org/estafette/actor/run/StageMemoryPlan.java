@@ -145,11 +145,7 @@ final class StageMemoryPlan {
       items.addAll(
           costs
               .footprint(
-                  "stage " + (stage + 1),
-                  share.layers(),
-                  stage,
-                  length,
-                  recompute || share.recompute())
+                  "stage " + stage, share.layers(), stage, length, recompute || share.recompute())
               .items());
     }
     return MemoryPlan.inJvms(new Footprint(items), chains);

@@ -68,7 +68,7 @@ class StageMemoryPlanTest {
         TrainingParts server = placed(gpt("stages.count", "4"), 0, true, PLENTY);
         TrainingParts usual = placed(gpt(), 1, true, PLENTY)) {
       assertThat(alone.localStages().orElseThrow().hosts()).isEqualTo(4);
-      assertThat(alone.memory().orElseThrow().lines()).anyMatch(l -> l.contains("stage 4"));
+      assertThat(alone.memory().orElseThrow().lines()).anyMatch(l -> l.contains("stage 3"));
       assertThat(open.localStages().orElseThrow().hosts()).isEqualTo(1);
       assertThat(server.localStages().orElseThrow().hosts()).isZero();
       assertThat(server.memory().orElseThrow().lines()).noneMatch(l -> l.contains("stage"));

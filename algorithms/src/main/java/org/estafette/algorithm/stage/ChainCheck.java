@@ -68,7 +68,7 @@ public final class ChainCheck {
           moved = true;
         }
         if (walk.fault != null) {
-          return Optional.of(walk.fault + " at stage " + (s + 1) + " of " + walks.size());
+          return Optional.of(walk.fault + " at stage " + s + " in a chain of " + walks.size());
         }
       }
     }

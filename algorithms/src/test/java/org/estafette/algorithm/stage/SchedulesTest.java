@@ -267,7 +267,7 @@ class SchedulesTest {
     assertThat(ChainCheck.refusal(new Own(middle, middle), plan).orElseThrow())
         .endsWith("wait for each other for ever");
     assertThat(ChainCheck.refusal(new Own(_ -> 0, Schedule.Position::later), plan).orElseThrow())
-        .contains("gives F1", "stage 1 of 3");
+        .contains("gives F1", "stage 0 in a chain of 3");
     assertThat(ChainCheck.refusal(new Own(_ -> 1, _ -> 1), plan).orElseThrow())
         .contains("the last stage");
     assertThat(ChainCheck.refusal(new Own(_ -> 0, _ -> 0), plan)).isEmpty();

@@ -37,7 +37,7 @@ class StageMessagesTest {
   private void assertRefused(int host, Message message, int elements, String reason) {
     assertThatThrownBy(() -> middle.receive(host, packet(plan.id(), 9, message, elements)))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageStartingWith("stage 2 got from host " + host)
+        .hasMessageStartingWith("stage 1 got from host " + host)
         .hasMessageContaining(reason);
   }
 
