@@ -76,10 +76,7 @@ final class TuningRules {
                   + " the steps"),
           keep(
               "inner.optimizer",
-              run ->
-                  resets(run)
-                      && run.values().get(LocalStepsSection.COUNT)
-                          < run.values().get(Muon.Provider.PERIOD.under("inner")),
+              TuningRules::resetsTooOftenForMuon,
               "Muon needs rounds of inner.period steps if its state is reset"),
           choose("inner.optimizer", "muon", run -> true, "needs at most half of AdamW's steps"),
           new TuningRule(
@@ -194,7 +191,14 @@ final class TuningRules {
 
   private static final List<TuningRule> STAGES =
       List.of(
-          OPTIMIZER_OF_SCHEDULE,
+          // It replaces only AdamW, which Muon beats by far more than stale gradients cost.
+          new TuningRule(
+              OPTIMIZER_OF_SCHEDULE.key(),
+              run ->
+                  OPTIMIZER_OF_SCHEDULE.applies().test(run)
+                      && (run.meantForDefault("inner.rate") || resetsTooOftenForMuon(run)),
+              OPTIMIZER_OF_SCHEDULE.value(),
+              OPTIMIZER_OF_SCHEDULE.reason()),
           choose(
               COUNT,
               8,
@@ -266,6 +270,12 @@ final class TuningRules {
 
   private static boolean resets(TuningDraft run) {
     return run.values().get(InnerSection.RESET);
+  }
+
+  private static boolean resetsTooOftenForMuon(TuningDraft run) {
+    return resets(run)
+        && run.values().get(LocalStepsSection.COUNT)
+            < run.values().get(Muon.Provider.PERIOD.under("inner"));
   }
 
   private static boolean tunesMuon(TuningDraft run) {

@@ -78,7 +78,7 @@ class StageRulesTest {
     RunConfig config = ConfigReader.read(null, set);
     RunConfig node = ConfigReader.parse(ConfigReader.renderForNodes(config), Map.of(), _ -> {});
     for (RunConfig run : List.of(config, node)) {
-      assertThat(run.inner().optimizer().name()).isEqualTo("nadam");
+      assertThat(run.inner().optimizer().name()).isEqualTo("muon");
       assertThat(run.localSteps().count()).isEqualTo(8);
       assertThat(run.exchange().overlap()).isEqualTo(ExchangeSection.Overlap.OFF);
     }
@@ -87,13 +87,17 @@ class StageRulesTest {
   }
 
   @Test
-  void stashingBringsNadamWithoutTuningTooUnlessAnOptimizerIsNamed() throws IOException {
+  void stashingBringsNadamInPlaceOfAdamWUnlessThatIsNamed() throws IOException {
     Path file =
         Files.writeString(
             dir.resolve("a.conf"), "estafette.stages { count = 2, schedule = stash }");
     assertThat(optimizer(file, Map.of())).isEqualTo("nadam");
     assertThat(optimizer(file, Map.of("inner.optimizer", "adamw"))).isEqualTo("adamw");
     assertThat(optimizer(file, Map.of("stages.count", "1"))).isEqualTo("adamw");
+    assertThat(optimizer(file, Map.of("tuning", "on"))).isEqualTo("muon");
+    Map<String, String> rate =
+        Map.of("stages.count", "2", "stages.schedule", "stash", "inner.rate", "0.001");
+    assertThat(ConfigReader.read(null, rate).inner().optimizer().name()).isEqualTo("nadam");
   }
 
   private static String optimizer(Path file, Map<String, String> settings) {

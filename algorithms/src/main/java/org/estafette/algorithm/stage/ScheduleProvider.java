@@ -24,7 +24,7 @@ public interface ScheduleProvider extends MethodProvider {
    */
   Schedule create(OptionValues options);
 
-  /** The name of the inner optimizer for runs that name none; empty for the usual one. */
+  /** The name of the inner optimizer in place of AdamW, for runs that name none; may be empty. */
   default Optional<String> optimizer() {
     return Optional.empty();
   }
