@@ -119,7 +119,10 @@ public final class PipelineTimes {
             Claim.of(
                 "a stage that is slow at times costs DSP less than 10 % with queues of 4, and more"
                     + " with queues of 1",
-                four < 10 && one > four, "%.1f %% with 4, %.1f %% with 1", four, one)),
+                four < 10 && one > four,
+                "%.1f %% with 4, %.1f %% with 1; it is any of the stages, at random",
+                four,
+                one)),
         List.of(times, queues),
         List.of());
   }

@@ -57,6 +57,7 @@ public final class Experiments {
                       + " problem.",
                   OptimizerClaims.class)),
           new Entry(new Regions()),
+          onText(Stages::new),
           onText(text -> speedup(text, 2)),
           onText(Experiments::largeSpeedup),
           onText(text -> new Compression(text, false)),

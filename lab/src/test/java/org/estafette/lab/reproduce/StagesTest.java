@@ -1,0 +1,35 @@
+package org.estafette.lab.reproduce;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import org.estafette.actor.run.TinyRuns;
+import org.estafette.device.Devices;
+import org.estafette.lab.experiment.ExperimentResult.Claim;
+import org.estafette.lab.experiment.PipelineTimes;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The claims about stages that take only seconds to check. */
+class StagesTest {
+  private static void allHold(List<Claim> claims) {
+    assertThat(claims)
+        .isNotEmpty()
+        .allSatisfy(c -> assertThat(c.holds()).as(c.text() + ": " + c.measured()).isTrue());
+  }
+
+  @Test
+  void schedulesShouldTakeThePublishedTimes() {
+    allHold(new PipelineTimes(Devices.open("cpu"), 0).run().claims());
+  }
+
+  @Test
+  void aFlushedChainShouldHaveTheLossesOfOneMachine(@TempDir Path dir) throws Exception {
+    try (ExecutorService pool = Executors.newSingleThreadExecutor()) {
+      allHold(List.of(new Stages(TinyRuns.text(dir).toString()).exactness(pool, 1)));
+    }
+  }
+}
