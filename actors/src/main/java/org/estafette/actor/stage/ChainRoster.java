@@ -214,7 +214,7 @@ final class ChainRoster {
             .toList();
     return "waiting for a machine with "
         + NumberFormats.bytes(placement.missing(largest))
-        + " for its stage: the layers do not fit on "
+        + " for layers, beside its JVM: they do not fit on "
         + (exact && free.size() > wanted.count() ? wanted.count() + " of " : "")
         + (free.size() == 1 ? "the one that is here" : "the " + free.size() + " that are here");
   }
