@@ -203,6 +203,48 @@ final class FailoverTest {
   }
 
   @Test
+  void shouldFormTheChainAgainAtTheStandby() throws Exception {
+    long run = System.nanoTime();
+    String[] settings = {
+      "tokens", "100000000",
+      "workers.count", "1",
+      "workers.timeout", "10m",
+      "stages.count", "2",
+      "model.gpt.layers", "2",
+      "management.enabled", "false",
+    };
+    try (TrainingParts first = parts(settings);
+        TrainingParts second = parts(settings);
+        SharedDriver driver =
+            SharedDriver.launch(
+                ChannelSettings.driver(first.config(), run, "test-" + Long.toHexString(run)));
+        Node launcher = LauncherRole.start(first.config());
+        Node former = host(first, run, launcher, driver, "server-0")) {
+      await().atMost(TIMEOUT).until(() -> takenOver(former).isDone());
+      try (Node one = stage(launcher, "one");
+          Node other = stage(launcher, "other");
+          Node standby = host(second, run, launcher, driver, "server-1")) {
+        RunMonitor before = takenOver(former).get().monitor();
+        await().atMost(TIMEOUT).until(() -> before.now().version() > 0 && standby.isMember());
+        former.close();
+        await().atMost(TIMEOUT).until(() -> takenOver(standby).isDone());
+        StandbyRole.TakenOver after = takenOver(standby).get();
+        await().atMost(TIMEOUT).until(() -> after.view().status().pushes().accepted() > 1);
+        assertThat(after.view().status().stages()).hasSize(2);
+        standby.stop("enough");
+        assertThat(one.result().get(40, TimeUnit.SECONDS).reason()).isEqualTo("enough");
+        assertThat(other.result().get(40, TimeUnit.SECONDS).reason()).isEqualTo("enough");
+      }
+    }
+  }
+
+  private static Node stage(Node launcher, String key) {
+    Map<String, String> own = Map.of("akka.loglevel", "WARNING", "management.enabled", "false");
+    return WorkerRole.start(
+        new WorkerRole.Plan(launcher.address(), "127.0.0.1", 0, key, 0, 0, own, notice -> {}));
+  }
+
+  @Test
   void shouldFailOverToTheStandbyAndKeepTheWorker() throws Exception {
     long run = System.nanoTime();
     String[] settings = {
