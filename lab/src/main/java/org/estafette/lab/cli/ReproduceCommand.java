@@ -57,7 +57,7 @@ public final class ReproduceCommand implements Callable<Integer>, CommandProvide
       paramLabel = "PATH",
       description =
           "For relay-cifar: the folder of CIFAR-10's binary version. Default: generated images. For"
-              + " speedup, compression and stages: a text. Default: the JDK's sources.")
+              + " speedup, compression, stages and paths: a text. Default: the JDK's sources.")
   @Nullable Path data;
 
   @Option(

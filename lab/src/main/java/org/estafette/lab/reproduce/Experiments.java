@@ -58,6 +58,7 @@ public final class Experiments {
                   OptimizerClaims.class)),
           new Entry(new Regions()),
           onText(Stages::new),
+          onText(PathComparison::new),
           onText(text -> speedup(text, 2)),
           onText(Experiments::largeSpeedup),
           onText(text -> new Compression(text, false)),
