@@ -191,7 +191,9 @@ class Network:
         for jdks in filter(Path.exists, [Path.home() / ".sdkman", Path.home() / ".jdks"]):
             (disk / "home" / jdks.name).symlink_to(jdks)
         boot = ["unshare", "--mount", "--uts", "sh", "-c", _BOOT, "sh", str(disk)]
-        holder = self._start_helper([*own.prefix(), *boot], disk)
+        # `ip netns exec` hides the control groups, from which a program learns its limit.
+        enter = ["nsenter", f"--net=/run/netns/{own.name}"] if memory else own.prefix()
+        holder = self._start_helper([*enter, *boot], disk)
         if memory:
             self._limits.append(MemoryLimit(memory))
         prefix = [
