@@ -45,16 +45,14 @@ public record SimulatedStagesSection(
 
   static SimulatedStagesSection read(
       SectionReader v, int workers, double bandwidth, double latency) {
-    int stages = StagesSection.count(v);
-    if (stages < 2) {
-      return new SimulatedStagesSection(0, List.of(), List.of(), List.of());
-    }
+    int count = StagesSection.count(v);
+    int stages = count > 1 ? count : 0;
     int chains = v.get(CHAINS).orElse(workers);
-    if (chains > workers) {
+    if (stages > 0 && chains > workers) {
       throw v.invalid(CHAINS, "at most workers.count = " + workers);
     }
     return new SimulatedStagesSection(
-        chains,
+        stages > 0 ? chains : 0,
         each(v, SPEEDS, stages, 1),
         each(v, BANDWIDTHS, stages, bandwidth),
         each(v, LATENCIES, stages, latency));
@@ -63,7 +61,7 @@ public record SimulatedStagesSection(
   private static List<Double> each(
       SectionReader v, Option<List<Double>> option, int stages, double usual) {
     List<Double> given = v.get(option);
-    if (!given.isEmpty() && given.size() != stages) {
+    if (stages > 0 && !given.isEmpty() && given.size() != stages) {
       throw v.invalid(option, "one for each of the " + stages + " stages, or none");
     }
     return given.isEmpty() ? Collections.nCopies(stages, usual) : given;

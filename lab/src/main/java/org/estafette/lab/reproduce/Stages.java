@@ -116,7 +116,11 @@ final class Stages implements Experiment {
     return new ExperimentResult(claims, tables, List.of(curves));
   }
 
-  /** Every step is a round, so that its loss is reported. */
+  /**
+   * Every step is a round, so that its loss is reported. At the usual rate a run this short may
+   * have spikes, after which even one machine is 1e-4 from itself if it adds its gradients in
+   * another order.
+   */
   Claim exactness(ExecutorService pool, long seed) {
     List<Future<VirtualRun>> started =
         IntStream.of(1, STAGES)
@@ -126,6 +130,8 @@ final class Stages implements Experiment {
                     Integer.toString(stages),
                     OPTIMIZER,
                     "adamw",
+                    "inner.rate",
+                    "0.001",
                     "local-steps.count",
                     "1",
                     "evaluation.every",
