@@ -146,7 +146,7 @@ final class StageThread extends Thread {
         return false;
       }
       faults.stretch(began, () -> abandoned(current));
-      tokens.addAndGet(done.kind() == Operation.Kind.FORWARD ? 0 : done.tokens());
+      tokens.addAndGet(done.kind() == Operation.Kind.FORWARD ? 0 : done.unpadded());
       return true;
     } catch (CancellationException e) {
       closeStage();

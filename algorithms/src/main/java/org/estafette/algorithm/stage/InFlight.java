@@ -136,7 +136,9 @@ final class InFlight {
       }
       backward++;
     }
-    return kind == null ? null : new Operation(kind, number, slot.tokens.tokens());
+    return kind == null
+        ? null
+        : new Operation(kind, number, slot.tokens.tokens(), slot.tokens.unpadded());
   }
 
   private void forward(long number, Slot slot, Boundary to, Post post) {

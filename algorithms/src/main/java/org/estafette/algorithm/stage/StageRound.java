@@ -131,7 +131,7 @@ final class StageRound implements AutoCloseable {
         }
         nextStep(shape);
         if (update == Update.TAKEN) {
-          return new Operation(Operation.Kind.STEP, step - 1, 0);
+          return new Operation(Operation.Kind.STEP, step - 1, 0, 0);
         }
       } else if (stopped && batchOf(pass) >= batches.received()) {
         waiting = null;
@@ -232,7 +232,7 @@ final class StageRound implements AutoCloseable {
     boolean finite = work.endRound();
     List<Double> numbers = Arrays.stream(work.numbers()).boxed().toList();
     post.send(PacketSender.COORDINATOR, new Message.Done(share, finite, numbers));
-    return new Operation(Operation.Kind.END, 0, 0);
+    return new Operation(Operation.Kind.END, 0, 0, 0);
   }
 
   @Override

@@ -78,6 +78,17 @@ class SchedulesTest {
         .isLessThan(1e-5);
   }
 
+  @Test
+  void aStageCountsTheTokensThatTheRunCounts() {
+    run.packs = true;
+    long tokens = run.chain(2, schedule("flush")).train(order(5, 0), NEVER).tokens();
+
+    List<Operation> passes = run.links.getFirst().operations.getLast();
+    assertThat(passes.stream().mapToLong(Operation::unpadded).sum())
+        .isEqualTo(tokens)
+        .isLessThan(passes.stream().mapToLong(Operation::tokens).sum());
+  }
+
   @ParameterizedTest
   @MethodSource(ALL)
   void theOrderOfDeliveryChangesNoBit(String schedule) {
