@@ -60,6 +60,9 @@ final class SimulateCommand implements Callable<Integer> {
       if (parts.config().paths().servers() > 0) {
         out.println("  caution   no effect in this run: paths.servers (needs `estafette train`)");
       }
+      if (parts.config().stages().fixed()) {
+        parts.stages().orElseThrow().caution().ifPresent(line -> out.println("  " + line));
+      }
       parts.threads().divide(0); // The workers take turns.
       RunFolder folder = run.with(parts).begin();
       try {

@@ -74,7 +74,7 @@ public final class ConfiguredStages {
   }
 
   /** A line for users if a step has too few micro-batches to keep the stages busy. */
-  Optional<String> caution() {
+  public Optional<String> caution() {
     int stages = Math.max(2, config.stages().count());
     return schedule().weights() == Schedule.Weights.UNCHANGED
         ? microBatches(stages).caution(config, stages)
