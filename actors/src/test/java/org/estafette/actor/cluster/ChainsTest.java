@@ -33,6 +33,7 @@ import org.estafette.actor.run.Placement;
 import org.estafette.actor.run.TinyRuns;
 import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.run.WorkerChoice;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -60,6 +61,7 @@ final class ChainsTest {
   }
 
   @ParameterizedTest
+  @Tag("nightly") // SimulatedChainsTest and ChainTrainerTest combine them too.
   @ValueSource(
       strings = {
         "strategy sync workers.count 2 exchange.codec 8-bit",
@@ -74,8 +76,8 @@ final class ChainsTest {
   }
 
   @Test
-  void shouldPauseAndSurviveTheFaultsOfItsStages() throws Exception {
-    try (Run run = new Run(true, "faults.enabled", "true", "workers.timeout", "4s")) {
+  void shouldPauseAndSurviveTheDeathOfAStage() throws Exception {
+    try (Run run = new Run(true, "faults.enabled", "true")) {
       run.awaitRounds();
       until(() -> run.stages().stream().allMatch(s -> s.busy() != null && s.busy() > 0));
       done(run.coordinator.control().pause("test"));
@@ -84,11 +86,20 @@ final class ChainsTest {
       run.awaitRounds();
 
       run.fault("kind = slow, who = worker-0, stage = 0, factor = 3, seconds = 0.2");
-      run.fault("kind = kill, who = worker-0, stage = 1");
+      run.fault("kind = kill, who = worker-0, stage = 1, downtime = 0.5");
       until(() -> run.losses().size() == 1);
       assertThat(run.losses().getFirst().reason()).matches("stage 1 .* killed by a fault.*");
       assertThat(run.losses().getFirst().stepsLost()).isPositive();
       run.awaitStages(2);
+      run.stop();
+    }
+  }
+
+  @Test
+  @Tag("nightly") // It waits for timeouts; ChainRosterTest covers the decisions.
+  void shouldGoOnWithoutAStageThatIsSilentOrGoneForGood() throws Exception {
+    try (Run run = new Run(true, "faults.enabled", "true", "workers.timeout", "4s")) {
+      run.awaitRounds();
 
       // The other stage takes all layers, and gives some back when this one answers again.
       run.fault("kind = freeze, who = worker-0, stage = 0, seconds = 8");

@@ -25,6 +25,7 @@ import org.estafette.memory.Lease;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -99,6 +100,7 @@ final class HostsTest {
   }
 
   @Test
+  @Tag("nightly") // It needs a second cluster; PacketPortTest covers bad networks.
   void packetsShouldArriveOnceAndInOrderWhateverAFaultPlanDoes() throws Exception {
     try (HostCluster faulty = new HostCluster(true)) {
       Node far = faulty.member();
