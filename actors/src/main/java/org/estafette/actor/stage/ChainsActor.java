@@ -50,7 +50,7 @@ final class ChainsActor extends AbstractBehavior<ChainsActor.Message> {
 
   private static final double QUEUED_BYTES = 8 << 20;
 
-  /** After this many workers in a row have failed, another would too. */
+  /** After this many chains in a row have failed, another would too. */
   private static final int MAX_FAILURES = 3;
 
   /** A chain whose packets were wrong may well fail again, and must not do so in a tight loop. */
@@ -183,6 +183,12 @@ final class ChainsActor extends AbstractBehavior<ChainsActor.Message> {
     setup.fail().accept("no chain can train: " + why);
   }
 
+  private void failed(String why) {
+    if (++failures == MAX_FAILURES) {
+      fail(why);
+    }
+  }
+
   private void handle(Message message) {
     switch (message) {
       case Joined m -> joined(pool.add(m.host()));
@@ -259,8 +265,10 @@ final class ChainsActor extends AbstractBehavior<ChainsActor.Message> {
     } else if (m.signal() instanceof Signal.Broken b
         && chain != null
         && b.chain() == chain.plan.id()) {
-      lose(chain, chain.describe(host) + " cannot go on: " + b.why());
+      String why = chain.describe(host) + " cannot go on: " + b.why();
+      lose(chain, why);
       chain.planned = false;
+      failed(why);
     }
   }
 
@@ -443,8 +451,8 @@ final class ChainsActor extends AbstractBehavior<ChainsActor.Message> {
     if (ended instanceof ChildFailed failed) {
       OptionalDouble killed = WorkerSpawner.downtime(failed.cause());
       downtime = killed.orElse(0);
-      if (killed.isEmpty() && ++failures == MAX_FAILURES) {
-        fail(String.valueOf(failed.cause().getMessage()));
+      if (killed.isEmpty()) {
+        failed(String.valueOf(failed.cause().getMessage()));
       }
     }
     if (over || downtime == 0) {
