@@ -76,22 +76,18 @@ final class ModuleProcessesTest {
     Predicate<String> before = line -> !line.contains(text);
     await()
         .atMost(Duration.ofSeconds(150))
-        .ignoreExceptions()
-        .until(() -> {
-          List<String> lines = Files.readAllLines(metrics);
-          return !lines.stream().allMatch(before)
-              && lines.reversed().stream()
-                      .takeWhile(before)
-                      .filter(l -> l.contains("\"push\""))
-                      .count()
-                  > 2;
+        .pollInterval(Duration.ofMillis(500))
+        .untilAsserted(() -> {
+          List<String> lines = Files.exists(metrics) ? Files.readAllLines(metrics) : List.of();
+          long pushes = lines.stream().allMatch(before) ? 0 : lines.reversed().stream().takeWhile(before).filter(l -> l.contains("\"push\"")).count();
+          assertThat(pushes).as("pushes after \"%s\" in:%n%s", text, programs.output("train")).isGreaterThan(2);
         });
   }
 
   /** Saves a checkpoint, lets the run go past it, and returns its version. */
   private long save() throws IOException {
     awaitPushesAfter("holds 0-1, 1-1");
-    await()
+    await().atMost(Duration.ofSeconds(150))
         .until(
             () -> InProcessCli.call("checkpoint", "now", "--run", run().toString()).status() == 0);
     awaitPushesAfter("is saved in");

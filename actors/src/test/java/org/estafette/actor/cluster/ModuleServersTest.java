@@ -170,7 +170,7 @@ class ModuleServersTest {
 
   @Test
   void shouldRefuseAServerForARunThatHasNone() throws Exception {
-    try (InvitingRun run = inviting()) {
+    try (InvitingRun run = new InvitingRun(dir, 0, _ -> {})) {
       InvitingRun.Guest guest = run.joinWithModules("a");
 
       assertThatThrownBy(() -> guest.node().result().get(60, TimeUnit.SECONDS))
