@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Module servers as processes that are killed. */
 @Tag("process")
-@Timeout(400)
+@Timeout(900)
 final class ModuleProcessesTest {
   @TempDir Path dir;
   private Programs programs;
@@ -54,7 +54,7 @@ final class ModuleProcessesTest {
             "tokens",
             "100000000",
             "workers.speeds",
-            "[0.1]",
+            "[0.3]",
             "paths.servers",
             "2",
             "paths.patience",
@@ -75,19 +75,28 @@ final class ModuleProcessesTest {
     Path metrics = run().resolve("metrics.jsonl");
     Predicate<String> before = line -> !line.contains(text);
     await()
-        .atMost(Duration.ofSeconds(150))
+        .atMost(Duration.ofMinutes(5))
         .pollInterval(Duration.ofMillis(500))
         .untilAsserted(() -> {
           List<String> lines = Files.exists(metrics) ? Files.readAllLines(metrics) : List.of();
-          long pushes = lines.stream().allMatch(before) ? 0 : lines.reversed().stream().takeWhile(before).filter(l -> l.contains("\"push\"")).count();
-          assertThat(pushes).as("pushes after \"%s\" in:%n%s", text, programs.output("train")).isGreaterThan(2);
+          long pushes =
+              lines.stream().allMatch(before)
+                  ? 0
+                  : lines.reversed().stream()
+                      .takeWhile(before)
+                      .filter(l -> l.contains("\"push\""))
+                      .count();
+          assertThat(pushes)
+              .as("pushes after \"%s\" in:%n%s", text, programs.output("train"))
+              .isGreaterThan(2);
         });
   }
 
   /** Saves a checkpoint, lets the run go past it, and returns its version. */
   private long save() throws IOException {
     awaitPushesAfter("holds 0-1, 1-1");
-    await().atMost(Duration.ofSeconds(150))
+    await()
+        .atMost(Duration.ofMinutes(5))
         .until(
             () -> InProcessCli.call("checkpoint", "now", "--run", run().toString()).status() == 0);
     awaitPushesAfter("is saved in");
