@@ -21,9 +21,9 @@ import org.estafette.format.safetensors.SafetensorsWriter;
 import org.estafette.format.safetensors.StoredTensor;
 import org.estafette.format.safetensors.WeightFiles;
 import org.estafette.memory.FlatVector;
-import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
-import org.estafette.memory.Pages;
+import org.estafette.memory.Lease;
+import org.estafette.memory.Precision;
 
 /**
  * The modules in a checkpoint of a model with paths. {@code paths.json} describes them, and each
@@ -72,14 +72,16 @@ public final class ModuleFiles {
     PathShape shape = modules.plan().shape();
     for (int module = 0; module < shape.modules(); module++) {
       Layout layout = modules.plan().module(module);
-      FlatVector values = Float32Vector.allocate(layout.length());
-      for (String vector : modules.vectors()) {
-        modules.read(module, vector, values);
-        String file = fileName(shape, module, vector);
-        CheckpointStore.requireFinite(checkpoint, new Checkpoint.NamedVector(file, layout, values));
-        out.tensors(file, new SafetensorsWriter().add(layout, values, checkpoint.modelNames()));
+      try (Lease lease = modules.plan().lease(shape.level(module), Precision.FLOAT32)) {
+        FlatVector values = lease.vector();
+        for (String vector : modules.vectors()) {
+          modules.read(module, vector, values);
+          String file = fileName(shape, module, vector);
+          CheckpointStore.requireFinite(
+              checkpoint, new Checkpoint.NamedVector(file, layout, values));
+          out.tensors(file, new SafetensorsWriter().add(layout, values, checkpoint.modelNames()));
+        }
       }
-      Pages.release(values);
     }
     out.json(
         INDEX,

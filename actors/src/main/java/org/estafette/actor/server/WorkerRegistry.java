@@ -24,8 +24,11 @@ final class WorkerRegistry {
   /** Upper bound on the incarnations that one server assigns to a slot. */
   private static final int PER_EPOCH = 1000;
 
-  /** Keys of workers in this process, in processes of their own, and of chains. */
-  private static final Pattern STARTED = Pattern.compile("(?:local|process|chain)-(\\d{1,5})");
+  /**
+   * Keys of workers in this process, in processes of their own, of chains and of module servers.
+   */
+  private static final Pattern STARTED =
+      Pattern.compile("(?:local|process|chain|modules)-(\\d{1,5})");
 
   private final Map<String, Integer> slots = new HashMap<>();
   private final BitSet taken = new BitSet();

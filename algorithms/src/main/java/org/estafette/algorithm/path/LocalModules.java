@@ -1,6 +1,8 @@
 package org.estafette.algorithm.path;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +23,9 @@ public final class LocalModules implements ModuleStore {
   private final IntFunction<OuterOptimizer> optimizers;
   private final Map<Integer, Held> modules = new HashMap<>();
   private final List<Kept> snapshots = new ArrayList<>();
+
+  /** The copies of closed snapshots, by length. New ones would wait for the garbage collector. */
+  private final Map<Long, Deque<FlatVector>> spare = new HashMap<>();
 
   private record Held(FlatVector parameters, OuterOptimizer outer) {
     FlatVector vector(String name) {
@@ -88,6 +93,10 @@ public final class LocalModules implements ModuleStore {
     modules.clear();
   }
 
+  private Deque<FlatVector> spare(long length) {
+    return spare.computeIfAbsent(length, _ -> new ArrayDeque<>());
+  }
+
   private Held held(int module) {
     Held held = modules.get(module);
     if (held == null) {
@@ -118,7 +127,9 @@ public final class LocalModules implements ModuleStore {
     List<FlatVector> copyOf(Held held) {
       List<FlatVector> vectors = new ArrayList<>();
       for (String name : names) {
-        vectors.add(precision.zeros(held.parameters().length()));
+        long length = held.parameters().length();
+        Deque<FlatVector> free = spare(length);
+        vectors.add(free.isEmpty() ? precision.zeros(length) : free.pop());
         vectors.getLast().copyFrom(held.vector(name));
       }
       return vectors;
@@ -140,7 +151,10 @@ public final class LocalModules implements ModuleStore {
     public void close() {
       synchronized (LocalModules.this) {
         snapshots.remove(this);
-        copies.values().forEach(vectors -> vectors.forEach(Pages::release));
+        for (FlatVector copy : copies.values().stream().flatMap(List::stream).toList()) {
+          Pages.release(copy);
+          spare(copy.length()).push(copy);
+        }
         copies.clear();
       }
     }

@@ -2,7 +2,7 @@ package org.estafette.algorithm.path;
 
 import java.util.List;
 import org.estafette.memory.FlatVector;
-import org.estafette.memory.Pages;
+import org.estafette.memory.Lease;
 
 /**
  * All modules of a model at one moment, to be read one by one: those of a running server, of a
@@ -34,10 +34,10 @@ public interface Modules extends AutoCloseable {
   /** Assembles the parameters of a path. */
   default void readPath(int path, FlatVector into) {
     for (int level = 0; level < plan().shape().levels(); level++) {
-      FlatVector module = into.precision().zeros(plan().level(level).length());
-      read(plan().shape().module(path, level), ModuleStore.PARAMETERS, module);
-      plan().insert(level, module, into);
-      Pages.release(module);
+      try (Lease module = plan().lease(level, into.precision())) {
+        read(plan().shape().module(path, level), ModuleStore.PARAMETERS, module.vector());
+        plan().insert(level, module.vector(), into);
+      }
     }
   }
 

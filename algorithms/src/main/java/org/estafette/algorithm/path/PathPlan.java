@@ -2,7 +2,9 @@ package org.estafette.algorithm.path;
 
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.ToIntFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -11,7 +13,10 @@ import org.estafette.algorithm.model.LayerRange;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
+import org.estafette.memory.Lease;
+import org.estafette.memory.Precision;
 import org.estafette.memory.TensorSpec;
+import org.estafette.memory.VectorPool;
 
 /**
  * Which of a path's tensors belong to which level. All modules of a level have that level's layout.
@@ -23,6 +28,7 @@ public final class PathPlan {
   private final PathShape shape;
   private final Layout path;
   private final List<Layout> levels = new ArrayList<>();
+  private final Map<Precision, List<VectorPool>> scratch = new EnumMap<>(Precision.class);
 
   /**
    * @param path the tensors of one path, which is an ordinary model
@@ -98,6 +104,19 @@ public final class PathPlan {
   /** The tensors of each module of a level, under the names that they have in a path. */
   public Layout level(int level) {
     return levels.get(level);
+  }
+
+  /**
+   * A vector for a module of that level, whose values are undefined. New ones would pile up until
+   * the next garbage collection, to the size of all modules.
+   */
+  public synchronized Lease lease(int level, Precision precision) {
+    return scratch
+        .computeIfAbsent(
+            precision,
+            p -> levels.stream().map(l -> VectorPool.unbounded("modules", p, l.length())).toList())
+        .get(level)
+        .lease();
   }
 
   /** The tensors of a module. */
