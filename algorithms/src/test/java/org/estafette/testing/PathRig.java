@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.estafette.algorithm.Event;
@@ -61,6 +62,7 @@ public final class PathRig implements AutoCloseable {
     public int turn = 50;
     public double initial;
     public double weight = ServerPlan.BY_SPEED;
+    public UnaryOperator<ModuleStore> store = UnaryOperator.identity();
     private final List<Long> sizes;
     private final PathPlan plan;
 
@@ -113,7 +115,9 @@ public final class PathRig implements AutoCloseable {
       return new PathModel(
           plan,
           Precision.FLOAT64,
-          new LocalModules(plan, Precision.FLOAT64, module -> outer(plan.module(module).length())),
+          store.apply(
+              new LocalModules(
+                  plan, Precision.FLOAT64, module -> outer(plan.module(module).length()))),
           outer(1).vectors().keySet(),
           new PathModel.Rules(sizes, rescaled, turn, bySize));
     }

@@ -13,6 +13,7 @@ import org.estafette.algorithm.Pull;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.codec.EncodedVector;
 import org.estafette.algorithm.outer.OuterOptimizer;
+import org.estafette.algorithm.path.ModulesLostException;
 import org.estafette.algorithm.path.PathModel;
 import org.estafette.algorithm.path.PathShape;
 import org.estafette.memory.FlatVector;
@@ -174,7 +175,13 @@ public final class ParameterServer extends AbstractServer {
       PseudoGradient push = admitted.get(j);
       KnownWorkers.Member member = knownWorkers.find(push.header().sender());
       if (paths != null) {
-        weights[j] = applyToModules(paths, push, Objects.requireNonNull(member), weights[j]);
+        try {
+          weights[j] = applyToModules(paths, push, Objects.requireNonNull(member), weights[j]);
+        } catch (ModulesLostException e) {
+          // The run goes on with another server, and needs these buffers to receive pushes.
+          admitted.subList(j, n).forEach(PseudoGradient::discard);
+          throw e;
+        }
       }
       long staleness = version - push.header().version();
       version++;

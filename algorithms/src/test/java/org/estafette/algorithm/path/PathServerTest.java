@@ -13,6 +13,7 @@ import org.estafette.algorithm.GlobalModel;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.outer.Rules;
 import org.estafette.algorithm.server.Server;
+import org.estafette.memory.FlatVector;
 import org.estafette.testing.PathRig;
 import org.junit.jupiter.api.Test;
 
@@ -107,6 +108,42 @@ class PathServerTest {
       assertThat(modules).containsExactly(rounds.modules(), within(1e-12));
       assertThat(async.answer(5)).containsExactly(modules[0], modules[3]);
     }
+  }
+
+  @Test
+  void aPushShouldBeReleasedIfTheModulesAreLostWhileItIsApplied() {
+    PathRig.Setup setup = setup("2x2", 1L, 1L, 1L, 1L);
+    setup.store = LostAtFirstStep::new;
+    try (PathRig rounds = setup.synchronous(1);
+        PathRig async = setup.asynchronous(1)) {
+      assertThatThrownBy(() -> rounds.push(0, 1, 1)).isInstanceOf(ModulesLostException.class);
+      assertThatThrownBy(() -> async.push(0, 1, 1)).isInstanceOf(ModulesLostException.class);
+    }
+  }
+
+  private record LostAtFirstStep(ModuleStore store) implements ModuleStore {
+    @Override
+    public void write(int module, long version, String vector, FlatVector values) {
+      store.write(module, version, vector, values);
+    }
+
+    @Override
+    public void apply(int module, FlatVector delta, double weight) {
+      throw new ModulesLostException("its server is lost");
+    }
+
+    @Override
+    public void read(int module, String vector, FlatVector into) {
+      store.read(module, vector, into);
+    }
+
+    @Override
+    public Snapshot snapshot(List<String> vectors) {
+      return store.snapshot(vectors);
+    }
+
+    @Override
+    public void close() {}
   }
 
   @Test
