@@ -107,6 +107,15 @@ public final class EpochRules {
           "--resume with epochs = off: the run began by epochs (expected --epochs N or --tokens N"
               + " alone)");
     }
+    long size = before.data().size();
+    if (asksForEpochs(before, now)
+        && before.paths().enabled()
+        && size > 0
+        && !now.typed("tokens")) {
+      // A run with paths that began with epochs has turned them into tokens.
+      long tokens = (long) Math.ceil(now.epochs().of(size) * size);
+      return ConfigReader.with(now, Map.of("epochs", "off", "tokens", String.valueOf(tokens)));
+    }
     if (asksForEpochs(before, now)) {
       throw new ConfigException(
           "--resume with --epochs: the run began by tokens, so it has no record of the samples"

@@ -441,7 +441,18 @@ public final class StateCheckpoints {
               + " (expected the paths.modules that the run began with); to change them, start a new"
               + " run with --model");
     }
-    return paths == null ? null : ModuleFiles.of(checkpoint).modules(paths.plan(), model.names());
+    if (paths == null) {
+      return null;
+    }
+    ModuleFiles files = ModuleFiles.of(checkpoint);
+    Modules modules = files.modules(paths.plan(), model.names());
+    if (!files.router().encode().equals(paths.router().encode())) {
+      throw new CheckpointException(
+          checkpoint.path()
+              + " was trained with another router, so its paths would get other documents"
+              + " (expected the paths.router that the run began with)");
+    }
+    return modules;
   }
 
   /** The model parameters in a checkpoint of that model. */

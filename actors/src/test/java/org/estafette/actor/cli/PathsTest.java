@@ -161,6 +161,21 @@ class PathsTest {
         .contains("has paths, and the run has none");
   }
 
+  @Test
+  void aRunThatBeganWithEpochsShouldResumeWithMoreButNotWithAnotherRouter() throws IOException {
+    Path out = folder.resolve("epochs");
+    ok(start("train", out, "--paths 2x2 --workers 1 --epochs 0.02"));
+    long first = tokens(out);
+    ok(start("train", out, "--resume --epochs 0.04"));
+    assertThat(tokens(out)).isCloseTo(2 * first, within(32L));
+    String other = "--resume --epochs 0.06 --set paths.prefix=8 --set paths.router=\"\"";
+    assertThat(start("train", out, other).err()).contains("was trained with another router");
+  }
+
+  private static long tokens(Path of) throws IOException {
+    return ((Number) CheckpointLocator.open(of).attributes().get("tokens")).longValue();
+  }
+
   private static String router(Path of) throws IOException {
     return new ObjectMapper()
         .readTree(CheckpointLocator.open(of).file("paths.json"))
