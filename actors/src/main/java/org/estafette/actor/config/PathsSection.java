@@ -91,7 +91,8 @@ public record PathsSection(
     if (shape.isPresent() && !layers.isEmpty() && layers.size() != shape.get().levels()) {
       throw v.invalid(LAYERS, "a number for each level of paths.modules = " + shape.get());
     }
-    if (shape.isPresent() && v.get(SERVERS) > shape.get().modules()) {
+    int servers = v.get(SERVERS);
+    if (shape.isPresent() && servers > shape.get().modules()) {
       throw v.invalid(SERVERS, "at most one for each of the " + shape.get().modules() + " modules");
     }
     return new PathsSection(
@@ -101,7 +102,7 @@ public record PathsSection(
         v.get(TURN),
         v.get(RESCALE),
         v.get(ROUTER),
-        shape.isPresent() ? v.get(SERVERS) : 0,
+        shape.isPresent() ? servers : 0,
         v.get(PATIENCE));
   }
 
