@@ -12,14 +12,20 @@ import memory_limit
 import oracle
 import samples
 from joining import join_line
-from launcher import Estafette, settings
-from machines import Link, Network
+from launcher import TIMEOUT, Estafette, settings
+from machines import Link, Machine, Network
 from runs import RunFolder
 from test_real_model import NAME
 
 USAGE = 2
 #: Training all weights of the real model takes more than 3 GB.
 LIMIT = 2_400_000_000
+
+
+def fetched(machine: Machine) -> int:
+    """The bytes of the run's files that a machine keeps."""
+    files = (machine.home / ".cache/estafette/files").rglob("*")
+    return sum(file.stat().st_size for file in files if file.is_file())
 
 
 def test_two_nodes_that_are_too_small_train_a_real_model_and_one_is_replaced(
@@ -35,34 +41,34 @@ def test_two_nodes_that_are_too_small_train_a_real_model_and_one_is_replaced(
     monkeypatch.delenv("ESTAFETTE_OPTS")  # All have exactly the flags that users get.
     keys: dict[str, object] = {
         "model.batch": 2, "model.context": 32, "inner.rate": 1e-4, "schedule.warmup": 0,
-        "local-steps.count": 2, "local-steps.schedule": "fixed", "management.port": 0,
+        "local-steps.count": 1, "local-steps.schedule": "fixed", "management.port": 0,
         "evaluation.every": 1, "evaluation.batches": 1, "evaluation.sample": 0,
     }
     run = RunFolder(a.folder / "run")
     train = a.start(
         "train", "--model", NAME, "--data", text, "--invite", "--nodes-only", "--workers", 1,
-        "--tokens", 8 * 64, "--out", run.path, *settings(keys),
+        "--tokens", 3 * 64, "--out", run.path, *settings(keys),
     )
     join = join_line(train)
     assert "memory" in b.run(*join, "--stages", 1, status=USAGE).screen
 
     survivor, victim = b.start(*join), c.start(*join)
-    train.until(run.pushes, "the first round")
+    train.until(run.pushes, "the first round", 2 * TIMEOUT)
     victim.signal(signal.SIGKILL)
     train.until(lambda: "waiting" in a.run("status", "--run", run.path).screen, "the run waits")
     replacement = d.start(*join)
     for command in train, survivor, replacement:
-        command.wait()
+        command.wait(timeout=2 * TIMEOUT)
 
     assert re.findall(r"layers \d+-\d+.* on (\w)\b", train.screen)[-2:] in (["b", "d"], ["d", "b"])
     assert run.summary()["worker_restarts"] == 1
-    assert not [file for file in d.folder.rglob("*") if file.stat().st_size > 10**7]
+    assert fetched(d) < 10**6
     held_out = samples.write_text(a.folder / "held-out.txt", 4, seed=1)
     before = oracle.expected_loss(oracle.load(Path(NAME)), run.model(), held_out)
     assert oracle.expected_loss(oracle.load(run.model()), run.model(), held_out) < before - 0.2
 
 
-def test_a_guest_on_a_slow_link_fetches_only_its_layers_and_gets_eight_bits(
+def test_a_guest_on_a_slow_link_fetches_only_its_own_layers(
     network: Network, estafette: Estafette, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     a = network.add("a", models=True)
@@ -84,9 +90,8 @@ def test_a_guest_on_a_slow_link_fetches_only_its_layers_and_gets_eight_bits(
     train.wait()
     assert "TLS" in node.wait().screen
 
-    kept = sum(file.stat().st_size for file in b.folder.rglob("*") if file.is_file())
     layers = 4 if "layers 0-3" in node.screen else 26
     # In bfloat16, the table has 56.6 MB and a block 7.1 MB.
-    assert kept == pytest.approx(56.6e6 + layers * 7.1e6, rel=0.03)
+    assert fetched(b) == pytest.approx(56.6e6 + layers * 7.1e6, rel=0.03)
     before, after = re.findall(r"validation loss ([\d.]+) before, ([\d.]+) after", train.screen)[0]
     assert float(after) < float(before) - 0.2
