@@ -204,6 +204,8 @@ final class TuningRules {
               8,
               run -> hasStages(run) && workers(run) == 1,
               "a chain fills, drains and sends its parameters around once a round"),
+          // A stage has streams to its neighbours too, and little memory to spare.
+          choose("channel.term", "4MiB", TuningRules::hasStages, ""),
           keep("exchange.overlap", TuningRules::hasStages, ""));
 
   static final List<TuningRule> ALL =
