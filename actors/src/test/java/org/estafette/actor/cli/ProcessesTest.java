@@ -151,7 +151,7 @@ final class ProcessesTest {
       command.addAll(List.of("--set", setting));
     }
     Process p = start(command.toArray(String[]::new));
-    Duration timeout = Duration.ofSeconds(60);
+    Duration timeout = Duration.ofMinutes(4); // Stages measure their speed before they train.
     await().atMost(timeout).until(() -> pushes("worker-0") > 0);
     Set<Path> shared = Programs.shared(p);
     List<ProcessHandle> children = p.descendants().toList();
