@@ -44,37 +44,7 @@ public record WorkerSetup(
     NodeFacts facts,
     WorkerListener listener,
     Function<@Nullable PushEncoder, LocalTrainer> trainer) {
-  /** For a worker that holds the whole model. */
-  public WorkerSetup(
-      String key,
-      int index,
-      long run,
-      RunConfig config,
-      ConfiguredModel model,
-      ConfiguredTrainers trainers,
-      ConfiguredWorkers factory,
-      TensorPort port,
-      TrainingThreads threads,
-      int computeThreads,
-      NodeFacts facts,
-      WorkerListener listener) {
-    this(
-        key,
-        index,
-        run,
-        config,
-        model,
-        trainers,
-        factory,
-        port,
-        threads,
-        computeThreads,
-        facts,
-        listener,
-        encoder -> trainers.newLocalTrainer(index, encoder));
-  }
-
-  /** Takes from a node's parts those that a worker needs. */
+  /** Takes from a node's parts those that a worker with the whole model needs. */
   public WorkerSetup(
       String key,
       int index,
@@ -96,7 +66,8 @@ public record WorkerSetup(
         threads,
         parts.threads().each(),
         facts,
-        listener);
+        listener,
+        encoder -> parts.trainers().newLocalTrainer(index, encoder));
   }
 
   /** Makes the trainer on the worker's own thread, which keeps its share of the cores for good. */

@@ -16,6 +16,11 @@ import org.estafette.algorithm.method.OptionValues;
 public record Dsp(int queue) implements Schedule {
   @Override
   public int ahead(Position at) {
+    return ahead(queue, at);
+  }
+
+  /** How far a stage's forward passes are ahead with queues of that length. */
+  static int ahead(int queue, Position at) {
     return Math.max(1, 2 * queue) * at.later();
   }
 

@@ -17,7 +17,7 @@ import org.estafette.algorithm.method.OptionValues;
 public record Stash(int queue) implements Schedule {
   @Override
   public int ahead(Position at) {
-    return Math.max(1, 2 * queue) * at.later();
+    return Dsp.ahead(queue, at);
   }
 
   @Override
