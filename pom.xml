@@ -85,10 +85,12 @@
     <zstd.classifier>linux_amd64</zstd.classifier>
 
     <estafette.root>${maven.multiModuleProjectDirectory}</estafette.root>
-    <test.groups.excluded>nightly,acceptance</test.groups.excluded>
+    <!-- The later tiers; CONTRIBUTING.md says what each holds. -->
+    <test.groups.excluded>system,acceptance,nightly</test.groups.excluded>
+    <test.timeout>2m</test.timeout>
     <test.argLine/>
     <!-- For the JVMs that tests start: most end before the work of the optimising compiler pays. -->
-    <test.children>-XX:TieredStopAtLevel=1 ${test.startup}</test.children>
+    <test.children>-XX:TieredStopAtLevel=1</test.children>
     <!-- For the JVMs of tests: most code stays with the quick compiler, where type profiles only cost time. -->
     <test.jit>${test.startup} ${test.profiles} -XX:-DisplayVMOutput -XX:CompilerDirectivesFile=${estafette.root}/dev/test-jit.json</test.jit>
     <test.profiles>-XX:-C1ProfileCalls -XX:-C1ProfileCheckcasts -XX:TypeProfileLevel=0</test.profiles>
@@ -491,7 +493,7 @@
             <argLine>@${estafette.root}/conf/jvm.options -Djdk.incubator.vector.VECTOR_ACCESS_OOB_CHECK=2 -ea -Xmx2g -XX:+UseSerialGC -XX:ActiveProcessorCount=2 ${test.jit} ${test.argLine}</argLine>
             <excludedGroups>${test.groups.excluded}</excludedGroups>
             <forkCount>${test.forks}</forkCount>
-            <!-- The same on every file system. The slow packages (channel, cli, cluster) come first, so no JVM finishes late. -->
+            <!-- The same on every file system. -->
             <runOrder>alphabetical</runOrder>
             <environmentVariables>
               <ESTAFETTE_OPTS>${test.children}</ESTAFETTE_OPTS>
@@ -504,6 +506,9 @@
               <estafette.home>${estafette.root}</estafette.home>
               <java.awt.headless>true</java.awt.headless>
             </systemPropertyVariables>
+            <properties>
+              <configurationParameters>junit.jupiter.execution.timeout.default = ${test.timeout}</configurationParameters>
+            </properties>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
         </plugin>
@@ -641,6 +646,7 @@
               <goal>copy</goal>
             </goals>
             <configuration>
+              <skip>${format.skip}</skip>
               <outputDirectory>${project.build.directory}/format</outputDirectory>
               <artifactItems>
                 <artifactItem>
@@ -901,47 +907,6 @@
             </plugin>
           </plugins>
         </pluginManagement>
-      </build>
-    </profile>
-    <profile>
-      <!-- For ./estafette in a checkout: only what running needs. -->
-      <id>quick</id>
-      <build>
-        <directory>${project.basedir}/target/quick</directory>
-        <pluginManagement>
-          <plugins>
-            <plugin>
-              <groupId>org.apache.maven.plugins</groupId>
-              <artifactId>maven-compiler-plugin</artifactId>
-              <configuration>
-                <showWarnings>false</showWarnings>
-                <compilerArgs combine.self="override">
-                  <arg>-J-XX:TieredStopAtLevel=1</arg>
-                  <arg>-J-XX:+UseSerialGC</arg>
-                </compilerArgs>
-                <annotationProcessorPaths combine.self="override">
-                  <path>
-                    <groupId>com.google.auto.service</groupId>
-                    <artifactId>auto-service</artifactId>
-                    <version>${auto-service.version}</version>
-                  </path>
-                </annotationProcessorPaths>
-              </configuration>
-            </plugin>
-          </plugins>
-        </pluginManagement>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-dependency-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>formatter</id>
-                <phase>none</phase>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
       </build>
     </profile>
   </profiles>

@@ -40,7 +40,8 @@ def emulated(folder: Path, options: str) -> Estafette:
     return Estafette(folder, [
         "env", f"ESTAFETTE_JAVA_HOME={os.environ['ARM64_JAVA_HOME']}",
         f"ESTAFETTE_CLASSPATH={os.environ['ARM64_LIBRARIES']}",
-        f"ESTAFETTE_OPTS=-XX:ActiveProcessorCount=2 {options}",
+        # With -Xshare the launcher writes no class archive, which would take minutes.
+        f"ESTAFETTE_OPTS=-XX:ActiveProcessorCount=2 -Xshare:auto {options}",
     ])
 
 

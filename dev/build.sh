@@ -1,6 +1,6 @@
 # build_if_needed MODULE NAME: builds a module if its sources have changed. Sets APP to a folder with its jars
 # and the file `classpath`, which lists them in order. Sourced by ./estafette and scripts in dev/; needs
-# find-jdk.sh and $here, the root of the project.
+# find-jdk.sh, launch.sh and $here, the root of the project.
 #
 # Each build gets its own folder, so that it does not replace the classes of an active run; the newest three
 # are kept. The folder holds all libraries (hard links if possible) and no absolute paths, so a checkout can
@@ -34,7 +34,7 @@ build_if_needed() {
   if [ -f "$state" ]; then
     echo "estafette: sources have changed, building" >&2
   else
-    echo "estafette: first use, building with Maven: about a minute, and the download of its libraries" >&2
+    echo "estafette: first use, building with Maven: about two minutes, and the download of its libraries" >&2
   fi
   if ! build "$module" "$state"; then
     echo "estafette: the build failed; $here/target/build.log has all that Maven said" >&2
@@ -85,18 +85,18 @@ build() {
   touch "$began"
   id=$(date +%s)-$$
   print=$(fingerprint)
-  # In a folder of its own, so that it does not disturb `mvn verify`.
-  (cd "$here" && mvn -B -Dstyle.color=never -Pquick -Dmaven.test.skip=true -pl "$module" -am package \
-    dependency:build-classpath -Dmdep.outputFile=target/quick/runtime.classpath -DincludeScope=runtime 2>&1 |
+  # After `mvn verify` nothing is left to compile. The linter would compile everything again.
+  (cd "$here" && mvn -B -Dstyle.color=never '-P!lint' -Dmaven.test.skip=true -pl "$module" -am package \
+    dependency:build-classpath -Dmdep.outputFile=target/runtime.classpath -DincludeScope=runtime 2>&1 |
     build_progress "$here/target/build.log"
     exit "${PIPESTATUS[0]}") || return 1
   folder=$here/target/app/$id
   mkdir -p "$folder"
   # The module's own jar first, then its libraries. Maven writes the project's own jars in place, so that
   # links to them would change.
-  own=("$here/$module/target/quick/estafette-$module-"*.jar)
-  IFS=$SEPARATOR read -r -a libraries <"$here/$module/target/quick/runtime.classpath" || true
-  for entry in "${own[0]}" ${libraries[@]+"${libraries[@]}"}; do
+  own=$here/$module/target/estafette-$module-$(own_version).jar
+  IFS=$SEPARATOR read -r -a libraries <"$here/$module/target/runtime.classpath" || true
+  for entry in "$own" ${libraries[@]+"${libraries[@]}"}; do
     [ -z "$WINDOWS" ] || entry=$(cygpath -u "$entry")
     name=${entry##*/}
     case $entry in
@@ -107,12 +107,27 @@ build() {
   done >"$folder/classpath.part"
   launcher_options >"$folder/jvm.options"
   mv "$folder/classpath.part" "$folder/classpath"
+  [ "$module" != lab ] || list_classes "$folder"
   printf '%s\n' "$id" "$print" >"$state.part"
   touch -r "$began" "$state.part"
   rm -f "$began"
   mv "$state.part" "$state"
   APP=$folder
   ls -1dt "$here"/target/app/*/ | tail -n +4 | while IFS= read -r entry; do rm -rf "$entry"; done
+}
+
+# Writes classes.list into an application folder: the classes that the usual commands load, for the class archive.
+list_classes() {
+  local folder=$1 work
+  echo "  rehearsing the start" >&2
+  work=$(mktemp -d) && class_path_of "$folder" || return 0
+  (cd "$work" && ESTAFETTE_CACHE=$(for_java "$work/cache") "$JAVA" @"$(for_java "$folder/jvm.options")" \
+    -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:DumpLoadedClassList=classes.list -cp "$CLASS_PATH" \
+    org.estafette.actor.cli.Rehearsal) </dev/null >>"$here/target/build.log" 2>&1 ||
+    echo "estafette: the rehearsal failed, so commands may start more slowly; see $here/target/build.log" >&2
+  # Only classes of other loaders need their numbers, and the archive leaves those out.
+  sed '/ source: /d; s/ id: .*//' "$work/classes.list" >"$folder/classes.list" || true
+  rm -rf "$work"
 }
 
 # The JVM flags, except the one that adds the Vector API's module, which prints a warning at every start. The

@@ -47,14 +47,16 @@ print_help() {
   [ -n "$found" ]
 }
 
-print_version() {
-  local version
+own_version() {
   if [ -r "$here/lib/version" ]; then
-    version=$(<"$here/lib/version")
+    cat "$here/lib/version"
   else
-    version=$(sed -n 's/^  <version>\(.*\)<\/version>$/\1/p;/<\/version>/q' "$here/pom.xml")
+    sed -n 's/^  <version>\(.*\)<\/version>$/\1/p;/<\/version>/q' "$here/pom.xml"
   fi
-  echo "estafette $version"
+}
+
+print_version() {
+  echo "estafette $(own_version)"
   if find_java 2>/dev/null; then
     echo "JDK $JDK_VERSION"
   else
@@ -80,26 +82,53 @@ class_path_of() {
   done
 }
 
-# Sets ARCHIVE to the JVM flags for a class-data archive (AppCDS), which halves the CPU time of a start. The
-# first `train` in a terminal writes it on exit, next to the jars. It goes to the cache if another user owns them,
-# or pip, which would not uninstall it. Writing takes some seconds, so services skip it. The JVM rewrites or ignores
-# an archive that does not match the JDK and the jars. It cannot write one if the class path has folders.
+# Sets ARCHIVE to the JVM flags for an archive of loaded and linked classes (JEP 483), which saves most of the work
+# of a start. The first command writes it next to the jars, or into the cache if another user owns them, or pip,
+# which would not uninstall it. Arguments: the JVM's other flags.
 class_archive() {
-  local file cache=${XDG_CACHE_HOME:-${HOME:-/nonexistent}/.cache}/estafette
+  local name=${JAVA%/bin/java} file jar=$APP/$(head -n 1 "$APP/classpath")
   ARCHIVE=()
-  file=$APP/classes-$JDK_VERSION.jsa
-  if [[ ! -r $file && (! -w $APP || $APP = */estafette/_app/lib) ]]; then
-    file=${APP//\//-}
-    file=$cache/classes$file-$JDK_VERSION.jsa
+  [ -r "$APP/classes.list" ] || return 0
+  # With too small an old generation for the archive's objects, the JVM would not start.
+  case " ${ESTAFETTE_OPTS:-} ${JDK_JAVA_OPTIONS:-} ${JAVA_TOOL_OPTIONS:-} ${_JAVA_OPTIONS:-} " in
+    *" -Xm"[ns]* | *" -Xmx"??[mM]" "* | *New[SR]* | *Initial[HR]* | *[HM]eapSize* | *" @"* | *OptionsFile*) return 0 ;;
+    *" -Xshare"* | *-XX:AOT* | *SharedArchive*) return 0 ;;
+  esac
+  name=${name##*/}-$JDK_VERSION.jsa
+  file=$APP/classes-$name
+  if ! is_archive_of "$jar" "$file" && [[ ! -w $APP || $APP = */estafette/_app/lib ]]; then
+    file=${XDG_CACHE_HOME:-${HOME:-/nonexistent}/.cache}/estafette/classes${APP//\//-}-$name
   fi
-  if [ "${1:-}" = train ] && [ -t 2 ] && [ -z "${ESTAFETTE_CLASSPATH:-}" ] &&
-    mkdir -p "${file%/*}" 2>/dev/null && [ -w "${file%/*}" ]; then
-    ARCHIVE=(-XX:+AutoCreateSharedArchive)
-  elif [ ! -r "$file" ]; then
-    return
-  fi
-  # Silence the JVM's warnings about a stale archive.
-  ARCHIVE+=("-XX:SharedArchiveFile=$(for_java "$file")" "-Xlog:cds*=off,aot*=off")
+  is_archive_of "$jar" "$file" || write_archive "$jar" "$file" "$@" || return 0
+  # The JVM does without an archive that is damaged or does not fit, and need not say so.
+  ARCHIVE=("-XX:SharedArchiveFile=$(for_java "$file")" -XX:+VerifySharedSpaces -Xms48m "-Xlog:cds*=off,aot*=off")
+}
+
+# The JVM accepts an archive only for jars with unchanged times, so the archive gets the time of the first jar.
+is_archive_of() {
+  [[ -s $2 && -r $2 && ! $2 -nt $1 && ! $2 -ot $1 ]]
+}
+
+# write_archive JAR FILE FLAG…. FILE.log is also the lock: while it exists, another command is writing the archive
+# or has failed to. The next attempt is made a day later.
+write_archive() {
+  local jar=$1 file=$2
+  shift 2
+  find "$file.log" -mmin +1440 -exec rm -f {} + 2>/dev/null || true
+  { mkdir -p "${file%/*}" && (set -o noclobber && : >"$file.log"); } 2>/dev/null || return 1
+  [ ! -t 2 ] || echo "estafette: writing a class archive, so that commands start sooner: once, about 15 s" >&2
+  (
+    trap 'rm -f "$file.part" "$file.log"; exit 130' INT TERM HUP
+    unset JDK_JAVA_OPTIONS JAVA_TOOL_OPTIONS _JAVA_OPTIONS
+    "$JAVA" "$@" -Xshare:dump -Xmixed -XX:TieredStopAtLevel=1 -XX:+AOTClassLinking -XX:-UsePerfData \
+      -XX:SharedClassListFile="$(for_java "$APP/classes.list")" -XX:SharedArchiveFile="$(for_java "$file.part")" \
+      -cp "$CLASS_PATH" </dev/null >"$file.log" 2>&1 &&
+      chmod 644 "$file.part" && touch -r "$jar" "$file.part" && mv -f "$file.part" "$file" && rm -f "$file.log"
+  ) && return
+  rm -f "$file.part"
+  [ -e "$file.log" ] || exit 130
+  echo "estafette: commands start more slowly without a class archive; $file.log says why there is none" >&2
+  return 1
 }
 
 # Starts the command line from $APP, with the flags in $scripts. estafette.cmd does the same.
@@ -108,7 +137,7 @@ launch() {
   options=$(for_java "$APP/jvm.options")
   flags=(@"$options" @"$(for_java "$scripts/launcher.options")")
   [ -z "$WINDOWS" ] || flags+=(@"$(for_java "$scripts/windows.options")")
-  class_archive "$@"
+  class_archive "${flags[@]}"
   # Before bash 4.4, an empty array counts as unset.
   # shellcheck disable=SC2086 # options are words
   exec "$JAVA" "${flags[@]}" ${ARCHIVE[@]+"${ARCHIVE[@]}"} -Destafette.home="$(for_java "$here")" \

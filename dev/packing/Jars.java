@@ -25,7 +25,7 @@ record Jars(List<Path> base, List<Path> nd4j) {
 
   /** Takes our own jars from the build in {@code app}, and asks Maven for the others. */
   static Jars of(Platform platform, Path root, Path app) throws IOException, InterruptedException {
-    String file = "target/quick/" + platform.id() + ".classpath";
+    String file = "target/" + platform.id() + ".classpath";
     // Only after the phase test-compile do the modules find each other; nothing is compiled.
     Programs.run(
         root,
@@ -33,7 +33,7 @@ record Jars(List<Path> base, List<Path> nd4j) {
             Platform.current().os() == Platform.Os.WINDOWS ? "mvn.cmd" : "mvn",
             "-B",
             "-q",
-            "-Pquick",
+            "-P!lint",
             "-Dplatform=" + platform.id(),
             "-Dmaven.main.skip=true",
             "-Dmaven.resources.skip=true",

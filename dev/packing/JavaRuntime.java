@@ -72,7 +72,7 @@ final class JavaRuntime {
     for (String name : Authorities.keepPublic(to.resolve("lib/security/cacerts"))) {
       System.out.println("the runtime leaves out the authority " + name + ", which may be private");
     }
-    // The launcher's class-data archive builds on this one. jlink would write four of them.
+    // The JDK's own class archive, for starts without ours. jlink would write four of them.
     tool(to, "java", List.of("-Xshare:dump"));
     Files.copy(HOME.resolve(SOURCES), to.resolve(SOURCES));
   }

@@ -144,7 +144,9 @@ final class Release {
     Files.writeString(
         lib.resolve("classpath"), lines(jars.stream().map(Path::getFileName).toList()));
     Files.writeString(lib.resolve("version"), version + "\n");
-    Folders.copy(app.resolve("jvm.options"), lib.resolve("jvm.options"));
+    for (String file : List.of("jvm.options", "classes.list")) {
+      Folders.copy(app.resolve(file), lib.resolve(file));
+    }
     for (String file : FROM_DEV) {
       Folders.copy(root.resolve("dev").resolve(file), lib.resolve(file));
     }

@@ -26,7 +26,6 @@ final class ArchitectureTest {
   static void read() {
     product =
         new ClassFileImporter()
-            // ArchUnit's own filter misses target/quick/test-classes.
             .withImportOption(location -> !location.contains("/test-classes/"))
             .importPackages("org.estafette");
   }

@@ -40,6 +40,7 @@ final class ChannelAgent implements Runnable, ErrorHandler {
   private final SuspendAwareClock clock;
   private final AdaptiveIdleStrategy idle;
   private final Queue<OutgoingFrame> incoming = new ManyToOneConcurrentLinkedQueue<>();
+  private final Queue<Endpoint> expected = new ManyToOneConcurrentLinkedQueue<>();
   private final Queue<Endpoint> forgotten = new ManyToOneConcurrentLinkedQueue<>();
   private final BooleanSupplier hasPendingWork = this::hasPendingWork;
 
@@ -211,6 +212,11 @@ final class ChannelAgent implements Runnable, ErrorHandler {
     return count == null ? 0 : count.get();
   }
 
+  void connect(Endpoint peer) {
+    expected.add(peer);
+    idle.wake();
+  }
+
   void forget(Endpoint peer) {
     forgotten.add(peer);
     idle.wake();
@@ -346,6 +352,10 @@ final class ChannelAgent implements Runnable, ErrorHandler {
       streamTo(client, frame.to, now).add(frame);
       work++;
     }
+    for (Endpoint peer = expected.poll(); peer != null; peer = expected.poll()) {
+      streamTo(client, peer, now);
+      work++;
+    }
     for (Endpoint peer = forgotten.poll(); peer != null; peer = forgotten.poll()) {
       for (PeerStream stream : streams) {
         if (stream.to().equals(peer)) {
@@ -449,7 +459,7 @@ final class ChannelAgent implements Runnable, ErrorHandler {
   }
 
   private boolean hasPendingWork() {
-    return closing || !incoming.isEmpty() || !forgotten.isEmpty();
+    return closing || !incoming.isEmpty() || !expected.isEmpty() || !forgotten.isEmpty();
   }
 
   @Override

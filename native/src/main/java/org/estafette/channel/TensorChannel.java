@@ -200,6 +200,11 @@ public final class TensorChannel implements AutoCloseable {
     return agent.queued(to);
   }
 
+  /** Opens the stream to a peer now, so that the first frame need not wait for it. */
+  public void connect(Endpoint peer) {
+    agent.connect(peer);
+  }
+
   /** Drops a peer that is known to be gone: fails its frames and closes its stream. */
   public void forget(Endpoint peer) {
     agent.forget(peer);

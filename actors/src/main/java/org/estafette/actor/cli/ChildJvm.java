@@ -20,9 +20,16 @@ public final class ChildJvm {
    * As in dev/launcher.options. Programs that use conf/jvm.options keep their own collector and
    * heap.
    */
-  private static final List<String> SMALL_HEAP =
+  static final List<String> LAUNCHER_FLAGS =
       List.of(
-          "-XX:+UseSerialGC", "-Xmn24m", "-XX:InitialRAMPercentage=0", "-XX:MetaspaceSize=256m");
+          "-XX:+UseSerialGC",
+          "-Xmn24m",
+          "-XX:InitialRAMPercentage=0",
+          "-XX:MetaspaceSize=256m",
+          "-XX:Tier4InvocationThreshold=100000",
+          "-XX:Tier4MinInvocationThreshold=12000",
+          "-XX:Tier4CompileThreshold=300000",
+          "-XX:Tier4BackEdgeThreshold=800000");
 
   private ChildJvm() {}
 
@@ -45,7 +52,7 @@ public final class ChildJvm {
     List<String> command = new ArrayList<>();
     command.add(Platform.current().processes().java());
     command.add("@" + options());
-    command.addAll(SMALL_HEAP);
+    command.addAll(LAUNCHER_FLAGS);
     command.add("-Destafette.home=" + System.getProperty("estafette.home", "."));
     if (System.getProperty(OPTIONS) != null) {
       command.add("-D" + OPTIONS + "=" + options());
@@ -71,13 +78,15 @@ public final class ChildJvm {
   }
 
   /**
-   * Of this JVM's flags, its class data sharing archive, which halves the CPU time of startup, and
-   * the encodings from dev/windows.options, because a child's output is read as UTF-8.
+   * Of this JVM's flags, those for the class archive from dev/launch.sh, and the encodings from
+   * dev/windows.options, because a child's output is read as UTF-8.
    */
   static List<String> inherited(List<String> own) {
     return own.stream()
         .filter(f ->
             f.startsWith("-XX:SharedArchiveFile=")
+                || f.equals("-XX:+VerifySharedSpaces")
+                || f.equals("-Xms48m")
                 || f.startsWith("-Xlog:cds")
                 || f.matches("-Dstd(out|err)\\.encoding=UTF-8"))
         .toList();

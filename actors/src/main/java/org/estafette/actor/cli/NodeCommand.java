@@ -188,7 +188,8 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
                 + "-"
                 + ProcessHandle.current().pid();
     Path log = logTo(name);
-    try (NodeDisplay display = NodeDisplay.start(plain)) {
+    try (Preloader _ = new Preloader(!modules && !program.given());
+        NodeDisplay display = NodeDisplay.start(plain)) {
       WorkerRole.Plan plan =
           new WorkerRole.Plan(
               where,

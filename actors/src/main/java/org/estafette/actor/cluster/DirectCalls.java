@@ -29,9 +29,17 @@ final class DirectCalls {
   static final String OFFER = "direct-offer";
   static final String JOIN = "direct-join";
 
-  /** How long each check waits. Private networks answer sooner, and a firewall never does. */
-  static final Duration PATIENCE = Duration.ofMillis(800);
+  /**
+   * How long a TCP connection may take, which the kernel accepts. Private networks answer sooner,
+   * and a firewall never does.
+   */
+  static final Duration CONNECT_PATIENCE = Duration.ofMillis(800);
 
+  /** How long the process behind an open port may take to answer, which can be busy or starting. */
+  static final Duration PATIENCE = Duration.ofSeconds(3);
+
+  private static final String NO_TCP = "this machine cannot be reached from there";
+  private static final String NO_UDP = "UDP packets from there do not reach this machine";
   private static final JsonMapper JSON =
       JsonMapper.builder().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
 
@@ -134,23 +142,27 @@ final class DirectCalls {
    * proved that the port is its own, and all failures look the same.
    */
   private @Nullable String dialBack(InetAddress caller, Join m) {
-    String unreachable = "this machine cannot be reached from there";
     byte[] expected = proof(m.token());
     try (Socket socket = new Socket()) {
-      socket.connect(new InetSocketAddress(caller, m.tcp()), (int) PATIENCE.toMillis());
+      socket.connect(new InetSocketAddress(caller, m.tcp()), (int) CONNECT_PATIENCE.toMillis());
       socket.setSoTimeout((int) PATIENCE.toMillis());
       byte[] answer = new byte[expected.length];
       // One read, so that a slow sender cannot hold this thread.
       if (socket.getInputStream().read(answer) != answer.length
           || !MessageDigest.isEqual(expected, answer)) {
-        return unreachable;
+        return NO_TCP;
       }
     } catch (IOException e) {
-      return unreachable;
+      return NO_TCP;
     }
     return PacketProbe.of(new InetSocketAddress(caller, m.udp()), run.run(), PATIENCE).reaches()
         ? null
-        : "UDP packets from there do not reach this machine";
+        : NO_UDP;
+  }
+
+  /** Whether the refusal of a {@link Verdict} says that the caller has not answered. */
+  static boolean isUnanswered(String refusal) {
+    return refusal.equals(NO_TCP) || refusal.equals(NO_UDP);
   }
 
   /** A digest, so that a caller cannot name what another program sends first. */

@@ -42,10 +42,15 @@ final class DirectTrial {
    * It cannot.
    *
    * @param reason continues a sentence after "because"
+   * @param unanswered whether a check got no answer, which a later one may get
    */
-  record Guest(String reason) implements Outcome {
+  record Guest(String reason, boolean unanswered) implements Outcome {
     Guest {
       reason = PlainText.line(reason, PlainText.REASON);
+    }
+
+    Guest(String reason) {
+      this(reason, false);
     }
   }
 
@@ -85,17 +90,17 @@ final class DirectTrial {
     try (Socket socket = new Socket()) {
       socket.connect(
           new InetSocketAddress(cluster.host(), cluster.port()),
-          (int) DirectCalls.PATIENCE.toMillis());
+          (int) DirectCalls.CONNECT_PATIENCE.toMillis());
     } catch (IOException e) {
-      return new Guest("the cluster's TCP port " + cluster + " cannot be reached");
+      return new Guest("the cluster's TCP port " + cluster + " cannot be reached", true);
     }
     if (!PacketProbe.of(Endpoint.resolve(offer.udp()), offer.run(), DirectCalls.PATIENCE)
         .reaches()) {
-      return new Guest(PacketSize.unanswered(offer.udp()).note());
+      return new Guest(PacketSize.unanswered(offer.udp()).note(), true);
     }
     DirectCalls.Verdict verdict = dialBack(gateway, offer.run(), seen, plan.port(), own);
     if (verdict.refusal() != null) {
-      return new Guest(verdict.refusal());
+      return new Guest(verdict.refusal(), DirectCalls.isUnanswered(verdict.refusal()));
     }
     try {
       return new Member(

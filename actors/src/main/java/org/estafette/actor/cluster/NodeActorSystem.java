@@ -1,5 +1,6 @@
 package org.estafette.actor.cluster;
 
+import akka.actor.BootstrapSetup;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
@@ -9,16 +10,22 @@ import akka.cluster.typed.Down;
 import akka.cluster.typed.JoinSeedNodes;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import java.io.IOException;
 import java.net.BindException;
+import java.net.URL;
 import java.net.UnknownHostException;
 import java.nio.channels.UnresolvedAddressException;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.Enumeration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.jar.JarFile;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.estafette.actor.config.ClusterSection;
@@ -97,7 +104,7 @@ public final class NodeActorSystem {
       all = Downing.configure(all);
     }
     try {
-      return ActorSystem.create(guardian, NAME, all);
+      return create(guardian, all);
     } catch (RuntimeException e) {
       throw explain(
           e,
@@ -115,14 +122,34 @@ public final class NodeActorSystem {
             // Without the serializers and streams that the libraries would load.
             "akka.library-extensions",
             List.of());
-    return ActorSystem.create(
+    return create(
         guardian,
-        NAME,
         ConfigFactory.parseMap(own)
             .withFallback(config.source().withOnlyPath("akka"))
             .withFallback(ConfigFactory.parseResources("estafette-akka.conf"))
             .withFallback(ConfigFactory.defaultReference())
             .resolve());
+  }
+
+  /**
+   * Hides the jars' manifests from Akka, which reads them all to compare its modules' versions, and
+   * so verifies each signed jar. The build sets these versions.
+   */
+  private static <T> ActorSystem<T> create(Behavior<T> guardian, Config config) {
+    ClassLoader usual =
+        Objects.requireNonNullElse(
+            Thread.currentThread().getContextClassLoader(), NodeActorSystem.class.getClassLoader());
+    ClassLoader withoutManifests =
+        new ClassLoader(usual) {
+          @Override
+          public Enumeration<URL> getResources(String name) throws IOException {
+            return name.equals(JarFile.MANIFEST_NAME)
+                ? Collections.emptyEnumeration()
+                : super.getResources(name);
+          }
+        };
+    return ActorSystem.create(
+        guardian, NAME, BootstrapSetup.create(config).withClassloader(withoutManifests));
   }
 
   /** Terminates the system and waits for up to 20 seconds. */

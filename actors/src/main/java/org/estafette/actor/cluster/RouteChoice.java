@@ -150,8 +150,13 @@ public final class RouteChoice implements AutoCloseable {
       return new AsGuest(gateway, MemberRoute.FORCED);
     }
     return switch (DirectTrial.run(gateway, plan, own)) {
-      case DirectTrial.Guest no when mode == RouteRequest.Mode.DIRECT ->
-          throw JoinException.temporary("--route direct is not possible, because " + no.reason());
+      case DirectTrial.Guest no when mode == RouteRequest.Mode.DIRECT -> {
+        String why = "--route direct is not possible, because " + no.reason();
+        if (no.unanswered()) {
+          throw new IOException(why); // There is no other way, so it is tried until the timeout.
+        }
+        throw JoinException.temporary(why);
+      }
       case DirectTrial.Guest no -> new AsGuest(gateway, no.reason());
       case DirectTrial.Member yes -> {
         forgetKeys();

@@ -23,8 +23,8 @@ final class Callbacks implements Executor {
         new ThreadPoolExecutor(
             1,
             1,
-            10,
-            TimeUnit.SECONDS,
+            250, // Nothing closes it, so its thread ends soon after the last call.
+            TimeUnit.MILLISECONDS,
             new LinkedBlockingQueue<>(),
             Thread.ofPlatform().name("estafette-" + name).daemon().factory());
     one.allowCoreThreadTimeOut(true);

@@ -15,12 +15,19 @@ import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.Base64;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.openssl.PEMKeyPair;
 import org.bouncycastle.openssl.PEMParser;
+import org.jspecify.annotations.Nullable;
 
 /** Reads and writes PEM files. Error messages never quote a key file. */
 final class Pem {
+  private static final Pattern PKCS8 =
+      Pattern.compile(
+          "-----BEGIN PRIVATE KEY-----([A-Za-z0-9+/=\\s]+)-----END PRIVATE KEY-----\\s*");
+
   private Pem() {}
 
   /**
@@ -47,15 +54,12 @@ final class Pem {
 
   /** An unencrypted private key: PKCS#8, or the older formats for EC and RSA. */
   static PrivateKey privateKey(Path file) throws BadKeyFileException {
-    try (PEMParser parser =
-        new PEMParser(new StringReader(Files.readString(file, StandardCharsets.US_ASCII)))) {
-      for (Object o = parser.readObject(); o != null; o = parser.readObject()) {
-        if (o instanceof PrivateKeyInfo info) {
-          return key(info);
-        }
-        if (o instanceof PEMKeyPair pair) {
-          return key(pair.getPrivateKeyInfo());
-        }
+    try {
+      String text = Files.readString(file, StandardCharsets.US_ASCII);
+      PrivateKey own = ownKey(text);
+      PrivateKey key = own != null ? own : anyKey(text);
+      if (key != null) {
+        return key;
       }
     } catch (FileSystemException e) {
       throw BadKeyFileException.unreadable(file, e);
@@ -65,6 +69,35 @@ final class Pem {
     }
     throw new BadKeyFileException(
         file, "holds no private key that can be used (expected unencrypted PEM)");
+  }
+
+  /** Our own keys are read without Bouncy Castle, whose signed jars are slow to load. */
+  private static @Nullable PrivateKey ownKey(String text) {
+    Matcher pkcs8 = PKCS8.matcher(text);
+    try {
+      return pkcs8.matches()
+          ? KeyFactory.getInstance("EC")
+              .generatePrivate(
+                  new PKCS8EncodedKeySpec(Base64.getMimeDecoder().decode(pkcs8.group(1))))
+          : null;
+    } catch (GeneralSecurityException e) {
+      return null; // It is of another algorithm.
+    }
+  }
+
+  private static @Nullable PrivateKey anyKey(String text)
+      throws IOException, GeneralSecurityException {
+    try (PEMParser parser = new PEMParser(new StringReader(text))) {
+      for (Object o = parser.readObject(); o != null; o = parser.readObject()) {
+        if (o instanceof PrivateKeyInfo info) {
+          return key(info);
+        }
+        if (o instanceof PEMKeyPair pair) {
+          return key(pair.getPrivateKeyInfo());
+        }
+      }
+    }
+    return null;
   }
 
   private static PrivateKey key(PrivateKeyInfo info) throws IOException, GeneralSecurityException {

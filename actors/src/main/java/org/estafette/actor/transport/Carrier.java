@@ -9,6 +9,9 @@ sealed interface Carrier extends FrameCarrier permits MemberCarrier, GuestCarrie
   /** The address at which others reach the node. */
   Endpoint endpoint();
 
+  /** Does ahead of the first frame to a peer what would delay it. */
+  default void connect(Endpoint peer) {}
+
   /** Drops the frames for a peer that is gone. */
   void forget(Endpoint peer);
 

@@ -113,6 +113,14 @@ final class MemberCarrier implements Carrier, GuestRoutes {
     }
   }
 
+  /** Not in shared memory, where a stream opens at once and may never be needed. */
+  @Override
+  public void connect(Endpoint peer) {
+    if (!peer.sharesMemoryWith(channel.endpoint())) {
+      channel.connect(peer.withGuest(0));
+    }
+  }
+
   @Override
   public void forget(Endpoint peer) {
     if (peer.guest() == 0) { // Otherwise the stream leads to the gateway, which is still there.

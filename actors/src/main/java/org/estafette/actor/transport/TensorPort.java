@@ -337,6 +337,11 @@ public final class TensorPort implements AutoCloseable {
     return member().channel().queued(peer);
   }
 
+  /** Prepares the way to a peer that will soon be sent something. */
+  public void connect(Endpoint peer) {
+    carrier.connect(peer);
+  }
+
   public void forget(Endpoint peer) {
     carrier.forget(peer);
   }

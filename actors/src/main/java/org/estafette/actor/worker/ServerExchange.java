@@ -128,6 +128,7 @@ final class ServerExchange implements WorkerExchange {
     slot.assign(id, w.incarnation());
     sent = 0;
     serverEndpoint = w.server();
+    setup.port().connect(serverEndpoint);
     local.roundOver();
     setup.port().register(id, sink);
 

@@ -2,6 +2,7 @@ package org.estafette.actor.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Files;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -13,5 +14,12 @@ final class ChildJvmTest {
     String err = "-Dstderr.encoding=UTF-8";
     assertThat(ChildJvm.inherited(List.of("-Destafette.log=a.log", archive, out, err)))
         .containsExactly(archive, out, err);
+  }
+
+  @Test
+  void aChildShouldGetTheFlagsOfTheLauncher() throws Exception {
+    assertThat(Files.readAllLines(InProcessCli.ROOT.resolve("dev/launcher.options")))
+        .filteredOn(line -> line.startsWith("-"))
+        .isEqualTo(ChildJvm.LAUNCHER_FLAGS);
   }
 }

@@ -129,14 +129,15 @@ final class LauncherTest {
             bsd date %N; bsd touch "' -d'"; bsd xargs "' -r'"; bsd cp "' -l'"
             tool shasum "shift 2; exec $(command -v sha256sum) \\"\\$@\\""
             tool locale 'echo US-ASCII'
-            tool mvn 'mkdir -p topology/target/quick; cd topology/target/quick; : >estafette-topology-1.jar; : >runtime.classpath'
+            tool mvn 'mkdir -p topology/target; cd topology/target; : >estafette-topology-1.jar; : >runtime.classpath'
             mkdir -p conf topology/src/main target/app/{1,2,3}
-            touch pom.xml conf/jvm.options topology/pom.xml
+            touch conf/jvm.options topology/pom.xml
+            echo '  <version>1</version>' >pom.xml
             """);
     String build =
-        "here=$PWD; . '%1$s/dev/find-jdk.sh' 2>/dev/null; . '%1$s/dev/build.sh'; build_if_needed topology t;"
+        "here=$PWD; . '%1$s/dev/find-jdk.sh' 2>/dev/null; . '%1$s/dev/launch.sh'; . '%1$s/dev/build.sh';"
                 .formatted(InProcessCli.ROOT)
-            + " echo $LC_ALL $(<\"$APP/classpath\")";
+            + " build_if_needed topology t; echo $LC_ALL $(<\"$APP/classpath\")";
     Map<String, String> mac = Map.of("PATH", bin.toString(), "OSTYPE", "darwin24");
     String[] command = {"bash", "-euo", "pipefail", "-c", build};
     assertThat(call(checkout, mac, command))
@@ -145,7 +146,7 @@ final class LauncherTest {
     assertThat(checkout.resolve("target/app").toFile().list()).hasSize(3);
     script(checkout, "touch -d 'now + 1 hour' pom.xml");
     assertThat(call(checkout, mac, command)).doesNotContain("building");
-    script(checkout, "echo changed >pom.xml; touch -d 'now + 1 hour' pom.xml");
+    script(checkout, "echo changed >>pom.xml; touch -d 'now + 1 hour' pom.xml");
     assertThat(call(checkout, mac, command)).contains("sources have changed");
   }
 
@@ -214,19 +215,78 @@ final class LauncherTest {
             "two words");
   }
 
+  /** An application folder for a JDK whose java notes each archive that it is asked to write. */
+  private Path application(String folder, int status) throws Exception {
+    Files.writeString(
+        jdk("25", "jdk").resolve("bin/java"),
+        """
+        #!/bin/sh
+        for flag; do case $flag in -XX:SharedArchiveFile=*) echo classes >"${flag#*=}" ;; esac; done
+        echo written >>'%s'
+        exit %d
+        """
+            .formatted(dir.resolve("attempts"), status));
+    Path app = Files.createDirectories(dir.resolve(folder));
+    Files.writeString(app.resolve("classpath"), "a.jar\n");
+    Files.createFile(app.resolve("a.jar"));
+    Files.createFile(app.resolve("classes.list"));
+    return app;
+  }
+
+  /** What the launcher says about the class archive, and then the flag that names it, if any. */
+  private String archiveOf(Path app, String options) throws Exception {
+    String ask =
+        ". dev/find-jdk.sh; . dev/launch.sh; find_jdk_25; class_path_of \"$APP\"; class_archive;"
+            + " echo -n \"${ARCHIVE[0]:-}\"";
+    Map<String, String> environment =
+        Map.of(
+            "APP",
+            app.toString(),
+            "ESTAFETTE_JAVA_HOME",
+            dir + "/jdk",
+            "ESTAFETTE_OPTS",
+            options,
+            "XDG_CACHE_HOME",
+            dir + "/cache");
+    return call(InProcessCli.ROOT, environment, "bash", "-euo", "pipefail", "-c", ask);
+  }
+
+  @Test
+  void theFirstCommandShouldWriteTheClassArchiveAndAChangedJarShouldReplaceIt() throws Exception {
+    Path app = application("lib", 0);
+    String flag = "-XX:SharedArchiveFile=" + app.resolve("classes-jdk-25.jsa");
+    assertThat(archiveOf(app, "")).isEqualTo(flag);
+    assertThat(archiveOf(app, "-Xmx1g")).isEqualTo(flag);
+    assertThat(dir.resolve("attempts")).hasContent("written");
+    script(app, "touch -d '1 hour ago' a.jar");
+    assertThat(archiveOf(app, "")).isEqualTo(flag);
+    assertThat(dir.resolve("attempts")).hasContent("written\nwritten");
+  }
+
+  @Test
+  void anArchiveThatCannotBeWrittenShouldBeReportedOnceAndLeftOut() throws Exception {
+    Path app = application("lib", 1);
+    assertThat(archiveOf(app, "")).endsWith("classes-jdk-25.jsa.log says why there is none\n");
+    assertThat(archiveOf(app, "")).isEmpty();
+    assertThat(dir.resolve("attempts")).hasContent("written");
+  }
+
+  @Test
+  void flagsThatShapeTheHeapShouldLeaveTheArchiveOut() throws Exception {
+    Path app = application("lib", 0);
+    for (String flag : List.of("-Xms8m", "-Xmn1g", "-Xmx32m", "-Xshare:off")) {
+      assertThat(archiveOf(app, flag)).as(flag).isEmpty();
+    }
+  }
+
   /** pip would leave it behind, and with it a folder that Python takes for the package. */
   @Test
-  void aWheelShouldKeepItsClassDataInTheCache() throws Exception {
-    Path lib = Files.createDirectories(dir.resolve("estafette/_app/lib"));
-    Path cache = Files.createDirectories(dir.resolve("cache/estafette"));
-    Path archive =
-        Files.createFile(cache.resolve("classes" + lib.toString().replace('/', '-') + "-25.jsa"));
-    String flags =
-        ". dev/find-jdk.sh; . dev/launch.sh; JDK_VERSION=25; class_archive; echo \"${ARCHIVE[0]}\"";
-    Map<String, String> environment =
-        Map.of("APP", lib.toString(), "XDG_CACHE_HOME", dir + "/cache");
-    assertThat(call(InProcessCli.ROOT, environment, "bash", "-c", flags))
-        .isEqualTo("-XX:SharedArchiveFile=" + archive + "\n");
+  void aWheelShouldKeepItsArchiveInTheCacheOrDoWithout() throws Exception {
+    Path app = application("estafette/_app/lib", 0);
+    Path blocker = Files.createFile(dir.resolve("cache"));
+    assertThat(archiveOf(app, "")).isEmpty();
+    Files.delete(blocker);
+    assertThat(archiveOf(app, "")).startsWith("-XX:SharedArchiveFile=" + dir + "/cache/estafette/");
   }
 
   /** A copy has new timestamps but the same contents. */

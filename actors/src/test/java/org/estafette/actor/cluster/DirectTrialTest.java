@@ -22,9 +22,11 @@ import org.estafette.actor.protocol.RunDescription;
 import org.estafette.channel.Endpoint;
 import org.estafette.channel.ProbeResponder;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Both sides of the decision whether an invited node is a member, without a run. */
+@Tag("system")
 class DirectTrialTest {
   private static final long RUN = 4711;
   private static final InetAddress HERE = InetAddress.getLoopbackAddress();
@@ -104,6 +106,13 @@ class DirectTrialTest {
     return DirectCalls.read(
         call(direct, DirectCalls.JOIN).answer(new Caller("id", HERE), request),
         DirectCalls.Verdict.class);
+  }
+
+  @Test
+  void onlyAnUnansweredCheckShouldBeWorthAnotherTrial() throws IOException {
+    assertThat(((DirectTrial.Guest) trial("never", HERE)).unanswered()).isFalse();
+    control.close();
+    assertThat(((DirectTrial.Guest) trial("private", HERE)).unanswered()).isTrue();
   }
 
   /** A port of this test that greets with these bytes. */

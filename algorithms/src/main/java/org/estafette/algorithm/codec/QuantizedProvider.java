@@ -20,10 +20,15 @@ import org.jspecify.annotations.Nullable;
 abstract class QuantizedProvider implements CodecProvider {
   private static final long KEY = CounterRandom.key("quantized pushes");
 
-  private final BlockQuantizer grid;
+  private final int bits;
 
   QuantizedProvider(int bits) {
-    this.grid = BlockQuantizer.of(bits);
+    this.bits = bits;
+  }
+
+  /** Not a field, because every command makes all providers, and this loads the Vector API. */
+  private BlockQuantizer grid() {
+    return BlockQuantizer.of(bits);
   }
 
   @Override
@@ -35,13 +40,13 @@ abstract class QuantizedProvider implements CodecProvider {
   public PushCodec create(Request request) {
     long length = request.layout().length();
     return request.feedback()
-        ? new Nearest(request.kernels(), grid.bits(), length)
+        ? new Nearest(request.kernels(), bits, length)
         : new Stochastic(length, CounterRandom.key(KEY, request.seed()));
   }
 
   @Override
   public Optional<PushCodec> createForAnswers(Request request) {
-    return Optional.of(new Nearest(request.kernels(), grid.bits(), request.layout().length()));
+    return Optional.of(new Nearest(request.kernels(), bits, request.layout().length()));
   }
 
   /** Rounds to the nearest level, on the CPU. */
@@ -82,22 +87,22 @@ abstract class QuantizedProvider implements CodecProvider {
 
     @Override
     public long maxBytes() {
-      return grid.packedBytes(length);
+      return grid().packedBytes(length);
     }
 
     @Override
     public void prepare(Device device, DeviceVector push, int shard, long shardStep) {
-      device.quantize(push, grid.bits(), CounterRandom.key(key, shard, shardStep));
+      device.quantize(push, bits, CounterRandom.key(key, shard, shardStep));
     }
 
     @Override
     public long encode(Float32Vector push, long random, MemorySegment to) {
       try {
-        if (!grid.pack(push.address(), length, to.address())) {
+        if (!grid().pack(push.address(), length, to.address())) {
           // The vector was changed after the device rounded it, by a user's participant or another
           // codec.
-          grid.quantize(push.address(), length, random);
-          if (!grid.pack(push.address(), length, to.address())) {
+          grid().quantize(push.address(), length, random);
+          if (!grid().pack(push.address(), length, to.address())) {
             return AS_IS;
           }
         }
@@ -110,12 +115,12 @@ abstract class QuantizedProvider implements CodecProvider {
 
   @Override
   public void decode(MemorySegment from, Layout layout, Float32Vector into) {
-    long expected = grid.packedBytes(layout.length());
+    long expected = grid().packedBytes(layout.length());
     if (from.byteSize() != expected) {
       throw new IllegalArgumentException(
           "bytes=" + from.byteSize() + " (expected " + expected + ")");
     }
-    grid.unpack(from.address(), layout.length(), into.address());
+    grid().unpack(from.address(), layout.length(), into.address());
     Reference.reachabilityFence(into);
   }
 
