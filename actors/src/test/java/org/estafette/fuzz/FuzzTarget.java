@@ -12,6 +12,9 @@ import org.estafette.actor.invitation.NodeKeysFuzz;
 import org.estafette.actor.manage.HttpFuzz;
 import org.estafette.actor.transport.PacketFuzz;
 import org.estafette.channel.FrameFuzz;
+import org.estafette.format.data.ChatFuzz;
+import org.estafette.format.hub.HubFuzz;
+import org.estafette.format.tokenizer.TemplateFuzz;
 
 /** The fuzz targets; {@code dev/fuzz TARGET} takes these names in lower case. */
 public enum FuzzTarget {
@@ -27,7 +30,10 @@ public enum FuzzTarget {
   KEYS(NodeKeysFuzz.class, NodeKeysFuzz::fuzzerTestOneInput, NodeKeysFuzz::seeds),
   CONTROL(ControlFuzz.class, ControlFuzz::fuzzerTestOneInput, ControlFuzz::seeds),
   GUESTFRAME(GuestFrameFuzz.class, GuestFrameFuzz::fuzzerTestOneInput, GuestFrameFuzz::seeds),
-  PACKET(PacketFuzz.class, PacketFuzz::fuzzerTestOneInput, PacketFuzz::seeds);
+  PACKET(PacketFuzz.class, PacketFuzz::fuzzerTestOneInput, PacketFuzz::seeds),
+  CHAT(ChatFuzz.class, ChatFuzz::fuzzerTestOneInput, ChatFuzz::seeds),
+  TEMPLATE(TemplateFuzz.class, TemplateFuzz::fuzzerTestOneInput, TemplateFuzz::seeds),
+  HUB(HubFuzz.class, HubFuzz::fuzzerTestOneInput, HubFuzz::seeds);
 
   /** Accepts any bytes; throws only if it finds a bug. */
   @FunctionalInterface

@@ -7,12 +7,19 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 
-/** Writes a target's seeds into a folder and prints its class, for dev/fuzz. */
+/**
+ * For dev/fuzz: writes a target's seeds into a folder and prints its class. Without arguments, it
+ * lists the targets.
+ */
 public final class Seeds {
   private Seeds() {}
 
   public static void main(String[] args) throws IOException {
     List<String> names = Arrays.stream(FuzzTarget.values()).map(FuzzTarget::key).toList();
+    if (args.length == 0) {
+      names.forEach(System.out::println);
+      return;
+    }
     if (args.length != 2 || !names.contains(args[0])) {
       System.err.println("usage: TARGET FOLDER; targets: " + String.join(", ", names));
       System.exit(2);

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
+import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -47,7 +48,11 @@ final class JsonRecords implements Records {
   JsonRecords(String file, InputStream in, Set<String> wanted) throws IOException {
     this.file = file;
     this.wanted = wanted;
-    this.json = JSON.createParser(in);
+    try {
+      this.json = JSON.createParser(in);
+    } catch (CharConversionException e) {
+      throw new UnreadableDataException(file, 0, "line 1 is not text: " + e.getMessage(), e);
+    }
   }
 
   @Override
@@ -66,6 +71,9 @@ final class JsonRecords implements Records {
     } catch (JsonProcessingException e) {
       throw new UnreadableDataException(
           file, 0, here() + " is not valid JSON: " + e.getOriginalMessage(), e);
+    } catch (CharConversionException e) {
+      // Jackson takes zero bytes at the start for a sign of UTF-32.
+      throw new UnreadableDataException(file, 0, here() + " is not text: " + e.getMessage(), e);
     }
   }
 

@@ -3,7 +3,9 @@ package org.estafette.format.hub;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.CharConversionException;
 import java.io.IOException;
+import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -55,7 +57,7 @@ final class HubApi implements AutoCloseable {
         if (answer.status() != 200) {
           throw refusal(name, null, answer);
         }
-        return listing(name, answer.body().readNBytes(MAX_LISTING_BYTES));
+        return listing(http().endpoint(), name, answer.body().readNBytes(MAX_LISTING_BYTES));
       } catch (TransferException e) {
         if (!patient || !e.connected()) {
           throw e;
@@ -65,13 +67,13 @@ final class HubApi implements AutoCloseable {
     }
   }
 
-  private Listing listing(HubName name, byte[] body) throws IOException {
+  static Listing listing(URI hub, HubName name, byte[] body) throws IOException {
     // A network's login page, for example, which is as good as no answer.
-    String other = http().endpoint() + " answers with something other than the model's files";
+    String other = hub + " answers with something other than the model's files";
     JsonNode json;
     try {
       json = new ObjectMapper().readTree(body);
-    } catch (JsonProcessingException e) {
+    } catch (JsonProcessingException | CharConversionException e) {
       throw new TransferException(other, false, Duration.ZERO, e);
     }
     String commit = json.path("sha").asText();
