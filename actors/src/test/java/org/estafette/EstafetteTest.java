@@ -20,10 +20,12 @@ import org.estafette.actor.run.TrainingParts;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.server.ServerState;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Training from a program of one's own. */
+@Tag("system")
 final class EstafetteTest {
   @TempDir Path dir;
   private TrainingConfig tiny = TrainingConfig.defaults();

@@ -19,6 +19,7 @@ import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.simulation.SimulatedRun;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.memory.Float32Vector;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -66,6 +67,7 @@ final class SignCodecTest {
     return TrainingParts.open(ConfigReader.read(null, settings), ReadProgress.NONE, notice -> {});
   }
 
+  @Tag("system")
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void shouldTrainInACluster(boolean answers) throws Exception {

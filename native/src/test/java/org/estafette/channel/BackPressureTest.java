@@ -13,11 +13,13 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Exhausted pools, full queues, missing peers and closed channels. */
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
+@Tag("system")
 class BackPressureTest {
   private static final byte[] NO_META = {};
 

@@ -10,11 +10,13 @@ import java.util.zip.CRC32C;
 import org.agrona.MutableDirectBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A corrupt or unauthorised frame is refused and counted once; the next one is accepted. */
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
+@Tag("system")
 class DamageTest {
   /** Large enough for five fragments. */
   private static final int PAYLOAD = 150_000;

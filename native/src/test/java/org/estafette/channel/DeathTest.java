@@ -13,11 +13,13 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.agrona.IoUtil;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Killed senders, killed drivers and deleted directories. */
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
+@Tag("system")
 class DeathTest {
   private static final byte[] NO_META = {};
 

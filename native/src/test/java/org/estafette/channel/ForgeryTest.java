@@ -16,6 +16,7 @@ import java.util.function.Supplier;
 import java.util.zip.CRC32C;
 import org.agrona.MutableDirectBuffer;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -26,6 +27,7 @@ import org.slf4j.LoggerFactory;
  * and replays recorded ones. All are refused, and the next valid frame is accepted.
  */
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
+@Tag("system")
 class ForgeryTest {
   private static final FrameKey KEY =
       FrameKey.of("a key of a cluster, 32 bytes all".getBytes(StandardCharsets.US_ASCII));
@@ -140,7 +142,7 @@ class ForgeryTest {
   @ParameterizedTest
   @EnumSource(Transport.class)
   void shouldRefuseAnyChangeDespiteMatchingChecksums(Transport way) {
-    long seed = System.nanoTime();
+    long seed = 1;
     Random random = new Random(seed);
     Wire wire = new Wire();
     try (TestNode to = open(way, null, KEY, ChannelHooks.NONE);

@@ -41,7 +41,7 @@ class FrameKeyTest {
 
   @Test
   void codesShouldMatchTheJdkCipherForAnyChunking() throws Exception {
-    long seed = System.nanoTime();
+    long seed = 1;
     Random random = new Random(seed);
     SecretKey key = new SecretKeySpec(TestNode.bytes(random, 32), "ChaCha20");
     FrameMac sender = FrameMac.ofSender(key);

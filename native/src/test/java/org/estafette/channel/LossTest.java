@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Lost datagrams are resent; no frame is lost. */
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
+@Tag("system")
 class LossTest {
   private static final long SEED = 31;
   private static final int BYTES = 300_007;

@@ -12,8 +12,10 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("system")
 class PacketProbeTest {
   private static final Duration PATIENCE = Duration.ofSeconds(20);
   private static final int MOST = ChannelConfig.LOOPBACK_MTU;

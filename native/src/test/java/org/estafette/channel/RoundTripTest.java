@@ -11,11 +11,13 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Frames of all sizes arrive complete, unchanged and in order. */
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
+@Tag("system")
 class RoundTripTest {
   private static final int FRAGMENT = ChannelConfig.LOOPBACK_MTU - 32;
 

@@ -16,11 +16,13 @@ import org.estafette.actor.record.MetricsLog;
 import org.estafette.actor.record.RunFolder;
 import org.estafette.format.ForeignDisk;
 import org.estafette.format.safetensors.WeightFiles;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A run's folder and its checkpoints on the disks of Windows and macOS. */
+@Tag("system")
 final class ForeignCheckpointTest {
   private static List<String> names(Path folder) throws IOException {
     try (Stream<Path> all = Files.list(folder)) {

@@ -18,10 +18,12 @@ import org.estafette.format.model.TinyFolders;
 import org.estafette.kernel.WeightFormat;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code model.base} from training to the export. "@" is the test's folder. */
+@Tag("system")
 final class BaseFormatCommandsTest {
   private static final String CACHE = "ESTAFETTE_CACHE";
   private static final String OPTIONS =

@@ -20,10 +20,12 @@ import org.estafette.format.model.TinyFolders;
 import org.estafette.format.safetensors.Dtype;
 import org.estafette.format.safetensors.WeightFiles;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs and adapters know the model they began with, wherever it is. "@" is the test's folder. */
+@Tag("system")
 final class BaseModelCommandsTest {
   private static final String OPTIONS =
       " --tokens 200 --out @/run --data @/text.txt --workers 1 --plain --set model.batch=1"

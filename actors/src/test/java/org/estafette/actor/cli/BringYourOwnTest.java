@@ -21,12 +21,14 @@ import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Lease;
 import org.estafette.memory.Precision;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What the classes of docs/bring-your-own.md do, and the errors for invalid classes. */
+@Tag("system")
 final class BringYourOwnTest {
   private static final String WRONG =
       """

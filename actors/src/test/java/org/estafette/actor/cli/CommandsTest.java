@@ -15,10 +15,12 @@ import java.util.stream.Stream;
 import org.estafette.actor.cli.InProcessCli.Result;
 import org.estafette.actor.run.TinyRuns;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Commands in this JVM, what they print and what they return. */
+@Tag("system")
 final class CommandsTest {
   @TempDir static Path dir;
   private static Path text = Path.of("");

@@ -15,12 +15,14 @@ import org.estafette.algorithm.model.CoreSize;
 import org.estafette.format.model.ModelFolder;
 import org.estafette.memory.FlatVector;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs with a core, through the command line. */
+@Tag("system")
 class CoreRunsTest {
   private static final String TINY =
       "--plain --data @text --set model.context=16 --set model.batch=2 --set evaluation.sample=0"

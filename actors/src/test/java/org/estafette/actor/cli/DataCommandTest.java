@@ -7,10 +7,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.estafette.format.model.PretrainedModelsTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What {@code data show} prints. */
+@Tag("system")
 final class DataCommandTest {
   private static final Path MODEL = PretrainedModelsTest.folder("stories260K");
 

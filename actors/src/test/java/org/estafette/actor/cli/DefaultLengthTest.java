@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import org.estafette.format.model.TinyFolders;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A fine-tune on a text goes by epochs by default, and still allows what it did when it went by
  * tokens. "@" is the test's folder.
  */
+@Tag("system")
 final class DefaultLengthTest {
   private static final String OPTIONS =
       " --model @/base --data @/text.txt --out @/run --workers 1 --plain --set model.batch=1"

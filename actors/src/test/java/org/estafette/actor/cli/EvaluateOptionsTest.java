@@ -8,10 +8,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.estafette.actor.run.TinyRuns;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What {@code evaluate} measures besides the loss. */
+@Tag("system")
 class EvaluateOptionsTest {
   @Test
   void shouldMeasureTheRunningMeanAndTheGradients(@TempDir Path dir) throws Exception {

@@ -13,10 +13,12 @@ import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.run.TinyRuns;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Which tokens {@code evaluate} measures, for a run with {@code --validation}. */
+@Tag("system")
 class EvaluateTextTest {
   @TempDir static Path dir;
   private static String run = "";

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The examples in docs/examples compile with `estafette compile`, and learn. */
+@Tag("system")
 final class ExamplesTest {
   private static final Path EXAMPLES = InProcessCli.ROOT.resolve("docs/examples");
   @TempDir static Path dir;

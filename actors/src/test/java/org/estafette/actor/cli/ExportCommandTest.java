@@ -15,12 +15,14 @@ import org.estafette.format.tokenizer.BpeTrainer;
 import org.estafette.format.tokenizer.TokenizerFolder;
 import org.estafette.format.tokenizer.WordCounts;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs and models become GGUF files. "@" is the test's folder. */
+@Tag("system")
 final class ExportCommandTest {
   private static final String TEXT = "The robot liked to count with its friends.\n".repeat(60);
   private static final String START =

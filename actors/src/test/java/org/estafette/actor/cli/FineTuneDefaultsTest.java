@@ -15,11 +15,13 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.estafette.format.model.PretrainedModelsTest;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("system")
 final class FineTuneDefaultsTest {
   private static final Path MODEL = PretrainedModelsTest.folder("stories260K");
   private static final ObjectMapper JSON = new ObjectMapper();

@@ -13,10 +13,12 @@ import java.util.List;
 import java.util.Map;
 import org.estafette.format.model.PretrainedModelsTest;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a user learns of a fine-tune on chats: before and after, the best, and an answer. */
+@Tag("system")
 final class FineTuneResultsTest {
   private static final Path MODEL = PretrainedModelsTest.folder("stories260K");
   private static final ObjectMapper JSON = new ObjectMapper();

@@ -20,12 +20,14 @@ import org.estafette.actor.invitation.Invitation;
 import org.estafette.actor.invitation.InvitationFile;
 import org.estafette.actor.invitation.Invitations;
 import org.estafette.actor.run.TinyRuns;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code train --invite} and {@code estafette invite}. */
 @Timeout(180)
+@Tag("system")
 final class InviteCommandTest {
   private static final String[] INVITE = {
     "--invite", "--port", "0", "--set", "gateway.bind-host=127.0.0.1"

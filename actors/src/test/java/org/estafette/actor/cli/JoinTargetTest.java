@@ -10,8 +10,10 @@ import org.estafette.actor.invitation.GatewayAddress;
 import org.estafette.actor.invitation.GivenInvitation;
 import org.estafette.actor.invitation.Invitation;
 import org.estafette.actor.invitation.Invitations;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("system")
 class JoinTargetTest {
   private final Invitation invitation =
       Invitations.inMemory().issue(List.of(GatewayAddress.of("192.0.2.1", 25443)), null, "");

@@ -11,12 +11,14 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.estafette.actor.run.TinyRuns;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code estafette keys}, and that no command leaks a secret. */
 @Timeout(90)
+@Tag("system")
 final class KeysCommandTest {
   @TempDir Path dir;
   private Path keys = Path.of("");

@@ -15,10 +15,12 @@ import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.record.Summary;
 import org.estafette.actor.run.TinyRuns;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The dry runs have models of gigabytes, beside which the memory of the test's JVM is little. */
+@Tag("system")
 final class MachineSetupTest {
   private static final String DRY =
       "train --dry-run --data @/tiny.txt --out @/run --device cpu --set model.gpt.layers=24"

@@ -16,8 +16,7 @@ import java.util.stream.Stream;
  * A page of the documentation in parts that can be checked. A comment right before a fenced block
  * says how: {@code <!-- test: run -->}, {@code parse}, {@code live} (against an active run), or
  * {@code skip because …}; without one, commands are run and all else is parsed. Blocks of the
- * language {@code console}, and their mark {@code background}, are left to
- * acceptance/test_guides.py.
+ * language {@code console}, and their mark {@code background}, are left to acceptance/guides.py.
  */
 record Markdown(
     Path file, List<Block> blocks, List<String> codes, List<String> links, Set<String> anchors) {

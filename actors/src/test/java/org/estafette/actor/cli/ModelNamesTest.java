@@ -20,11 +20,13 @@ import org.estafette.format.model.TinyFolders;
 import org.estafette.format.safetensors.WeightFiles;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** Commands take names on the Hub, and a run keeps its commit. "#" is the test's folder. */
+@Tag("system")
 final class ModelNamesTest {
   private static final String TEXT =
       " --data #/text.txt --set data.cache=#/cache --set model.context=16 --set model.batch=1";

@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Module servers as processes that are killed. */
-@Tag("process")
 @Timeout(900)
+@Tag("system")
 final class ModuleProcessesTest {
   @TempDir Path dir;
   private Programs programs;

@@ -24,10 +24,12 @@ import org.estafette.actor.security.KeyFolderGenerator;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Commands to a running cluster, over real HTTP. */
+@Tag("system")
 final class OperateCommandsTest {
   @TempDir static Path folder;
   private static final FakeRun RUN = new FakeRun();

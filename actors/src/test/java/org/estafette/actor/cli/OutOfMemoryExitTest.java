@@ -8,11 +8,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Processes with the flags of all nodes, which use up their memory. */
 @Timeout(60)
+@Tag("system")
 final class OutOfMemoryExitTest {
   private record Ended(int status, String output) {}
 

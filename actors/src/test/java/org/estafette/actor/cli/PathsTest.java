@@ -13,12 +13,14 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.estafette.actor.cli.InProcessCli.Result;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs with paths, through the command line, on documents in four alphabets. */
+@Tag("system")
 class PathsTest {
   private static final List<String> ALPHABETS = List.of("abcde", "KLMNO", "01234", "vwxyz");
 

@@ -14,12 +14,14 @@ import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.record.Summary;
 import org.estafette.format.model.PretrainedModelsTest;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** DPO as users meet it: chosen by the data, trained, evaluated and refused. */
+@Tag("system")
 final class PreferencesTest {
   private static final Path MODEL = PretrainedModelsTest.folder("stories260K");
   private static final String ADAPTERS = "--set model.lora.rank=4";

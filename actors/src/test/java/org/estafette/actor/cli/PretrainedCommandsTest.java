@@ -12,10 +12,12 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.estafette.format.model.PretrainedModelsTest;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A pretrained model is fine-tuned, sampled, evaluated and exported. */
+@Tag("system")
 final class PretrainedCommandsTest {
   private static final Path MODEL = PretrainedModelsTest.folder("stories260K");
 

@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.estafette.actor.record.PrivacySpent;
 import org.estafette.actor.record.Summary;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * What a private run has spent stays spent. The released run "private" took 5 rounds at noise 1.30
  * for ε = 8; the expected values of ε follow from the divergence α · rounds / (2 · noise²).
  */
+@Tag("system")
 class PrivateResumeTest {
   private static final Path RELEASED = Path.of("src/test/resources/released/1e0611e0");
 

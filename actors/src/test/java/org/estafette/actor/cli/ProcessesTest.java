@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs as real processes that are killed and interrupted. */
-@Tag("process")
 @Timeout(150)
+@Tag("system")
 final class ProcessesTest {
   @TempDir Path dir;
   private Programs programs;

@@ -9,9 +9,14 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Runs the command line in child processes, and kills those left at the end of the test. */
+/**
+ * Runs the launcher in child processes, and kills those left at the end of the test.
+ * dev/system-tests builds it first, so that no test's timeout covers the build.
+ */
 final class Programs implements AutoCloseable {
   private static final Pattern SHARED = Pattern.compile("/dev/shm/estafette-[^/\\s]+");
+
+  private static final String LAUNCHER = InProcessCli.ROOT.resolve("estafette").toString();
 
   private final Path dir;
   private final List<Process> started = new ArrayList<>();
@@ -29,27 +34,17 @@ final class Programs implements AutoCloseable {
    * @param jvm additional JVM flags
    */
   ProcessBuilder prepare(String name, List<String> jvm, List<String> args) {
-    String root = System.getProperty("estafette.root", "..");
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(
-        List.of(
-            "@" + Path.of(root, "conf", "jvm.options"),
-            "-XX:+UseSerialGC",
-            "-XX:ActiveProcessorCount=2", // The number of workers follows the cores.
-            "-Xmx512m",
-            "-Destafette.home=" + root));
-    // As the launcher does.
-    String given = System.getenv("ESTAFETTE_OPTS");
-    if (given != null && !given.isBlank()) {
-      command.addAll(List.of(given.trim().split("\\s+")));
-    }
-    command.addAll(jvm);
-    command.addAll(List.of("-cp", System.getProperty("java.class.path"), Main.class.getName()));
+    List<String> command = new ArrayList<>(List.of(LAUNCHER));
     command.addAll(args);
-    return new ProcessBuilder(command)
-        .redirectErrorStream(true)
-        .redirectOutput(ProcessBuilder.Redirect.appendTo(printed(name).toFile()));
+    ProcessBuilder builder =
+        new ProcessBuilder(command)
+            .redirectErrorStream(true)
+            .redirectOutput(ProcessBuilder.Redirect.appendTo(printed(name).toFile()));
+    // The number of workers follows the cores.
+    String flags = "-XX:ActiveProcessorCount=2 -Xmx512m " + String.join(" ", jvm);
+    builder.environment().merge("ESTAFETTE_OPTS", flags, (given, own) -> given + " " + own);
+    builder.environment().put("ESTAFETTE_JAVA_HOME", System.getProperty("java.home"));
+    return builder;
   }
 
   Process start(ProcessBuilder prepared) throws IOException {

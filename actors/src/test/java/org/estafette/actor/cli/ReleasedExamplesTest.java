@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Classes that users have written for commit d8cf15c, represented by its examples, compile
  * unchanged. Those that were compiled then run as they are, and give the same results.
  */
+@Tag("system")
 final class ReleasedExamplesTest {
   private static final Path EXAMPLES =
       Path.of("src/test/resources/released/d8cf15c/examples").toAbsolutePath();

@@ -12,12 +12,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Run folders written by commit d8cf15c can be opened and resumed. */
+@Tag("system")
 final class ReleasedRunsTest {
   private static final Path RUNS = Path.of("src/test/resources/released/d8cf15c/run-folders");
   private static final ObjectMapper JSON = new ObjectMapper();

@@ -13,11 +13,13 @@ import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.format.model.PretrainedModelsTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Run folders of commit 1e0611e0, whose settings were chosen by tuning, go on as they began. */
+@Tag("system")
 final class ReleasedTunedRunsTest {
   private static final Path RELEASED = Path.of("src/test/resources/released").toAbsolutePath();
 

@@ -8,10 +8,12 @@ import java.util.List;
 import java.util.Objects;
 import org.estafette.actor.record.Summary;
 import org.estafette.actor.run.TinyRuns;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Keys, seeds and masked pushes between real actors. */
+@Tag("system")
 class SecureAggregationTest {
   @Test
   void workersShouldLearnWithMaskedPushes(@TempDir Path dir) throws Exception {

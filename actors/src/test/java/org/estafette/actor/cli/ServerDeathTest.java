@@ -34,8 +34,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The server's process dies, as with kill -9, and another takes over. */
-@Tag("process")
 @Timeout(300)
+@Tag("system")
 final class ServerDeathTest {
   private static final Pattern GOES_ON =
       Pattern.compile("server of epoch (\\d+) goes on from version (\\d+), counter \\d+: (.*)");

@@ -7,11 +7,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.estafette.actor.run.TinyRuns;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The first lines of {@code simulate --stages}. */
+@Tag("system")
 final class SimulateStagesTest {
   @TempDir Path dir;
 

@@ -28,8 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
  * An unsupervised {@code train} is killed, and a node that was started with {@code --standby} takes
  * over: failover across machines, tested on one.
  */
-@Tag("process")
 @Timeout(900)
+@Tag("system")
 final class StandbyNodeTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(240);
   private static final Pattern GOES_ON =

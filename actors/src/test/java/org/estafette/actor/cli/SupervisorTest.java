@@ -7,10 +7,12 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
+@Tag("system")
 final class SupervisorTest {
   private final Supervisor supervisor = new Supervisor();
   private final BlockingQueue<Supervisor.Exit> exits = new LinkedBlockingQueue<>();

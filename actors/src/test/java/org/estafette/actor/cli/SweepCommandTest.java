@@ -13,10 +13,12 @@ import org.estafette.actor.record.Summary;
 import org.estafette.actor.sweep.SweepFolder;
 import org.estafette.actor.sweep.Trial;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code estafette sweep}. Signals and real trials are in acceptance/test_sweep.py. */
+@Tag("system")
 final class SweepCommandTest {
   private static final String CONFIGURATION =
       """

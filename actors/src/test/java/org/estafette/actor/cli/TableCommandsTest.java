@@ -11,9 +11,11 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.estafette.actor.cli.InProcessCli.Result;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("system")
 class TableCommandsTest {
   private static final Path TABLES = InProcessCli.ROOT.resolve("docs/data/tables");
   private static final Path BOTH = TABLES.resolve("both.csv");

@@ -9,10 +9,12 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.estafette.actor.cli.InProcessCli.Result;
 import org.estafette.actor.cli.topology.GraphRequest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What {@code estafette topology} prints, writes and returns. */
+@Tag("system")
 final class TopologyCommandTest {
 
   private static Result call(String... args) {

@@ -30,8 +30,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs whose workers are processes of the user's own: here the standard library's client. */
-@Tag("process")
 @Timeout(150)
+@Tag("system")
 final class TrainingProgramTest {
   private static final Layout LINE = Layout.builder().add("slope", 1).add("offset", 1).build();
 

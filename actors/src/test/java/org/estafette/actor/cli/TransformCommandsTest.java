@@ -12,12 +12,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.estafette.actor.cli.InProcessCli.Result;
 import org.estafette.actor.run.TinyRuns;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The transforms of rows, and the diagnostics of {@code evaluate}, from the command line. */
+@Tag("system")
 class TransformCommandsTest {
   private static final String WARPED =
       InProcessCli.ROOT.resolve("conf/warped-sync.conf").toString();

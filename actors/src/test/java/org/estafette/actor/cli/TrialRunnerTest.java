@@ -11,9 +11,11 @@ import org.estafette.actor.sweep.Budget;
 import org.estafette.actor.sweep.Goal;
 import org.estafette.actor.sweep.SweepFolder;
 import org.estafette.actor.sweep.SweepPlan;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("system")
 final class TrialRunnerTest {
   @Test
   void aProcessThatCannotStartShouldBeAnErrorOnlyIfTheSweepWasNotInterrupted(@TempDir Path dir)

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.estafette.actor.run.TinyRuns;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Commands as people type them, right or wrong. */
+@Tag("system")
 final class TypedCommandsTest {
   private static final ObjectMapper JSON = new ObjectMapper();
 

@@ -42,6 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs with chains of stages, whose hosts are threads, members and guests in this JVM. */
 @Timeout(180)
+@Tag("system")
 final class ChainsTest {
   private static final Duration PATIENCE = Duration.ofSeconds(90);
 

@@ -37,12 +37,14 @@ import org.estafette.memory.FlatVector;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Whole clusters in this JVM. */
 @Timeout(60)
+@Tag("system")
 final class ClusterTest {
   @TempDir Path dir;
   private Path text = Path.of("");

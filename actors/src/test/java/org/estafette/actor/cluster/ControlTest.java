@@ -33,6 +33,7 @@ import org.estafette.algorithm.server.ServerState;
 import org.estafette.memory.FlatVector;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,6 +42,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Commands to a cluster while it trains. */
 @Timeout(90)
+@Tag("system")
 final class ControlTest {
   // Long enough for a one-second timeout to expire if it were not paused.
   private static final Duration LONG = Duration.ofMillis(1300);

@@ -35,6 +35,7 @@ import org.estafette.actor.transport.ChannelSettings;
 import org.estafette.channel.ChannelConfig;
 import org.estafette.channel.ChannelException;
 import org.estafette.channel.SharedDriver;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,6 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Server failover with several nodes in this JVM. */
 @Timeout(120)
+@Tag("system")
 final class FailoverTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(40);
 

@@ -10,10 +10,12 @@ import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.run.FaultyRuns;
 import org.estafette.actor.run.TrainingParts;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 
 /** With actors and the tensor channel, in this JVM. */
 @Timeout(60)
+@Tag("system")
 final class FaultyRunsActorTest extends FaultyRuns {
   @Override
   protected Ended run(TrainingParts parts) throws Exception {

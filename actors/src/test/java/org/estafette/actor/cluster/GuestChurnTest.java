@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Many guests of this JVM join, leave, crash and lose their links at random. */
+@Tag("system")
 final class GuestChurnTest {
   private static final Duration LONG = Duration.ofMinutes(5);
 

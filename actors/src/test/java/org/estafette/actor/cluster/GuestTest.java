@@ -11,6 +11,7 @@ import org.awaitility.core.ConditionFactory;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.monitor.RunControl;
 import org.estafette.channel.DropReason;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Guests take part through the real TLS port, with everything that members can do. */
 @Timeout(180)
+@Tag("system")
 final class GuestTest {
   @TempDir Path dir;
 

@@ -23,11 +23,13 @@ import org.estafette.actor.files.FileSource;
 import org.estafette.actor.protocol.FileMessage;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Files between actor systems in this JVM. */
 @Timeout(120)
+@Tag("system")
 final class MemberFilesTest {
   private final List<ActorSystem<Void>> systems = new ArrayList<>();
 

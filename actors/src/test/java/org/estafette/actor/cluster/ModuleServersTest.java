@@ -23,12 +23,14 @@ import org.estafette.actor.record.Metric;
 import org.estafette.actor.run.TinyRuns;
 import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.server.RunResult;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs with paths whose modules are on module servers, all in this JVM. */
 @Timeout(240)
+@Tag("system")
 class ModuleServersTest {
   @TempDir Path dir;
   private final Queue<String> notes = new ConcurrentLinkedQueue<>();

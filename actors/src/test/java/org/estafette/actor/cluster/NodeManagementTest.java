@@ -23,12 +23,14 @@ import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.record.Json;
 import org.estafette.actor.run.TinyRuns;
 import org.estafette.actor.run.TrainingParts;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real nodes and their management. */
 @Timeout(120)
+@Tag("system")
 final class NodeManagementTest {
   @TempDir Path dir;
   private final HttpClient http = HttpClient.newHttpClient();

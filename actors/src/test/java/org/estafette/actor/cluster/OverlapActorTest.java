@@ -12,12 +12,14 @@ import org.estafette.actor.run.TrainingParts;
 import org.estafette.algorithm.train.DeviceTrainer;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.memory.Float32Vector;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Worker actors that keep training while their pushes are in flight. */
 @Timeout(60)
+@Tag("system")
 final class OverlapActorTest {
   private static final int STEPS = 400;
   @TempDir Path dir;

@@ -23,6 +23,7 @@ import org.estafette.algorithm.server.ServerState;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Whole clusters without a server, in this JVM. */
 @Timeout(60)
+@Tag("system")
 final class PeerClusterTest {
   @TempDir Path dir;
   private Path text = Path.of("");

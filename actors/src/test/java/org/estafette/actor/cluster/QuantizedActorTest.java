@@ -8,6 +8,7 @@ import java.util.List;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.run.TinyRuns;
 import org.estafette.actor.run.TrainingParts;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs with quantized pushes: they learn, and what arrives is what was sent. */
 @Timeout(60)
+@Tag("system")
 final class QuantizedActorTest {
   private static final int WORKERS = 2;
 

@@ -15,6 +15,7 @@ import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.run.TinyRuns;
 import org.estafette.actor.run.TrainingParts;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** One of three workers sends NaN, is quarantined, and is released by a command. */
 @Timeout(60)
+@Tag("system")
 final class QuarantineReleaseTest {
   @TempDir Path dir;
 

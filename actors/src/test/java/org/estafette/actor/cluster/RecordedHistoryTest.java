@@ -12,7 +12,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A run of actors writes its history, which satisfies all invariants. */
+/**
+ * A run of actors writes its history, which satisfies all invariants. This is the one real cluster
+ * among the unit tests.
+ */
 @Timeout(90)
 final class RecordedHistoryTest {
   @TempDir Path dir;

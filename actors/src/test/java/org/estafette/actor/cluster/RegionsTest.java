@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -20,14 +21,26 @@ import org.estafette.actor.monitor.WorkerStatus;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.run.TinyRuns;
 import org.estafette.actor.run.TrainingParts;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real runs with a server for each region, all in this JVM. */
 @Timeout(240)
+@Tag("system")
 class RegionsTest {
   private static final Duration LONG = Duration.ofSeconds(90);
+
+  private static final String[] COMPRESSED = {
+    "regions.names", "[eu, us]",
+    "regions.pushes", "4",
+    "workers.count", "4",
+    "exchange.codec", "8-bit",
+    "exchange.overlap", "true",
+    "schedule.warmup", "0",
+    "history.record", "false"
+  };
 
   @TempDir Path dir;
 
@@ -51,29 +64,40 @@ class RegionsTest {
 
   @Test
   void shouldSpendTheBudgetThroughTheRegionsAndCompressOnlyBetweenTheServers() throws Exception {
-    String[] settings = {
-      "regions.names",
-      "[eu, us]",
-      "regions.pushes",
-      "4",
-      "workers.count",
-      "4",
-      "exchange.codec",
-      "8-bit",
-      "exchange.overlap",
-      "true"
-    };
-    try (TrainingParts parts = TinyRuns.parts(TinyRuns.text(dir), settings)) {
+    try (TrainingParts parts = TinyRuns.parts(TinyRuns.text(dir), COMPRESSED)) {
       TinyCluster run = new TinyCluster(parts, dir, 4);
 
       assertThat(steps(run.pushes(), "region-")).isEqualTo(parts.budget().steps());
       assertThat(run.monitor.now().localSteps()).isEqualTo(parts.budget().steps());
       assertThat(steps(run.pushes(), "worker-")).isGreaterThanOrEqualTo(parts.budget().steps());
       assertThat(run.monitor.now().version()).isLessThan(parts.budget().steps() / 5 / 2);
-      assertThat(run.monitor.now().validationLoss()).isLessThan(4);
       assertThat(run.monitor.machines().links())
           .hasEntrySatisfying("region-1", link -> assertThat(link.codec()).isIn("8-bit", null))
           .hasEntrySatisfying("worker-0", link -> assertThat(link.codec()).isIn("none", null));
+    }
+  }
+
+  /**
+   * Steps that a region takes while its push is in flight never reach the main model. On a busy
+   * machine they can be most of a budget, so this test counts pushes: an undisturbed run makes 20.
+   */
+  @Test
+  void theMainModelShouldLearnFromTwentyPushes() throws Exception {
+    try (InvitingRun run = new InvitingRun(dir, 4, _ -> {}, COMPRESSED)) {
+      Coordinator coordinator = run.coordinator;
+      await()
+          .pollInterval(Duration.ofMillis(5))
+          .atMost(LONG)
+          .until(() -> coordinator.now().version() >= 20);
+      // The next push brings the run's first validation.
+      assertThat(reply(coordinator.control().change(Map.of("evaluation.every", "1e-9"), "test")))
+          .isInstanceOf(Reply.Done.class);
+      Double loss =
+          await()
+              .pollInterval(Duration.ofMillis(5))
+              .atMost(LONG)
+              .until(() -> coordinator.now().validationLoss(), Objects::nonNull);
+      assertThat(loss).isLessThan(2);
     }
   }
 

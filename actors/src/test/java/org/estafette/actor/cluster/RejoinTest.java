@@ -33,12 +33,14 @@ import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.server.RunActor;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes that lose their run and come back, all in this JVM. */
 @Timeout(180)
+@Tag("system")
 final class RejoinTest {
   private static final Duration LONG = Duration.ofSeconds(60);
 

@@ -33,12 +33,14 @@ import org.estafette.actor.transport.ChannelSettings;
 import org.estafette.actor.transport.TensorPort;
 import org.estafette.actor.wire.UpdateCodec;
 import org.estafette.channel.Endpoint;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Joining fake coordinators of older and newer releases. */
 @Timeout(120)
+@Tag("system")
 final class ReleaseCompatibilityTest {
   @TempDir Path dir;
   private final Queue<ServerMessage.Register> hellos = new ConcurrentLinkedQueue<>();

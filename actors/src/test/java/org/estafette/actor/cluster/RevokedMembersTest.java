@@ -23,12 +23,14 @@ import org.estafette.actor.invitation.Invitations;
 import org.estafette.actor.invitation.NodeKeys;
 import org.estafette.actor.security.KeyFolderGenerator;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A member goes when its invitation does. */
 @Timeout(120)
+@Tag("system")
 final class RevokedMembersTest {
   private static final Duration LONG = Duration.ofSeconds(60);
 

@@ -15,10 +15,12 @@ import org.estafette.actor.cluster.RouteRequest.Mode;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.invitation.Invitation;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The routes on one machine. The acceptance suite has those that need firewalls. */
+@Tag("system")
 class RouteChoiceTest {
   @TempDir Path dir;
 

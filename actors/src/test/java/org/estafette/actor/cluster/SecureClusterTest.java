@@ -25,12 +25,14 @@ import org.estafette.actor.security.KeyFolderGenerator;
 import org.estafette.actor.security.TlsProbe;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Only nodes with the cluster's keys can join; the others are told why not. */
 @Timeout(90)
+@Tag("system")
 final class SecureClusterTest {
   private static final String FOR_EVER = "100000000";
 

@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The vectors that a coordinator really leases, against its footprint. */
 @Timeout(180)
+@Tag("system")
 final class ServerMemoryTest {
   /** Just enough parameters to count as large. */
   private static final int LARGE = 848;

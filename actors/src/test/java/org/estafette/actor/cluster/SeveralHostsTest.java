@@ -29,12 +29,14 @@ import org.estafette.algorithm.server.ServerState;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Loopback addresses as machines: each has its own, and its node binds to no other. */
 @Timeout(240)
+@Tag("system")
 final class SeveralHostsTest {
   private static final Duration LONG = Duration.ofSeconds(90);
   @TempDir Path dir;

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The settings that say which side of a partition survives. */
 @Timeout(60)
+@Tag("system")
 final class SurvivorsTest {
   private static final RunConfig OLDEST =
       ConfigReader.read(

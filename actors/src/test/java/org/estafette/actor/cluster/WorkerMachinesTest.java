@@ -32,12 +32,14 @@ import org.estafette.algorithm.PeerId;
 import org.estafette.channel.Endpoint;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a run learns of the machines that join it, and what they learn of their own progress. */
 @Timeout(120)
+@Tag("system")
 final class WorkerMachinesTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

@@ -22,9 +22,11 @@ import org.estafette.actor.cluster.NodeActorSystem;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.discovery.JoinException;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The failure reported when a run's actor is stopped, given what is known two seconds later. */
+@Tag("system")
 final class DownedNodeTest {
   private final CountDownLatch ends = new CountDownLatch(1);
   private final ActorSystem<Void> system =

@@ -13,10 +13,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.estafette.actor.discovery.ProbeResult.Kind;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
+@Tag("system")
 final class AddressProbeTest {
   private static final int TIMEOUT = 4000;
   private final AddressProbe plain = new AddressProbe("127.0.0.1", false, TIMEOUT);

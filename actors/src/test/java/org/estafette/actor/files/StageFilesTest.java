@@ -33,12 +33,14 @@ import org.estafette.memory.StoredWeights;
 import org.estafette.simulation.VirtualChain;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Stage hosts on another disk than the coordinator's. */
+@Tag("system")
 class StageFilesTest {
   @TempDir Path dir;
   private TwoDisks disks;

@@ -44,11 +44,13 @@ import org.estafette.memory.Layout;
 import org.estafette.memory.Lease;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What the run's actor gets to see of a guest that sends whatever it likes. */
 @Timeout(120)
+@Tag("system")
 final class GatewayTest {
   private static final long RUN = System.nanoTime();
   private static final Duration PATIENCE = Duration.ofSeconds(30);

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Hosts beside the coordinator, at members and at guests, with real sockets. */
 @Timeout(180)
+@Tag("system")
 final class HostsTest {
   private static HostCluster cluster;
   private static Node member;

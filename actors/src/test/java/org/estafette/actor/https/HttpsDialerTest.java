@@ -31,9 +31,11 @@ import org.estafette.format.hub.Network;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("system")
 class HttpsDialerTest {
   private static final String OK =
       "HTTP/1.1 200 OK\r\n" + Route.MARK + ": 1\r\nContent-Length: 2\r\n\r\n";

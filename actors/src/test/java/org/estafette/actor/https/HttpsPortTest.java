@@ -29,11 +29,13 @@ import org.estafette.actor.invitation.Invitation;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What an invited node gets. */
+@Tag("system")
 class HttpsPortTest {
   /** More than the kernel buffers on the loopback interface. */
   private static final long BUFFERED = 64 << 20;

@@ -21,9 +21,11 @@ import javax.net.ssl.SSLSocket;
 import org.estafette.actor.https.PortLimits.Rate;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What strangers get at a real port, and that its limits hold there. */
+@Tag("system")
 class PortLimitsTest {
   private static final Duration LONG = Duration.ofMinutes(5);
   private static final Rate ANY = new Rate(1000, 1000);

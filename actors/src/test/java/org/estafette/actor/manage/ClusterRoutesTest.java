@@ -7,9 +7,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import org.estafette.actor.record.Json;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Akka Management's own routes behind authorization, and a node without the run. */
+@Tag("system")
 final class ClusterRoutesTest {
   @Test
   void shouldListMembersAndBeReadyOnceAllChecksPass() throws Exception {

@@ -11,9 +11,11 @@ import org.estafette.actor.record.Json;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Commands to a run, over real HTTP. */
+@Tag("system")
 final class ControlTest {
   private static FakeRun run;
   private static FakeNode node;

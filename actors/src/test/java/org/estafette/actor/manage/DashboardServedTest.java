@@ -16,6 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The page as a node's management serves it. */
+@Tag("system")
 class DashboardServedTest {
   @TempDir static Path profile;
 

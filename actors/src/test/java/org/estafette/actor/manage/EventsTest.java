@@ -13,10 +13,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.estafette.actor.record.Metric;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Events as they happen. */
+@Tag("system")
 final class EventsTest {
   @Test
   void shouldSendEachEventUnderItsNameAndNumber() throws Exception {

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Metrics in the Prometheus format, and the page that lists them. */
+@Tag("system")
 final class MetricsTest {
   private static FakeRun withServer;
   private static FakeNode node;

@@ -20,10 +20,12 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeoutException;
 import org.estafette.actor.monitor.RunControl.Reply;
 import org.estafette.actor.record.Json;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that {@code openapi.json} and the server agree, in both directions. */
+@Tag("system")
 final class OpenApiTest {
   private static final List<String> COMMANDS =
       List.of(

@@ -22,10 +22,12 @@ import org.estafette.actor.config.SecuritySection;
 import org.estafette.actor.discovery.PortInUseException;
 import org.estafette.actor.security.KeyFolder;
 import org.estafette.actor.security.KeyFolderGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Authentication, TLS and cross-origin protection. */
+@Tag("system")
 final class SecurityTest {
   @TempDir Path folder;
 

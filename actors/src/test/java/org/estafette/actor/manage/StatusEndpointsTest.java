@@ -7,9 +7,11 @@ import java.net.http.HttpResponse;
 import org.estafette.actor.record.Json;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The endpoints that show a run, over real HTTP. */
+@Tag("system")
 final class StatusEndpointsTest {
   private static FakeNode node;
 

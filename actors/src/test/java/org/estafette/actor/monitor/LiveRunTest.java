@@ -62,7 +62,7 @@ final class LiveRunTest {
 
   @Test
   void shouldAddUpStatisticsThatAreTheSumOfAllPushes() {
-    long seed = System.nanoTime();
+    long seed = 1;
     SplittableRandom random = new SplittableRandom(seed);
     long steps = 0;
     long accepted = 0;

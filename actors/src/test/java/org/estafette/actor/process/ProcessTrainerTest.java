@@ -16,6 +16,7 @@ import org.estafette.algorithm.train.TrainedRound;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 import org.estafette.platform.Platform;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Against clients that use only Python's standard library. */
 @Timeout(150)
+@Tag("system")
 final class ProcessTrainerTest {
   private static final Layout LINE = Layout.builder().add("slope", 1).add("offset", 1).build();
   private static final int SLOPE = 0;

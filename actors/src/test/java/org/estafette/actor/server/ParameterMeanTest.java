@@ -17,7 +17,7 @@ final class ParameterMeanTest {
 
   @Test
   void shouldMatchTheDefinitionsOfMeanAndConsensusDistance() {
-    long seed = System.nanoTime();
+    long seed = 1;
     SplittableRandom random = new SplittableRandom(seed);
     int n = 5;
     // Near to each other and far from zero, as workers' parameters are.

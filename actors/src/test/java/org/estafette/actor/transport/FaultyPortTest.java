@@ -21,11 +21,13 @@ import org.estafette.fault.Fault;
 import org.estafette.memory.Layout;
 import org.estafette.memory.Lease;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Faults injected into outgoing updates: every update is accounted for. */
 @Timeout(60)
+@Tag("system")
 final class FaultyPortTest {
   private static final long RUN = System.nanoTime();
   private static final int SENT = 400;

@@ -27,11 +27,13 @@ import org.estafette.memory.FlatVector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.Lease;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A server's port with the plan for a large model. */
 @Timeout(60)
+@Tag("system")
 final class LargePortTest {
   private static final long RUN = System.nanoTime();
   private static final int LENGTH = 50_000;

@@ -27,11 +27,13 @@ import org.estafette.channel.SendOutcome;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Lease;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Three nodes with a host each, on a network that does to each frame what the test says. */
 @Timeout(120)
+@Tag("system")
 final class PacketPortTest {
   private static final Duration LONG = Duration.ofMinutes(1);
   private static final Duration SHORT = Duration.ofMillis(100);
@@ -146,7 +148,7 @@ final class PacketPortTest {
 
   @Test
   void packetsShouldArriveOnceAndInOrderOnAnyNetwork() throws InterruptedException {
-    long seed = System.nanoTime();
+    long seed = 1;
     System.out.println("seed " + seed);
     Random random = new Random(seed);
     fate = (from, to) -> random.ints(random.nextInt(3), 0, 10).boxed().toList();

@@ -39,11 +39,13 @@ import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.Lease;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Who may send what to whom; through shared memory, from a port to itself. */
 @Timeout(30)
+@Tag("system")
 final class TensorPortTest {
   private static final long RUN = System.nanoTime();
   private static final PeerId ALICE = PeerId.worker(0);

@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 import org.estafette.actor.run.TinyRuns;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -28,6 +29,7 @@ import picocli.CommandLine;
  * where its block is marked {@code parse}, read by the command line without being run. The commands
  * of a page follow one another, as a reader would call them.
  */
+@Tag("system")
 final class DocumentedCommandsTest {
   /** Shrinks any run; keys that its model does not use are harmless. */
   private static final List<String> SMALL =

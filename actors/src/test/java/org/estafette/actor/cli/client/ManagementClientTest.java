@@ -15,10 +15,12 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.estafette.actor.manage.FakeRun;
 import org.estafette.actor.record.Json;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Event streams that end abnormally. */
+@Tag("system")
 final class ManagementClientTest {
   @Test
   @Timeout(60)
