@@ -8,16 +8,27 @@ from pathlib import Path
 import pytest
 
 import machines
+import samples
+from guides import Reader
 from launcher import ROOT, Estafette
 from machines import Network
+from pretrained import NAME, Pretrained
+
+#: The optimising compiler gets only the kernels, and the quick one keeps no profiles of types.
+KERNELS_ONLY = (
+    "-XX:+UnlockDiagnosticVMOptions -XX:-C1ProfileCalls -XX:-C1ProfileCheckcasts"
+    " -XX:TypeProfileLevel=0 -XX:-DisplayVMOutput"
+    f" -XX:CompilerDirectivesFile={ROOT / 'dev/test-jit.json'}"
+)
 
 
 @pytest.fixture(autouse=True)
-def short_lived_jvms(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Spares the optimising compiler all but the kernels, which halves the cost of a short run."""
-    flags = "-XX:+UnlockDiagnosticVMOptions -XX:-DisplayVMOutput -XX:CompilerDirectivesFile="
-    flags = "-XX:ActiveProcessorCount=2 " + flags  # The number of workers follows the cores.
-    monkeypatch.setenv("ESTAFETTE_OPTS", flags + str(ROOT / "dev/test-jit.json"))
+def short_lived_jvms(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch) -> None:
+    """Most commands end before the work of the optimising compiler pays."""
+    scalar = request.node.get_closest_marker("scalar_kernels")
+    flags = "-XX:TieredStopAtLevel=1" if scalar else KERNELS_ONLY
+    # The number of workers follows the cores.
+    monkeypatch.setenv("ESTAFETTE_OPTS", f"-XX:ActiveProcessorCount=2 {flags}")
 
 
 @pytest.fixture
@@ -36,3 +47,28 @@ def network(tmp_path: Path) -> Iterator[Network]:
     made = Network(tmp_path)
     yield made
     made.close()
+
+
+@pytest.fixture
+def reader(tmp_path: Path) -> Iterator[Reader]:
+    """Somebody who follows a guide."""
+    someone = Reader(tmp_path)
+    yield someone
+    someone.close()
+
+
+@pytest.fixture
+def real_model(estafette: Estafette, monkeypatch: pytest.MonkeyPatch) -> Pretrained:
+    """Downloaded here, since no machine of a network reaches the Hub, and run with users' flags."""
+    text = samples.write_text(estafette.folder / "download.txt")
+    estafette.run("train", "--dry-run", "--model", NAME, "--data", text, "--lora")
+    monkeypatch.delenv("ESTAFETTE_OPTS")
+    return Pretrained(real=True)
+
+
+@pytest.fixture(params=["stories260K", pytest.param("SmolLM2", marks=pytest.mark.nightly)])
+def pretrained(request: pytest.FixtureRequest) -> Pretrained:
+    if request.param == "stories260K":
+        return Pretrained(real=False)
+    real: Pretrained = request.getfixturevalue("real_model")
+    return real

@@ -53,6 +53,21 @@ def expected_loss(model: Any, tokenizer_folder: Path, text: Path, bos: bool = Tr
     return float(torch.cat(losses).double().mean())
 
 
+def answer_loss(model: Any, tokenizer_folder: Path, chats: list[list[dict[str, str]]]) -> float:
+    """The mean loss on the answers of chats of two turns, in the tokenizer's template."""
+    tokenizer = transformers.AutoTokenizer.from_pretrained(tokenizer_folder)
+    each = []
+    for chat in chats:
+        prompt = tokenizer.apply_chat_template(chat[:1], add_generation_prompt=True)["input_ids"]
+        ids = tokenizer.apply_chat_template(chat)["input_ids"]
+        # What follows the end of the turn is not learned.
+        end = len(ids) - ids[::-1].index(tokenizer.eos_token_id)
+        labels = [-100] * len(prompt) + ids[len(prompt):end]
+        with torch.no_grad():
+            each.append(model(torch.tensor([ids[:end]]), labels=torch.tensor([labels])).loss.item())
+    return float(sum(each) / len(each))
+
+
 def our_loss(estafette: Estafette, model: Path, text: Path, *options: object) -> float:
     """What `evaluate` reports."""
     sizes = settings({"model.context": CONTEXT, "model.batch": 1})

@@ -11,8 +11,8 @@ import samples
 from joining import join_line, until_pushed
 from launcher import Estafette, settings
 from machines import Network
+from pretrained import Pretrained
 from runs import RunFolder
-from test_real_model import NAME
 
 QUICK: dict[str, object] = {
     "model.batch": 1, "model.context": 32, "management.port": 0,
@@ -20,37 +20,38 @@ QUICK: dict[str, object] = {
 }
 
 
-def test_transformers_gives_the_exported_core_of_a_real_model_our_loss(
-    estafette: Estafette, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+def test_transformers_gives_the_exported_core_of_a_pretrained_model_our_loss(
+    estafette: Estafette, tmp_path: Path, pretrained: Pretrained
 ) -> None:
-    monkeypatch.delenv("ESTAFETTE_OPTS")
+    layers, width, steps = (10, 384, 12) if pretrained.real else (2, 43, 100)
     text = samples.write_text(tmp_path / "text.txt")
     keys = QUICK | {
-        "core.width": 0.25, "core.layers": 10, "core.training": "core",
+        "core.width": 0.25, "core.layers": layers, "core.training": "core",
         "inner.rate": 0.001, "local-steps.count": 4,
     }
     run, core = tmp_path / "run", tmp_path / "core"
     estafette.run(
-        "train", "--model", NAME, "--data", text, "--workers", 1, "--tokens", 12 * 32,
-        "--out", run, *settings(keys),
+        "train", "--model", pretrained.on(estafette), "--data", text, "--workers", 1,
+        "--tokens", steps * 32, "--out", run, *settings(keys),
     )
 
     estafette.run("checkpoint", "export", run, core, "--core", "--dtype", "float32")
 
     model = oracle.load(core)
-    assert (model.config.num_hidden_layers, model.config.intermediate_size) == (10, 384)
+    assert (model.config.num_hidden_layers, model.config.intermediate_size) == (layers, width)
     held_out = samples.write_text(tmp_path / "held-out.txt", 4, seed=1)
-    loss = oracle.expected_loss(model, core, held_out, bos=False)
+    loss = oracle.expected_loss(model, core, held_out, bos=not pretrained.real)
     assert oracle.our_loss(estafette, run, held_out, "--core") == pytest.approx(loss, abs=1e-3)
     # The same slices of the original model are the core before its training.
-    original = oracle.load(Path(NAME)).state_dict()
+    original = oracle.load(pretrained.path).state_dict()
     model.load_state_dict({
         name: original[name][tuple(slice(size) for size in tensor.shape)]
         for name, tensor in model.state_dict().items()
     })
-    assert loss < oracle.expected_loss(model, core, held_out, bos=False) - 1
+    assert loss < oracle.expected_loss(model, core, held_out, bos=not pretrained.real) - 1
 
 
+@pytest.mark.scalar_kernels
 def test_a_member_and_a_guest_train_only_the_core(network: Network) -> None:
     a = network.add("a")
     weak = [network.add("member"), network.add("guest", behind_router=True)]

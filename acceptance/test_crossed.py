@@ -20,6 +20,7 @@ import torch
 import transformers
 
 import bigram
+import oracle
 import pairwise
 import samples
 from joining import join_line
@@ -50,6 +51,9 @@ TOKENS = 100 * STEP
 ENDLESS = 10**9
 INTERRUPTED = 130
 WORKERS = {"worker-0", "worker-1"}
+NEW_TEXTS = samples.stories(20, seed=1)
+#: Models of bytes that begin with random weights.
+UNTRAINED = ["own", "pytorch"]
 
 
 def possible(row: Row) -> bool:
@@ -205,7 +209,13 @@ def scenario(row: Row, estafette: Estafette, request: pytest.FixtureRequest) -> 
         yield Scenario(row, estafette, [])
 
 
-@pytest.mark.parametrize("row", pairwise.cover(FACTORS, possible, jvms), ids=name)
+def case(row: Row) -> Any:
+    """A tiny GPT has the kernels of users where one JVM compiles them for both workers."""
+    light = row["model"] == "pytorch" or (row["model"] == "own" and row["place"] != "jvm")
+    return pytest.param(row, id=name(row), marks=[pytest.mark.scalar_kernels] if light else [])
+
+
+@pytest.mark.parametrize("row", [case(row) for row in pairwise.cover(FACTORS, possible, jvms)])
 def test_trains(row: Row, scenario: Scenario) -> None:
     run = scenario
     if row["ending"] == "finish":
@@ -235,44 +245,39 @@ def test_trains(row: Row, scenario: Scenario) -> None:
         run.resume()
 
     before, after = losses(row["model"], run.folder.model())
-    assert after < before - 0.1, run
+    assert after < (letter_entropy() if row["model"] in UNTRAINED else before) - 0.1, run
     # A worker that had begun from other weights than the run's would stand out.
     assert max(push["loss"] for push in run.folder.pushes()) < before + 1.5, run
 
 
 def losses(kind: str, checkpoint: Path) -> tuple[float, float]:
     """The loss on new text before and after the run, as PyTorch and transformers compute it."""
-    texts = samples.stories(20, seed=1)
     with torch.no_grad():
         if kind == "pytorch":
-            text = torch.tensor(list("\n".join(texts).encode()))
+            text = torch.tensor(list("\n".join(NEW_TEXTS).encode()))
             net = bigram.new_model()
             before = bigram.loss(net, text).item()
             net.load_state_dict(safetensors.torch.load_file(checkpoint / "model.safetensors"))
             return before, bigram.loss(net, text).item()
         load = transformers.AutoModelForCausalLM.from_pretrained
         if kind == "own":
-            ids = torch.tensor([list(text.encode()[:32]) for text in texts])
+            ids = torch.tensor([list(text.encode()[:32]) for text in NEW_TEXTS])
             return torch.tensor(256.0).log().item(), load(checkpoint)(ids, labels=ids).loss.item()
-        tokenizer = transformers.AutoTokenizer.from_pretrained(checkpoint)
         base = load(samples.STORIES)
         if kind == "lora-on-chats":
-            before = answer_loss(base, tokenizer)
-            return before, answer_loss(peft.PeftModel.from_pretrained(base, checkpoint), tokenizer)
-        ids = torch.tensor(tokenizer("\n".join(texts)).input_ids[:640]).view(-1, 32)
+            chats = samples.chats(10, seed=1)
+            before = oracle.answer_loss(base, checkpoint, chats)
+            tuned = peft.PeftModel.from_pretrained(base, checkpoint)
+            return before, oracle.answer_loss(tuned, checkpoint, chats)
+        tokenizer = transformers.AutoTokenizer.from_pretrained(checkpoint)
+        ids = torch.tensor(tokenizer("\n".join(NEW_TEXTS)).input_ids[:640]).view(-1, 32)
         return base(ids, labels=ids).loss.item(), load(checkpoint)(ids, labels=ids).loss.item()
 
 
-def answer_loss(model: Any, tokenizer: Any) -> float:
-    """The mean loss on the answers of new chats, in the template that the run has saved."""
-    each = []
-    for chat in samples.chats(10, seed=1):
-        prompt = tokenizer.apply_chat_template(chat[:1], add_generation_prompt=True)["input_ids"]
-        ids = torch.tensor([tokenizer.apply_chat_template(chat)["input_ids"]])
-        labels = ids.clone()
-        labels[0, :len(prompt)] = -100
-        each.append(model(ids, labels=labels).loss.item())
-    return float(sum(each) / len(each))
+def letter_entropy() -> float:
+    """The lowest loss on that text of a model that knows only how frequent each letter is."""
+    counts = torch.tensor(list("\n".join(NEW_TEXTS).encode())).bincount()
+    return float(torch.distributions.Categorical(counts / counts.sum()).entropy())
 
 
 @pytest.mark.parametrize(

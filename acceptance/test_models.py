@@ -104,7 +104,7 @@ def save_adapter(folder: Path, base: Path, tokens: int | None = None, **config: 
     with torch.no_grad():
         for parameter in model.parameters():
             if parameter.requires_grad:
-                parameter += 0.1 * torch.randn_like(parameter)
+                parameter += 0.2 * torch.randn_like(parameter)
     model.save_pretrained(folder)
     return folder
 
@@ -166,17 +166,17 @@ def test_an_adapter_has_the_loss_that_peft_computes_and_is_trained_on(
     base = base_model(tmp_path / "base", family, tie_word_embeddings=tied, pad_token_id=None)
     adapter = save_adapter(tmp_path / "adapter", base, **config)
     given = loss(text, base, adapter)
-    assert abs(given - loss(text, base)) > 50 * TOLERANCE
+    assert abs(given - loss(text, base)) > 100 * TOLERANCE
     assert our_loss(estafette, adapter, text) == close_to(given)
 
-    checkpoint = train(estafette, adapter, {"model.lora.rank": 4})
+    checkpoint = train(estafette, adapter, {"model.lora.rank": 4, "inner.rate": 0.006})
     before = load_file(adapter / "adapter_model.safetensors")
     for key, tensor in load_file(checkpoint / "adapter_model.safetensors").items():
         # Every tensor has moved, but from where it was.
         assert 0 < (tensor - before[key]).norm() < 0.5 * before[key].norm(), key
     shutil.rmtree(adapter)
     trained = loss(text, base, checkpoint)
-    assert trained < given - 0.02
+    assert trained < given - 0.05
     assert our_loss(estafette, checkpoint, text) == close_to(trained)
 
     estafette.run("checkpoint", "export", checkpoint, "export")

@@ -46,7 +46,9 @@ def train(method: str, coordinator: Machine, member: Machine, guest: Machine) ->
         "train", "--plain", "--data", "text.txt", "--nodes-only", "--workers", 2, "--invite",
         "--tokens", 2 * ROUNDS * CONTEXT, "--out", folder.path, *settings(keys),
     )
-    nodes = [machine.start(*join_line(run), "--workers", 1) for machine in (member, guest)]
+    join = [*join_line(run), "--workers", "1"]
+    # Left to choose, the member would become a guest if a busy coordinator answered late.
+    nodes = [member.start(*join, "--route", "direct"), guest.start(*join)]
     run.wait()
     for node, route in zip(nodes, ["over UDP", "over TLS"]):
         assert route in node.wait().screen

@@ -5,8 +5,12 @@ from __future__ import annotations
 import sys
 from pathlib import Path
 
+import pytest
+
 import samples
 from launcher import ROOT, Estafette, settings
+
+pytestmark = pytest.mark.scalar_kernels
 
 
 def test_a_process_that_cannot_start_shows_its_cause_and_ends_the_run(
@@ -22,7 +26,9 @@ def test_a_process_that_cannot_start_shows_its_cause_and_ends_the_run(
     text.unlink()
     screen = train.wait(7).screen
     assert "ended with status 2" in screen
-    assert screen.count(f"cannot read data {text}") == 1
+    # Which of the two it is depends on whether the coordinator had taken the file's digest.
+    causes = f"cannot read data {text}", "text.txt has changed on the coordinator"
+    assert sum(map(screen.count, causes)) == 1
     assert "no worker's process can start" in screen
 
 

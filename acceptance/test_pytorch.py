@@ -19,6 +19,8 @@ from safetensors.torch import load_file
 import samples
 from launcher import ROOT, Estafette, settings
 
+pytestmark = pytest.mark.scalar_kernels
+
 EXAMPLES = ROOT / "python/examples"
 SAMPLES = range(10, 250)  # Those of fine_tune.py.
 ROUNDS = settings({"local-steps.count": 5})

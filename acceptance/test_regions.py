@@ -9,11 +9,15 @@ from __future__ import annotations
 import signal
 from collections.abc import Callable
 
+import pytest
+
 import samples
 from joining import join_line, until_pushed, worker_of
 from launcher import Command, settings
 from machines import Link, Machine, Network
 from runs import Metric, RunFolder
+
+pytestmark = pytest.mark.scalar_kernels
 
 #: Pushes of its workers for each of a region.
 PUSHES = 16

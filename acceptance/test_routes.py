@@ -4,10 +4,14 @@ from __future__ import annotations
 
 import re
 
+import pytest
+
 import samples
 from launcher import Command, settings
 from machines import Machine, Network
 from runs import RunFolder
+
+pytestmark = pytest.mark.scalar_kernels
 
 
 def start_run(

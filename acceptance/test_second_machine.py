@@ -12,10 +12,10 @@ import pytest
 
 import samples
 from joining import join_line, until_pushed, worker_of
-from launcher import Command, Estafette, settings
+from launcher import Command, settings
 from machines import Machine, Network
+from pretrained import Pretrained
 from runs import RunFolder
-from test_real_model import NAME
 
 INTERRUPTED = 130
 CHECK_FAILED = 1
@@ -73,15 +73,16 @@ def files_with(text: str, folder: Path) -> set[str]:
     return {Path(line).name for line in found.stdout.splitlines()}
 
 
-def test_a_real_model_needs_one_command_one_option_and_no_copy_behind_a_router(
-    network: Network, estafette: Estafette, monkeypatch: pytest.MonkeyPatch
+def test_a_fine_tune_needs_one_command_one_option_and_no_copy_behind_a_router(
+    network: Network, pretrained: Pretrained
 ) -> None:
     a, b = network.add("a", models=True), network.add("b", behind_router=True)
-    chats = samples.write_chats(a.folder / "chats.jsonl", 900)
-    # The machines do not reach the hub, so this one downloads the model for the first.
-    estafette.run("train", "--dry-run", "--model", NAME, "--data", chats, "--lora")
-    monkeypatch.delenv("ESTAFETTE_OPTS")  # Both have exactly the flags that users get.
-    train = a.start("train", "--model", NAME, "--data", "chats.jsonl", "--lora", "--invite")
+    samples.write_chats(a.folder / "chats.jsonl", 900)
+    # The small model would be through with its data before the node has started.
+    length = [] if pretrained.real else ["--epochs", "1000", "--set", "schedule.warmup=0"]
+    train = a.start(
+        "train", "--model", pretrained.on(a), "--data", "chats.jsonl", "--lora", "--invite", *length
+    )
     command, option, invitation = join_line(train)
     assert (command, option) == ("node", "--join")
     assert not [file for file in b.folder.rglob("*") if file.is_file()]
@@ -101,6 +102,7 @@ def test_a_real_model_needs_one_command_one_option_and_no_copy_behind_a_router(
     assert not files_with(invitation, b.folder)
 
 
+@pytest.mark.scalar_kernels
 def test_the_join_line_of_a_run_with_keys_names_them(network: Network) -> None:
     a, b = network.add("a"), network.add("b")
     a.run("keys", "create", "--host", a.address)
@@ -111,12 +113,14 @@ def test_the_join_line_of_a_run_with_keys_names_them(network: Network) -> None:
     run.until_pushed(b.start(*run.join[:keys], "keys", *run.join[keys + 1:]))
 
 
+@pytest.mark.scalar_kernels
 def test_doctor_fails_where_a_node_would_lack_the_data(network: Network) -> None:
     a, b = network.add("a"), network.add("b", behind_router=True)
     run = Run(a, "--invite", "--set", "files.serve-data=false")
     assert "--data" in run.doctor(b, CHECK_FAILED)
 
 
+@pytest.mark.scalar_kernels
 def test_a_node_behind_a_router_joins_and_both_screens_say_so(network: Network) -> None:
     a, b = network.add("a"), network.add("laptop", behind_router=True)
     run = Run(a, "--invite")
@@ -134,6 +138,7 @@ def test_a_node_behind_a_router_joins_and_both_screens_say_so(network: Network) 
     run.train.until(lambda: "worker-1 (laptop) left" in run.train.screen, "it says who left")
 
 
+@pytest.mark.scalar_kernels
 def test_a_copy_that_differs_is_never_used_silently(network: Network) -> None:
     a, b = network.add("a"), network.add("b")
     run = Run(a, *without_invitation(a))
@@ -155,7 +160,10 @@ def test_a_copy_that_differs_is_never_used_silently(network: Network) -> None:
     assert weights.name in node.screen and tokenizer.name in node.screen
 
 
-@pytest.mark.parametrize("behind_router", [False, True], ids=["member", "guest"])
+@pytest.mark.parametrize(
+    "behind_router", [pytest.param(False, marks=pytest.mark.nightly), True], ids=["member", "guest"]
+)
+@pytest.mark.scalar_kernels
 def test_a_laptop_comes_back_after_sleep_and_with_a_new_address(
     network: Network, behind_router: bool
 ) -> None:
@@ -182,6 +190,7 @@ def test_a_laptop_comes_back_after_sleep_and_with_a_new_address(
 
 
 @pytest.mark.parametrize("invited", [True, False], ids=["invitation", "address"])
+@pytest.mark.scalar_kernels
 def test_a_node_takes_the_way_that_works(network: Network, invited: bool) -> None:
     a, office, vpn = network.add("a"), network.add("office"), network.add("vpn")
     office.drop_udp()

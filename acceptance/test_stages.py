@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import re
 import signal
-from pathlib import Path
 
 import pytest
 
@@ -12,10 +11,10 @@ import memory_limit
 import oracle
 import samples
 from joining import join_line
-from launcher import TIMEOUT, Estafette, settings
+from launcher import TIMEOUT, settings
 from machines import Link, Machine, Network
+from pretrained import Pretrained
 from runs import RunFolder
-from test_real_model import NAME
 
 USAGE = 2
 #: Training all weights of the real model takes more than 3 GB.
@@ -28,17 +27,15 @@ def fetched(machine: Machine) -> int:
     return sum(file.stat().st_size for file in files if file.is_file())
 
 
+@pytest.mark.nightly
 def test_two_nodes_that_are_too_small_train_a_real_model_and_one_is_replaced(
-    network: Network, estafette: Estafette, monkeypatch: pytest.MonkeyPatch
+    network: Network, real_model: Pretrained
 ) -> None:
     if not memory_limit.available():
         pytest.skip("no control group for memory can be made here")
     a = network.add("a", models=True)
     b, c, d = (network.add(name, memory=LIMIT) for name in "bcd")
     text = samples.write_text(a.folder / "text.txt")
-    # The machines do not reach the hub, so this one downloads the model for the first.
-    estafette.run("train", "--dry-run", "--model", NAME, "--data", text)
-    monkeypatch.delenv("ESTAFETTE_OPTS")  # All have exactly the flags that users get.
     keys: dict[str, object] = {
         "model.batch": 2, "model.context": 32, "inner.rate": 1e-4, "schedule.warmup": 0,
         "local-steps.count": 1, "local-steps.schedule": "fixed", "management.port": 0,
@@ -46,8 +43,8 @@ def test_two_nodes_that_are_too_small_train_a_real_model_and_one_is_replaced(
     }
     run = RunFolder(a.folder / "run")
     train = a.start(
-        "train", "--model", NAME, "--data", text, "--invite", "--nodes-only", "--workers", 1,
-        "--tokens", 3 * 64, "--out", run.path, *settings(keys),
+        "train", "--model", real_model.on(a), "--data", text, "--invite", "--nodes-only",
+        "--workers", 1, "--tokens", 3 * 64, "--out", run.path, *settings(keys),
     )
     join = join_line(train)
     assert "memory" in b.run(*join, "--stages", 1, status=USAGE).screen
@@ -64,34 +61,33 @@ def test_two_nodes_that_are_too_small_train_a_real_model_and_one_is_replaced(
     assert run.summary()["worker_restarts"] == 1
     assert fetched(d) < 10**6
     held_out = samples.write_text(a.folder / "held-out.txt", 4, seed=1)
-    before = oracle.expected_loss(oracle.load(Path(NAME)), run.model(), held_out)
+    before = oracle.expected_loss(oracle.load(real_model.path), run.model(), held_out)
     assert oracle.expected_loss(oracle.load(run.model()), run.model(), held_out) < before - 0.2
 
 
 def test_a_guest_on_a_slow_link_fetches_only_its_own_layers(
-    network: Network, estafette: Estafette, monkeypatch: pytest.MonkeyPatch
+    network: Network, pretrained: Pretrained
 ) -> None:
     a = network.add("a", models=True)
     b = network.add("b", behind_router=True, link=Link(megabits=100, round_trip_ms=20))
     chats = samples.write_chats(a.folder / "chats.jsonl")
-    estafette.run("train", "--dry-run", "--model", NAME, "--data", chats, "--lora")
-    monkeypatch.delenv("ESTAFETTE_OPTS")
+    # The real model has bfloat16, and the small one float32.
+    layers, table, block = ([4, 26], 56.6e6, 7.1e6) if pretrained.real else ([1, 4], 131e3, 182e3)
     keys: dict[str, object] = {
-        "stages.layers": "[4, 26]", "stages.activations": "8bit", "model.context": 256,
+        "stages.layers": layers, "stages.activations": "8bit", "model.context": 256,
         "model.lora.rank": 4, "inner.rate": 0.002, "management.port": 0,
         "evaluation.every": 1, "evaluation.batches": 1, "evaluation.sample": 0,
     }
     run = RunFolder(a.folder / "run")
     train = a.start(
-        "train", "--model", NAME, "--data", chats, "--lora", "--stages", 2, "--invite",
+        "train", "--model", pretrained.on(a), "--data", chats, "--lora", "--stages", 2, "--invite",
         "--tokens", 2048, "--out", run.path, *settings(keys),
     )
     node = b.start(*join_line(train))
     train.wait()
     assert "TLS" in node.wait().screen
 
-    layers = 4 if "layers 0-3" in node.screen else 26
-    # In bfloat16, the table has 56.6 MB and a block 7.1 MB.
-    assert fetched(b) == pytest.approx(56.6e6 + layers * 7.1e6, rel=0.03)
+    held = layers[0] if "layers 0" in node.screen else layers[1]
+    assert fetched(b) == pytest.approx(table + held * block, rel=0.03)
     before, after = re.findall(r"validation loss ([\d.]+) before, ([\d.]+) after", train.screen)[0]
     assert float(after) < float(before) - 0.2

@@ -10,10 +10,13 @@ from pathlib import Path
 
 import pyarrow
 import pyarrow.parquet
+import pytest
 
 from joining import join_line
 from launcher import Estafette
 from machines import Network
+
+pytestmark = pytest.mark.scalar_kernels
 
 USAGE = 2
 COLUMNS = ["x0", "x1", "x2", "x3", "x4", "x5"]

@@ -7,10 +7,14 @@ import sys
 from pathlib import Path
 
 import numpy as np
+import pytest
+
 from joining import join_line, worker_of
 from launcher import settings
 from machines import Network
 from runs import RunFolder
+
+pytestmark = pytest.mark.scalar_kernels
 
 SCRIPT = Path(__file__).parent.parent / "python/examples/train_flow.py"
 

@@ -1,0 +1,127 @@
+"""Follows a guide as a reader would, and holds what the page shows against what is printed.
+
+A page is followed from top to bottom, in an empty folder that looks like a checkout:
+
+- A block after a sentence that ends with "as `FILE`:" is saved in that file.
+- In a `console` block, a line that begins with "$ " is a command for bash, and a backslash at its
+  end continues it. The lines below it must be all that it prints.
+- "…" stands for any part of a line, or alone for any number of lines. Numbers may differ, but
+  those of `simulate`, which is repeatable, only by what another processor or JDK changes.
+- After `<!-- test: background -->`, the command keeps running once it has printed what is shown.
+  A later `console` block without a command shows what it has printed when it ends.
+"""
+
+from __future__ import annotations
+
+import math
+import re
+import signal
+from collections.abc import Iterator
+from dataclasses import dataclass
+from pathlib import Path
+
+from launcher import LAUNCHER, ROOT, Command
+
+CHAT_GUIDE = ROOT / "docs/guides/fine-tune-a-chat-model.md"
+#: What the guides use of a checkout, besides the launcher.
+CHECKOUT = ["conf", "docs", "formats", "python"]
+#: The share by which a number of a simulation may differ from the page's.
+TOLERANCE = 0.05
+
+BLOCK = re.compile(r"^(.*)\n+```(\w*)\n((?s:.*?))^```$", re.MULTILINE)
+NUMBER = re.compile(r"\d+(?:[.,]\d+)*")
+
+
+@dataclass(frozen=True)
+class Call:
+    """A command of a page, which is empty for the one in the background, and the lines below it."""
+
+    command: str
+    shown: list[str]
+
+
+def calls(block: str) -> Iterator[Call]:
+    for part in filter(None, re.split(r"^(?=\$ )", block.replace("\\\n", ""), flags=re.MULTILINE)):
+        lines = part.splitlines()
+        yield Call(lines[0][2:], lines[1:]) if part.startswith("$ ") else Call("", lines)
+
+
+def same_line(shown: str, printed: str, exact: bool) -> bool:
+    """Columns move with the numbers in them, so all runs of spaces count as one."""
+    pattern = ".*".join(
+        f"({NUMBER.pattern})".join(map(re.escape, NUMBER.split(piece)))
+        for piece in " ".join(shown.split()).split("…")
+    )
+    match = re.fullmatch(pattern, " ".join(printed.split()))
+    if match is None or not exact:
+        return match is not None
+    return all(
+        math.isclose(float(a.replace(",", "")), float(b.replace(",", "")), rel_tol=TOLERANCE)
+        for a, b in zip(NUMBER.findall(shown), match.groups())
+    )
+
+
+def difference(shown: list[str], output: str, exact: bool = False) -> str | None:
+    """Where the output first differs from the lines shown; None if it fits them."""
+    printed = [line for line in output.splitlines() if line.strip()]
+    positions = {0}  # How many printed lines the shown lines so far can stand for.
+    for line in filter(str.strip, shown):
+        if line.strip() == "…":
+            positions = set(range(min(positions), len(printed) + 1))
+        else:
+            positions = {
+                i + 1 for i in positions if i < len(printed) and same_line(line, printed[i], exact)
+            }
+        if not positions:
+            return f"shown but not printed there: {line}"
+    return None if len(printed) in positions else f"not shown: {printed[max(positions)]}"
+
+
+class Reader:
+    """Does what a page says, in a folder of its own."""
+
+    def __init__(self, folder: Path) -> None:
+        self._logs = folder
+        self.checkout = folder / "estafette"
+        self.checkout.mkdir()
+        (self.checkout / "estafette").symlink_to(LAUNCHER)
+        for name in CHECKOUT:
+            (self.checkout / name).symlink_to(ROOT / name)
+        self.commands: list[Command] = []
+        self._background: list[Command] = []
+
+    def follow(self, page: str) -> None:
+        for before, language, text in BLOCK.findall(page):
+            if name := re.search(r" as `(\S+)`:$", before):
+                file = self.checkout / name[1]
+                file.parent.mkdir(parents=True, exist_ok=True)
+                file.write_text(text)
+            elif before == "<!-- test: background -->":
+                (call,) = calls(text)
+                self._leave_running(call)
+            elif language == "console":
+                for call in calls(text):
+                    self._finish(call)
+        assert not self._background, "the page does not show how its background command ends"
+
+    def _start(self, call: Call) -> Command:
+        # One pipe for both streams keeps their lines in the order in which a terminal shows them.
+        arguments = ["bash", "-c", f"exec 2>&1; {call.command}"]
+        log = self._logs / f"command-{len(self.commands)}"
+        self.commands.append(Command(arguments, self.checkout, log))
+        return self.commands[-1]
+
+    def _leave_running(self, call: Call) -> None:
+        command = self._start(call)
+        command.until(lambda: not difference([*call.shown, "…"], command.stdout), "its first lines")
+        self._background.append(command)
+
+    def _finish(self, call: Call) -> None:
+        command = (self._start(call) if call.command else self._background.pop()).wait()
+        wrong = difference(call.shown, command.stdout, "./estafette simulate " in call.command)
+        assert not wrong, f"{wrong}\n{command}"
+
+    def close(self) -> None:
+        for command in self.commands:
+            command.signal(signal.SIGKILL)
+            command.process.wait()
