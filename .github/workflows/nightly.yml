@@ -1,0 +1,60 @@
+# Runs each part of dev/nightly on a machine of its own.
+name: nightly
+
+on:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+env:
+  # Turns off the linter, which every change has passed.
+  CI: ""
+
+jobs:
+  parts:
+    runs-on: ubuntu-24.04
+    outputs:
+      names: ${{ steps.list.outputs.names }}
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - id: list
+        run: echo "names=$(dev/nightly --list | jq -Rnc '[inputs]')" >>"$GITHUB_OUTPUT"
+
+  part:
+    needs: parts
+    name: ${{ matrix.part }}
+    runs-on: ubuntu-24.04
+    # The scripts take their programs from Debian, and make network namespaces as root.
+    container:
+      image: debian:bookworm
+      options: --privileged --shm-size=4g
+    # Half an hour, and the time to install and build.
+    timeout-minutes: 50
+    strategy:
+      fail-fast: false
+      matrix:
+        part: ${{ fromJSON(needs.parts.outputs.names) }}
+    steps:
+      - name: Install the tools
+        run: apt-get -qq update && apt-get -qq install -y bzip2 curl faketime git maven procps python3-venv unzip
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # The part mixed-releases builds earlier commits.
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: "25"
+          cache: maven
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - name: Run
+        env:
+          PART: ${{ matrix.part }}
+        run: git config --global --add safe.directory "$PWD" && dev/nightly "$PART"
