@@ -91,7 +91,7 @@ class_archive() {
   [ -r "$APP/classes.list" ] || return 0
   # With too small an old generation for the archive's objects, the JVM would not start.
   case " ${ESTAFETTE_OPTS:-} ${JDK_JAVA_OPTIONS:-} ${JAVA_TOOL_OPTIONS:-} ${_JAVA_OPTIONS:-} " in
-    *" -Xm"[ns]* | *" -Xmx"??[mM]" "* | *New[SR]* | *Initial[HR]* | *[HM]eapSize* | *" @"* | *OptionsFile*) return 0 ;;
+    *" -Xm"[ns]* | *" -Xmx"??[mM]" "* | *New[SR]* | *Initial[HR]* | *HeapSize* | *" @"* | *OptionsFile*) return 0 ;;
     *" -Xshare"* | *-XX:AOT* | *SharedArchive*) return 0 ;;
   esac
   name=${name##*/}-$JDK_VERSION.jsa
@@ -109,25 +109,27 @@ is_archive_of() {
   [[ -s $2 && -r $2 && ! $2 -nt $1 && ! $2 -ot $1 ]]
 }
 
-# write_archive JAR FILE FLAG…. FILE.log is also the lock: while it exists, another command is writing the archive
-# or has failed to. The next attempt is made a day later.
+# write_archive JAR FILE FLAG…. FILE.lock keeps other commands from writing it too; one that a killed command has
+# left expires. FILE.log stays after a failure, and the next attempt is made a day later.
 write_archive() {
   local jar=$1 file=$2
   shift 2
+  find "$file.lock" -mmin +10 -exec rm -f {} + 2>/dev/null || true
   find "$file.log" -mmin +1440 -exec rm -f {} + 2>/dev/null || true
-  { mkdir -p "${file%/*}" && (set -o noclobber && : >"$file.log"); } 2>/dev/null || return 1
+  { [ ! -e "$file.log" ] && mkdir -p "${file%/*}" && (set -o noclobber && : >"$file.lock"); } 2>/dev/null || return 1
   [ ! -t 2 ] || echo "estafette: writing a class archive, so that commands start sooner: once, about 15 s" >&2
   (
-    trap 'rm -f "$file.part" "$file.log"; exit 130' INT TERM HUP
+    trap 'rm -f "$file.part" "$file.lock"; exit 130' INT TERM HUP
     unset JDK_JAVA_OPTIONS JAVA_TOOL_OPTIONS _JAVA_OPTIONS
     "$JAVA" "$@" -Xshare:dump -Xmixed -XX:TieredStopAtLevel=1 -XX:+AOTClassLinking -XX:-UsePerfData \
       -XX:SharedClassListFile="$(for_java "$APP/classes.list")" -XX:SharedArchiveFile="$(for_java "$file.part")" \
-      -cp "$CLASS_PATH" </dev/null >"$file.log" 2>&1 &&
-      chmod 644 "$file.part" && touch -r "$jar" "$file.part" && mv -f "$file.part" "$file" && rm -f "$file.log"
+      -cp "$CLASS_PATH" </dev/null >"$file.lock" 2>&1 &&
+      chmod 644 "$file.part" && touch -r "$jar" "$file.part" && mv -f "$file.part" "$file" && rm -f "$file.lock"
   ) && return
   rm -f "$file.part"
-  [ -e "$file.log" ] || exit 130
-  echo "estafette: commands start more slowly without a class archive; $file.log says why there is none" >&2
+  [ -e "$file.lock" ] || exit 130
+  mv -f "$file.lock" "$file.log"
+  echo "estafette: commands start more slowly without a class archive; $file.log says why (delete it to try again)" >&2
   return 1
 }
 

@@ -54,11 +54,12 @@ final class Rehearsal {
     }
     start("status --run run").join();
     String node = "node --join file:run/invitation.txt --workers 1 --device cpu";
-    CompletableFuture.allOf(
-            train,
-            start(node + " --key member --route direct", "management.port=0"),
-            start(node + " --key guest --route tls"))
-        .join();
+    CompletableFuture<Void> member =
+        start(node + " --key member --route direct", "management.port=0");
+    CompletableFuture<Void> guest = start(node + " --key guest --route tls");
+    // The run would wait in vain for a node that has failed.
+    CompletableFuture.anyOf(train, member, guest).join();
+    CompletableFuture.allOf(train, member, guest).join();
     start("checkpoint export run base").join();
     start(
             "simulate --model base --data chats.jsonl --lora --out tuned --tokens 256 --workers 1",

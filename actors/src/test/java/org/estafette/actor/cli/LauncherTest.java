@@ -266,7 +266,7 @@ final class LauncherTest {
   @Test
   void anArchiveThatCannotBeWrittenShouldBeReportedOnceAndLeftOut() throws Exception {
     Path app = application("lib", 1);
-    assertThat(archiveOf(app, "")).endsWith("classes-jdk-25.jsa.log says why there is none\n");
+    assertThat(archiveOf(app, "")).contains("classes-jdk-25.jsa.log says why");
     assertThat(archiveOf(app, "")).isEmpty();
     assertThat(dir.resolve("attempts")).hasContent("written");
   }
