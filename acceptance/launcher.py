@@ -51,12 +51,13 @@ class Command:
         """Waits for a true value while the command runs, and returns it."""
         deadline = time.monotonic() + timeout
         while True:
-            running = self.process.poll() is None
+            running, asked = self.process.poll() is None, time.thread_time()
             if value := condition():
                 return value
             assert running, f"ended before {what}: {self}"
             assert time.monotonic() < deadline, f"timed out before {what}: {self}"
-            time.sleep(0.05)
+            # A condition that reads long metrics must not take the cores from the run.
+            time.sleep(max(0.05, 20 * (time.thread_time() - asked)))
 
     def wait(self, status: int | None = 0, timeout: float = TIMEOUT) -> Command:
         """Waits for the end, which must have that exit status unless it is None."""

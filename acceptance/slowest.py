@@ -14,8 +14,9 @@ def main(reports: list[str]) -> None:
     milliseconds: Counter[str] = Counter()
     for report in reports:
         for case in ElementTree.parse(report).iter("testcase"):
-            owner = case.get("classname", "").rpartition(".")[2]
-            test = re.sub(r"[(\[].*", "", f"{owner}.{case.get('name')}", flags=re.DOTALL)
+            # The tier follows a class's name in brackets, and the case a test's.
+            owner, name = (re.split(r"[(\[]", case.get(k, ""))[0] for k in ("classname", "name"))
+            test = f"{owner.rpartition('.')[2]}.{name}"
             milliseconds[test] += round(1000 * float(case.get("time", 0)))
     print("\nThe slowest tests; several run at a time:")
     for test, spent in milliseconds.most_common(SHOWN):

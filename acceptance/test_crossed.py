@@ -245,7 +245,8 @@ def test_trains(row: Row, scenario: Scenario) -> None:
         run.resume()
 
     before, after = losses(row["model"], run.folder.model())
-    assert after < (letter_entropy() if row["model"] in UNTRAINED else before) - 0.1, run
+    trivial = letter_entropy(row["model"]) if row["model"] in UNTRAINED else before
+    assert after < trivial - 0.1, run
     # A worker that had begun from other weights than the run's would stand out.
     assert max(push["loss"] for push in run.folder.pushes()) < before + 1.5, run
 
@@ -254,14 +255,14 @@ def losses(kind: str, checkpoint: Path) -> tuple[float, float]:
     """The loss on new text before and after the run, as PyTorch and transformers compute it."""
     with torch.no_grad():
         if kind == "pytorch":
-            text = torch.tensor(list("\n".join(NEW_TEXTS).encode()))
+            text = new_bytes(kind)
             net = bigram.new_model()
             before = bigram.loss(net, text).item()
             net.load_state_dict(safetensors.torch.load_file(checkpoint / "model.safetensors"))
             return before, bigram.loss(net, text).item()
         load = transformers.AutoModelForCausalLM.from_pretrained
         if kind == "own":
-            ids = torch.tensor([list(text.encode()[:32]) for text in NEW_TEXTS])
+            ids = new_bytes(kind)
             return torch.tensor(256.0).log().item(), load(checkpoint)(ids, labels=ids).loss.item()
         base = load(samples.STORIES)
         if kind == "lora-on-chats":
@@ -274,9 +275,16 @@ def losses(kind: str, checkpoint: Path) -> tuple[float, float]:
         return base(ids, labels=ids).loss.item(), load(checkpoint)(ids, labels=ids).loss.item()
 
 
-def letter_entropy() -> float:
+def new_bytes(kind: str) -> torch.Tensor:
+    """The text on which a model of bytes is measured; our GPT gets a row for each story."""
+    if kind == "own":
+        return torch.tensor([list(text.encode()[:32]) for text in NEW_TEXTS])
+    return torch.tensor(list("\n".join(NEW_TEXTS).encode()))
+
+
+def letter_entropy(kind: str) -> float:
     """The lowest loss on that text of a model that knows only how frequent each letter is."""
-    counts = torch.tensor(list("\n".join(NEW_TEXTS).encode())).bincount()
+    counts = new_bytes(kind)[..., 1:].flatten().bincount()
     return float(torch.distributions.Categorical(counts / counts.sum()).entropy())
 
 

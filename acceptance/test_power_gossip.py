@@ -5,6 +5,8 @@ from __future__ import annotations
 import re
 from dataclasses import dataclass
 
+import pytest
+
 import samples
 from joining import join_line
 from launcher import Command, settings
@@ -63,6 +65,7 @@ def train(method: str, coordinator: Machine, member: Machine, guest: Machine) ->
     return received
 
 
+@pytest.mark.nightly
 def test_it_takes_under_a_fiftieth_of_the_bytes_of_plain_gossip(network: Network) -> None:
     machines = network.add("a"), network.add("b"), network.add("c", behind_router=True)
     samples.write_text(machines[0].folder / "text.txt")

@@ -17,7 +17,7 @@ from launcher import Command, settings
 from machines import Link, Machine, Network
 from runs import Metric, RunFolder
 
-pytestmark = pytest.mark.scalar_kernels
+pytestmark = [pytest.mark.nightly, pytest.mark.scalar_kernels]
 
 #: Pushes of its workers for each of a region.
 PUSHES = 16

@@ -72,7 +72,7 @@ def test_a_guest_on_a_slow_link_fetches_only_its_own_layers(
     b = network.add("b", behind_router=True, link=Link(megabits=100, round_trip_ms=20))
     chats = samples.write_chats(a.folder / "chats.jsonl")
     # The real model has bfloat16, and the small one float32.
-    layers, table, block = ([4, 26], 56.6e6, 7.1e6) if pretrained.real else ([1, 4], 131e3, 182e3)
+    layers, table, block = ([4, 26], 56.6e6, 7.1e6) if pretrained.real else ([2, 3], 131e3, 182e3)
     keys: dict[str, object] = {
         "stages.layers": layers, "stages.activations": "8bit", "model.context": 256,
         "model.lora.rank": 4, "inner.rate": 0.002, "management.port": 0,
@@ -87,7 +87,7 @@ def test_a_guest_on_a_slow_link_fetches_only_its_own_layers(
     train.wait()
     assert "TLS" in node.wait().screen
 
-    held = layers[0] if "layers 0" in node.screen else layers[1]
+    held = layers[0] if "layers 0-" in node.screen else layers[1]
     assert fetched(b) == pytest.approx(table + held * block, rel=0.03)
     before, after = re.findall(r"validation loss ([\d.]+) before, ([\d.]+) after", train.screen)[0]
     assert float(after) < float(before) - 0.2

@@ -14,7 +14,7 @@ from launcher import settings
 from machines import Network
 from runs import RunFolder
 
-pytestmark = pytest.mark.scalar_kernels
+pytestmark = [pytest.mark.nightly, pytest.mark.scalar_kernels]
 
 SCRIPT = Path(__file__).parent.parent / "python/examples/train_flow.py"
 

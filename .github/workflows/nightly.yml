@@ -41,7 +41,7 @@ jobs:
         part: ${{ fromJSON(needs.parts.outputs.names) }}
     steps:
       - name: Install the tools
-        run: apt-get -qq update && apt-get -qq install -y bzip2 curl faketime git maven procps python3-venv unzip
+        run: apt-get -qq update && apt-get -qq install -y bzip2 curl faketime g++ git maven procps python3-venv unzip
       - uses: actions/checkout@v5
         with:
           fetch-depth: 0 # The part mixed-releases builds earlier commits.

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * An operation that the processor lacks gives right results, but allocates an object for each
  * vector and is many times slower. These kernels have the operations that processors differ in. The
- * JIT needs the type profiles that the quick tests do without.
+ * JIT needs the type profiles that the other tiers do without.
  */
 @Tag("nightly")
 @Timeout(value = 15, unit = TimeUnit.MINUTES)

@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The server's process dies, as with kill -9, and another takes over. */
 @Timeout(300)
-@Tag("system")
+@Tag("nightly")
 final class ServerDeathTest {
   private static final Pattern GOES_ON =
       Pattern.compile("server of epoch (\\d+) goes on from version (\\d+), counter \\d+: (.*)");
@@ -185,7 +185,6 @@ final class ServerDeathTest {
   }
 
   @Test
-  @Tag("acceptance")
   void shouldContinueWithTheServerOfAnotherProcessWhenOneIsKilledWithinAnApply() throws Exception {
     Process p = train("applied:20", "40000", "--standby");
     finishes(p);
@@ -210,7 +209,6 @@ final class ServerDeathTest {
         "checkpoint-force-folder:3",
         "claimed",
       })
-  @Tag("nightly")
   void shouldContinueWhereverTheServerIsKilled(String place) throws Exception {
     finishes(train(place, "80000", "--standby"));
     assertThat(output()).as("halted").contains("halted at " + place.replaceFirst(":.*", ""));
@@ -219,7 +217,6 @@ final class ServerDeathTest {
   }
 
   @Test
-  @Tag("nightly")
   void shouldContinueWhenSuccessorsAreKilledTooAndNobodyStandsBy() throws Exception {
     finishes(train("applied:20,restored,claimed,applied:15", "80000", "--standby", "0"));
     assertThat(assertRestoredAsSaved()).as(output()).containsKeys(2L, 4L, 5L);
@@ -227,7 +224,6 @@ final class ServerDeathTest {
   }
 
   @Test
-  @Tag("nightly")
   void shouldContinueWhenTheMediaDriverIsRemoved() throws Exception {
     Process p = train("", "300000", "--standby");
     await()
@@ -264,7 +260,6 @@ final class ServerDeathTest {
   }
 
   @Test
-  @Tag("nightly")
   void shouldEndAServerThatWasFrozenWhileAnotherTookOver() throws Exception {
     // Enough for the run to outlast the frozen server.
     Process p = train("", "600000", "--standby", "--set", "workers.speeds=[0.1]");
@@ -284,7 +279,6 @@ final class ServerDeathTest {
   }
 
   @Test
-  @Tag("nightly")
   void shouldContinueAmongProcessesWithKeys() throws Exception {
     Path keys = dir.resolve("keys");
     KeyFolderGenerator.create(keys, List.of(), 9, false);
@@ -294,7 +288,6 @@ final class ServerDeathTest {
   }
 
   @Test
-  @Tag("nightly")
   void shouldPrintExactlyOneSummaryAfterAFailover() throws Exception {
     finishes(train("applied:20", "80000", "--standby", "--json"));
     List<String> printed = Files.readAllLines(json());
@@ -310,7 +303,6 @@ final class ServerDeathTest {
   }
 
   @Test
-  @Tag("nightly")
   void shouldResumeARunThatWasInterruptedAndContinueWhenItsServerDiesAgain() throws Exception {
     Process p = train("applied:10", "80000", "--standby", "--set", "workers.speeds=[0.2]");
     await().atMost(Duration.ofSeconds(120)).until(() -> recorded("server of epoch 2 goes on"));

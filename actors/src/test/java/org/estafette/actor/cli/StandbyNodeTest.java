@@ -210,7 +210,7 @@ final class StandbyNodeTest {
    * As when the whole machine dies: the launcher, its server and its standby process die together.
    */
   @Test
-  @Tag("acceptance")
+  @Tag("nightly")
   void shouldContinueWhenALauncherWithItsServersIsKilled() throws Exception {
     assertFailover(List.of("--processes", "--standby"));
   }
