@@ -17,3 +17,10 @@ junit() {
   mvn -B '-P!lint' -Dmaven.compiler.useIncrementalCompilation=false test -Dgroups="$tag" \
     -Dtest.groups.excluded="$excluded" -Dsurefire.reportNameSuffix="$tag" -Dsurefire.failIfNoSpecifiedTests=false "$@"
 }
+
+# unboxed_vectors JVM_FLAGS [MAVEN_ARGUMENT…]: runs UnboxedVectorsTest alone, and without the checks that tests
+# otherwise add: they make the kernels too large to be inlined.
+unboxed_vectors() {
+  junit nightly -pl native -Dtest=UnboxedVectorsTest -Dtest.jit= \
+    -Dtest.argLine="-da -Djdk.incubator.vector.VECTOR_ACCESS_OOB_CHECK=0 $1" "${@:2}"
+}

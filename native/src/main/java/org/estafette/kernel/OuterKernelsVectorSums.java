@@ -79,8 +79,7 @@ final class OuterKernelsVectorSums {
   static double dot(long a, long b, long length) {
     return switch (FLOATS.vectorBitSize()) {
       case 512 -> Wide.dot(a, b, length);
-      case 256 -> Half.dot(a, b, length);
-      case 128 -> Quarter.dot(a, b, length);
+      case 256, 128 -> Narrow.dot(a, b, length);
       default -> REFERENCE.dot(a, b, length);
     };
   }
@@ -126,59 +125,11 @@ final class OuterKernelsVectorSums {
     }
   }
 
-  /** The 32 partial sums as 8 vectors of 4. */
-  private static final class Half {
-    private static final VectorSpecies<Float> F = FloatVector.SPECIES_128;
-    private static final VectorSpecies<Double> D = DoubleVector.SPECIES_256;
-
-    private static DoubleVector widen(long address) {
-      return (DoubleVector)
-          FloatVector.fromMemorySegment(F, RawMemory.ALL, address, ORDER).castShape(D, 0);
-    }
-
-    private static DoubleVector product(DoubleVector sum, long p, long q) {
-      return widen(p).fma(widen(q), sum);
-    }
-
-    static double dot(long a, long b, long length) {
-      DoubleVector s0 = DoubleVector.zero(D);
-      DoubleVector s1 = s0;
-      DoubleVector s2 = s0;
-      DoubleVector s3 = s0;
-      DoubleVector s4 = s0;
-      DoubleVector s5 = s0;
-      DoubleVector s6 = s0;
-      DoubleVector s7 = s0;
-      long full = length - length % OuterKernels.LANES;
-      for (long i = 0; i < full; i += OuterKernels.LANES) {
-        long p = a + 4 * i;
-        long q = b + 4 * i;
-        s0 = product(s0, p, q);
-        s1 = product(s1, p + 16, q + 16);
-        s2 = product(s2, p + 32, q + 32);
-        s3 = product(s3, p + 48, q + 48);
-        s4 = product(s4, p + 64, q + 64);
-        s5 = product(s5, p + 80, q + 80);
-        s6 = product(s6, p + 96, q + 96);
-        s7 = product(s7, p + 112, q + 112);
-      }
-      double[] sums = SUMS.get();
-      s0.intoArray(sums, 0);
-      s1.intoArray(sums, 4);
-      s2.intoArray(sums, 8);
-      s3.intoArray(sums, 12);
-      s4.intoArray(sums, 16);
-      s5.intoArray(sums, 20);
-      s6.intoArray(sums, 24);
-      s7.intoArray(sums, 28);
-      return rest(sums, a, b, full, length);
-    }
-  }
-
-  /** The 32 partial sums as 16 vectors of 2, in memory: the JIT would not inline so many. */
-  private static final class Quarter {
-    private static final VectorSpecies<Float> F = FloatVector.SPECIES_64;
-    private static final VectorSpecies<Double> D = DoubleVector.SPECIES_128;
+  /** The 32 partial sums as 8 or 16 vectors, in memory: the JIT would not inline so many. */
+  private static final class Narrow {
+    private static final VectorSpecies<Double> D = FLOATS.withLanes(double.class);
+    private static final VectorSpecies<Float> F =
+        D.length() == 4 ? FloatVector.SPECIES_128 : FloatVector.SPECIES_64;
 
     static double dot(long a, long b, long length) {
       double[] sums = SUMS.get();
@@ -191,7 +142,7 @@ final class OuterKernelsVectorSums {
     }
 
     private static void addProducts(double[] sums, long a, long b) {
-      for (int j = 0; j < OuterKernels.LANES; j += 2) {
+      for (int j = 0; j < OuterKernels.LANES; j += D.length()) {
         DoubleVector p =
             (DoubleVector)
                 FloatVector.fromMemorySegment(F, RawMemory.ALL, a + 4L * j, ORDER).castShape(D, 0);

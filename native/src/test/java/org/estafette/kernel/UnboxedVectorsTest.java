@@ -19,11 +19,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * An operation that the processor lacks gives right results, but allocates an object for each
- * vector and is many times slower. These kernels have the operations that processors differ in. The
- * JIT needs the type profiles that the other tiers do without.
+ * vector and is many times slower. These kernels have the operations that processors differ in.
+ * What the JIT inlines depends on its flags and on what ran before, so dev/junit.sh gives this
+ * class a JVM of its own, with the flags of users.
  */
 @Tag("nightly")
-@Timeout(value = 15, unit = TimeUnit.MINUTES)
+@Timeout(value = 3, unit = TimeUnit.MINUTES)
 class UnboxedVectorsTest {
   private static final int N = 2048;
 
@@ -31,7 +32,7 @@ class UnboxedVectorsTest {
   private static final long ALLOWED_BYTES = 1024;
 
   /** How long to wait for the JIT, which may be emulated. */
-  private static final Duration PATIENCE = Duration.ofMinutes(10);
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
 
   private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 

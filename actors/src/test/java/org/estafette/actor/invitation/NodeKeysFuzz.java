@@ -26,7 +26,9 @@ public final class NodeKeysFuzz {
     try {
       keys = NodeKeys.unpack(data);
     } catch (IOException e) {
-      if (e.getMessage().matches("(?s).*([A-Za-z0-9+]{40}|[\\p{Cc}&&[^\\n]]).*")) {
+      // The name of a certificate's issuer is no secret, and Java writes its odd parts in hex.
+      String message = e.getMessage().replaceAll("=#[0-9a-f]+", "");
+      if (message.matches("(?s).*([A-Za-z0-9+]{40}|[\\p{Cc}&&[^\\n]]).*")) {
         throw new IllegalStateException("the refusal quotes the keys", e);
       }
       return;
