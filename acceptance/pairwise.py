@@ -18,8 +18,9 @@ def cover(
     factors: Mapping[str, Sequence[str]],
     possible: Callable[[Row], bool],
     cost: Callable[[Row], float],
+    given: Sequence[Row],
 ) -> list[Row]:
-    """Possible rows that hold every pair that any possible row holds; the same at every call."""
+    """Possible rows that hold every possible pair that the given rows lack; always the same."""
     rows = [dict(zip(factors, values)) for values in itertools.product(*factors.values())]
     candidates = [(row, pairs(row), cost(row)) for row in rows if possible(row)]
     order = random.Random(0)
@@ -27,7 +28,7 @@ def cover(
     # Greedy choice depends on how ties fall, so the cheapest of some orders is taken.
     for _ in range(50):
         order.shuffle(candidates)
-        left = set().union(*(held for _, held, _ in candidates))
+        left = set().union(*(held for _, held, _ in candidates)).difference(*map(pairs, given))
         chosen = []
         while left:
             row, held, _ = max(candidates, key=lambda c: (len(c[1] & left), -c[2]))

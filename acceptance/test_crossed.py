@@ -1,6 +1,6 @@
 """Features in pairs: each pair trains a model that has learned, or is refused with the reason.
 
-To add a feature, add its value to FACTORS and say below what it does.
+To add a feature, add its value to FACTORS and to a row of IN_CI, and say below what it does.
 """
 
 from __future__ import annotations
@@ -36,6 +36,19 @@ FACTORS = {
     "codec": ["none", "8-bit", "fragments"],
     "ending": ["finish", "interrupt", "kill-worker", "kill-server"],
 }
+#: Every value is in one of these rows. The long tests add rows for the pairs that they lack.
+IN_CI = [
+    dict(zip(FACTORS, row.split()))
+    for row in [
+        "own jvm gossip none kill-server",
+        "own processes async 8-bit kill-server",
+        "own namespaces relay none kill-worker",
+        "pretrained jvm sync fragments interrupt",
+        "lora-on-chats jvm async 8-bit finish",
+        "lora-on-chats processes gossip none finish",
+        "pytorch guests async fragments finish",
+    ]
+]
 SERVERLESS = ["relay", "gossip"]
 #: Pairs that Estafette refuses, each with a part of the reason that it gives.
 REFUSED = [
@@ -45,8 +58,6 @@ REFUSED = [
 ]
 
 STEP = 64
-#: Tokens of a run that finishes, and those that a resumed run adds.
-TOKENS = 100 * STEP
 #: Tokens of a run that is to be disturbed, so that it cannot end before.
 ENDLESS = 10**9
 INTERRUPTED = 130
@@ -80,6 +91,8 @@ class Scenario:
         self.coordinator = coordinator
         self.machines = machines
         self.folder = RunFolder(coordinator.folder / "run")
+        #: Of a run that finishes, and what a resumed run adds. The bigram's steps cost nothing.
+        self.tokens = STEP * (1000 if row["model"] == "pytorch" else 100)
         self.chats = row["model"] == "lora-on-chats"
         self.standby = (
             (row["place"], row["ending"]) == ("processes", "kill-server")
@@ -152,7 +165,7 @@ class Scenario:
         def trained() -> bool:
             assert all(node.process.poll() is None for node in self.nodes), self
             pushes = self.folder.pushes(since)
-            enough = sum(push["tokens"] for push in pushes) >= TOKENS
+            enough = sum(push["tokens"] for push in pushes) >= self.tokens
             return enough and {push["worker"] for push in pushes} == WORKERS
 
         self.train.until(trained, "both workers have trained")
@@ -176,7 +189,7 @@ class Scenario:
         for node in self.nodes:
             node.signal(signal.SIGKILL)
         saved = self.folder.checkpoints()[-1]
-        tokens = sum(push["tokens"] for push in self.folder.pushes()) + TOKENS
+        tokens = sum(push["tokens"] for push in self.folder.pushes()) + self.tokens
         self.start(tokens, "--resume")
         self.train.wait()
         assert f"resumed from {saved}" in self.train.screen
@@ -211,17 +224,26 @@ def scenario(row: Row, estafette: Estafette, request: pytest.FixtureRequest) -> 
 
 def case(row: Row) -> Any:
     """A tiny GPT has the kernels of users where one JVM compiles them for both workers."""
-    light = row["model"] == "pytorch" or (row["model"] == "own" and row["place"] != "jvm")
-    return pytest.param(row, id=name(row), marks=[pytest.mark.scalar_kernels] if light else [])
+    marks = [] if row in IN_CI else [pytest.mark.nightly]
+    if row["model"] == "pytorch" or (row["model"] == "own" and row["place"] != "jvm"):
+        marks.append(pytest.mark.scalar_kernels)
+    return pytest.param(row, id=name(row), marks=marks)
 
 
-@pytest.mark.parametrize("row", [case(row) for row in pairwise.cover(FACTORS, possible, jvms)])
+def test_ci_has_every_value() -> None:
+    for factor, values in FACTORS.items():
+        assert {row[factor] for row in IN_CI} == set(values)
+
+
+@pytest.mark.parametrize(
+    "row", [case(row) for row in [*IN_CI, *pairwise.cover(FACTORS, possible, jvms, IN_CI)]]
+)
 def test_trains(row: Row, scenario: Scenario) -> None:
     run = scenario
     if row["ending"] == "finish":
-        run.start(TOKENS, *run.options())
+        run.start(run.tokens, *run.options())
         run.train.wait()
-        assert run.folder.summary()["tokens"] >= TOKENS
+        assert run.folder.summary()["tokens"] >= run.tokens
         assert run.folder.summary()["worker_restarts"] == 0
     else:
         run.start(ENDLESS, *run.options())
@@ -296,6 +318,6 @@ def letter_entropy(kind: str) -> float:
     ],
 )
 def test_is_refused_before_the_first_step(row: Row, reason: str, scenario: Scenario) -> None:
-    scenario.start(TOKENS, *scenario.options())
+    scenario.start(scenario.tokens, *scenario.options())
     assert reason in scenario.train.wait(2).screen
     assert not scenario.folder.path.exists()

@@ -27,6 +27,7 @@ def byte_tokens(data: datasets.Dataset) -> int:
     return sum(len(text.encode()) + 1 for text in data["text"])
 
 
+@pytest.mark.scalar_kernels
 @pytest.mark.parametrize("form", ["save_to_disk", "csv"])
 def test_a_data_set_has_the_splits_that_datasets_finds(
     estafette: Estafette, tmp_path: Path, form: str

@@ -101,8 +101,9 @@ def downloads(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[list[
         server.shutdown()
 
 
+@pytest.mark.scalar_kernels
 def test_python_and_estafette_share_files_and_locks_and_peft_finds_the_base(
-    estafette: Estafette, tmp_path: Path, downloads: list[str]
+    estafette: Estafette, tmp_path: Path, downloads: list[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     script = f"import huggingface_hub as hub; hub.hf_hub_download('{NAME}', 'tokenizer.json')"
     subprocess.run([sys.executable, "-c", script], check=True)
@@ -127,6 +128,8 @@ def test_python_and_estafette_share_files_and_locks_and_peft_finds_the_base(
     assert not scan.warnings
     assert [repo.refs["main"].commit_hash for repo in scan.repos] == [COMMIT]
     (cache / "models--org--stories/refs/main").unlink()  # Only the adapter knows the commit now.
+    # PEFT asks the Hub despite local_files_only, and tries again for half a minute.
+    monkeypatch.setattr(huggingface_hub.constants, "HF_HUB_OFFLINE", True)
     model = peft.AutoPeftModelForCausalLM.from_pretrained(
         str(run.model()), cache_dir=cache, local_files_only=True
     )

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import pytest
+
 import oracle
 import samples
 from joining import join_line
@@ -11,6 +13,7 @@ from pretrained import Pretrained
 from runs import RunFolder
 
 
+@pytest.mark.nightly
 def test_a_path_of_a_pretrained_model_from_module_servers_has_learned_in_transformers(
     network: Network, pretrained: Pretrained
 ) -> None:

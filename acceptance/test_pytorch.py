@@ -122,6 +122,7 @@ def test_trl_trains_an_adapter_in_two_jvms_that_peft_opens(
     assert "Lily" in estafette.run("generate", "run", "--prompt", "Lily", "--tokens", 4).screen
 
 
+@pytest.mark.nightly
 def test_accelerate_trains_two_epochs_without_a_server(
     estafette: Estafette, tmp_path: Path, base: Path
 ) -> None:
@@ -145,6 +146,7 @@ def test_lightning_trains_two_epochs_with_overlapping_rounds(
     assert "estafette.load_into" in refused and "unexpected" not in refused
 
 
+@pytest.mark.nightly
 def test_a_seeded_script_without_share_is_warned_of_and_ends_with_the_run(
     estafette: Estafette, tmp_path: Path
 ) -> None:
@@ -180,7 +182,7 @@ def test_the_gpt_example_trains_beside_a_java_worker_and_ends_with_the_final_mod
         "train", "--plain", "--nodes-only", "--out", "run", "--workers", 2, "--tokens", 150_000,
         "--data", text, *ROUNDS,
         *settings({"tuning": "off", **{f"model.{key}": n for key, n in shape.items()}}),
-        *settings({"workers.speeds": "[0.2,1]"}),
+        *settings({"workers.speeds": "[0.2,1]", "evaluation.every": 1, "evaluation.batches": 4}),
     )
     address = run.until(lambda: re.search(r"node --join (\S+)", run.screen), "its address")[1]
     python = estafette.start("node", "--join", address, "--", *gpt)
@@ -199,6 +201,7 @@ def test_the_gpt_example_trains_beside_a_java_worker_and_ends_with_the_final_mod
     assert again.startswith("validation") and output.read_text().endswith(again)
 
 
+@pytest.mark.nightly
 def test_the_lora_example_exchanges_only_its_adapter(estafette: Estafette, tmp_path: Path) -> None:
     screen = train(estafette, "--tokens", 150_000, "--", sys.executable, EXAMPLES / "lora.py")
     assert "process, 3,112 parameters" in screen

@@ -11,7 +11,7 @@ from launcher import Command, settings
 from machines import Machine, Network
 from runs import RunFolder
 
-pytestmark = pytest.mark.scalar_kernels
+pytestmark = [pytest.mark.nightly, pytest.mark.scalar_kernels]
 
 
 def start_run(

@@ -102,6 +102,7 @@ def test_a_fine_tune_needs_one_command_one_option_and_no_copy_behind_a_router(
     assert not files_with(invitation, b.folder)
 
 
+@pytest.mark.nightly
 @pytest.mark.scalar_kernels
 def test_the_join_line_of_a_run_with_keys_names_them(network: Network) -> None:
     a, b = network.add("a"), network.add("b")
@@ -113,6 +114,7 @@ def test_the_join_line_of_a_run_with_keys_names_them(network: Network) -> None:
     run.until_pushed(b.start(*run.join[:keys], "keys", *run.join[keys + 1:]))
 
 
+@pytest.mark.nightly
 @pytest.mark.scalar_kernels
 def test_doctor_fails_where_a_node_would_lack_the_data(network: Network) -> None:
     a, b = network.add("a"), network.add("b", behind_router=True)
@@ -189,7 +191,9 @@ def test_a_laptop_comes_back_after_sleep_and_with_a_new_address(
     assert run.folder.checkpoints()
 
 
-@pytest.mark.parametrize("invited", [True, False], ids=["invitation", "address"])
+@pytest.mark.parametrize(
+    "invited", [True, pytest.param(False, marks=pytest.mark.nightly)], ids=["invitation", "address"]
+)
 @pytest.mark.scalar_kernels
 def test_a_node_takes_the_way_that_works(network: Network, invited: bool) -> None:
     a, office, vpn = network.add("a"), network.add("office"), network.add("vpn")

@@ -16,7 +16,7 @@ from joining import join_line
 from launcher import Estafette
 from machines import Network
 
-pytestmark = pytest.mark.scalar_kernels
+pytestmark = [pytest.mark.nightly, pytest.mark.scalar_kernels]
 
 USAGE = 2
 COLUMNS = ["x0", "x1", "x2", "x3", "x4", "x5"]

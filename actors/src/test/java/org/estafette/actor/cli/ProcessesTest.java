@@ -212,7 +212,7 @@ final class ProcessesTest {
   }
 
   @Test
-  @Tag("acceptance")
+  @Tag("nightly")
   void shouldPassTheKeysToWorkerProcesses() throws Exception {
     Path keys = dir.resolve("keys");
     org.estafette.actor.security.KeyFolderGenerator.create(keys, List.of(), 9, false);
@@ -286,7 +286,7 @@ final class ProcessesTest {
   void shouldCheckpointWhenInterruptedAndFinishWhenResumed() throws Exception {
     Path text = TinyRuns.text(dir);
     String[] command = train(text, "600000");
-    for (String signal : new String[] {Programs.interrupt(), "-HUP"}) {
+    for (String signal : new String[] {Programs.interrupt(), Programs.hangUp()}) {
       Process p = start(command);
       long before = pushes("worker-");
       await().atMost(Duration.ofSeconds(60)).until(() -> pushes("worker-") > before + 2);

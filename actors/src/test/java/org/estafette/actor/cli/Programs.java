@@ -82,12 +82,21 @@ final class Programs implements AutoCloseable {
 
   /** SIGINT, or SIGTERM if this process and its children ignore SIGINT, as background jobs do. */
   static String interrupt() throws IOException {
+    return unlessIgnored("-INT", 2);
+  }
+
+  /** SIGHUP, or SIGTERM if this process and its children ignore SIGHUP, as they do under nohup. */
+  static String hangUp() throws IOException {
+    return unlessIgnored("-HUP", 1);
+  }
+
+  private static String unlessIgnored(String signal, int number) throws IOException {
     for (String line : Files.readAllLines(Path.of("/proc/self/status"))) {
       if (line.startsWith("SigIgn:")) {
         long ignored = Long.parseUnsignedLong(line.substring(7).strip(), 16);
-        return (ignored & 1L << 1) == 0 ? "-INT" : "-TERM";
+        return (ignored & 1L << (number - 1)) == 0 ? signal : "-TERM";
       }
     }
-    return "-INT";
+    return signal;
   }
 }
