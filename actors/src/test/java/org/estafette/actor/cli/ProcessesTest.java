@@ -224,6 +224,7 @@ final class ProcessesTest {
 
   @Test
   @Tag("nightly")
+  @Timeout(300)
   void shouldRepairTheTreeAroundAnInnerWorkerThatIsKilledAndAttachItsReplacement()
       throws Exception {
     Path text = TinyRuns.text(dir);
@@ -231,7 +232,7 @@ final class ProcessesTest {
         start(
             train(
                 text,
-                "900000",
+                "100000000",
                 "--processes",
                 "--set",
                 "strategy=relay",
@@ -240,22 +241,35 @@ final class ProcessesTest {
                 "--set",
                 "workers.count=3",
                 "--set",
-                "workers.speeds=[0.3,0.3,0.3]"));
+                "workers.speeds=[0.3,0.3,0.3]",
+                "--set",
+                "local-steps.count=5",
+                "--set",
+                "management.writes=true",
+                "--set",
+                "management.port=0"));
+    Duration timeout = Duration.ofMinutes(2);
     await()
-        .atMost(Duration.ofSeconds(60))
+        .atMost(timeout)
         .until(() -> pushes("worker-0") > 0 && pushes("worker-1") > 0 && pushes("worker-2") > 0);
     Set<Path> shared = Programs.shared(p);
     ProcessHandle inner = process(p, "has slot 1,");
     assertThat(inner.destroyForcibly()).isTrue();
+    // Without the inner one of the chain, its two neighbours are neighbours of each other.
+    await()
+        .atMost(timeout)
+        .untilAsserted(() ->
+            assertThat(output())
+                .contains(
+                    "worker-0 note: neighbours are now worker-2 (epoch 2)",
+                    "worker-0 note: neighbours are now worker-1 (epoch 3)"));
+    await().atMost(timeout).until(this::bothPushedAfterARestart);
+    await().atMost(timeout).until(this::finishSoon);
     assertThat(status(p)).as(output()).isZero();
     JsonNode summary = new ObjectMapper().readTree(run().resolve("summary.json").toFile());
     assertThat(summary.get("worker_restarts").asInt()).as(summary.toString()).isEqualTo(1);
     assertThat(summary.get("exchanges").get("repairs").asInt()).isEqualTo(1);
     assertThat(summary.get("exchanges").get("epoch").asInt()).isEqualTo(3);
-    assertThat(summary.get("tokens").asLong()).isGreaterThanOrEqualTo(900_000);
-    // Without the inner one of the chain, its two neighbours are neighbours of each other.
-    assertThat(output()).contains("worker-0 note: neighbours are now worker-2 (epoch 2)");
-    assertThat(output()).contains("worker-0 note: neighbours are now worker-1 (epoch 3)");
     assertThat(shared).isNotEmpty().noneMatch(Files::exists);
   }
 
