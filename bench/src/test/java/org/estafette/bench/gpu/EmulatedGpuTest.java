@@ -447,6 +447,7 @@ class EmulatedGpuTest extends GpuContract {
         Correctness correctness = new Correctness(device, precision);
         assertThat(correctness.operations(7)).allMatch(Agreement::holds);
         assertThat(correctness.models(7)).allMatch(Agreement::holds);
+        assertThat(correctness.codecs(7)).allMatch(Agreement::holds);
       }
     }
     assertThat(emulation.ran()).doesNotContainValue(0);
