@@ -91,7 +91,7 @@ class Scenario:
         self.coordinator = coordinator
         self.machines = machines
         self.folder = RunFolder(coordinator.folder / "run")
-        #: Of a run that finishes, and what a resumed run adds. The bigram's steps cost nothing.
+        #: What a run trains on, and a resumed one adds. The bigram needs more, but is cheap.
         self.tokens = STEP * (1000 if row["model"] == "pytorch" else 100)
         self.chats = row["model"] == "lora-on-chats"
         self.standby = (

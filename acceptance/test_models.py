@@ -158,7 +158,6 @@ def test_transformers_loads_a_trained_model_and_its_export_in_the_original_type(
     assert loss(text, tmp_path / "export") == pytest.approx(trained, abs=0.02)
 
 
-@pytest.mark.scalar_kernels
 @pytest.mark.parametrize("name", ADAPTERS)
 def test_an_adapter_has_the_loss_that_peft_computes_and_is_trained_on(
     estafette: Estafette, tmp_path: Path, text: Path, name: str
@@ -194,7 +193,6 @@ def test_an_adapter_with_added_tokens_is_merged_into_a_base_that_has_moved(
     assert loss(text, tmp_path / "export") == close_to(loss(text, moved, adapter, 520))
 
 
-@pytest.mark.scalar_kernels
 @pytest.mark.parametrize("family, targets", [("gpt2", "attn"), ("mistral", "layers.1")])
 def test_peft_loads_new_adapters_for_a_part_of_the_model(
     estafette: Estafette, tmp_path: Path, text: Path, family: str, targets: str
@@ -207,7 +205,6 @@ def test_peft_loads_new_adapters_for_a_part_of_the_model(
     assert loss(text, tmp_path / "export") == close_to(trained)
 
 
-@pytest.mark.scalar_kernels
 def test_the_text_model_of_a_multimodal_gemma_gets_adapters_that_peft_loads(
     estafette: Estafette, tmp_path: Path, text: Path
 ) -> None:

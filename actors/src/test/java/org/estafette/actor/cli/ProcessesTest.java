@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class ProcessesTest {
   @TempDir Path dir;
   private Programs programs;
+  private long loweredBudget;
 
   private Path run() {
     return dir.resolve("run");
@@ -83,8 +84,8 @@ final class ProcessesTest {
   private boolean finishSoon() throws IOException {
     String folder = run().toString();
     String status = InProcessCli.call("status", "--run", folder, "--json").out();
-    long tokens = new ObjectMapper().readTree(status).path("tokens").asLong() + 400;
-    return InProcessCli.call("change", "--run", folder, "tokens=" + tokens).status() == 0;
+    loweredBudget = new ObjectMapper().readTree(status).path("tokens").asLong() + 400;
+    return InProcessCli.call("change", "--run", folder, "tokens=" + loweredBudget).status() == 0;
   }
 
   private int status(Process p) throws Exception {
@@ -224,7 +225,6 @@ final class ProcessesTest {
 
   @Test
   @Tag("nightly")
-  @Timeout(300)
   void shouldRepairTheTreeAroundAnInnerWorkerThatIsKilledAndAttachItsReplacement()
       throws Exception {
     Path text = TinyRuns.text(dir);
@@ -248,7 +248,7 @@ final class ProcessesTest {
                 "management.writes=true",
                 "--set",
                 "management.port=0"));
-    Duration timeout = Duration.ofMinutes(2);
+    Duration timeout = Duration.ofSeconds(60);
     await()
         .atMost(timeout)
         .until(() -> pushes("worker-0") > 0 && pushes("worker-1") > 0 && pushes("worker-2") > 0);
@@ -270,6 +270,7 @@ final class ProcessesTest {
     assertThat(summary.get("worker_restarts").asInt()).as(summary.toString()).isEqualTo(1);
     assertThat(summary.get("exchanges").get("repairs").asInt()).isEqualTo(1);
     assertThat(summary.get("exchanges").get("epoch").asInt()).isEqualTo(3);
+    assertThat(summary.get("tokens").asLong()).isGreaterThanOrEqualTo(loweredBudget);
     assertThat(shared).isNotEmpty().noneMatch(Files::exists);
   }
 

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,20 +23,17 @@ class NvrtcTest {
 
   @Test
   void everyKernelShouldCompileForEveryArchitectureWithoutSpilling() {
-    IntStream.of(80, 90, 100).parallel().forEach(NvrtcTest::assertCompilesWithoutSpilling);
-  }
-
-  private static void assertCompilesWithoutSpilling(int architecture) {
-    KernelReport report = KernelReport.of(List.of(architecture));
+    List<Integer> architectures = List.of(80, 90, 100);
+    KernelReport report = KernelReport.of(architectures);
     for (String file : KernelSources.FILES) {
       assertThat(report.rows().keySet()).containsAll(KernelSources.kernels(file));
     }
     report
         .rows()
-        .forEach((kernel, row) ->
-            assertThat(row.get(architecture).spilled())
-                .as(kernel + " on sm_" + architecture)
-                .isZero());
+        .forEach((kernel, row) -> {
+          assertThat(row.keySet()).as(kernel).containsExactlyElementsOf(architectures);
+          row.forEach((a, r) -> assertThat(r.spilled()).as(kernel + " on sm_" + a).isZero());
+        });
   }
 
   @Test
