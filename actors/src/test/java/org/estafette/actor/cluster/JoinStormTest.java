@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,6 +30,7 @@ import org.estafette.actor.server.RunResult;
 import org.estafette.algorithm.server.ServerState;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -54,6 +56,16 @@ final class JoinStormTest {
   private final CountDownLatch go = new CountDownLatch(1);
   private long run = System.nanoTime();
 
+  /**
+   * A slowed worker waits a multiple of its step's time, and the first step of a JVM takes seconds.
+   */
+  @BeforeEach
+  void warmUp() throws Exception {
+    try (TrainingParts parts = TinyRuns.parts(TinyRuns.text(dir))) {
+      new TinyCluster(parts, Files.createDirectory(dir.resolve("warm-up")), 2);
+    }
+  }
+
   @AfterEach
   void endNodes() throws Exception {
     go.countDown();
@@ -72,7 +84,7 @@ final class JoinStormTest {
 
   private void node(String seeds, String key) {
     Map<String, String> own =
-        Map.of("akka.loglevel", "WARNING", "management.enabled", "false", SILENCE, "20s");
+        Map.of("akka.loglevel", "WARNING", "management.enabled", "false", SILENCE, "60s");
     RejoinLoop node =
         new RejoinLoop(new WorkerRole.Plan(seeds, "127.0.0.1", 0, key, 1, 0, own, notices::add));
     nodes.add(node);
@@ -101,7 +113,9 @@ final class JoinStormTest {
         "cluster.timeout",
         "200s",
         SILENCE,
-        "20s",
+        "60s",
+        "local-steps.count",
+        "1",
         "workers.speeds",
         Collections.nCopies(NODES, 0.05).toString(),
         "workers.count",
