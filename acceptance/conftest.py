@@ -13,7 +13,10 @@ from guides import Reader
 from launcher import ROOT, Estafette
 from machines import Network
 from pretrained import NAME, Pretrained
+from resident import Resident
 
+#: The number of workers follows the cores.
+TWO_CORES = "-XX:ActiveProcessorCount=2"
 #: The optimising compiler gets only the kernels, and the quick one keeps no profiles of types.
 KERNELS_ONLY = (
     "-XX:+UnlockDiagnosticVMOptions -XX:-C1ProfileCalls -XX:-C1ProfileCheckcasts"
@@ -27,8 +30,7 @@ def short_lived_jvms(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyP
     """Most commands end before the work of the optimising compiler pays."""
     scalar = request.node.get_closest_marker("scalar_kernels")
     flags = "-XX:TieredStopAtLevel=1" if scalar else KERNELS_ONLY
-    # The number of workers follows the cores.
-    monkeypatch.setenv("ESTAFETTE_OPTS", f"-XX:ActiveProcessorCount=2 {flags}")
+    monkeypatch.setenv("ESTAFETTE_OPTS", f"{TWO_CORES} {flags}")
 
 
 @pytest.fixture
@@ -37,6 +39,14 @@ def estafette(tmp_path: Path) -> Iterator[Estafette]:
     launcher = Estafette(tmp_path)
     yield launcher
     launcher.close()
+
+
+@pytest.fixture(scope="session")
+def resident(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Resident]:
+    """A JVM that has run the commands of earlier tests."""
+    jvm = Resident(tmp_path_factory.mktemp("resident"), f"{TWO_CORES} {KERNELS_ONLY}")
+    yield jvm
+    jvm.close()
 
 
 @pytest.fixture

@@ -19,33 +19,42 @@ LAUNCHER = os.environ.get("ESTAFETTE", str(ROOT / "estafette"))
 TIMEOUT = 300
 
 
-class Command:
+class Output:
+    """What a command prints, in two files."""
+
+    def __init__(self, log: Path) -> None:
+        self.out = log.with_suffix(".out")
+        self.err = log.with_suffix(".err")
+        self.out.touch()
+        self.err.touch()
+
+    @property
+    def stdout(self) -> str:
+        return self.out.read_text(errors="replace")
+
+    @property
+    def screen(self) -> str:
+        """All that a user would have seen so far."""
+        return self.stdout + self.err.read_text(errors="replace")
+
+    def json(self) -> Any:
+        """What a command with --json printed."""
+        return json.loads(self.stdout)
+
+
+class Command(Output):
     """A command that has been started, in a process group of its own as in a terminal."""
 
     def __init__(self, arguments: Sequence[str], folder: Path, log: Path) -> None:
+        super().__init__(log)
         self.arguments = list(arguments)
-        self._out = log.with_suffix(".out")
-        self._err = log.with_suffix(".err")
-        with self._out.open("w") as out, self._err.open("w") as err:
+        with self.out.open("w") as out, self.err.open("w") as err:
             self.process = subprocess.Popen(
                 arguments, cwd=folder, stdin=subprocess.DEVNULL, stdout=out, stderr=err,
                 start_new_session=True,
                 # A shell's background job ignores Ctrl+C, and its children would inherit that.
                 preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL),
             )
-
-    @property
-    def stdout(self) -> str:
-        return self._out.read_text(errors="replace")
-
-    @property
-    def screen(self) -> str:
-        """All that a user would have seen so far."""
-        return self.stdout + self._err.read_text(errors="replace")
-
-    def json(self) -> Any:
-        """What a command with --json printed."""
-        return json.loads(self.stdout)
 
     def until(self, condition: Callable[[], Any], what: str, timeout: float = TIMEOUT) -> Any:
         """Waits for a true value while the command runs, and returns it."""

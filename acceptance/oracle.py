@@ -11,6 +11,7 @@ import torch
 import transformers
 
 from launcher import Estafette, settings
+from resident import Resident
 
 #: Tokens that a model sees at once.
 CONTEXT = 32
@@ -68,7 +69,7 @@ def answer_loss(model: Any, tokenizer_folder: Path, chats: list[list[dict[str, s
     return float(sum(each) / len(each))
 
 
-def our_loss(estafette: Estafette, model: Path, text: Path, *options: object) -> float:
+def our_loss(estafette: Estafette | Resident, model: Path, text: Path, *options: object) -> float:
     """What `evaluate` reports."""
     sizes = settings({"model.context": CONTEXT, "model.batch": 1})
     command = estafette.run("evaluate", model, "--data", text, "--json", *sizes, *options)

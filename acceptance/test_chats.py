@@ -9,13 +9,13 @@ import pytest
 import torch
 import transformers
 
-from launcher import Estafette
+from resident import Resident
 
 FIXTURES = Path(__file__).parent.parent / "formats/src/test/resources/chats"
 
 
 def test_the_loss_on_chats_is_that_of_the_assistants_tokens_in_transformers(
-    estafette: Estafette, tmp_path: Path
+    resident: Resident, tmp_path: Path
 ) -> None:
     folder = tmp_path / "model"
     tokenizer = transformers.AutoTokenizer.from_pretrained(FIXTURES / "tokenizer")
@@ -38,8 +38,8 @@ def test_the_loss_on_chats_is_that_of_the_assistants_tokens_in_transformers(
     chats.append([{"role": "user", "content": "1+2?"}, {"role": "assistant", "content": "3"}])
     data.write_text("".join(json.dumps(record) + "\n" for record in records))
 
-    shown = estafette.run("data", "show", "--model", folder, "--data", data, "-n", 9, "--json")
-    ours = estafette.run("evaluate", folder, "--data", data, "--json").json()
+    shown = resident.run("data", "show", "--model", folder, "--data", data, "-n", 9, "--json")
+    ours = resident.run("evaluate", folder, "--data", data, "--json").json()
 
     marking = (FIXTURES / "smollm2_training.jinja").read_text()
     end = tokenizer.convert_tokens_to_ids("<|im_end|>")

@@ -10,7 +10,8 @@ import pytest
 import torch
 import transformers
 
-from launcher import Estafette, settings
+from launcher import settings
+from resident import Resident
 from samples import STORIES, stories
 
 TINY = settings({"model.gpt.layers": 1, "model.gpt.width": 32, "model.context": 32})
@@ -27,10 +28,9 @@ def byte_tokens(data: datasets.Dataset) -> int:
     return sum(len(text.encode()) + 1 for text in data["text"])
 
 
-@pytest.mark.scalar_kernels
 @pytest.mark.parametrize("form", ["save_to_disk", "csv"])
 def test_a_data_set_has_the_splits_that_datasets_finds(
-    estafette: Estafette, tmp_path: Path, form: str
+    resident: Resident, tmp_path: Path, form: str
 ) -> None:
     folder = tmp_path / "data"
     parts = {"train": part(1200, 0), "validation": part(30, 1), "test": part(20, 2)}
@@ -46,7 +46,9 @@ def test_a_data_set_has_the_splits_that_datasets_finds(
         found = datasets.load_dataset(str(folder), cache_dir=str(tmp_path / "cache"))
     (folder / "README.md").write_text("# Stories\n")
 
-    screen = estafette.run("simulate", "--data", folder, "--tokens", 1000, "--plain", *TINY).screen
+    screen = resident.run(
+        "simulate", "--data", folder, "--tokens", 1000, "--plain", "--out", tmp_path / "run", *TINY
+    ).screen
 
     counts = re.search(r"([\d,]+) training tokens in \d+ shards?, ([\d,]+) validation", screen)
     assert counts, screen
@@ -57,7 +59,7 @@ def test_a_data_set_has_the_splits_that_datasets_finds(
 
 @pytest.mark.parametrize("count", [1, 12], ids=["less than a window", "batches and a rest"])
 def test_evaluate_gives_the_loss_of_transformers(
-    estafette: Estafette, tmp_path: Path, count: int
+    resident: Resident, tmp_path: Path, count: int
 ) -> None:
     context = 64
     tokenizer = transformers.AutoTokenizer.from_pretrained(STORIES)
@@ -68,8 +70,8 @@ def test_evaluate_gives_the_loss_of_transformers(
     with torch.no_grad():
         logits = torch.cat([model(window[None]).logits[0] for window in tokens[:-1].split(context)])
 
-    result = estafette.run(
-        "evaluate", STORIES, "--data", "text.bin", "--json",
+    result = resident.run(
+        "evaluate", STORIES, "--data", tmp_path / "text.bin", "--json",
         *settings({"model.context": context, "model.batch": 4}),
     ).json()
 

@@ -13,8 +13,9 @@ import torch
 import transformers
 from safetensors.torch import load_file, save_file
 
-from launcher import Estafette, settings
+from launcher import settings
 from oracle import CONTEXT, expected_loss, load, our_loss
+from resident import Resident
 from samples import STORIES, save_model, write_text
 
 #: Rounding in float32 stays well below this, and any one feature changes the loss by far more.
@@ -109,15 +110,16 @@ def save_adapter(folder: Path, base: Path, tokens: int | None = None, **config: 
     return folder
 
 
-def train(estafette: Estafette, model: Path, values: dict[str, object]) -> Path:
-    """The checkpoint after a few steps. A simulation trains alike, and starts sooner."""
-    data = write_text(estafette.folder / "train.txt", count=300)
+def train(resident: Resident, model: Path, values: dict[str, object]) -> Path:
+    """The checkpoint of a short run beside the model. A simulation trains alike, and sooner."""
+    data = write_text(model.parent / "train.txt", count=300)
+    run = model.parent / "run"
     sizes = {"model.context": CONTEXT, "model.batch": 2, "compute.precision": "float32"}
-    estafette.run(
+    resident.run(
         "simulate", "--model", model, "--data", data, "--workers", 1, "--tokens", 1500,
-        "--out", "run", *settings({**sizes, "inner.rate": 0.003, **values}),
+        "--out", run, *settings({**sizes, "inner.rate": 0.003, **values}),
     )
-    return max((estafette.folder / "run/checkpoints").glob("version-*"))
+    return max((run / "checkpoints").glob("version-*"))
 
 
 def loss(text: Path, model: Path, adapter: Path | None = None, tokens: int | None = None) -> float:
@@ -130,27 +132,27 @@ def close_to(value: float) -> Any:
 
 @pytest.mark.parametrize("name", MODELS)
 def test_a_model_has_the_loss_that_transformers_computes(
-    estafette: Estafette, tmp_path: Path, text: Path, name: str
+    resident: Resident, tmp_path: Path, text: Path, name: str
 ) -> None:
     family, config, changes = MODELS[name]
     model = base_model(tmp_path / "model", family, **config)
     change(model / "config.json", **changes)
-    assert our_loss(estafette, model, text) == close_to(loss(text, model))
+    assert our_loss(resident, model, text) == close_to(loss(text, model))
 
 
 @pytest.mark.parametrize("name", [list(MODELS)[1], "gpt2"])
 def test_transformers_loads_a_trained_model_and_its_export_in_the_original_type(
-    estafette: Estafette, tmp_path: Path, text: Path, name: str
+    resident: Resident, tmp_path: Path, text: Path, name: str
 ) -> None:
     family, config, changes = MODELS[name]
     model = base_model(tmp_path / "model", family, torch.bfloat16, **config)
     change(model / "config.json", **changes)
-    checkpoint = train(estafette, model, {})
+    checkpoint = train(resident, model, {})
     trained = loss(text, checkpoint)
     assert trained < loss(text, model) - 0.1
-    assert our_loss(estafette, checkpoint, text) == close_to(trained)
+    assert our_loss(resident, checkpoint, text) == close_to(trained)
 
-    estafette.run("checkpoint", "export", checkpoint, "export")
+    resident.run("checkpoint", "export", checkpoint, tmp_path / "export")
     exported = load_file(tmp_path / "export/model.safetensors")
     for key, tensor in load_file(checkpoint / "model.safetensors").items():
         assert exported[key].dtype == torch.bfloat16
@@ -160,16 +162,16 @@ def test_transformers_loads_a_trained_model_and_its_export_in_the_original_type(
 
 @pytest.mark.parametrize("name", ADAPTERS)
 def test_an_adapter_has_the_loss_that_peft_computes_and_is_trained_on(
-    estafette: Estafette, tmp_path: Path, text: Path, name: str
+    resident: Resident, tmp_path: Path, text: Path, name: str
 ) -> None:
     family, tied, config = ADAPTERS[name]
     base = base_model(tmp_path / "base", family, tie_word_embeddings=tied, pad_token_id=None)
     adapter = save_adapter(tmp_path / "adapter", base, **config)
     given = loss(text, base, adapter)
     assert abs(given - loss(text, base)) > 100 * TOLERANCE
-    assert our_loss(estafette, adapter, text) == close_to(given)
+    assert our_loss(resident, adapter, text) == close_to(given)
 
-    checkpoint = train(estafette, adapter, {"model.lora.rank": 4, "inner.rate": 0.006})
+    checkpoint = train(resident, adapter, {"model.lora.rank": 4, "inner.rate": 0.006})
     before = load_file(adapter / "adapter_model.safetensors")
     for key, tensor in load_file(checkpoint / "adapter_model.safetensors").items():
         # Every tensor has moved, but from where it was.
@@ -177,36 +179,36 @@ def test_an_adapter_has_the_loss_that_peft_computes_and_is_trained_on(
     shutil.rmtree(adapter)
     trained = loss(text, base, checkpoint)
     assert trained < given - 0.05
-    assert our_loss(estafette, checkpoint, text) == close_to(trained)
+    assert our_loss(resident, checkpoint, text) == close_to(trained)
 
-    estafette.run("checkpoint", "export", checkpoint, "export")
+    resident.run("checkpoint", "export", checkpoint, tmp_path / "export")
     assert loss(text, tmp_path / "export") == close_to(trained)
 
 
 def test_an_adapter_with_added_tokens_is_merged_into_a_base_that_has_moved(
-    estafette: Estafette, tmp_path: Path, text: Path
+    resident: Resident, tmp_path: Path, text: Path
 ) -> None:
     base = base_model(tmp_path / "base", "llama")
     adapter = save_adapter(tmp_path / "adapter", base, 520, modules_to_save=["embed_tokens"])
     moved = base.rename(tmp_path / "moved")
-    estafette.run("checkpoint", "export", adapter, "export", "--base", moved)
+    resident.run("checkpoint", "export", adapter, tmp_path / "export", "--base", moved)
     assert loss(text, tmp_path / "export") == close_to(loss(text, moved, adapter, 520))
 
 
 @pytest.mark.parametrize("family, targets", [("gpt2", "attn"), ("mistral", "layers.1")])
 def test_peft_loads_new_adapters_for_a_part_of_the_model(
-    estafette: Estafette, tmp_path: Path, text: Path, family: str, targets: str
+    resident: Resident, tmp_path: Path, text: Path, family: str, targets: str
 ) -> None:
     base = base_model(tmp_path / "base", family)
-    checkpoint = train(estafette, base, {"model.lora.rank": 2, "model.lora.targets": targets})
+    checkpoint = train(resident, base, {"model.lora.rank": 2, "model.lora.targets": targets})
     trained = loss(text, base, checkpoint)
     assert trained < loss(text, base) - 0.05
-    estafette.run("checkpoint", "export", checkpoint, "export")
+    resident.run("checkpoint", "export", checkpoint, tmp_path / "export")
     assert loss(text, tmp_path / "export") == close_to(trained)
 
 
 def test_the_text_model_of_a_multimodal_gemma_gets_adapters_that_peft_loads(
-    estafette: Estafette, tmp_path: Path, text: Path
+    resident: Resident, tmp_path: Path, text: Path
 ) -> None:
     base = base_model(tmp_path / "base", "gemma3_text", sliding_window=5, layer_types=WINDOWS)
     inner = load(base)
@@ -221,9 +223,9 @@ def test_the_text_model_of_a_multimodal_gemma_gets_adapters_that_peft_loads(
     tokenizer.add_special_tokens({"additional_special_tokens": ["<image_soft_token>"]})
     tokenizer.save_pretrained(base)
 
-    checkpoint = train(estafette, base, {"model.lora.rank": 2, "model.lora.targets": "all"})
+    checkpoint = train(resident, base, {"model.lora.rank": 2, "model.lora.targets": "all"})
     trained = loss(text, base, checkpoint)
     assert trained < loss(text, base) - 0.05
-    assert our_loss(estafette, checkpoint, text) == close_to(trained)
-    estafette.run("checkpoint", "export", checkpoint, "export")
+    assert our_loss(resident, checkpoint, text) == close_to(trained)
+    resident.run("checkpoint", "export", checkpoint, tmp_path / "export")
     assert loss(text, tmp_path / "export") == close_to(trained)

@@ -55,9 +55,9 @@ public final class Format {
     System.exit(status);
   }
 
-  /** Java files below MODULE/src and dev, sorted by name, except test data. */
+  /** Java files below MODULE/src, acceptance and dev, sorted by name, except test data. */
   private static List<String> sources(Path root) throws IOException {
-    List<Path> folders = new ArrayList<>(List.of(root.resolve("dev")));
+    List<Path> folders = new ArrayList<>(List.of(root.resolve("acceptance"), root.resolve("dev")));
     try (Stream<Path> modules = Files.list(root)) {
       modules.map(m -> m.resolve("src")).filter(Files::isDirectory).forEach(folders::add);
     }

@@ -1,0 +1,49 @@
+"""One JVM for the commands of many tests, where starting it would take longer than they do."""
+
+from __future__ import annotations
+
+import os
+import select
+import subprocess
+from pathlib import Path
+
+from launcher import LAUNCHER, TIMEOUT, Estafette, Output
+
+
+class Resident:
+    """Runs commands that must succeed. Their paths must be absolute: they share one folder."""
+
+    def __init__(self, folder: Path, jvm_flags: str) -> None:
+        self._folder = folder
+        self._environment = {
+            **os.environ, "ESTAFETTE_CLASSPATH": str(folder / "classes"), "ESTAFETTE_OPTS": jvm_flags
+        }
+        self._jvm: subprocess.Popen[str] | None = None
+        self._count = 0
+        source = Path(__file__).with_name("ResidentCommand.java")
+        Estafette(folder).run("compile", source, "--to", "classes")
+        services = folder / "classes/META-INF/services"
+        services.mkdir(parents=True)
+        (services / "org.estafette.actor.cli.CommandProvider").write_text(source.stem)
+
+    def run(self, *arguments: object) -> Output:
+        self._jvm = jvm = self._jvm or subprocess.Popen(
+            [LAUNCHER, "resident"], cwd=self._folder, env=self._environment,
+            stdin=subprocess.PIPE, stdout=subprocess.PIPE, encoding="utf-8",
+        )
+        assert jvm.stdin and jvm.stdout
+        self._count += 1
+        output = Output(self._folder / f"resident-{self._count}")
+        print(output.out, output.err, *arguments, sep="\t", file=jvm.stdin, flush=True)
+        answered = select.select([jvm.stdout], [], [], TIMEOUT)[0]
+        status = jvm.stdout.readline().strip() if answered else "none: it hangs"
+        if status != "0":
+            self.close()  # So that one failure does not cause the next.
+        assert status == "0", f"{' '.join(map(str, arguments))}\nstatus {status}\n{output.screen}"
+        return output
+
+    def close(self) -> None:
+        if self._jvm:
+            self._jvm.kill()
+            self._jvm.communicate()
+            self._jvm = None
