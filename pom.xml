@@ -98,6 +98,8 @@
     <!-- Each further JVM loads and compiles everything again. -->
     <test.forks>2</test.forks>
     <format.skip>true</format.skip>
+    <!-- Error Prone's warnings fail no build, and looking for them is two thirds of its time. -Dlint.warnings= shows them. -->
+    <lint.warnings>-XepDisableAllWarnings</lint.warnings>
   </properties>
 
   <dependencyManagement>
@@ -859,7 +861,7 @@
                   <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
                   <!-- Off: what hot loops, idle strategies and numbers do on purpose (yield, ordinals as indices, arrays in
                        records that are never compared, long to double, fences outside of finally). -->
-                  <arg>-Xplugin:ErrorProne -XepIgnoreUnknownCheckNames -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/.* -XepOpt:NullAway:AnnotatedPackages=org.estafette -Xep:NullAway:ERROR -Xep:MissingSummary:OFF -Xep:EffectivelyPrivate:OFF -Xep:ThreadPriorityCheck:OFF -Xep:EnumOrdinal:OFF -Xep:FloatingPointLiteralPrecision:OFF -Xep:ArrayRecordComponent:OFF -Xep:OperatorPrecedence:OFF -Xep:LongDoubleConversion:OFF -Xep:UnnecessaryLambda:OFF -Xep:ReachabilityFenceUsage:OFF</arg>
+                  <arg>-Xplugin:ErrorProne ${lint.warnings} -XepIgnoreUnknownCheckNames -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/.* -XepOpt:NullAway:AnnotatedPackages=org.estafette -Xep:NullAway:ERROR -Xep:MissingSummary:OFF -Xep:EffectivelyPrivate:OFF -Xep:ThreadPriorityCheck:OFF -Xep:EnumOrdinal:OFF -Xep:FloatingPointLiteralPrecision:OFF -Xep:ArrayRecordComponent:OFF -Xep:OperatorPrecedence:OFF -Xep:LongDoubleConversion:OFF -Xep:UnnecessaryLambda:OFF -Xep:ReachabilityFenceUsage:OFF</arg>
                   <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
                   <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
                   <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>

@@ -18,6 +18,14 @@ junit() {
     -Dtest.groups.excluded="$excluded" -Dsurefire.reportNameSuffix="$tag" -Dsurefire.failIfNoSpecifiedTests=false "$@"
 }
 
+# system_and_acceptance [MAVEN_ARGUMENT…]: runs both tiers of JUnit tests at once, which warms up fewer JVMs.
+system_and_acceptance() {
+  local peers
+  peers=$(dev/peers) || return
+  # See dev/acceptance.
+  PATH=$peers:$PATH PYTHONDONTWRITEBYTECODE='' junit 'system | acceptance' -Dsurefire.reportNameSuffix=system "$@"
+}
+
 # unboxed_vectors JVM_FLAGS [MAVEN_ARGUMENT…]: runs UnboxedVectorsTest alone, and without the checks that tests
 # otherwise add: they make the kernels too large to be inlined.
 unboxed_vectors() {
