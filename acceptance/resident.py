@@ -15,9 +15,9 @@ class Resident:
 
     def __init__(self, folder: Path, jvm_flags: str) -> None:
         self._folder = folder
-        self._environment = {
-            **os.environ, "ESTAFETTE_CLASSPATH": str(folder / "classes"), "ESTAFETTE_OPTS": jvm_flags
-        }
+        self._environment = dict(
+            os.environ, ESTAFETTE_CLASSPATH=str(folder / "classes"), ESTAFETTE_OPTS=jvm_flags
+        )
         self._jvm: subprocess.Popen[str] | None = None
         self._count = 0
         source = Path(__file__).with_name("ResidentCommand.java")
