@@ -51,6 +51,7 @@ def test_transformers_gives_the_exported_core_of_a_pretrained_model_our_loss(
     assert loss < oracle.expected_loss(model, core, held_out, bos=not pretrained.real) - 1
 
 
+@pytest.mark.nightly
 @pytest.mark.scalar_kernels
 def test_a_member_and_a_guest_train_only_the_core(network: Network) -> None:
     a = network.add("a")

@@ -11,9 +11,17 @@ from launcher import ROOT
 
 #: test_real_model.py follows the chat guide.
 PAGES = [ROOT / "docs/getting-started.md", *sorted({*ROOT.glob("docs/guides/*.md")} - {CHAT_GUIDE})]
+#: Other tests of CI use their features.
+NIGHTLY = {
+    "add-a-machine", "divide-a-model", "fine-tune-a-model", "study-stale-updates",
+    "train-on-your-text", "train-over-a-slow-link", "train-with-pytorch",
+}
 
 
-@pytest.mark.parametrize("page", PAGES, ids=lambda page: page.stem)
+@pytest.mark.parametrize("page", [
+    pytest.param(page, id=page.stem, marks=[pytest.mark.nightly] if page.stem in NIGHTLY else [])
+    for page in PAGES
+])
 def test_a_guide_prints_what_it_shows(reader: Reader, page: Path) -> None:
     reader.follow(page.read_text())
     assert reader.commands, "a guide needs a console block"

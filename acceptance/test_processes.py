@@ -32,6 +32,7 @@ def test_a_process_that_cannot_start_shows_its_cause_and_ends_the_run(
     assert "no worker's process can start" in screen
 
 
+@pytest.mark.nightly
 def test_scripts_in_processes_get_a_gpu_each(
     estafette: Estafette, tmp_path: Path
 ) -> None:

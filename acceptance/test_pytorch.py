@@ -18,6 +18,7 @@ from safetensors.torch import load_file
 
 import samples
 from launcher import ROOT, Estafette, settings
+from resident import Resident
 
 pytestmark = pytest.mark.scalar_kernels
 
@@ -74,7 +75,7 @@ def loss_of(model: Any) -> float:
 
 
 def test_a_trainer_with_frozen_layers_trains_each_sample_once_across_a_resume(
-    estafette: Estafette, tmp_path: Path, base: Path
+    estafette: Estafette, resident: Resident, tmp_path: Path, base: Path
 ) -> None:
     sync = [*ROUNDS, "--set", "strategy=sync"]
     # The run ends first: after 40 of the 120 batches.
@@ -102,8 +103,8 @@ def test_a_trainer_with_frozen_layers_trains_each_sample_once_across_a_resume(
     assert "expected --data" in refused and "unexpected" not in refused
     text = samples.write_text(tmp_path / "text.txt", 100)
     ours, saved = (
-        estafette.run("evaluate", path, "--data", text, "--json").json()["validation_loss"]
-        for path in ("run", "saved-0")
+        resident.run("evaluate", path, "--data", text, "--json").json()["validation_loss"]
+        for path in (tmp_path / "run", tmp_path / "saved-0")
     )
     assert ours == pytest.approx(saved)
 

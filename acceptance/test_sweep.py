@@ -11,7 +11,7 @@ import pytest
 import samples
 from launcher import Estafette, settings
 
-pytestmark = pytest.mark.scalar_kernels
+pytestmark = [pytest.mark.nightly, pytest.mark.scalar_kernels]
 
 CONFIGURATION = """estafette {
   tokens = 6400
@@ -26,7 +26,6 @@ def trials(folder: Path) -> list[dict[str, str]]:
         return [{**row, "real_seconds": ""} for row in csv.DictReader(table)]
 
 
-@pytest.mark.nightly
 def test_a_sweep_that_was_interrupted_and_killed_has_the_trials_of_an_undisturbed_one(
     estafette: Estafette,
 ) -> None:

@@ -5,6 +5,14 @@ build_launcher() {
   ./estafette classpath >/dev/null
 }
 
+# with_peers COMMAND…: runs it with the programs of dev/peers on the PATH.
+with_peers() {
+  local peers
+  peers=$(dev/peers) || return
+  # The peers come without bytecode, and every start of PyTorch would compile them again.
+  PATH=$peers:$PATH PYTHONDONTWRITEBYTECODE='' "$@"
+}
+
 # junit TAG [MAVEN_ARGUMENT…]: runs the tests with that tag, except the long ones unless it is `nightly`.
 junit() {
   local tag=$1 excluded=nightly
@@ -20,10 +28,7 @@ junit() {
 
 # system_and_acceptance [MAVEN_ARGUMENT…]: runs both tiers of JUnit tests at once, which warms up fewer JVMs.
 system_and_acceptance() {
-  local peers
-  peers=$(dev/peers) || return
-  # See dev/acceptance.
-  PATH=$peers:$PATH PYTHONDONTWRITEBYTECODE='' junit 'system | acceptance' -Dsurefire.reportNameSuffix=system "$@"
+  with_peers junit 'system | acceptance' -Dsurefire.reportNameSuffix=system "$@"
 }
 
 # unboxed_vectors JVM_FLAGS [MAVEN_ARGUMENT…]: runs UnboxedVectorsTest alone, and without the checks that tests

@@ -22,8 +22,17 @@ class NvrtcTest {
   }
 
   @Test
-  void everyKernelShouldCompileForEveryArchitectureWithoutSpilling() {
-    List<Integer> architectures = List.of(80, 90, 100);
+  void everyKernelShouldCompileForTheOldestArchitectureWithoutSpilling() {
+    assertNoSpills(List.of(80));
+  }
+
+  @Test
+  @Tag("nightly")
+  void everyKernelShouldCompileForLaterArchitecturesWithoutSpilling() {
+    assertNoSpills(List.of(90, 100));
+  }
+
+  private static void assertNoSpills(List<Integer> architectures) {
     KernelReport report = KernelReport.of(architectures);
     for (String file : KernelSources.FILES) {
       assertThat(report.rows().keySet()).containsAll(KernelSources.kernels(file));
