@@ -42,6 +42,15 @@ public final class FakeNode implements AutoCloseable {
     }
   }
 
+  private static final String AKKA =
+      """
+      akka.remote.artery.canonical { hostname = 127.0.0.1, port = 0 }
+      akka.loglevel = WARNING
+      # A node that a test asks to leave stays in that state, and so keeps answering.
+      akka.cluster.leader-actions-interval = 1h
+      akka.coordinated-shutdown.run-by-actor-system-terminate = off
+      """;
+
   /** A node's counters. */
   static final NodeGauges GAUGES =
       new NodeGauges() {
@@ -70,9 +79,7 @@ public final class FakeNode implements AutoCloseable {
         ActorSystem.create(
             Behaviors.<Void>empty(),
             "estafette",
-            ConfigFactory.parseString(
-                    "akka.remote.artery.canonical { hostname = 127.0.0.1, port = 0 }\n"
-                        + "akka.loglevel = WARNING")
+            ConfigFactory.parseString(AKKA)
                 .withFallback(ConfigFactory.parseResources("estafette-akka.conf"))
                 .withFallback(ConfigFactory.defaultReference())
                 .resolve());
