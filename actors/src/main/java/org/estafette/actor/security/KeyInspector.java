@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import org.estafette.actor.record.PlainText;
 import org.estafette.channel.FrameKey;
 
 /** Checks each file of a key folder, then whether the files match. */
@@ -112,11 +113,16 @@ final class KeyInspector {
       problems.add(
           folder.resolve(KeyFiles.CERTIFICATE)
               + " was issued by "
-              + last.getIssuerX500Principal()
+              + issuer(last)
               + ", which is not in "
               + folder.resolve(KeyFiles.CA_CERTIFICATE)
               + " (expected both files from the same `estafette keys create`)");
     }
+  }
+
+  /** For messages. The certificate may come from another machine, and hold control characters. */
+  static String issuer(X509Certificate certificate) {
+    return PlainText.line(certificate.getIssuerX500Principal().toString(), PlainText.REASON);
   }
 
   private static boolean signed(X509Certificate authority, X509Certificate certificate) {

@@ -61,9 +61,9 @@ public final class TlsProbe {
                   + " fails: "
                   + why
                   + ". Its certificate was issued by "
-                  + theirs.getIssuerX500Principal()
+                  + KeyInspector.issuer(theirs)
                   + ", this node's by "
-                  + keys.own().getIssuerX500Principal()
+                  + KeyInspector.issuer(keys.own())
                   + (theirs.getIssuerX500Principal().equals(keys.own().getIssuerX500Principal())
                       ? "; compare `estafette keys show` on both machines"
                       : "; both need the same authority: `estafette keys add` makes the folder"

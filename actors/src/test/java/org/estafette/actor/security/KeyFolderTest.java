@@ -1,5 +1,6 @@
 package org.estafette.actor.security;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -163,6 +164,19 @@ final class KeyFolderTest {
         .hasMessageContaining("which is not in " + keys.resolve("ca.crt"));
     copy(other, "ca.crt");
     KeyFolder.open(keys);
+  }
+
+  @Test
+  void shouldNotPrintTheControlCharactersOfAnIssuersName() throws Exception {
+    Path file = keys.resolve("tls.crt");
+    String[] pem = Files.readString(file).split("-----");
+    String der = new String(Base64.getMimeDecoder().decode(pem[2]), ISO_8859_1);
+    byte[] changed = der.replace("cluster authority", "\033[2Jter authority").getBytes(ISO_8859_1);
+    pem[2] = "\n" + Base64.getMimeEncoder().encodeToString(changed) + "\n";
+    Files.writeString(file, String.join("-----", pem));
+    assertThatThrownBy(() -> KeyFolder.open(keys))
+        .hasMessageContaining("[2Jter authority")
+        .hasMessageNotContaining("\033");
   }
 
   private void copy(Path from, String file) throws IOException {
