@@ -132,12 +132,16 @@ final class GuestChurnTest {
     return null;
   }
 
-  /** Dials again as a node does, since a handshake on a busy machine can outlast its timeout. */
+  /**
+   * Dials again after growing pauses, as a node does: a handshake on a busy machine can outlast its
+   * timeout, and guests that dial at once would keep it busy.
+   */
   private static InvitingRun.Guest join(InvitingRun run, String key) {
     InvitingRun.Guest guest =
         await()
             .atMost(LONG)
             .pollInSameThread()
+            .pollInterval((tries, _) -> Duration.ofSeconds(1L << Math.min(tries - 1, 5)))
             .ignoreException(JoinException.class)
             .until(() -> run.join(key, 1), Objects::nonNull);
     // So that all guests together push 50 times a second, and leave the cores to their links.
