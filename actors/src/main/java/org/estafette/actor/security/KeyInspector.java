@@ -10,7 +10,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import org.estafette.actor.record.PlainText;
 import org.estafette.channel.FrameKey;
 
 /** Checks each file of a key folder, then whether the files match. */
@@ -122,7 +121,7 @@ final class KeyInspector {
 
   /** For messages. The certificate may come from another machine, and hold control characters. */
   static String issuer(X509Certificate certificate) {
-    return PlainText.line(certificate.getIssuerX500Principal().toString(), PlainText.REASON);
+    return certificate.getIssuerX500Principal().toString().replaceAll("[\\p{Cc}\\p{Cf}]", " ");
   }
 
   private static boolean signed(X509Certificate authority, X509Certificate certificate) {
