@@ -11,7 +11,7 @@ from launcher import ROOT
 
 #: test_real_model.py follows the chat guide.
 PAGES = [ROOT / "docs/getting-started.md", *sorted({*ROOT.glob("docs/guides/*.md")} - {CHAT_GUIDE})]
-#: Other tests of CI use their features.
+#: Guides that only the long tests follow, because other tests in CI cover their features.
 NIGHTLY = {
     "add-a-machine", "divide-a-model", "fine-tune-a-model", "study-stale-updates",
     "train-on-your-text", "train-over-a-slow-link", "train-with-pytorch",

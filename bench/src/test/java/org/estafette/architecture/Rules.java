@@ -88,11 +88,11 @@ final class Rules {
           // Parts of a run, independent of nodes.
           "config",
           "data",
+          "record",
           "security",
           "invitation",
           "fault",
           "checkpoint",
-          "record",
           "record.tensorboard",
           "history",
           "wire",

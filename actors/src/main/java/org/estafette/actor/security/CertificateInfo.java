@@ -9,6 +9,8 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
+import javax.security.auth.x500.X500Principal;
+import org.estafette.actor.record.PlainText;
 
 /**
  * A certificate's data for display.
@@ -33,8 +35,8 @@ public record CertificateInfo(
       byte[] digest = MessageDigest.getInstance("SHA-256").digest(c.getEncoded());
       return new CertificateInfo(
           file,
-          c.getSubjectX500Principal().getName(),
-          c.getIssuerX500Principal().getName(),
+          printable(c.getSubjectX500Principal()),
+          printable(c.getIssuerX500Principal()),
           names(c),
           c.getNotBefore().toInstant(),
           c.getNotAfter().toInstant(),
@@ -42,6 +44,11 @@ public record CertificateInfo(
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("a parsed certificate cannot be encoded", e);
     }
+  }
+
+  /** A certificate may come from another machine, and have control characters in its names. */
+  static String printable(X500Principal name) {
+    return PlainText.line(name.getName(), PlainText.REASON);
   }
 
   /** Host names and IP addresses in a certificate; empty if there are none. */

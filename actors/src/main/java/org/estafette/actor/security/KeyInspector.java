@@ -112,16 +112,11 @@ final class KeyInspector {
       problems.add(
           folder.resolve(KeyFiles.CERTIFICATE)
               + " was issued by "
-              + issuer(last)
+              + CertificateInfo.printable(last.getIssuerX500Principal())
               + ", which is not in "
               + folder.resolve(KeyFiles.CA_CERTIFICATE)
               + " (expected both files from the same `estafette keys create`)");
     }
-  }
-
-  /** For messages. The certificate may come from another machine, and hold control characters. */
-  static String issuer(X509Certificate certificate) {
-    return certificate.getIssuerX500Principal().toString().replaceAll("[\\p{Cc}\\p{Cf}]", " ");
   }
 
   private static boolean signed(X509Certificate authority, X509Certificate certificate) {

@@ -61,9 +61,9 @@ public final class TlsProbe {
                   + " fails: "
                   + why
                   + ". Its certificate was issued by "
-                  + KeyInspector.issuer(theirs)
+                  + CertificateInfo.printable(theirs.getIssuerX500Principal())
                   + ", this node's by "
-                  + KeyInspector.issuer(keys.own())
+                  + CertificateInfo.printable(keys.own().getIssuerX500Principal())
                   + (theirs.getIssuerX500Principal().equals(keys.own().getIssuerX500Principal())
                       ? "; compare `estafette keys show` on both machines"
                       : "; both need the same authority: `estafette keys add` makes the folder"

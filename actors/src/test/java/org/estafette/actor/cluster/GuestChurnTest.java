@@ -134,7 +134,7 @@ final class GuestChurnTest {
 
   /**
    * Dials again after growing pauses, as a node does: a handshake on a busy machine can outlast its
-   * timeout, and guests that dial at once would keep it busy.
+   * timeout, and retries without a pause would keep it busy.
    */
   private static InvitingRun.Guest join(InvitingRun run, String key) {
     InvitingRun.Guest guest =

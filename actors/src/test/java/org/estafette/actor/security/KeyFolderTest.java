@@ -167,15 +167,16 @@ final class KeyFolderTest {
   }
 
   @Test
-  void shouldNotPrintTheControlCharactersOfAnIssuersName() throws Exception {
+  void shouldNotPrintTheControlCharactersOfACertificatesNames() throws Exception {
     Path file = keys.resolve("tls.crt");
     String[] pem = Files.readString(file).split("-----");
     String der = new String(Base64.getMimeDecoder().decode(pem[2]), ISO_8859_1);
-    byte[] changed = der.replace("cluster authority", "\033[2Jter authority").getBytes(ISO_8859_1);
+    byte[] changed = der.replaceAll("[Ee]stafette", "\033[2Jfette").getBytes(ISO_8859_1);
     pem[2] = "\n" + Base64.getMimeEncoder().encodeToString(changed) + "\n";
     Files.writeString(file, String.join("-----", pem));
-    assertThatThrownBy(() -> KeyFolder.open(keys))
-        .hasMessageContaining("[2Jter authority")
+    assertThatThrownBy(() -> KeyFolder.open(keys, Instant.EPOCH))
+        .hasMessageContaining("the certificate of CN= [2Jfette")
+        .hasMessageContaining("was issued by CN= [2Jfette")
         .hasMessageNotContaining("\033");
   }
 
