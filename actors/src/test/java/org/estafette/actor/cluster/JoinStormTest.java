@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -20,6 +21,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.estafette.actor.checkpoint.CheckpointStore;
+import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.record.Metric;
@@ -27,6 +29,7 @@ import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TinyRuns;
 import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.server.RunResult;
+import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.server.ServerState;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -45,8 +48,18 @@ final class JoinStormTest {
   private static final int NODES = 16;
   private static final Duration LONG = Duration.ofSeconds(240);
 
-  /** All of them share this machine's cores: a long silence does not mean a crash. */
-  private static final String SILENCE = "akka.cluster.failure-detector.acceptable-heartbeat-pause";
+  /**
+   * All nodes share this machine's cores, so the seed has no more of them than each node that it
+   * answers. A long silence does not mean a crash here, and Estafette's short intervals would send
+   * requests faster than the seed can handle them.
+   */
+  private static final Map<String, String> PATIENT =
+      Map.of(
+          "akka.cluster.failure-detector.acceptable-heartbeat-pause", "60s",
+          "akka.cluster.failure-detector.heartbeat-interval", "3s",
+          "akka.cluster.retry-unsuccessful-join-after", "10s",
+          "akka.cluster.gossip-interval", "1s",
+          "akka.cluster.typed.receptionist.distributed-data.gossip-interval", "2s");
 
   @TempDir Path dir;
   private final Queue<Metric> metrics = new ConcurrentLinkedQueue<>();
@@ -83,8 +96,9 @@ final class JoinStormTest {
   }
 
   private void node(String seeds, String key) {
-    Map<String, String> own =
-        Map.of("akka.loglevel", "WARNING", "management.enabled", "false", SILENCE, "60s");
+    Map<String, String> own = new HashMap<>(PATIENT);
+    own.put("akka.loglevel", "WARNING");
+    own.put("management.enabled", "false");
     RejoinLoop node =
         new RejoinLoop(new WorkerRole.Plan(seeds, "127.0.0.1", 0, key, 1, 0, own, notices::add));
     nodes.add(node);
@@ -102,24 +116,16 @@ final class JoinStormTest {
   }
 
   private TrainingParts parts(int port, String seeds) throws Exception {
-    return TinyRuns.parts(
-        TinyRuns.text(dir),
-        "tokens",
-        "100000000",
-        "cluster.port",
-        Integer.toString(port),
-        "cluster.join",
-        '"' + seeds + '"',
-        "cluster.timeout",
-        "200s",
-        SILENCE,
-        "60s",
-        "local-steps.count",
-        "1",
-        "workers.speeds",
-        Collections.nCopies(NODES, 0.05).toString(),
-        "workers.count",
-        Integer.toString(NODES));
+    Map<String, String> settings = TinyRuns.settings(TinyRuns.text(dir));
+    settings.putAll(PATIENT);
+    settings.put("tokens", "100000000");
+    settings.put("cluster.port", Integer.toString(port));
+    settings.put("cluster.join", '"' + seeds + '"');
+    settings.put("cluster.timeout", "200s");
+    settings.put("local-steps.count", "1");
+    settings.put("workers.speeds", Collections.nCopies(NODES, 0.05).toString());
+    settings.put("workers.count", Integer.toString(NODES));
+    return TrainingParts.open(ConfigReader.read(null, settings), ReadProgress.NONE, notice -> {});
   }
 
   private Coordinator.Plan plan(long number, TrainingParts parts, @Nullable ServerState resume)
