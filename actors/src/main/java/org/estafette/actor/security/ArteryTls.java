@@ -113,7 +113,7 @@ public final class ArteryTls implements SSLEngineProvider {
                 "the "
                     + who
                     + " has a certificate for "
-                    + theirs
+                    + theirs.stream().map(CertificateInfo::printable).toList()
                     + " (expected at least one name of "
                     + ours
                     + ": all nodes of a cluster share a name)"));

@@ -37,7 +37,7 @@ public record CertificateInfo(
           file,
           printable(c.getSubjectX500Principal()),
           printable(c.getIssuerX500Principal()),
-          names(c),
+          names(c).stream().map(CertificateInfo::printable).toList(),
           c.getNotBefore().toInstant(),
           c.getNotAfter().toInstant(),
           HexFormat.ofDelimiter(":").withUpperCase().formatHex(digest));
@@ -47,8 +47,12 @@ public record CertificateInfo(
   }
 
   /** A certificate may come from another machine, and have control characters in its names. */
+  static String printable(String name) {
+    return PlainText.line(name, PlainText.REASON);
+  }
+
   static String printable(X500Principal name) {
-    return PlainText.line(name.getName(), PlainText.REASON);
+    return printable(name.getName());
   }
 
   /** Host names and IP addresses in a certificate; empty if there are none. */

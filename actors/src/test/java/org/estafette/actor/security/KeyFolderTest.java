@@ -178,6 +178,10 @@ final class KeyFolderTest {
         .hasMessageContaining("the certificate of CN= [2Jfette")
         .hasMessageContaining("was issued by CN= [2Jfette")
         .hasMessageNotContaining("\033");
+    assertThat(KeyFolder.inspect(keys).certificates())
+        .flatExtracting(CertificateInfo::names)
+        .contains("[2Jfette")
+        .noneMatch(name -> name.contains("\033"));
   }
 
   private void copy(Path from, String file) throws IOException {
