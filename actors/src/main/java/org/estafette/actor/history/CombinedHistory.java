@@ -19,7 +19,8 @@ import org.estafette.history.Violation;
 /**
  * The histories of all processes of a run, combined. The clocks of different processes are not
  * compared: what a push's sender recorded comes before what its receiver recorded, and servers are
- * ordered by their epochs.
+ * ordered by their epochs. A sender whose link breaks cannot know whether its push got through, so
+ * a loss that it reports counts only if that copy did not arrive.
  *
  * <p><b>After a crash.</b> If a sender's file was not closed, its last lines may be missing: a
  * received push that is newer than all in the file counts as sent. If a server's file was not
@@ -41,6 +42,7 @@ public final class CombinedHistory {
     int sent;
     int received;
     int ended;
+    int lostOnTheWay;
     long digest;
   }
 
@@ -112,7 +114,7 @@ public final class CombinedHistory {
   public Verdict check() {
     Map<Sender, Long> newest = new HashMap<>();
     Map<Sender, Boolean> closed = new HashMap<>();
-    List<HistoryEvent> lostBySenders = new ArrayList<>();
+    List<HistoryEvent.Lost> lostBySenders = new ArrayList<>();
     for (ProcessHistory p : processes) {
       for (HistoryEvent f : p.events()) {
         if (f instanceof HistoryEvent.Sent s) {
@@ -125,8 +127,8 @@ public final class CombinedHistory {
         } else if (f instanceof HistoryEvent.Duplicated d) {
           copiesOf(d.name()).sent++;
           events.add(d);
-        } else if (HistoryRecorder.notSent(f)) {
-          lostBySenders.add(f);
+        } else if (f instanceof HistoryEvent.Lost lost && HistoryRecorder.notSent(lost)) {
+          lostBySenders.add(lost);
         }
       }
     }
@@ -150,10 +152,7 @@ public final class CombinedHistory {
         events.add(new HistoryEvent.ServerGone(s.last()));
       }
     }
-    lostBySenders.forEach(f -> {
-      count(f);
-      events.add(f);
-    });
+    lostBySenders.forEach(this::addUnlessArrived);
     List<PushId> inFlight = inFlight();
     boolean oneByOne = processes.stream().allMatch(ProcessHistory::oneByOne);
     return verdict(inFlight, HistoryChecker.check(events, oneByOne, inFlight));
@@ -179,6 +178,15 @@ public final class CombinedHistory {
       }
       case HistoryEvent.Lost f -> copiesOf(f.name()).ended++;
       default -> {}
+    }
+  }
+
+  private void addUnlessArrived(HistoryEvent.Lost lost) {
+    Copies copies = copiesOf(lost.name());
+    if (copies.received == 0 || copies.received + copies.lostOnTheWay < copies.sent) {
+      copies.lostOnTheWay++;
+      count(lost);
+      events.add(lost);
     }
   }
 

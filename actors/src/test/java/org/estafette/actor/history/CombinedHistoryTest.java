@@ -99,6 +99,26 @@ class CombinedHistoryTest {
   }
 
   @Test
+  void aPushThatItsSenderGaveUpShouldBeLostOnlyIfItDidNotArrive() throws IOException {
+    try (HistoryRecorder server = process("run");
+        HistoryRecorder one = process("one")) {
+      server.serving(0, 1, 0);
+      one.sent(1, push(0, 1));
+      one.notSent(1, push(0, 1).header(), "the link ended");
+      applies(server, push(0, 1), 1);
+      for (int copy = 0; copy < 2; copy++) {
+        one.sent(2, push(0, 2));
+        one.notSent(2, push(0, 2).header(), "the link ended");
+      }
+      applies(server, push(0, 2), 2); // Only one of the two copies.
+      server.serverGone(3);
+    }
+    CombinedHistory.Verdict v = check();
+    assertThat(v.violations()).isEmpty();
+    assertThat(v).extracting("pushes", "applied", "lost", "inFlight").containsExactly(2, 2, 1, 0);
+  }
+
+  @Test
   void aSenderThatWasKilledMayLackItsLastLines() throws IOException {
     try (HistoryRecorder server = process("run");
         HistoryRecorder one = process("one")) {
