@@ -68,10 +68,14 @@ final class GuestChurnTest {
         dir, 0, metric -> {}, "workers.count", Integer.toString(guests), "local-steps.count", "2");
   }
 
+  /** Only every fourth full collection of the serial collector frees all the garbage. */
   private static long liveHeap() {
-    System.gc();
-    System.gc();
-    return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
+    long least = Long.MAX_VALUE;
+    for (int i = 0; i < 4; i++) {
+      System.gc();
+      least = Math.min(least, ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed());
+    }
+    return least;
   }
 
   /** All guests take part at once, meet their mishaps, must contribute after each, and leave. */
