@@ -20,7 +20,7 @@ import org.estafette.history.Violation;
  * The histories of all processes of a run, combined. The clocks of different processes are not
  * compared: what a push's sender recorded comes before what its receiver recorded, and servers are
  * ordered by their epochs. A sender whose link breaks cannot know whether its push got through, so
- * a loss that it reports counts only if that copy did not arrive.
+ * such a loss counts only if that copy did not arrive.
  *
  * <p><b>After a crash.</b> If a sender's file was not closed, its last lines may be missing: a
  * received push that is newer than all in the file counts as sent. If a server's file was not
@@ -183,7 +183,8 @@ public final class CombinedHistory {
 
   private void addUnlessArrived(HistoryEvent.Lost lost) {
     Copies copies = copiesOf(lost.name());
-    if (copies.received == 0 || copies.received + copies.lostOnTheWay < copies.sent) {
+    boolean arrived = copies.received > 0 && copies.received + copies.lostOnTheWay >= copies.sent;
+    if (!arrived || !HistoryRecorder.mayHaveArrived(lost)) {
       copies.lostOnTheWay++;
       count(lost);
       events.add(lost);

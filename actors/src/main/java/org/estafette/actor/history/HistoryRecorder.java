@@ -12,6 +12,7 @@ import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.Message;
 import org.estafette.algorithm.PseudoGradient;
+import org.estafette.channel.SendOutcome;
 import org.estafette.history.HistoryEvent;
 import org.estafette.history.PushId;
 import org.estafette.history.VectorDigest;
@@ -97,6 +98,11 @@ public final class HistoryRecorder implements AutoCloseable {
   /** Whether the event is a loss on the sender's side. */
   static boolean notSent(HistoryEvent event) {
     return event instanceof HistoryEvent.Lost lost && lost.why().startsWith(NOT_SENT);
+  }
+
+  /** Whether the connection broke while the push was being sent, so that it may have arrived. */
+  static boolean mayHaveArrived(HistoryEvent.Lost lost) {
+    return lost.why().equals(NOT_SENT + SendOutcome.PEER_LOST.sentence());
   }
 
   /** Records that a message has arrived in the server's mailbox. */

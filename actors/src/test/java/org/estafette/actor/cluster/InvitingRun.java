@@ -109,12 +109,7 @@ final class InvitingRun implements AutoCloseable {
     if (guests.remove(guest)) {
       guest.node().close();
       guest.network().close();
-      // On a busy machine, the threads of a link can outlast the time that closing waits for them.
-      await("no vectors leased at " + guest.key())
-          .atMost(Duration.ofSeconds(60))
-          .pollDelay(Duration.ZERO)
-          .pollInSameThread()
-          .until(() -> guest.node().leased() == 0);
+      assertThat(guest.node().leased()).as("vectors leased at " + guest.key()).isZero();
     }
   }
 

@@ -21,7 +21,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.estafette.actor.checkpoint.CheckpointStore;
-import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.record.Metric;
@@ -29,7 +28,6 @@ import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TinyRuns;
 import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.server.RunResult;
-import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.server.ServerState;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -49,9 +47,8 @@ final class JoinStormTest {
   private static final Duration LONG = Duration.ofSeconds(240);
 
   /**
-   * All nodes share this machine's cores, so the seed has no more of them than each node that it
-   * answers. A long silence does not mean a crash here, and Estafette's short intervals would send
-   * requests faster than the seed can handle them.
+   * All nodes share this machine's cores, so a long silence does not mean a crash. With the usual
+   * intervals, gossip and requests to join would overload the machine.
    */
   private static final Map<String, String> PATIENT =
       Map.of(
@@ -116,8 +113,7 @@ final class JoinStormTest {
   }
 
   private TrainingParts parts(int port, String seeds) throws Exception {
-    Map<String, String> settings = TinyRuns.settings(TinyRuns.text(dir));
-    settings.putAll(PATIENT);
+    Map<String, String> settings = new HashMap<>(PATIENT);
     settings.put("tokens", "100000000");
     settings.put("cluster.port", Integer.toString(port));
     settings.put("cluster.join", '"' + seeds + '"');
@@ -125,7 +121,7 @@ final class JoinStormTest {
     settings.put("local-steps.count", "1");
     settings.put("workers.speeds", Collections.nCopies(NODES, 0.05).toString());
     settings.put("workers.count", Integer.toString(NODES));
-    return TrainingParts.open(ConfigReader.read(null, settings), ReadProgress.NONE, notice -> {});
+    return TinyRuns.parts(TinyRuns.text(dir), settings);
   }
 
   private Coordinator.Plan plan(long number, TrainingParts parts, @Nullable ServerState resume)

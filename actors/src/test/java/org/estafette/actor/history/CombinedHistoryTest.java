@@ -15,6 +15,7 @@ import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.RoundReport;
+import org.estafette.channel.SendOutcome;
 import org.estafette.history.Violation;
 import org.estafette.history.Violation.Guarantee;
 import org.estafette.memory.Float64Vector;
@@ -99,16 +100,16 @@ class CombinedHistoryTest {
   }
 
   @Test
-  void aPushThatItsSenderGaveUpShouldBeLostOnlyIfItDidNotArrive() throws IOException {
+  void aPushWhoseLinkBrokeShouldBeLostOnlyIfItDidNotArrive() throws IOException {
     try (HistoryRecorder server = process("run");
         HistoryRecorder one = process("one")) {
       server.serving(0, 1, 0);
       one.sent(1, push(0, 1));
-      one.notSent(1, push(0, 1).header(), "the link ended");
+      one.notSent(1, push(0, 1).header(), SendOutcome.PEER_LOST.sentence());
       applies(server, push(0, 1), 1);
       for (int copy = 0; copy < 2; copy++) {
         one.sent(2, push(0, 2));
-        one.notSent(2, push(0, 2).header(), "the link ended");
+        one.notSent(2, push(0, 2).header(), SendOutcome.PEER_LOST.sentence());
       }
       applies(server, push(0, 2), 2); // Only one of the two copies.
       server.serverGone(3);
@@ -116,6 +117,19 @@ class CombinedHistoryTest {
     CombinedHistory.Verdict v = check();
     assertThat(v.violations()).isEmpty();
     assertThat(v).extracting("pushes", "applied", "lost", "inFlight").containsExactly(2, 2, 1, 0);
+  }
+
+  @Test
+  void aPushThatWasNeverQueuedShouldNotArrive() throws IOException {
+    try (HistoryRecorder server = process("run");
+        HistoryRecorder one = process("one")) {
+      server.serving(0, 1, 0);
+      one.sent(1, push(0, 1));
+      one.notSent(1, push(0, 1).header(), SendOutcome.QUEUE_FULL.sentence());
+      applies(server, push(0, 1), 1);
+      server.serverGone(3);
+    }
+    assertThat(broken()).containsExactly(Guarantee.ACCOUNTED_FOR);
   }
 
   @Test

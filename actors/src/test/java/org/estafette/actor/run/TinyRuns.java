@@ -50,7 +50,15 @@ public final class TinyRuns {
 
   /** The parts of such a run. */
   public static TrainingParts parts(Path text, String... more) throws UnreadableDataException {
-    RunConfig config = ConfigReader.read(null, settings(text, more));
+    return parts(text, settings(text, more));
+  }
+
+  /** The parts of such a run, with these settings on top. */
+  public static TrainingParts parts(Path text, Map<String, String> more)
+      throws UnreadableDataException {
+    Map<String, String> all = settings(text);
+    all.putAll(more);
+    RunConfig config = ConfigReader.read(null, all);
     return TrainingParts.open(config, ReadProgress.NONE, notice -> {});
   }
 }
