@@ -114,7 +114,7 @@ final class RunsFormatter {
   }
 
   private static boolean differs(Map.Entry<String, String> setting, FolderOverview other) {
-    return other.problem() == null
+    return other.budgetTokens() != null // Its configuration can be read.
         && !Objects.equals(other.settings().get(setting.getKey()), setting.getValue());
   }
 }

@@ -16,6 +16,7 @@ import org.estafette.actor.https.NotAdmittedException;
 import org.estafette.actor.process.Processes;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.run.Placement;
+import org.estafette.actor.run.ProgramRules;
 import org.estafette.actor.run.RegionRules;
 import org.estafette.actor.run.RunData;
 import org.estafette.actor.run.Saving;
@@ -42,6 +43,11 @@ final class JoinedParts {
     if (plan.modules()) {
       return plan.joined().host(run, () -> new NodeModules(config));
     }
+    if (hasProgram(run, plan)) {
+      // Before anything is fetched. As a stage, the node would never start its program.
+      ProgramRules.check(config);
+      return new NodeWorkers(open(run, plan, source, ownDriver));
+    }
     JoinedStage stage = new JoinedStage(run, plan, config, source, ownDriver);
     Optional<NodeWork> needed = stage.ifNeeded();
     if (needed.isPresent()) {
@@ -51,6 +57,12 @@ final class JoinedParts {
       return new NodeWorkers(open(run, plan, source, ownDriver));
     } catch (ConfigException e) {
       return stage.insteadOf(e);
+    }
+  }
+
+  private static boolean hasProgram(RunDescription run, WorkerRole.Plan plan) {
+    try (Processes unstarted = plan.processes().apply(run.run())) {
+      return unstarted != null;
     }
   }
 

@@ -89,4 +89,12 @@ public record PrivacySection(
   public boolean differentiallyPrivate() {
     return Double.isFinite(epsilon);
   }
+
+  /** Tells users why the measures that are on need a server, and how to switch them off. */
+  public String withoutServer() {
+    return "without a server, workers send each other their models unprotected. To train without"
+        + " privacy, add"
+        + (differentiallyPrivate() ? " --set " + EPSILON.name() + "=off" : "")
+        + (masked ? " --set " + MASKED.name() + "=false" : "");
+  }
 }

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * @param validationAccuracy 0 … 1; null if the model is not a classifier
  * @param checkpoint the last one, an absolute path; null if the run has not ended
  * @param settings that the user has changed, as text
- * @param problem what cannot be read; null if everything can
+ * @param problem what cannot be read or is misleading; null if there is nothing
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record FolderOverview(
@@ -114,7 +114,11 @@ public record FolderOverview(
     Map<String, String> settings = new LinkedHashMap<>();
     Long budget = null;
     try {
-      ChangedSetting.of(Files.readString(folder.config())).stream()
+      List<ChangedSetting> all = ChangedSetting.of(Files.readString(folder.config()));
+      if (FalsePrivacy.in(all)) {
+        problems.add("not private: " + FalsePrivacy.REASON);
+      }
+      all.stream()
           .filter(changed -> !changed.chosen())
           .forEach(changed -> settings.put(changed.key(), changed.value()));
       String defaultTokens = ConfigReader.reference().getString("estafette.tokens");

@@ -81,6 +81,11 @@ public sealed interface Metric {
       @Nullable HeldOutQuestion question,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Double coreLoss)
       implements Metric {
+    /** Earlier releases wrote an ε for runs without a server, which were not private. */
+    public ProgressPoint {
+      epsilon = exchanges == null ? epsilon : null;
+    }
+
     /** Without a question. */
     public ProgressPoint(
         double seconds,

@@ -48,6 +48,8 @@ final class ReportTiles {
           "Privacy spent",
           String.format(Locale.ROOT, "ε %.2f", privacy.epsilon()),
           String.format(Locale.ROOT, "of %.2f, for δ %.1e", privacy.budget(), privacy.delta()));
+    } else if (FalsePrivacy.in(run.config())) {
+      tile(page, "Privacy", "none", FalsePrivacy.REASON);
     }
     page.raw("</section>");
   }

@@ -132,8 +132,9 @@ public record Summary(
         null);
   }
 
-  /** Copies the map. */
+  /** Copies the map, and drops the ε that earlier releases wrote for runs without a server. */
   public Summary {
+    privacy = exchanges == null ? privacy : null;
     versions = Collections.unmodifiableSortedMap(new TreeMap<>(versions));
   }
 

@@ -57,21 +57,16 @@ final class ConfiguredBatches {
     this.dataset = dataset;
     DataOrder order = order(config);
     this.curriculum = order instanceof Curriculum chosen ? chosen : null;
-    if (curriculum != null && config.model().external()) {
-      throw ignored("data.order", "which your program reads itself (expected shuffled)");
-    }
+    checkProgram(config);
     if (curriculum != null && ChosenSamples.of(dataset).isEmpty()) {
-      throw ignored("data.order", "whose samples have no numbers (expected shuffled)");
+      throw ignored(config, "data.order", "whose samples have no numbers (expected shuffled)");
     }
     boolean arranged = !(order instanceof ShuffledOrder) && curriculum == null;
     if (arranged && !countsEpochs(dataset)) {
-      throw ignored("data.order", "whose samples have no numbers (expected shuffled)");
+      throw ignored(config, "data.order", "whose samples have no numbers (expected shuffled)");
     }
     if (order.comparesLengths() && dataset instanceof IndexedDataset) {
-      throw ignored("data.order", "whose samples are equally long (expected chats)");
-    }
-    if (config.model().external() && !ConfigReader.isDefault(config, "data.transform")) {
-      throw ignored("data.transform", "which your program reads itself (expected none)");
+      throw ignored(config, "data.order", "whose samples are equally long (expected chats)");
     }
     MethodChoice choice = config.data().transform();
     this.transforms =
@@ -89,7 +84,19 @@ final class ConfiguredBatches {
     }
   }
 
-  private ConfigException ignored(String key, String why) {
+  /**
+   * @throws ConfigException if a user's program would ignore how the run chooses or changes samples
+   */
+  static void checkProgram(RunConfig config) {
+    if (config.model().external() && order(config) instanceof Curriculum) {
+      throw ignored(config, "data.order", "which your program reads itself (expected shuffled)");
+    }
+    if (config.model().external() && !ConfigReader.isDefault(config, "data.transform")) {
+      throw ignored(config, "data.transform", "which your program reads itself (expected none)");
+    }
+  }
+
+  private static ConfigException ignored(RunConfig config, String key, String why) {
     return new ConfigException(
         String.format(
             Locale.ROOT,

@@ -60,6 +60,7 @@ public final class ConfiguredLoss {
     this.choice = config.loss().kind(preferences);
     this.provider = MethodKind.LOSS.provider(choice);
     this.options = MethodKind.LOSS.values(choice, provider);
+    checkProgram(config, dataset);
     checkData(config);
     if (automatic && !preferences && !ConfigReader.isDefault(config, "loss.beta")) {
       notices.accept("caution   no effect in this run: loss.beta (needs preferences as data)");
@@ -75,12 +76,18 @@ public final class ConfiguredLoss {
     return dataset instanceof ExampleDataset examples && examples.examples().paired();
   }
 
-  private void checkData(RunConfig config) {
-    if (preferences && config.model().external()) {
+  /**
+   * @throws ConfigException if a user's program would have to compute the loss of this data
+   */
+  static void checkProgram(RunConfig config, Dataset dataset) {
+    if (isPreferences(dataset) && config.model().external()) {
       throw new ConfigException(
           "preferences as data for a training script (expected the script to read them itself,"
               + " because it computes its own loss); or train with --model instead of a script");
     }
+  }
+
+  private void checkData(RunConfig config) {
     if (provider.readsOtherShards()
         && (config.privacy().differentiallyPrivate() || config.privacy().masked())) {
       throw new ConfigException(

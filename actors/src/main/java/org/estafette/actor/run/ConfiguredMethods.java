@@ -342,10 +342,6 @@ final class ConfiguredMethods {
    * @throws ConfigException if one of them cannot be used
    */
   static void check(RunConfig config) {
-    ConfiguredPrivacy.check(config);
-    if (hasStages(config)) {
-      checkStages(config);
-    }
     outer(config, 1, Precision.FLOAT32);
     aggregation(config);
     staleness(config);
@@ -355,8 +351,13 @@ final class ConfiguredMethods {
     }
   }
 
-  private static void checkStages(RunConfig config) {
-    String conflict = conflictWithStages(config);
+  /**
+   * Checks an inner optimizer whose rounds take several exchanges, in a run of any strategy.
+   *
+   * @throws ConfigException if the run rules these out
+   */
+  static void checkStages(RunConfig config) {
+    String conflict = hasStages(config) ? conflictWithStages(config) : null;
     if (conflict != null) {
       throw new ConfigException(
           String.format(
@@ -371,7 +372,10 @@ final class ConfiguredMethods {
   /** The first setting that rules out rounds with several stages; null if there is none. */
   private static @Nullable String conflictWithStages(RunConfig config) {
     if (!config.synchronous() || config.ownStrategy().named()) {
-      return "strategy = " + config.source().getString("estafette.strategy") + " (expected sync)";
+      return "strategy = "
+          + config.source().getString("estafette.strategy")
+          + " (expected sync); one exchange is enough with inner.global = false, unless"
+          + " inner.search = global";
     }
     if (!config.exchange().codec().name().equals("none")) {
       return "exchange.codec = " + config.exchange().codec().name() + " (expected none)";

@@ -43,7 +43,8 @@ final class ConfiguredPrivacy {
           "estafette.privacy."
               + (masked ? "secure-aggregation" : "epsilon")
               + " is incompatible with "
-              + conflict);
+              + conflict
+              + (config.withoutServer() ? "; " + p.withoutServer() : ""));
     }
   }
 

@@ -84,6 +84,17 @@ public final class EpochRules {
     }
   }
 
+  /** The same for a program that joins a run, whose epochs may not be the user's choice. */
+  static void checkJoiningProgram(RunConfig config) {
+    if (!config.epochs().off()) {
+      throw new ConfigException(
+          "it goes by epochs, as runs on chats or preferences do, and would skip the samples that"
+              + " it gives to "
+              + PROGRAM
+              + " (expected a run on text, with its length as --tokens N)");
+    }
+  }
+
   static ConfigException refusal(RunConfig config, String with) {
     return new ConfigException(
         "estafette.epochs = "

@@ -160,7 +160,9 @@ public final class TrainingParts implements AutoCloseable {
             ? config
             : ConfigReader.with(
                 config, Map.of("epochs", "off", "data.order", "shuffled", "shards.count", shards));
-    return open(
+    // No round is exchanged, so runs that earlier releases should have refused can be measured.
+    checkFeatures(measuring);
+    return assemble(
         measuring,
         notices,
         null,
@@ -273,10 +275,25 @@ public final class TrainingParts implements AutoCloseable {
   private static TrainingParts open(
       RunConfig config, Consumer<String> notices, @Nullable Processes processes, DataReader reader)
       throws UnreadableDataException {
+    if (processes != null) {
+      ProgramRules.check(config);
+    }
+    checkFeatures(config);
+    ConfiguredPrivacy.check(config);
+    ConfiguredMethods.checkStages(config);
+    return assemble(config, notices, processes, reader);
+  }
+
+  static void checkFeatures(RunConfig config) {
     StageRules.check(config);
     PathRules.check(config);
     CoreRules.check(config);
     RegionRules.check(config);
+  }
+
+  private static TrainingParts assemble(
+      RunConfig config, Consumer<String> notices, @Nullable Processes processes, DataReader reader)
+      throws UnreadableDataException {
     if (config.withoutServer()) {
       ConfiguredPeers.check(config);
       ConfiguredGraph.check(config, notices);
@@ -292,6 +309,9 @@ public final class TrainingParts implements AutoCloseable {
     try {
       SettledData data = ConfiguredPaths.routed(reader.read());
       UnusedKeys.report(config, data.dataset(), notices);
+      if (processes != null) {
+        ProgramRules.check(config, data.dataset());
+      }
       return new TrainingParts(
           data.config(), data.dataset(), devices, notices, processes, data.run());
     } catch (IllegalArgumentException e) {

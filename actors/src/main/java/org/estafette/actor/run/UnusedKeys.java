@@ -79,6 +79,11 @@ final class UnusedKeys {
               "inner.optimizer",
               "a gossip.method that has no optimizer of its own",
               c -> ConfiguredPeers.optimizer(c).isEmpty()),
+          new Rule("privacy.clip", "privacy.epsilon", UnusedKeys::addsNoise),
+          new Rule("privacy.delta", "privacy.epsilon", UnusedKeys::addsNoise),
+          new Rule("privacy.noise", "privacy.epsilon", UnusedKeys::addsNoise),
+          new Rule("privacy.sampling", "privacy.epsilon", UnusedKeys::addsNoise),
+          new Rule("privacy.range", "privacy.secure-aggregation", c -> c.privacy().masked()),
           new Rule("stages.layers", "stages", c -> c.stages().count() != 1),
           new Rule("stages.schedule", "stages", c -> c.stages().count() != 1),
           new Rule("stages.micro-batch", "stages", c -> c.stages().count() != 1),
@@ -117,6 +122,10 @@ final class UnusedKeys {
 
   private static boolean is(RunConfig config, String key, String value) {
     return config.source().getString("estafette." + key).equalsIgnoreCase(value);
+  }
+
+  private static boolean addsNoise(RunConfig config) {
+    return config.privacy().differentiallyPrivate();
   }
 
   private static boolean weights(RunConfig config, String name) {

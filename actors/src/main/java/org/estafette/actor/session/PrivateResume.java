@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.PrivacySection;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.run.PrivacyBudget;
@@ -29,6 +30,10 @@ final class PrivateResume {
    */
   static void check(RunFolder folder, RunConfig config) throws IOException {
     boolean wanted = config.privacy().differentiallyPrivate();
+    if (hadNoServer(folder)) {
+      checkNeverPrivate(folder, config);
+      return;
+    }
     if (!wanted && !wasPrivate(folder)) {
       return;
     }
@@ -58,6 +63,26 @@ final class PrivateResume {
     }
     checkSplit(PrivacyHistory.recordedConfig(folder), config);
     checkBudget(folder, config, history, account);
+  }
+
+  private static boolean hadNoServer(RunFolder folder) {
+    try {
+      return PrivacyHistory.recordedConfig(folder).withoutServer();
+    } catch (ConfigException e) {
+      return false; // The new settings may be there to mend the recorded ones.
+    }
+  }
+
+  /** Earlier releases let such a run ask for privacy, and may have recorded rounds as spent. */
+  private static void checkNeverPrivate(RunFolder folder, RunConfig config) {
+    PrivacySection privacy = config.privacy();
+    if (privacy.differentiallyPrivate() || (privacy.masked() && config.withoutServer())) {
+      throw refusal(
+          "the run in "
+              + folder.path()
+              + " was never private, whatever its settings say: "
+              + privacy.withoutServer());
+    }
   }
 
   private static boolean wasPrivate(RunFolder folder) throws IOException {

@@ -140,10 +140,13 @@ final class PrivateRun {
     }
     RunFolder run = new RunFolder(model.resolve("../..").normalize());
     if (!Files.exists(run.config()) || !model.normalize().startsWith(run.checkpoints())) {
-      return SavedPrivacy.in(CheckpointStore.open(model));
+      SavedPrivacy saved = SavedPrivacy.in(CheckpointStore.open(model));
+      // Earlier releases saved an empty account for runs without a server, which had no noise.
+      return saved == null || saved.rounds().isEmpty() ? null : saved;
     }
-    PrivacySection privacy = PrivacyHistory.recordedConfig(run).privacy();
-    if (!privacy.differentiallyPrivate()) {
+    RunConfig recorded = PrivacyHistory.recordedConfig(run);
+    PrivacySection privacy = recorded.privacy();
+    if (!privacy.differentiallyPrivate() || recorded.withoutServer()) {
       return null;
     }
     List<Rounds> all = PrivacyHistory.read(run).all();

@@ -118,4 +118,42 @@ final class ReleasedRunsTest {
     // Other processors round differently.
     assertThat(end.get("validation_loss").asDouble()).isCloseTo(0.22547664, within(0.005));
   }
+
+  /** Releases from 1e0611e0 on took a budget without a server, added no noise, and reported ε. */
+  @Test
+  void aRunThatOnlySeemedPrivateShouldOpenWithoutAnEpsilon() throws Exception {
+    Path run = dir.resolve("seemingly-private");
+    try (Stream<Path> all = Files.walk(RUNS.resolve("gossip"))) {
+      for (Path from : all.toList()) {
+        Files.copy(from, run.resolve(RUNS.resolve("gossip").relativize(from).toString()));
+      }
+    }
+    replace(run.resolve("config.conf"), "\\z", "estafette.privacy.epsilon = 8\n");
+    replace(run.resolve("metrics.jsonl"), "\"exchanges\"", "\"epsilon\":0.0,$0");
+    replace(
+        run.resolve("summary.json"),
+        "\"exchanges\"",
+        "\"privacy\":{\"epsilon\":0.0,\"delta\":1e-5,\"budget\":8,\"rounds\":0},$0");
+
+    call("report", run.toString(), "--out", folder("private.html"));
+    assertThat(dir.resolve("private.html"))
+        .content()
+        .contains("had no effect without a server")
+        .doesNotContain("Privacy spent");
+    assertThat(call("runs", dir.toString()).out()).contains("seemingly-private: not private");
+    call("evaluate", run.toString(), "--data", folder("text.txt"));
+
+    InProcessCli.Result refused =
+        InProcessCli.call(dir, "train", "--resume", "--out", run.toString(), "--tokens", "64000");
+    assertThat(refused.status()).isEqualTo(2);
+    assertThat(refused.err()).contains("was never private", "--set privacy.epsilon=off");
+    JsonNode after =
+        resume("train", "seemingly-private", "--tokens", "64000", "--set", "privacy.epsilon=off");
+    assertThat(after.has("privacy")).isFalse();
+    assertThat(after.get("tokens").asLong()).isGreaterThanOrEqualTo(64000);
+  }
+
+  private static void replace(Path file, String pattern, String replacement) throws IOException {
+    Files.writeString(file, Files.readString(file).replaceAll(pattern, replacement));
+  }
 }

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.within;
 import java.nio.file.Path;
 import java.util.List;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.simulation.SimulatedRun;
 import org.estafette.algorithm.data.Dataset;
@@ -14,6 +16,7 @@ import org.estafette.algorithm.data.DatasetProvider;
 import org.estafette.algorithm.data.DatasetRequest;
 import org.estafette.algorithm.data.MixtureTask;
 import org.estafette.algorithm.data.Partition;
+import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.outer.LinearOuter;
 import org.estafette.algorithm.outer.OuterRule;
 import org.estafette.algorithm.outer.Rules;
@@ -280,5 +283,29 @@ final class TrainingPartsTest {
       assertThat(parts.budget().spent(2, 40)).as("steps count in full").isEqualTo(64);
       assertThat(List.of(parts.dataset().shards())).containsExactly(2);
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "gossip, savic, inner.global, true",
+    "relay, newton, inner.global, true",
+    "gossip, newton, inner.search, global",
+  })
+  void severalExchangesNeedAServerButCanBeMeasuredWithoutOne(
+      String strategy, String optimizer, String key, String value) throws Exception {
+    RunConfig config =
+        ConfigReader.read(
+            null,
+            TinyRuns.settings(
+                TinyRuns.text(dir),
+                "strategy",
+                strategy,
+                "inner.optimizer",
+                optimizer,
+                key,
+                value));
+    assertThatThrownBy(() -> TrainingParts.open(config, ReadProgress.NONE, _ -> {}).close())
+        .hasMessageContaining("strategy = " + strategy + " (expected sync)");
+    TrainingParts.open(config, false, ReadProgress.NONE, _ -> {}).close();
   }
 }

@@ -5,13 +5,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.run.PrivacyBudget;
 import org.estafette.actor.run.TinyRuns;
 import org.estafette.actor.run.TrainingParts;
+import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.privacy.PrivacyAccount;
 import org.estafette.algorithm.privacy.PrivacyAccountant;
 import org.estafette.algorithm.privacy.PrivateMean;
@@ -218,5 +222,27 @@ class PrivateRunsTest {
       assertThat(Objects.requireNonNull(monitor.workerLosses()).worstLoss())
           .isLessThan(0.8 * shared);
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "gossip, privacy.epsilon, 8, --set privacy.epsilon=off",
+    "relay, privacy.epsilon, 8, --set privacy.epsilon=off",
+    "gossip, privacy.secure-aggregation, true, --set privacy.secure-aggregation=false",
+    "relay, privacy.secure-aggregation, true, --set privacy.secure-aggregation=false",
+  })
+  void shouldRefusePrivacyWithoutAServer(String strategy, String key, String value, String advice) {
+    assertThatThrownBy(() -> parts("strategy", strategy, key, value).close())
+        .isInstanceOf(ConfigException.class)
+        .hasMessageContainingAll(key, "strategy = " + strategy + " (expected sync", advice);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"privacy.noise", "privacy.clip", "privacy.sampling", "privacy.range"})
+  void shouldSayThatAnOptionAloneProtectsNothing(String key) throws Exception {
+    List<String> notices = new ArrayList<>();
+    RunConfig config = ConfigReader.read(null, TinyRuns.settings(TinyRuns.text(dir), key, "0.5"));
+    TrainingParts.open(config, ReadProgress.NONE, notices::add).close();
+    assertThat(notices).anyMatch(line -> line.contains("no effect in this run: " + key));
   }
 }
