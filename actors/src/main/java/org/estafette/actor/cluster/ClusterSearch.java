@@ -46,7 +46,7 @@ final class ClusterSearch {
   private Set<HostPort> tried = Set.of();
   private String lookupProblem = "no address yet";
   private String lastReported = "";
-  private boolean reverseLookup;
+  private boolean diagnosed;
   private boolean checkingTls;
   private boolean orphan;
   private boolean found;
@@ -84,7 +84,7 @@ final class ClusterSearch {
     if (found) {
       return;
     }
-    boolean names = reverseLookup;
+    boolean names = diagnosed;
     CompletableFuture<NodeMessage> pending =
         CompletableFuture.supplyAsync(
             () -> {
@@ -147,18 +147,20 @@ final class ClusterSearch {
     if (found && !last) {
       return null;
     }
-    reverseLookup = true;
+    boolean early = !diagnosed && !last;
+    diagnosed = true;
     List<HostPort> targets = addresses;
     String problem = lookupProblem;
     AddressProbe probe =
         new AddressProbe(plan.host(), !config.security().keys().isEmpty(), PROBE_MILLIS);
-    boolean up = Cluster.get(context.getSystem()).selfMember().status() == MemberStatus.up();
+    Cluster cluster = Cluster.get(context.getSystem());
+    boolean up = cluster.selfMember().status() == MemberStatus.up();
     if (owner.rejoins() && orphaned(up)) {
       return JoinException.temporary(
           "the cluster that was found has no server, and none of its nodes can start one");
     }
     CompletableFuture<String> pending =
-        CompletableFuture.supplyAsync(() -> why(targets, problem, probe, up), io);
+        CompletableFuture.supplyAsync(() -> why(targets, problem, probe, cluster, early), io);
     context.pipeToSelf(
         pending,
         (text, e) -> new NodeMessage.Diagnosed(text != null ? text : String.valueOf(e), last));
@@ -179,23 +181,47 @@ final class ClusterSearch {
     return still;
   }
 
+  /**
+   * @param early whether the wait is still as short as a healthy join takes on a busy machine, so
+   *     that the lack of an answer is no reason for advice
+   */
   private static String why(
-      List<HostPort> targets, String lookupProblem, AddressProbe probe, boolean up) {
-    if (up) {
-      return "in the cluster, but it has no server; its coordinator has ended or has not started"
-          + " yet";
+      List<HostPort> targets,
+      String lookupProblem,
+      AddressProbe probe,
+      Cluster cluster,
+      boolean early) {
+    List<ProbeResult> findings =
+        heard(cluster) ? List.of() : targets.stream().map(probe::probe).toList();
+    if (heard(cluster)) { // Perhaps while it probed.
+      if (cluster.selfMember().status() != MemberStatus.up()) {
+        return "the cluster has answered, but has not taken this node in yet";
+      }
+      return early
+          ? "in the cluster, whose server has not answered yet"
+          : "in the cluster, but it has no server; its coordinator has ended or has not started"
+              + " yet";
     }
     if (targets.isEmpty()) {
       return lookupProblem;
     }
     List<String> sentences = new ArrayList<>();
-    for (HostPort target : targets) {
-      ProbeResult finding = probe.probe(target);
-      sentences.add(
-          (finding.isOk() ? AddressAliases.unanswered(target, probe.host(), PROBE_MILLIS) : finding)
-              .sentence());
+    for (int i = 0; i < targets.size(); i++) {
+      HostPort target = targets.get(i);
+      if (!findings.get(i).isOk()) {
+        sentences.add(findings.get(i).sentence());
+      } else if (early) {
+        sentences.add(target + " listens, but has not answered yet");
+      } else {
+        sentences.add(AddressAliases.unanswered(target, probe.host(), PROBE_MILLIS).sentence());
+      }
     }
     return String.join("\n", sentences);
+  }
+
+  /** Whether the cluster has welcomed this node, which proves that messages pass both ways. */
+  private static boolean heard(Cluster cluster) {
+    return cluster.state().getMembers().iterator().hasNext();
   }
 
   /** Logs a new finding. After the timeout it is the reason why the node ends. */

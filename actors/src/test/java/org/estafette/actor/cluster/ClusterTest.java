@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.javadsl.Behaviors;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -20,6 +23,7 @@ import java.util.stream.Stream;
 import org.estafette.actor.checkpoint.CheckpointException;
 import org.estafette.actor.checkpoint.CheckpointStore;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.discovery.PortInUseException;
 import org.estafette.actor.monitor.RunMonitor;
@@ -423,6 +427,27 @@ final class ClusterTest {
           .isInstanceOf(ConfigException.class)
           .hasMessageContaining("estafette.mailboxes.mine.policy")
           .hasMessageContaining("java.lang.String does not implement");
+    }
+  }
+
+  @Test
+  @Tag("nightly") // It waits for the first diagnosis.
+  void shouldGiveNoAdviceToANodeWhoseCoordinatorIsOnlySlow() throws Exception {
+    Map<String, String> quiet = Map.of("akka.loglevel", "OFF", "management.enabled", "false");
+    // It listens, but lets nobody join yet.
+    ActorSystem<Void> slow =
+        NodeActorSystem.start(
+            Behaviors.empty(), ConfigReader.read(null, quiet), "127.0.0.1", 0, List.of("worker"));
+    String address = NodeActorSystem.address(slow);
+    Queue<String> notices = new ConcurrentLinkedQueue<>();
+    try (Node _ =
+        WorkerRole.start(
+            new WorkerRole.Plan(address, "127.0.0.1", 0, "early", 1, 0, quiet, notices::add))) {
+      await().atMost(Duration.ofSeconds(60)).until(() -> !notices.isEmpty());
+      assertThat(notices.peek())
+          .isEqualTo("  waiting   " + address + " listens, but has not answered yet");
+    } finally {
+      NodeActorSystem.end(slow);
     }
   }
 
