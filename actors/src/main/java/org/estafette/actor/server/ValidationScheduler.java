@@ -62,10 +62,10 @@ final class ValidationScheduler implements AutoCloseable {
     monitor.awaitUntrained();
     announce(false);
     ActorRef<ServerMessage> self = context.getSelf();
-    context.pipeToSelf(
+    report(
+        0,
         own.validateUntrained(
-            config.now(), early -> self.tell(new ServerMessage.Validated(0, early, "", false))),
-        (result, e) -> new ServerMessage.Validated(0, result, e == null ? "" : e.toString(), true));
+            config.now(), early -> self.tell(new ServerMessage.Validated(0, early, "", false))));
   }
 
   private void announce(boolean last) {
@@ -105,11 +105,16 @@ final class ValidationScheduler implements AutoCloseable {
     if (last) {
       announce(true);
     }
-    context.pipeToSelf(
-        validate(state, last),
-        (result, e) ->
-            new ServerMessage.Validated(
-                state.version(), result, e == null ? "" : e.toString(), true));
+    report(state.version(), validate(state, last));
+  }
+
+  /** Not with pipeToSelf: Akka cannot log a piped null that arrives after the actor has stopped. */
+  private void report(long version, CompletionStage<? extends @Nullable Validation> validation) {
+    ActorRef<ServerMessage> self = context.getSelf();
+    var _ =
+        validation.whenComplete((result, e) ->
+            self.tell(
+                new ServerMessage.Validated(version, result, e == null ? "" : e.toString(), true)));
   }
 
   private CompletionStage<@Nullable Validation> validate(ServerState state, boolean last) {

@@ -19,6 +19,7 @@ import java.util.OptionalDouble;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
+import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.config.StagesSection;
 import org.estafette.actor.host.HostInfo;
 import org.estafette.actor.host.Hosts;
@@ -137,8 +138,7 @@ final class ChainsActor extends AbstractBehavior<ChainsActor.Message> {
     this.timers = timers;
     this.later = task -> self.tell(new Task(task));
     this.pool = new HostPool(hosts, later);
-    long seconds = setup.parts().config().workers().timeout().toSeconds();
-    this.timeout = Math.clamp(seconds, LEAST_TIMEOUT, Integer.MAX_VALUE);
+    this.timeout = timeout(setup.parts().config());
     LinkTable links = pool.links;
     this.roster =
         new ChainRoster(
@@ -148,6 +148,11 @@ final class ChainsActor extends AbstractBehavior<ChainsActor.Message> {
     WorkerSpawner.subscribe(
         context.getSystem(), context.messageAdapter(WorkerMessage.RunOver.class, _ -> new Over()));
     timers.startTimerWithFixedDelay(new Tick(), TICK);
+  }
+
+  /** The seconds for which a stage may be silent, or stand still. */
+  static int timeout(RunConfig config) {
+    return Math.clamp(config.workers().timeout().toSeconds(), LEAST_TIMEOUT, Integer.MAX_VALUE);
   }
 
   @Override
@@ -253,8 +258,14 @@ final class ChainsActor extends AbstractBehavior<ChainsActor.Message> {
         host.silent = false;
         say(host.name() + " answers again");
       }
+      boolean hung = host.hangs();
       host.report = report;
       host.silence = 0;
+      if (host.hangs() && !hung) {
+        dismiss(host, "hangs: it answers, but has stopped computing (workers.timeout)");
+      } else if (hung && !host.hangs()) {
+        say(host.name() + " computes again");
+      }
       if (report.leaving() && host.enlisted) {
         withdraw(host);
         if (chain != null) {
@@ -338,6 +349,7 @@ final class ChainsActor extends AbstractBehavior<ChainsActor.Message> {
         && host.report != null
         && !host.report.leaving()
         && !host.silent
+        && !host.hangs()
         && pool.measured(host)
         && chainOf(host) == null;
   }

@@ -37,6 +37,10 @@ final class KnownHost {
     return speed;
   }
 
+  boolean hangs() {
+    return report != null && report.activity() == Signal.Activity.HANGING;
+  }
+
   /** Whether the run has started it, as a thread or a process. */
   boolean own() {
     return isOwn(info);

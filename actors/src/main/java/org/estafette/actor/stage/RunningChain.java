@@ -61,7 +61,7 @@ final class RunningChain {
 
   /**
    * Counts a second, and returns for how many the driver has waited while nothing has happened. A
-   * stage that computes may take as long as it needs.
+   * stage that computes may take as long as it needs, and reports it if it hangs.
    */
   int tick() {
     long sum = link.received();
@@ -69,7 +69,7 @@ final class RunningChain {
     for (KnownHost member : members) {
       Signal.Report report = member.report;
       sum += report == null ? 0 : report.progress();
-      working |= report != null && report.working();
+      working |= report != null && report.activity() != Signal.Activity.WAITING;
     }
     stillSeconds = sum == progress && !working && link.receiving() ? stillSeconds + 1 : 0;
     progress = sum;

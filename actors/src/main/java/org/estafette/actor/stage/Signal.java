@@ -25,13 +25,19 @@ sealed interface Signal {
   /** To a host: its chain has ended. */
   record Release() implements Signal {}
 
+  /** What a host does. The order is on the wire; older releases take HANGING for COMPUTING. */
+  enum Activity {
+    WAITING,
+    COMPUTING,
+    HANGING
+  }
+
   /**
    * From a host, every second and whenever it has news.
    *
    * @param chain whose stage it has loaded
    * @param held the layers that it has, or is loading; null for none
    * @param progress rises with each packet that it takes and each operation
-   * @param working whether it computes at present
    * @param busy the share of its recent time in which it computed; NaN before it has trained
    * @param leaving whether it wants to leave after its chain's round
    */
@@ -39,7 +45,7 @@ sealed interface Signal {
       long chain,
       @Nullable LayerRange held,
       long progress,
-      boolean working,
+      Activity activity,
       double busy,
       boolean leaving)
       implements Signal {
@@ -64,7 +70,10 @@ sealed interface Signal {
         LayerRange held = m.held();
         out.put((byte) 3).putLong(m.chain());
         out.putInt(held == null ? 0 : held.first()).putInt(held == null ? 0 : held.end());
-        out.putLong(m.progress()).put(flag(m.working())).putDouble(m.busy()).put(flag(m.leaving()));
+        out.putLong(m.progress())
+            .put((byte) m.activity().ordinal())
+            .putDouble(m.busy())
+            .put(flag(m.leaving()));
       }
       case Broken m -> out.put((byte) 4).putLong(m.chain()).put(m.why().getBytes(UTF_8));
     }
@@ -96,7 +105,7 @@ sealed interface Signal {
                 in.getLong(),
                 range(in),
                 in.getLong(),
-                in.get() != 0,
+                activity(in.get()),
                 in.getDouble(),
                 in.get() != 0);
         case 4 -> new Broken(in.getLong(), UTF_8.decode(in).toString());
@@ -107,6 +116,11 @@ sealed interface Signal {
     } catch (BufferUnderflowException e) {
       throw new IllegalArgumentException("a packet that ends early", e);
     }
+  }
+
+  private static Activity activity(byte code) {
+    Activity[] known = Activity.values();
+    return code >= 0 && code < known.length ? known[code] : Activity.COMPUTING;
   }
 
   private static @Nullable LayerRange range(ByteBuffer in) {

@@ -70,8 +70,11 @@ public final class StageActor extends AbstractBehavior<StageActor.Message> {
     switch (message) {
       case Start _ -> {
         host = new StageHost(setup, progress);
+        // Akka cannot log a piped null that arrives after this actor has stopped.
         getContext()
-            .pipeToSelf(host.start(getContext().getSystem()), (failure, _) -> new Ended(failure));
+            .pipeToSelf(
+                host.start(getContext().getSystem()),
+                (failure, e) -> new Ended(e == null ? failure.orElse(null) : e));
       }
       case Tick _ when current != null -> current.tick();
       case Tick _ -> {}

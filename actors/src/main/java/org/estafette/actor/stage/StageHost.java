@@ -3,6 +3,7 @@ package org.estafette.actor.stage;
 import akka.actor.typed.ActorSystem;
 import java.io.IOException;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.estafette.actor.discovery.JoinException;
@@ -24,6 +25,7 @@ final class StageHost implements Host.Listener, StageThread.Listener {
   private final StageSetup setup;
   private final StageThread thread;
   private final StageProgress progress;
+  private final HangWatch watch;
   private final CompletableFuture<Host> host = new CompletableFuture<>();
 
   /** Null while the host has no number. */
@@ -54,10 +56,11 @@ final class StageHost implements Host.Listener, StageThread.Listener {
     this.setup = setup;
     this.progress = progress;
     this.thread = new StageThread("estafette-" + setup.key(), setup.parts(), this);
+    this.watch = new HangWatch(ChainsActor.timeout(setup.parts().config()), thread::processorTime);
   }
 
   /** Returns what is completed when the host has ended: with its failure, or else empty. */
-  CompletableFuture<@Nullable Throwable> start(ActorSystem<?> system) {
+  CompletableFuture<Optional<Throwable>> start(ActorSystem<?> system) {
     setup.threads().start(thread);
     Host started = Host.start(system, setup.port(), setup.host(), this);
     host.complete(started);
@@ -69,7 +72,7 @@ final class StageHost implements Host.Listener, StageThread.Listener {
             WorkerSpawner.announce(system, reason);
           }
           Throwable seen = cause instanceof CompletionException ? cause.getCause() : cause;
-          return seen == null ? null : Objects.requireNonNullElse(failure, seen);
+          return Optional.ofNullable(seen).map(e -> Objects.requireNonNullElse(failure, e));
         });
   }
 
@@ -90,6 +93,13 @@ final class StageHost implements Host.Listener, StageThread.Listener {
 
   /** To be called every second. */
   synchronized void tick() {
+    boolean hung = watch.hangs();
+    watch.tick(thread.occupied(), thread.progress());
+    if (watch.hangs() && !hung) {
+      progress.hangs(watch.still());
+    } else if (hung && !watch.hangs()) {
+      progress.recovered();
+    }
     report();
     progress.update(thread.tokens(), loaded ? thread.busy.share() : Double.NaN);
   }
@@ -101,11 +111,18 @@ final class StageHost implements Host.Listener, StageThread.Listener {
               loaded ? chain : Signal.NO_CHAIN,
               held,
               thread.progress(),
-              thread.busy.working(),
+              activity(),
               loaded ? thread.busy.share() : Double.NaN,
               leaving);
       sender.send(PacketSender.COORDINATOR, report.packet());
     }
+  }
+
+  private Signal.Activity activity() {
+    if (watch.hangs()) {
+      return Signal.Activity.HANGING;
+    }
+    return thread.busy.working() ? Signal.Activity.COMPUTING : Signal.Activity.WAITING;
   }
 
   @Override

@@ -74,6 +74,18 @@ final class StageProgress {
     line.accept(IDLE);
   }
 
+  synchronized void hangs(long seconds) {
+    notices.accept(
+        "  hangs     this stage has not finished a layer for "
+            + seconds
+            + " s (workers.timeout), so the run drops it; check this machine's GPU and disk, and"
+            + " start the node again");
+  }
+
+  synchronized void recovered() {
+    notices.accept("  stage     it computes again");
+  }
+
   synchronized void lost(String why) {
     notices.accept("  lost      its place in the run: " + why);
     line.accept("waiting for the coordinator");

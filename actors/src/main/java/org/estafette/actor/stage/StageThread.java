@@ -1,6 +1,8 @@
 package org.estafette.actor.stage;
 
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
@@ -49,6 +51,7 @@ final class StageThread extends Thread {
   /** The chain that the host belongs to; work for any other is abandoned. */
   private volatile long wanted = Signal.NO_CHAIN;
 
+  private volatile boolean idle = true;
   private volatile boolean loading;
   private volatile boolean ending;
   private @Nullable Stage stage;
@@ -96,7 +99,18 @@ final class StageThread extends Thread {
     return loading;
   }
 
-  /** Rises with each packet and each operation. */
+  /** Whether it has work besides loading, which may wait for a download. */
+  boolean occupied() {
+    return !idle && !loading;
+  }
+
+  /** The nanoseconds for which it has used a processor; negative if that is unknown. */
+  long processorTime() {
+    ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+    return threads.isThreadCpuTimeSupported() ? threads.getThreadCpuTime(threadId()) : -1;
+  }
+
+  /** Rises with each packet, each operation, and each layer within one. */
   long progress() {
     return progress.get();
   }
@@ -110,7 +124,10 @@ final class StageThread extends Thread {
   public void run() {
     try (var _ = ComputeThreads.use(parts.threads())) {
       while (!ending) {
-        handle(tasks.take());
+        idle = true;
+        Task next = tasks.take();
+        idle = false;
+        handle(next);
         while (stage != null && !ending && work(stage)) {
           progress.incrementAndGet();
         }
@@ -159,7 +176,9 @@ final class StageThread extends Thread {
     }
   }
 
+  /** The model asks this between its layers, so being asked is a sign of progress. */
   private boolean abandoned(Stage current) {
+    progress.incrementAndGet();
     return ending || current.plan().id() != wanted;
   }
 

@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigUtil;
+import java.lang.reflect.Field;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,7 +22,9 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.estafette.actor.control.Origin;
 import org.estafette.actor.history.CombinedHistory;
@@ -33,6 +39,7 @@ import org.estafette.actor.run.Placement;
 import org.estafette.actor.run.TinyRuns;
 import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.run.WorkerChoice;
+import org.estafette.algorithm.stage.StageWork;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -114,6 +121,73 @@ final class ChainsTest {
       until(() -> run.faults().anyMatch(f -> f.reason().contains("last stage of worker-0 is 0")));
       run.stop();
     }
+  }
+
+  @Test
+  @Tag("nightly") // It waits for timeouts; HangWatchTest covers the decisions.
+  void shouldGoOnWithoutAStageThatHangsButKeepASlowOne() throws Exception {
+    CountDownLatch mended = new CountDownLatch(1);
+    try (Run run = new Run(true, "workers.timeout", "4s")) {
+      run.awaitRounds();
+      CountDownLatch slowOnce = new CountDownLatch(1);
+      AtomicBoolean hang = new AtomicBoolean();
+      beforeEachStep(
+          "local-1",
+          () -> {
+            long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
+            while (slowOnce.getCount() > 0 && System.nanoTime() - end < 0) {
+              Thread.onSpinWait();
+            }
+            slowOnce.countDown();
+            return !hang.get() || mended.await(2, TimeUnit.MINUTES);
+          });
+      slowOnce.await();
+      run.awaitRounds();
+      assertThat(run.losses()).isEmpty();
+
+      hang.set(true);
+      until(() -> !run.losses().isEmpty());
+      assertThat(run.losses().getFirst().reason()).matches("stage . .* on local-1 hangs: .*");
+      run.awaitStages(1);
+
+      mended.countDown();
+      until(() -> run.said("local-1 computes again"));
+      run.awaitStages(2);
+      run.stop();
+    } finally {
+      mended.countDown();
+    }
+  }
+
+  /** No fault can do this: a frozen stage does not report either. */
+  private static void beforeEachStep(String host, Callable<?> action) throws Exception {
+    Thread thread =
+        Thread.getAllStackTraces().keySet().stream()
+            .filter(t -> t.getName().equals("estafette-" + host))
+            .findFirst()
+            .orElseThrow();
+    Object stage = field(thread, "stage").get(thread);
+    Object work = field(stage, "work").get(stage);
+    InvocationHandler delayed =
+        (_, method, arguments) -> {
+          if (method.getName().equals("step")) {
+            action.call();
+          }
+          try {
+            return method.invoke(work, arguments);
+          } catch (InvocationTargetException e) {
+            throw e.getCause();
+          }
+        };
+    Class<?>[] type = {StageWork.class};
+    field(stage, "work")
+        .set(stage, Proxy.newProxyInstance(type[0].getClassLoader(), type, delayed));
+  }
+
+  private static Field field(Object of, String name) throws NoSuchFieldException {
+    Field field = of.getClass().getDeclaredField(name);
+    field.setAccessible(true);
+    return field;
   }
 
   @Test

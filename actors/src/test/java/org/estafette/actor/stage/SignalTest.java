@@ -21,8 +21,9 @@ final class SignalTest {
         new Signal.Load(
             new ChainPlan(7, List.of(new ChainPlan.Member(4, RANGE, false)), 8, 16, 2), true),
         new Signal.Release(),
-        new Signal.Report(7, RANGE, 99, true, 0.5, false),
-        new Signal.Report(Signal.NO_CHAIN, null, 0, false, Double.NaN, true));
+        new Signal.Report(7, RANGE, 99, Signal.Activity.COMPUTING, 0.5, false),
+        new Signal.Report(7, RANGE, 99, Signal.Activity.HANGING, 0.5, false),
+        new Signal.Report(Signal.NO_CHAIN, null, 0, Signal.Activity.WAITING, Double.NaN, true));
   }
 
   @ParameterizedTest
