@@ -5,6 +5,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.security.SecureRandom;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -54,6 +55,7 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
       "  interrupted: leaving after the current round, or after cluster.leave-within";
   private static final String LEAVING_MODULES =
       "  interrupted: leaving when the modules are saved, or after cluster.leave-within";
+  private static final String CONSONANTS = "bcdfghjklmnpqrstvwxz";
 
   private final TrainingProgram program = new TrainingProgram();
 
@@ -181,12 +183,7 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
     if (parent == null) {
       overrides.putIfAbsent(CoreSection.WEAK.name(), "[]"); // The run's are the coordinator's own.
     }
-    String name =
-        key != null
-            ? key
-            : LocalFacts.hostName().replaceAll("[^A-Za-z0-9]", "-")
-                + "-"
-                + ProcessHandle.current().pid();
+    String name = key != null ? key : defaultName();
     Path log = logTo(name);
     try (Preloader _ = new Preloader(!modules && !program.given());
         NodeDisplay display = NodeDisplay.start(plain)) {
@@ -212,6 +209,19 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
       }
       return takePart(plan);
     }
+  }
+
+  /**
+   * Containers may share their host name and process ID, so the name ends with random letters. They
+   * are consonants, which spell no words and do not look like the number of a worker.
+   */
+  static String defaultName() {
+    StringBuilder name = new StringBuilder(LocalFacts.hostName().replaceAll("[^A-Za-z0-9]", "-"));
+    name.append('-').append(ProcessHandle.current().pid()).append('-');
+    new SecureRandom()
+        .ints(7, 0, CONSONANTS.length())
+        .forEach(i -> name.append(CONSONANTS.charAt(i)));
+    return name.toString();
   }
 
   private void refuseOptionsOfWorkers() throws IOException {

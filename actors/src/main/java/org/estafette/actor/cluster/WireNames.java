@@ -68,6 +68,7 @@ final class WireNames {
           entry("estafette.FilePiece", FileMessage.Piece.class),
           // To a worker.
           entry("estafette.RunNamed", WorkerMessage.RunNamed.class),
+          entry("estafette.Replaced", WorkerMessage.Replaced.class),
           entry("estafette.Ping", WorkerMessage.Ping.class),
           entry("estafette.ModelPromised", WorkerMessage.ModelPromised.class),
           entry("estafette.SetPace", WorkerMessage.SetPace.class),

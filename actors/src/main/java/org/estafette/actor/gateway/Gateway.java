@@ -186,7 +186,7 @@ public final class Gateway implements AutoCloseable {
     GuestSession before = sessions.put(node, session);
     if (before != null) {
       // A guest that dials again has left its old link, and never reads this.
-      before.refuse("a new connection has come from a node with the same key", true);
+      before.refuse(WorkerMessage.Replaced.explain(node), true);
     }
     session
         .link()

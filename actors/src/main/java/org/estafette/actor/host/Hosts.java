@@ -16,6 +16,7 @@ import org.estafette.actor.config.FaultFormat;
 import org.estafette.actor.monitor.Newest;
 import org.estafette.actor.protocol.HostMessage;
 import org.estafette.actor.protocol.HostPurpose;
+import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.actor.record.PlainText;
 import org.estafette.actor.transport.LinkSpeed;
 import org.estafette.actor.transport.PacketEnd;
@@ -303,7 +304,8 @@ public final class Hosts implements PacketSender {
     String key = PlainText.line(m.key(), PlainText.REASON);
     for (Entry other : List.copyOf(live.values())) {
       if (other.info.key().equals(key) && other.info.purpose() == m.purpose()) {
-        remove(other, "another host registered with its key", false, false);
+        String why = "another host registered with its key; " + WorkerMessage.Replaced.REMEDY;
+        remove(other, why, false, false);
       }
     }
     if (live.size() >= MAX_HOSTS || last == limit) {

@@ -236,6 +236,20 @@ public sealed interface WorkerMessage {
    */
   record Ping(long stamp) implements WorkerMessage, ControlMessage {}
 
+  /** Another worker has registered with this one's key, and has its slot now. */
+  record Replaced() implements WorkerMessage, ControlMessage {
+    /** What the user of a replaced node can do. */
+    public static final String REMEDY = "if both are to train, give each its own --key, or none";
+
+    /** What to tell that user. */
+    public static String explain(String key) {
+      return "another node has joined with the same key and taken the place of "
+          + key
+          + "; "
+          + REMEDY;
+    }
+  }
+
   /** The run has ended. */
   record RunOver(String reason) implements WorkerMessage, ControlMessage {}
 

@@ -420,7 +420,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
       m.worker().tell(new WorkerMessage.RunOver(ending));
       return;
     }
-    if (!model.admits(m)) {
+    if (workers.wasReplaced(m.worker()) || !model.admits(m)) {
       return;
     }
     CrashInjection.reached(CrashInjection.HELLO);
@@ -433,7 +433,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
       pauses.tell(known);
       return;
     }
-    gone(workers.find(m.key()), MemberMonitor.Cause.REPLACED);
+    gone(workers.replace(m.key()), MemberMonitor.Cause.REPLACED);
     RegisteredWorker worker = workers.register(m.key(), model.slot(m), m.worker(), m.endpoint());
     if (m.wantsModel()) {
       workers.promiseModel(worker);

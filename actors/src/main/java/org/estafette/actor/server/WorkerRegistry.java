@@ -13,6 +13,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.estafette.actor.control.RegisteredWorker;
+import org.estafette.actor.monitor.Newest;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.server.WorkerRecord;
@@ -23,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 final class WorkerRegistry {
   /** Upper bound on the incarnations that one server assigns to a slot. */
   private static final int PER_EPOCH = 1000;
+
+  private static final int REMEMBERED = 1024;
 
   /**
    * Keys of workers in this process, in processes of their own, of chains and of module servers.
@@ -37,6 +40,7 @@ final class WorkerRegistry {
   private final WaitingWorkers waiting = new WaitingWorkers();
   private final Set<PeerId> wantingModel = new HashSet<>();
   private final Set<PeerId> older = new HashSet<>();
+  private final Newest<ActorRef<WorkerMessage>> replaced = new Newest<>(REMEMBERED, actor -> {});
   private final int incarnationOffset;
 
   /**
@@ -74,6 +78,23 @@ final class WorkerRegistry {
     wantingModel.remove(worker.id());
     older.remove(worker.id());
     return worker;
+  }
+
+  /** Tells the worker with this key that another takes its slot, and returns it; null if none. */
+  @Nullable RegisteredWorker replace(String key) {
+    RegisteredWorker worker = find(key);
+    if (worker != null) {
+      replaced.add(worker.actor());
+      if (!isOlder(worker)) {
+        worker.actor().tell(new WorkerMessage.Replaced());
+      }
+    }
+    return worker;
+  }
+
+  /** A repeated registration of such a worker must not replace its successor in turn. */
+  boolean wasReplaced(ActorRef<WorkerMessage> actor) {
+    return replaced.contains(actor);
   }
 
   /** Notes that the worker runs an older release. */

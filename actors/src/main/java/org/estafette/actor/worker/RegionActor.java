@@ -82,6 +82,10 @@ final class RegionActor extends AbstractBehavior<WorkerMessage> {
         WorkerSpawner.announce(getContext().getSystem(), m.reason());
         return Behaviors.stopped();
       }
+      case WorkerMessage.Replaced m -> {
+        setup.notices().accept("  region    " + WorkerMessage.Replaced.explain(setup.key()));
+        return Behaviors.stopped();
+      }
       case WorkerMessage.Stop m -> onStop();
       case WorkerMessage.Servers m -> run.onServers(m);
       case WorkerMessage.Registered m -> onRegistered(m);

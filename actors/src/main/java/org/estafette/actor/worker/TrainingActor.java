@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import org.estafette.actor.control.PausableTimers;
+import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.process.ProcessFailure;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
@@ -163,6 +164,8 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
         deregister(null); // The server that would answer its last push is gone.
         return Behaviors.stopped();
       }
+      case WorkerMessage.Replaced m ->
+          throw JoinException.permanent(WorkerMessage.Replaced.explain(key));
       case WorkerMessage.Servers m -> server.onServers(m);
       case WorkerMessage.TimerDue m -> onTimer(m.timer());
       case WorkerMessage.Pause m -> onPause(m);

@@ -7,6 +7,8 @@ import static org.awaitility.Awaitility.await;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.awaitility.core.ConditionFactory;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.monitor.RunControl;
@@ -155,6 +157,7 @@ final class GuestTest {
       run.awaitRounds("guest");
       InvitingRun.Guest revoked = run.join("guest", 1);
       assertRefused(replaced, "the same key");
+      assertRefused(replaced, "give each its own --key");
       assertRefused(run.join("local-0", 1), "--key");
       run.awaitRounds("guest");
 
@@ -165,8 +168,32 @@ final class GuestTest {
     }
   }
 
+  @Test
+  void aGuestAndAMemberShouldSayThatTheOtherHasTakenTheirPlace() throws Exception {
+    try (InvitingRun run = run(0, "workers.count", "1")) {
+      InvitingRun.Guest guest = run.join("twin", 1);
+      run.awaitRounds("twin");
+      Map<String, String> own = Map.of("akka.loglevel", "WARNING", "management.enabled", "false");
+      try (Node member =
+          WorkerRole.start(
+              new WorkerRole.Plan(
+                  run.coordinator.address(), "127.0.0.1", 0, "twin", 1, 0, own, _ -> {}))) {
+        assertRefused(guest, "taken the place of twin");
+        run.close(guest);
+        run.join("twin", 1);
+        assertRefused(member, "taken the place of twin");
+        run.awaitRounds("twin");
+        assertThat(run.coordinator.view().workers()).hasSize(1);
+      }
+    }
+  }
+
   private static void assertRefused(InvitingRun.Guest guest, String reason) {
-    assertThatThrownBy(() -> guest.node().result().get())
+    assertRefused(guest.node(), reason);
+  }
+
+  private static void assertRefused(JoinedNode node, String reason) {
+    assertThatThrownBy(() -> node.result().get(60, TimeUnit.SECONDS))
         .cause()
         .isInstanceOfSatisfying(JoinException.class, e -> assertThat(e.isPermanent()).isTrue())
         .hasMessageContaining(reason);

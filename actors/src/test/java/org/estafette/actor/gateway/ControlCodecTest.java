@@ -64,6 +64,7 @@ final class ControlCodecTest {
             "Refused",
             "RegisterAgain",
             "Registered",
+            "Replaced",
             "Resume",
             "RunNamed",
             "RunOver",
