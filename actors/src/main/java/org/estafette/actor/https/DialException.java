@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import org.estafette.actor.invitation.GatewayAddress;
 import org.estafette.format.chat.VisibleText;
+import org.estafette.format.hub.Network;
 import org.jspecify.annotations.Nullable;
 
 /** One address of a gateway does not work. The message says why, and what to do. */
@@ -66,17 +67,19 @@ final class DialException extends IOException {
   /**
    * Explains why there was no answer.
    *
-   * @param proxy the one that {@code HTTPS_PROXY} names for this address
+   * @param proxy the one that the environment names for this address
    */
   static DialException of(Throwable e, @Nullable URI proxy) {
-    DialException direct = of(e);
+    String socks = proxy == null ? null : Network.socksProblem(proxy, said(e));
+    DialException direct = socks == null ? of(e) : other(socks);
     return proxy == null
         ? direct
         : new DialException(
             direct.kind,
             String.format(
                 Locale.ROOT,
-                "%s (tried through the proxy %s of HTTPS_PROXY; NO_PROXY can exempt the address)",
+                "%s (tried through the proxy %s of HTTPS_PROXY or ALL_PROXY; NO_PROXY can exempt"
+                    + " the address)",
                 direct.getMessage(),
                 proxy.getHost()));
   }

@@ -27,6 +27,7 @@ import org.estafette.actor.invitation.Invitation;
 import org.estafette.actor.invitation.Invitations;
 import org.estafette.actor.security.KeyFolder;
 import org.estafette.actor.security.KeyFolderGenerator;
+import org.estafette.format.hub.LocalSocks;
 import org.estafette.format.hub.Network;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -166,10 +167,33 @@ class HttpsDialerTest {
     assertThat(port.sockets.take().receive().remaining()).isEqualTo(3);
 
     dialer(Map.of("HTTPS_PROXY", tunnel, "NO_PROXY", HOST), port.address()).files().manifest();
+    dialer(Map.of("HTTPS_PROXY", tunnel, "no_proxy", "127.0.0.0/8"), port.address())
+        .files()
+        .manifest();
     assertThat(heads)
         .hasSize(2)
         .allMatch(head -> head.startsWith("CONNECT gateway.test:7 "))
         .noneMatch(head -> head.contains(port.invitation.secret()));
+  }
+
+  @Test
+  void aSocksProxyShouldCarryEverythingButNeedNotReachTheLocalNetwork() throws Exception {
+    LocalSocks socks = kept(new LocalSocks(port.port.port()));
+    Map<String, String> variables = Map.of("ALL_PROXY", "socks5h://" + socks.address());
+    Dialer far = dialer(variables, GatewayAddress.of("gateway.test", 7));
+    assertThat(far.call("echo", bytes("hi"))).asString().isEqualTo("hi");
+    far.connect().send(ByteBuffer.allocate(3));
+    assertThat(port.sockets.take().receive().remaining()).isEqualTo(3);
+    assertThat(socks.targets).containsExactly("gateway.test:7", "gateway.test:7");
+
+    socks.refusing = true;
+    assertThatThrownBy(far::connect).hasMessageContaining("SOCKS proxy gets no connection");
+    assertThatThrownBy(far.files()::manifest)
+        .hasMessageContaining("SOCKS proxy gets no connection");
+    Dialer near = dialer(variables, port.address());
+    assertThat(near.call("echo", bytes("hi"))).asString().isEqualTo("hi");
+    near.connect().send(ByteBuffer.allocate(4));
+    assertThat(port.sockets.take().receive().remaining()).isEqualTo(4);
   }
 
   @Test

@@ -131,7 +131,14 @@ final class HubHttp implements AutoCloseable {
       request.header("Proxy-Authorization", password);
     }
     try {
-      return client.send(request.build(), HttpResponse.BodyHandlers.ofInputStream());
+      HttpResponse<InputStream> response =
+          client.send(request.build(), HttpResponse.BodyHandlers.ofInputStream());
+      String status = Integer.toString(response.statusCode());
+      if (Proxies.socksProblem(proxy, status) != null) {
+        response.body().close();
+        throw new IOException(status); // As the client does for HTTPS.
+      }
+      return response;
     } catch (InterruptedException e) {
       throw Retries.interrupted();
     } catch (IOException e) {
@@ -182,6 +189,11 @@ final class HubHttp implements AutoCloseable {
   }
 
   private static TransferException failure(URI target, @Nullable URI proxy, IOException e) {
+    String route = proxy == null ? "" : " through the proxy " + host(proxy);
+    String socks = Proxies.socksProblem(proxy, String.valueOf(e.getMessage()));
+    if (socks != null) {
+      return new TransferException(host(target) + route + ": " + socks, false, Duration.ZERO, e);
+    }
     String reason =
         switch (e) {
           case HttpTimeoutException timeout -> "no answer in time";
@@ -196,7 +208,6 @@ final class HubHttp implements AutoCloseable {
         !(e instanceof ConnectException
             || e instanceof HttpConnectTimeoutException
             || e instanceof SSLHandshakeException);
-    String route = proxy == null ? "" : " through the proxy " + host(proxy);
     return new TransferException(host(target) + route + ": " + reason, connected, Duration.ZERO, e);
   }
 

@@ -41,9 +41,18 @@ public final class Network {
     return proxies.of(target);
   }
 
-  /** The value of Proxy-Authorization for a proxy; null if its address has no credentials. */
+  /** The value of Proxy-Authorization for a result of {@link #proxy}; null if none is needed. */
   public static @Nullable String authorization(URI proxy) {
     return Proxies.authorization(proxy);
+  }
+
+  /**
+   * Why a SOCKS proxy has made no connection; null if that is not what has happened.
+   *
+   * @param message of the HTTP client's exception
+   */
+  public static @Nullable String socksProblem(URI proxy, String message) {
+    return Proxies.socksProblem(proxy, message);
   }
 
   /** Trusts Java's authorities, and those of {@code SSL_CERT_FILE} and its like. */

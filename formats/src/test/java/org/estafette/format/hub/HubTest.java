@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Names, transfers and the cache, against a mirror and against a Hub that redirects. */
@@ -265,8 +266,51 @@ final class HubTest {
     assertFetched();
     assertThat(server.requests)
         .allMatch(r -> "Basic bWU6cEBzcw==".equals(r.headers().getFirst("Proxy-Authorization")));
-    variables.put("http_proxy", "socks5://me:secret@127.0.0.1:1");
+    variables.put("http_proxy", "ftp://me:secret@proxy.test");
     assertRefused("org/tiny", "HTTP_PROXY", "expected http://");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"socks5h, hub.test", "SOCKS5, 127.0.0.1", "socks4a, hub.test", "socks, 127.0.0.1"})
+  void socksProxyShouldCarryTheDownload(String scheme, String host) throws IOException {
+    serve(false);
+    int port = URI.create(server.address()).getPort();
+    try (LocalSocks socks = new LocalSocks(port)) {
+      socks.login = "me:p@ss";
+      variables.remove("no_proxy");
+      variables.put("HF_ENDPOINT", "http://" + host + ":" + port);
+      variables.put("ALL_PROXY", scheme + "://me:p%40ss@" + socks.address());
+      assertFetched();
+      assertThat(socks.targets).containsOnly(host + ":" + port);
+      assertThat(server.requests).noneMatch(r -> r.headers().containsKey("Proxy-Authorization"));
+    }
+  }
+
+  @Test
+  void failingSocksProxyShouldBeExplainedAndBypassedOnlyOnTheLocalNetwork() throws IOException {
+    serve(false);
+    try (LocalSocks socks = new LocalSocks(URI.create(server.address()).getPort())) {
+      socks.login = "me:other";
+      variables.remove("no_proxy");
+      variables.put("ALL_PROXY", "socks5h://me:secret@" + socks.address());
+      assertFetched();
+      variables.put("HF_ENDPOINT", "http://hub.test");
+      assertRefused("org/other", "through the proxy " + socks.address(), "refuses the credentials");
+    }
+  }
+
+  @Test
+  void noProxyShouldMatchRangesOfAddresses() throws IOException {
+    variables.put("ALL_PROXY", "proxy.test:3128");
+    variables.put("no_proxy", "10.0.0.0/8,172.16.0.0/12, fd00::/8,0:0::1,11.0.0.0/33,end.test.");
+    Proxies proxies = new Proxies(settings());
+    for (String host :
+        List.of("10.1.2.3:7", "172.31.255.255", "[fd12::1]:7", "[::1]", "a.end.test")) {
+      assertThat(proxies.of(URI.create("https://" + host))).as(host).isNull();
+    }
+    for (String host : List.of("11.0.0.0", "172.32.0.0", "[fc00::1]", "[a00::]", "10.hub.test")) {
+      assertThat(proxies.of(URI.create("https://" + host))).as(host).isNotNull();
+    }
   }
 
   @Test
