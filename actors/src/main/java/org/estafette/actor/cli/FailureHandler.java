@@ -30,7 +30,7 @@ final class FailureHandler implements CommandLine.IExecutionExceptionHandler {
       Exception thrown, CommandLine command, CommandLine.ParseResult parsed) {
     Throwable cause = cause(thrown);
     ExitStatus status = status(cause);
-    System.err.println(PREFIX + Invitation.redact(message(cause, status)));
+    System.err.println(PREFIX + Invitation.redact(message(cause, status, command)));
     if (status == ExitStatus.UNEXPECTED) {
       LoggerFactory.getLogger(FailureHandler.class).error("unexpected", cause);
       if (Boolean.getBoolean("estafette.stacktraces")) {
@@ -88,11 +88,24 @@ final class FailureHandler implements CommandLine.IExecutionExceptionHandler {
         "(?s).*(No space left on device|Dis[kc] quota exceeded|not enough space on the disk).*");
   }
 
-  private static String message(Throwable t, ExitStatus status) {
+  private static String message(Throwable t, ExitStatus status, CommandLine command) {
     String text = t.getMessage();
     if (diskFull(t)) {
-      return text + ": free up space for the run's folder, then continue with --resume";
+      return text + ": " + afterFullDisk(command.getCommand());
     }
     return status == ExitStatus.UNEXPECTED || text == null ? t.toString() : text;
+  }
+
+  /** Only the machine with the run's folder has something to resume. */
+  private static String afterFullDisk(Object command) {
+    if (command instanceof TrainCommand
+        || command instanceof HostCommand
+        || command instanceof SimulateCommand
+        || command instanceof SweepCommand) {
+      return "free up space for the run's folder, then continue with --resume";
+    }
+    return command instanceof NodeCommand
+        ? "free up space on this machine, then start the node again"
+        : "free up space, then try again";
   }
 }
