@@ -106,7 +106,7 @@ final class DirectTrial {
       return new Member(
           cluster, host, verdict.keys() == null ? null : NodeKeys.unpack(verdict.keys()));
     } catch (IOException e) {
-      return new Guest("this node cannot store its keys: " + e.getMessage());
+      return new Guest(String.valueOf(e.getMessage()));
     }
   }
 

@@ -6,7 +6,10 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.SecuritySection;
 import org.estafette.actor.security.KeyFolder;
@@ -56,7 +59,7 @@ public final class NodeKeys implements AutoCloseable {
   /**
    * At the node: writes what {@link #issue} made into a temporary folder, for its owner only.
    *
-   * @throws IOException if these are not such keys
+   * @throws IOException if they cannot be stored or used; the message can follow "because"
    */
   public static NodeKeys unpack(byte[] issued) throws IOException {
     Map<String, String> files;
@@ -71,16 +74,42 @@ public final class NodeKeys implements AutoCloseable {
     if (files == null) {
       throw new IOException("the gateway's answer holds no keys");
     }
-    NodeKeys keys = new NodeKeys(Files.createTempDirectory("estafette-keys-"));
+    NodeKeys keys = store(files);
     try {
-      KeyFolderGenerator.writeInvited(keys.folder(), files);
       KeyFolder.open(keys.folder());
       SecretFiles.deleteOnExit(keys.temporary);
       return keys;
-    } catch (IOException | ConfigException e) {
+    } catch (ConfigException e) {
+      Optional<Duration> behind = KeyFolderGenerator.clockBehind(keys.folder());
       keys.close();
-      throw new IOException("the keys from the gateway cannot be used: " + e.getMessage(), e);
+      throw new IOException(
+          behind
+              .map(NodeKeys::wrongClock)
+              .orElse("the keys from the gateway cannot be used: " + e.getMessage()),
+          e);
     }
+  }
+
+  private static NodeKeys store(Map<String, String> files) throws IOException {
+    NodeKeys keys = null;
+    try {
+      keys = new NodeKeys(Files.createTempDirectory("estafette-keys-"));
+      KeyFolderGenerator.writeInvited(keys.folder(), files);
+      return keys;
+    } catch (IOException | ConfigException e) {
+      if (keys != null) {
+        keys.close();
+      }
+      throw new IOException("this node cannot store its keys: " + e.getMessage(), e);
+    }
+  }
+
+  private static String wrongClock(Duration behind) {
+    return String.format(
+        Locale.ROOT,
+        "this machine's clock is %,.1f hours behind the coordinator's, so its certificate is not"
+            + " valid yet; set the clock that is wrong",
+        behind.toSeconds() / 3600.0);
   }
 
   /** The value for {@code security.keys}. */

@@ -43,7 +43,7 @@ record CertificateAuthority(X509Certificate certificate, PrivateKey key) {
   private static final List<String> LOCAL = List.of("localhost", "127.0.0.1", "0:0:0:0:0:0:0:1");
 
   /** The validity begins in the past, because clocks may differ between machines. */
-  private static final Duration BACKDATED = Duration.ofHours(1);
+  static final Duration BACKDATED = Duration.ofHours(1);
 
   /**
    * Minimum validity: an authority that expired with its first nodes would have to be replaced on

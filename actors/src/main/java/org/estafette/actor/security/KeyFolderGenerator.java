@@ -7,12 +7,15 @@ import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.estafette.actor.config.ConfigException;
@@ -125,6 +128,19 @@ public final class KeyFolderGenerator {
       files.put(name, Objects.requireNonNullElse(received.get(name), ""));
     }
     KeyFolderWriter.write(folder, files, false, "is not needed");
+  }
+
+  /**
+   * How far this machine's clock is behind that of the machine that has just made these keys; empty
+   * unless that keeps them from being valid here.
+   */
+  public static Optional<Duration> clockBehind(Path invited) {
+    Instant now = Instant.now();
+    return KeyInspector.inspect(invited, now).certificates().stream()
+        .map(CertificateInfo::from)
+        .filter(now::isBefore)
+        .max(Comparator.naturalOrder())
+        .map(from -> Duration.between(now, from).plus(CertificateAuthority.BACKDATED));
   }
 
   /** The channel key and the certificates of one more node. */

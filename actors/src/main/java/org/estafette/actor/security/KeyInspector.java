@@ -80,7 +80,13 @@ final class KeyInspector {
             ? "; `estafette keys add --host … --out … --force` issues a new one"
             : "; `estafette keys create --force` creates a new authority";
     if (now.isBefore(c.from())) {
-      problems.add(what + " is not valid before " + c.from() + " (now " + now + ")");
+      problems.add(
+          what
+              + " is not valid before "
+              + c.from()
+              + " (now "
+              + now
+              + "); set this machine's clock, or that of the one that made the keys");
     } else if (now.isAfter(c.until())) {
       problems.add(what + " expired on " + c.until() + " (now " + now + ")" + remedy);
     } else if (now.plus(SOON).isAfter(c.until())) {

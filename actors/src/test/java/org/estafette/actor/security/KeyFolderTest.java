@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
@@ -17,7 +18,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
@@ -29,6 +32,7 @@ import org.bouncycastle.asn1.sec.SECObjectIdentifiers;
 import org.bouncycastle.util.io.pem.PemObject;
 import org.bouncycastle.util.io.pem.PemWriter;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.invitation.NodeKeys;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -308,5 +312,21 @@ final class KeyFolderTest {
     assertThat(Pem.certificates(keys.resolve("tls.crt"))).hasSize(1);
     assertThat(new String(Files.readAllBytes(keys.resolve("tls.crt")), StandardCharsets.US_ASCII))
         .isEqualTo(Pem.write(Pem.certificates(keys.resolve("tls.crt")).getFirst()));
+  }
+
+  @Test
+  void anInvitedNodeShouldBeToldThatItsClockIsBehind() throws Exception {
+    CertificateAuthority authority =
+        new CertificateAuthority(
+            Pem.certificates(keys.resolve(KeyFiles.CA_CERTIFICATE)).getFirst(),
+            Pem.privateKey(KeyFiles.caKey(keys)));
+    CertificateAuthority.Issued later =
+        authority.issueInvited("0123abcd", Instant.now().plus(Duration.ofHours(2)));
+    Map<String, String> files = new HashMap<>(KeyFolderGenerator.forInvited(keys, "0123abcd"));
+    files.put(KeyFiles.CERTIFICATE, Pem.write(later.certificate()));
+    files.put(KeyFiles.KEY, Pem.write(later.key()));
+    byte[] issued = new JsonMapper().writeValueAsBytes(files);
+    assertThatThrownBy(() -> NodeKeys.unpack(issued))
+        .hasMessageStartingWith("this machine's clock is 2.0 hours behind the coordinator's");
   }
 }
