@@ -25,6 +25,8 @@ public final class HeartbeatFile {
   /** A shorter silence shows that the server is alive. */
   public static final Duration FRESH = Duration.ofSeconds(2);
 
+  private static final Duration POLL = Duration.ofMillis(50);
+
   private final Path file;
   private final LongSupplier nanoTime;
   private long last;
@@ -75,5 +77,23 @@ public final class HeartbeatFile {
       changed = now;
     }
     return Optional.of(Duration.ofNanos(now - changed));
+  }
+
+  /** Whether a heartbeat comes within {@link #FRESH}. Blocks until then. */
+  public boolean awaitBeat() throws InterruptedException {
+    long began = nanoTime.getAsLong();
+    long first = newest();
+    while (first != 0 && nanoTime.getAsLong() - began < FRESH.toNanos()) {
+      Thread.sleep(POLL);
+      if (newest() != first) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** The newest heartbeat; 0 if there is none. */
+  private synchronized long newest() {
+    return silence().isPresent() ? last : 0;
   }
 }

@@ -6,6 +6,8 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.estafette.actor.checkpoint.HeartbeatFile;
+import org.estafette.actor.cli.client.ManagementFile;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.session.OpenedRun;
@@ -47,6 +49,26 @@ final class FolderChoice {
     }
     options.openModel(folder.config());
     return OpenedRun.resumed(folder, options.readWithBase(folder.config()));
+  }
+
+  /**
+   * Refuses to resume a run that a process of this machine is still training.
+   *
+   * @throws ConfigException if there is one
+   */
+  static void checkInactive(RunFolder folder) throws InterruptedException {
+    // A copy of the folder names the same process, but gets no heartbeats. Nor does a frozen run.
+    if (ManagementFile.isRunning(folder.path())
+        && new HeartbeatFile(folder.checkpoints(), System::nanoTime).awaitBeat()) {
+      throw new ConfigException(
+          "--resume: the run in "
+              + folder.path()
+              + " is still active (expected one that has ended); watch it with `"
+              + SummaryPrinter.command("status --run", folder.path())
+              + "`, or end it first with `"
+              + SummaryPrinter.command("stop --run", folder.path())
+              + "`");
+    }
   }
 
   private static boolean isNewOrEmpty(Path out) throws IOException {

@@ -218,6 +218,9 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
     }
     // Before the data is read, which can take minutes.
     RunFolder existing = run.existing();
+    if (existing != null && !dryRun) {
+      FolderChoice.checkInactive(existing);
+    }
     Optional<GatewayPlan> gateway =
         InvitedRun.plan(config, existing != null ? existing.path() : run.out());
     if (dryRun) {

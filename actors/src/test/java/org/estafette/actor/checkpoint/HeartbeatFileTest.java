@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,5 +41,15 @@ final class HeartbeatFileTest {
     Files.delete(file);
     Files.createDirectory(file); // Makes reading it fail.
     assertThat(sign.silence()).contains(Duration.ZERO);
+  }
+
+  @Test
+  void aFileThatNobodyWritesShouldHaveNoBeat(@TempDir Path copy) throws Exception {
+    AtomicLong time = new AtomicLong();
+    LongSupplier fast = () -> time.addAndGet(1_000_000_000);
+    assertThat(new HeartbeatFile(copy, fast).awaitBeat()).isFalse();
+    Files.createDirectories(copy.resolve(FencingEpochs.FOLDER));
+    HeartbeatFile.beat(copy);
+    assertThat(new HeartbeatFile(copy, fast).awaitBeat()).isFalse();
   }
 }
