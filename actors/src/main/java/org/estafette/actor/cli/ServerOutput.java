@@ -86,7 +86,7 @@ final class ServerOutput {
    * @throws RunFailedException if the run has neither finished nor been stopped
    */
   int end(RunResult ended, Summary summary, List<String> program) throws IOException {
-    SummaryPrinter.print(out, folder, config, summary, ended.checkpoint());
+    SummaryPrinter.print(out, folder, config, summary, ended.checkpoint(), ended.finished());
     // Steps of examples may fall a few tokens short of the budget; only privacy ends a run early.
     boolean complete = ended.finished() && !config.privacy().differentiallyPrivate();
     if (ended.checkpoint() != null && !complete) {

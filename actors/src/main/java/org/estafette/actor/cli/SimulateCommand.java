@@ -141,7 +141,7 @@ final class SimulateCommand implements Callable<Integer> {
       }
       display.close();
       Summary summary = record.finish(checkpoint);
-      SummaryPrinter.print(out, folder, config, summary, checkpoint);
+      SummaryPrinter.print(out, folder, config, summary, checkpoint, run.finished());
       if (options.json) {
         System.out.println(summary.toJson());
       }

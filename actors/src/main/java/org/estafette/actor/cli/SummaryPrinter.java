@@ -20,17 +20,27 @@ import org.jspecify.annotations.Nullable;
 final class SummaryPrinter {
   private SummaryPrinter() {}
 
+  /**
+   * @param finished whether the run has ended by itself; nobody expects all tokens of another
+   */
   static void print(
-      PrintStream out, RunFolder folder, RunConfig config, Summary s, @Nullable Path checkpoint) {
+      PrintStream out,
+      RunFolder folder,
+      RunConfig config,
+      Summary s,
+      @Nullable Path checkpoint,
+      boolean finished) {
     out.println();
     out.printf(
         Locale.ROOT,
-        "  %s: %,d tokens in %.0f s (%,.0f tokens/s), loss %.3f, validation %s%n",
+        "  %s: %,d tokens in %.0f s (%,.0f tokens/s), loss %s, validation %s%n",
         s.strategy(),
         s.tokens(),
         s.seconds(),
         s.tokensPerSecond(),
-        s.finalLoss(),
+        Double.isNaN(s.finalLoss())
+            ? "not measured"
+            : String.format(Locale.ROOT, "%.3f", s.finalLoss()),
         validation(s.validationLoss(), s.validationAccuracy()));
     if (s.coreLoss() != null) {
       out.println("  core      validation " + validation(s.coreLoss(), s.coreAccuracy()));
@@ -55,6 +65,9 @@ final class SummaryPrinter {
           s.wasted().steps(),
           s.wasted().tokens());
     }
+    if (finished) {
+      otherLength(out, config, s);
+    }
     FineTuneResult fineTune = s.fineTune();
     if (fineTune != null) {
       FineTunePrinter.print(out, fineTune);
@@ -77,6 +90,45 @@ final class SummaryPrinter {
       Path model = fineTune != null && fineTune.overfitted() ? folder.best() : checkpoint;
       nextCommands(out, config, model, fineTune != null && fineTune.chat());
     }
+  }
+
+  /** Says if the run has not kept its length. Rounding to whole steps is not worth a line. */
+  private static void otherLength(PrintStream out, RunConfig config, Summary s) {
+    Long planned = s.plannedTokens();
+    Long steps = s.steps();
+    if (planned == null || steps == null) {
+      return;
+    }
+    long more = s.tokens() - planned;
+    // Steps of examples differ in size, so the last one may be larger than the mean.
+    long rounding = Math.max(2 * s.tokens() / Math.max(1, steps), planned / 100);
+    // A run by epochs has counted its steps, so whatever is missing is a part of the data.
+    boolean counted = !config.epochs().off() && !config.withoutServer();
+    if (more < rounding && more >= (counted ? 0 : -rounding)) {
+      return;
+    }
+    out.printf(
+        Locale.ROOT,
+        "  caution   trained on %,d tokens instead of the planned %,d%s%n",
+        s.tokens(),
+        planned,
+        more > 0 ? whyLonger(config) : whyShorter(config));
+  }
+
+  private static String whyLonger(RunConfig config) {
+    return config.withoutServer()
+        ? ": without a server only whole rounds are trained; a lower local-steps.count comes closer"
+        : "";
+  }
+
+  private static String whyShorter(RunConfig config) {
+    if (config.privacy().differentiallyPrivate()) {
+      return ": the privacy budget does not cover another round";
+    }
+    if (config.model().external()) {
+      return ": your program ended, or ran out of data";
+    }
+    return config.epochs().off() ? "" : ", so a part of the data was left out";
   }
 
   private static void nextCommands(PrintStream out, RunConfig config, Path model, boolean chat) {

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.RoundReport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,20 +16,44 @@ final class OpenRounds {
   /** With overlap, a worker trains one round while the push of another is in flight. */
   private static final int ROUNDS_PER_WORKER = 2;
 
-  private final Map<PeerId, TreeMap<Long, UnpushedSteps>> open = new HashMap<>();
+  /**
+   * @param loss at which the round has arrived
+   */
+  private record Report(UnpushedSteps steps, double loss) {
+    UnpushedSteps shown() {
+      return new UnpushedSteps(steps.steps(), steps.tokens(), loss, steps.at());
+    }
+  }
+
+  private final Map<PeerId, TreeMap<Long, Report>> open = new HashMap<>();
   private final Map<PeerId, Long> counted = new HashMap<>();
   private @Nullable UnpushedSteps sum;
 
   /** Replaces the worker's earlier report of that round. */
-  void reported(PeerId worker, long round, UnpushedSteps steps) {
+  void reported(PeerId worker, long round, UnpushedSteps steps, long budgetTokens) {
     if (round > counted.getOrDefault(worker, Long.MIN_VALUE)) {
-      TreeMap<Long, UnpushedSteps> rounds = open.computeIfAbsent(worker, w -> new TreeMap<>());
-      rounds.put(round, steps);
+      TreeMap<Long, Report> rounds = open.computeIfAbsent(worker, w -> new TreeMap<>());
+      rounds.put(round, new Report(steps, loss(worker, round, steps, budgetTokens)));
       if (rounds.size() > ROUNDS_PER_WORKER) {
         rounds.pollFirstEntry();
       }
       addUp();
     }
+  }
+
+  /** The loss with which a round ends. Ask before it is {@linkplain #decided counted}. */
+  double finalLoss(PeerId worker, long round, RoundReport end, long budgetTokens) {
+    UnpushedSteps all =
+        new UnpushedSteps(end.steps(), end.tokens(), end.meanLoss(), 0, end.counted());
+    return loss(worker, round, all, budgetTokens);
+  }
+
+  private double loss(PeerId worker, long round, UnpushedSteps now, long budgetTokens) {
+    TreeMap<Long, Report> rounds = open.get(worker);
+    Report before = rounds == null ? null : rounds.get(round);
+    return before == null
+        ? now.meanLoss()
+        : LossAverage.withinRound(before.steps(), before.loss(), now, budgetTokens);
   }
 
   /** Forgets the rounds that this decision counts or discards. */
@@ -46,7 +71,7 @@ final class OpenRounds {
 
   private void counted(PeerId worker, long round) {
     counted.put(worker, round);
-    TreeMap<Long, UnpushedSteps> rounds = open.get(worker);
+    TreeMap<Long, Report> rounds = open.get(worker);
     if (rounds != null && !rounds.isEmpty()) {
       rounds.headMap(round, true).clear();
       addUp();
@@ -54,7 +79,7 @@ final class OpenRounds {
   }
 
   private void discarded(PeerId worker, long round) {
-    TreeMap<Long, UnpushedSteps> rounds = open.get(worker);
+    TreeMap<Long, Report> rounds = open.get(worker);
     if (rounds != null && rounds.remove(round) != null) {
       addUp();
     }
@@ -71,6 +96,7 @@ final class OpenRounds {
     sum =
         open.values().stream()
             .flatMap(rounds -> rounds.values().stream())
+            .map(Report::shown)
             .reduce(UnpushedSteps::plus)
             .orElse(null);
   }

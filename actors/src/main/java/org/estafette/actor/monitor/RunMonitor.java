@@ -21,6 +21,7 @@ import org.estafette.actor.record.WorkerLosses;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Refusal;
+import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.model.Score;
 import org.estafette.device.DeviceUse;
 import org.estafette.fault.FaultEvent;
@@ -35,8 +36,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RunMonitor {
   private static final int POINTS = 100;
-  // Weight of the newest round in the moving average of the training loss.
-  private static final double SMOOTHING = 0.1;
 
   /** Refusals caused by the worker's own training. */
   private static final Set<Refusal> DIVERGING =
@@ -59,7 +58,9 @@ public final class RunMonitor {
   private final Newest<PeerId> departed = new Newest<>(Newest.DEPARTED, this::forget);
   private long budgetTokens;
   private boolean budgetEstimated;
+  private volatile long plannedTokens;
   private double loss = Double.NaN;
+  private double lossBeforeResume = Double.NaN;
   private @Nullable Score validation;
   private @Nullable Score ofCore;
   private long tokens;
@@ -143,7 +144,8 @@ public final class RunMonitor {
               tokensBefore,
               budgetTokens,
               localSteps + unpushed.steps(),
-              smoothed(trainLoss, unpushed.meanLoss()),
+              LossAverage.afterRound(
+                  trainLoss, unpushed.meanLoss(), unpushed.tokens(), budgetTokens),
               validationLoss,
               validationAccuracy,
               version,
@@ -224,6 +226,7 @@ public final class RunMonitor {
    */
   public RunMonitor(long budgetTokens, Consumer<Metric> log) {
     this.budgetTokens = budgetTokens;
+    this.plannedTokens = budgetTokens;
     this.log = log;
     this.nextPoint = Math.max(1, budgetTokens / POINTS);
     this.snapshot = takeSnapshot(0);
@@ -254,6 +257,12 @@ public final class RunMonitor {
     snapshot = takeSnapshot(startsAt);
   }
 
+  /** Shows this training loss until a round is counted, which may never be after a failover. */
+  public void restoreLoss(double last) {
+    lossBeforeResume = last;
+    snapshot = takeSnapshot(snapshot.seconds());
+  }
+
   /** The counters to save in a checkpoint. */
   public SavedCounters counters() {
     Snapshot s = snapshot;
@@ -270,8 +279,14 @@ public final class RunMonitor {
   /** Changes the length of the run. */
   public void budget(long newTokens) {
     budgetTokens = newTokens;
+    plannedTokens = newTokens;
     nextPoint = Math.min(nextPoint, tokens + Math.max(1, newTokens / POINTS));
     snapshot = takeSnapshot(snapshot.seconds());
+  }
+
+  /** The length that the user was told, which the end of the run does not correct. */
+  public long plannedTokens() {
+    return plannedTokens;
   }
 
   /** An event that concerns the run as a whole. */
@@ -339,6 +354,7 @@ public final class RunMonitor {
 
   /** Records a decision of the server or, in a run without a server, of a worker. */
   public void decided(double at, Decision decision) {
+    recordLoss(decision);
     openRounds.decided(decision);
     switch (decision) {
       case Decision.Applied a -> applied(at, a);
@@ -389,9 +405,9 @@ public final class RunMonitor {
 
   /** A region's server has applied a push, which the run counts when the region pushes. */
   public void appliedInRegion(double at, Decision.Applied a) {
+    recordLoss(a);
     openRounds.decided(a);
     diverged.clear();
-    recordLoss(a.header().sender(), a.report().meanLoss());
     write(DecisionMetrics.of(at, a));
   }
 
@@ -416,13 +432,6 @@ public final class RunMonitor {
     version = a.version();
     diverged.clear();
     counts.applied(a.staleness(), a.merged());
-    if (a.header().sender().isRegion()) {
-      // Its workers have reported these losses, except perhaps in a message that is still under
-      // way.
-      loss = Double.isNaN(loss) ? smoothed(loss, a.report().meanLoss()) : loss;
-    } else {
-      recordLoss(a.header().sender(), a.report().meanLoss());
-    }
     write(DecisionMetrics.of(at, a));
     if (tokens >= nextPoint) {
       point(at);
@@ -438,28 +447,40 @@ public final class RunMonitor {
     version++;
     counts.applied(0, false);
     exchanges.mixed(m);
-    recordLoss(m.worker(), m.report().meanLoss());
     write(DecisionMetrics.of(at, m));
     if (tokens >= nextPoint) {
       point(at);
     }
   }
 
-  private void recordLoss(PeerId worker, double meanLoss) {
-    if (!Double.isFinite(meanLoss)) {
-      return; // The round diverged. It is counted, but would make the moving average NaN for ever.
-    }
-    loss = smoothed(loss, meanLoss);
-    synchronized (losses) {
-      losses.merge(worker.toString(), meanLoss, RunMonitor::smoothed);
+  private void recordLoss(Decision decision) {
+    switch (decision) {
+      case Decision.Applied a when a.header().sender().isRegion() -> {
+        // Its workers have reported these losses, except perhaps in a message that is still under
+        // way.
+        if (Double.isNaN(loss) && Double.isFinite(a.report().meanLoss())) {
+          loss = a.report().meanLoss();
+        }
+      }
+      case Decision.Applied a -> recordLoss(a.header().sender(), a.header().round(), a.report());
+      case Decision.Mixed m -> recordLoss(m.worker(), m.round(), m.report());
+      default -> {}
     }
   }
 
-  private static double smoothed(double average, double newest) {
-    if (!Double.isFinite(newest)) {
-      return average;
+  private void recordLoss(PeerId worker, long round, RoundReport report) {
+    double last = openRounds.finalLoss(worker, round, report, budgetTokens);
+    if (!Double.isFinite(last)) {
+      return; // The round diverged. It is counted, but would make the moving average NaN for ever.
     }
-    return Double.isNaN(average) ? newest : (1 - SMOOTHING) * average + SMOOTHING * newest;
+    loss = LossAverage.afterRound(loss, last, report.tokens(), budgetTokens);
+    synchronized (losses) {
+      losses.merge(
+          worker.toString(),
+          last,
+          (average, newest) ->
+              LossAverage.afterRound(average, newest, report.tokens(), budgetTokens));
+    }
   }
 
   /**
@@ -515,7 +536,7 @@ public final class RunMonitor {
 
   /** A worker reports all steps so far of a round that it has not pushed yet. */
   public void stepped(PeerId worker, long round, UnpushedSteps steps) {
-    openRounds.reported(worker, round, steps);
+    openRounds.reported(worker, round, steps, budgetTokens);
     snapshot = takeSnapshot(snapshot.seconds());
   }
 
@@ -642,7 +663,7 @@ public final class RunMonitor {
         tokensBefore,
         budgetTokens,
         localSteps,
-        loss,
+        Double.isNaN(loss) ? lossBeforeResume : loss,
         loss(validation),
         accuracy(validation),
         version,

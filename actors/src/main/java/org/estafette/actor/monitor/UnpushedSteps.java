@@ -5,8 +5,14 @@ package org.estafette.actor.monitor;
  *
  * @param meanLoss NaN if unknown
  * @param at seconds of the run when the newest of them was reported
+ * @param counted tokens over which the mean is taken; 0 if unknown
  */
-public record UnpushedSteps(long steps, long tokens, double meanLoss, double at) {
+public record UnpushedSteps(long steps, long tokens, double meanLoss, double at, long counted) {
+  /** Without the counted tokens. */
+  public UnpushedSteps(long steps, long tokens, double meanLoss, double at) {
+    this(steps, tokens, meanLoss, at, 0);
+  }
+
   UnpushedSteps plus(UnpushedSteps other) {
     long both = steps + other.steps;
     double loss = (steps * meanLoss + other.steps * other.meanLoss) / both;

@@ -254,8 +254,9 @@ public sealed interface ServerMessage {
    * What a worker has done so far in a round.
    *
    * @param meanLoss NaN if unknown
+   * @param counted tokens over which that mean is taken; 0 if unknown, as from earlier releases
    */
-  record OpenRound(long round, int steps, long tokens, double meanLoss) {}
+  record OpenRound(long round, int steps, long tokens, double meanLoss, long counted) {}
 
   /**
    * What a region's server has decided about its workers since its last report, for display only.

@@ -182,6 +182,16 @@ public final class MetricsLog implements AutoCloseable {
     }
   }
 
+  /** The training loss of the last progress point; NaN if none can be read. */
+  public static double lastLoss(Path file) {
+    try {
+      List<Metric> last = last(file);
+      return last.isEmpty() ? Double.NaN : ((Metric.ProgressPoint) last.getFirst()).trainLoss();
+    } catch (IOException e) {
+      return Double.NaN; // It is only shown, and must not prevent a failover.
+    }
+  }
+
   /** Drops superseded points: a resumed run repeats the steps after its checkpoint. */
   static List<Metric.ProgressPoint> valid(Iterable<Metric.ProgressPoint> all) {
     List<Metric.ProgressPoint> points = new ArrayList<>();

@@ -44,6 +44,9 @@ import org.jspecify.annotations.Nullable;
  * @param links of the workers at the end, by worker; null if none has reported
  * @param coreLoss the validation loss of the model's core at the end; null if there is none
  * @param coreAccuracy the same for its accuracy
+ * @param plannedTokens the length that the run announced, or was changed to; null if an earlier
+ *     release wrote the summary
+ * @param steps local steps of all workers together; null in the same case
  */
 public record Summary(
     String strategy,
@@ -74,7 +77,9 @@ public record Summary(
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long peakMemoryBytes,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Map<String, WorkerLink> links,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Double coreLoss,
-    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Double coreAccuracy) {
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Double coreAccuracy,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long plannedTokens,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long steps) {
   /** For a run from scratch. */
   public Summary(
       String strategy,
@@ -124,6 +129,8 @@ public record Summary(
         versions,
         jdk,
         machine,
+        null,
+        null,
         null,
         null,
         null,

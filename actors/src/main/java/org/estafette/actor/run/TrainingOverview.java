@@ -116,11 +116,25 @@ public final class TrainingOverview {
         plain(passes.round(new MathContext(Math.max(2, passes.precision() - passes.scale() + 1))));
     return String.format(
         Locale.ROOT,
-        "%s %s over the data: %,d %s in %,d steps",
+        "%s %s over the data: %,d %s in %,d steps%s",
         count,
         count.equals("1") ? "pass" : "passes",
         config.tokens(),
         dataset.newBatch(1) instanceof Batch.Tokens ? "tokens" : "rows",
-        budget.steps());
+        budget.steps(),
+        wholeRounds());
+  }
+
+  /** Workers without a server cannot cut their last round short. */
+  private String wholeRounds() {
+    if (!config.withoutServer() || !config.localSteps().schedule().name().equals("fixed")) {
+      return "";
+    }
+    int round = ConfiguredPeers.plan(config, 0).steps();
+    long steps = Math.ceilDiv(budget.steps(), round) * (long) round;
+    return steps - budget.steps() <= Math.max(1, budget.steps() / 100)
+        ? ""
+        : String.format(
+            Locale.ROOT, ", but whole rounds of %,d steps make it at least %,d", round, steps);
   }
 }

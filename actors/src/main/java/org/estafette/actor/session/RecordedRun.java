@@ -87,6 +87,9 @@ public final class RecordedRun implements AutoCloseable {
       if (resumed != null && resumed.counters() != null) {
         monitor.restoreCounters(resumed.counters());
       }
+      if (resumed != null) {
+        monitor.restoreLoss(MetricsLog.lastLoss(folder.metrics()));
+      }
     } catch (IOException | RuntimeException e) {
       metrics.close();
       throw e;
@@ -207,7 +210,9 @@ public final class RecordedRun implements AutoCloseable {
             estimate != null && peak.isPresent() ? (Long) peak.getAsLong() : null,
             monitor.machines().links(),
             core == null ? null : core.loss(),
-            core == null || !core.classifies() ? null : core.accuracy());
+            core == null || !core.classifies() ? null : core.accuracy(),
+            monitor.plannedTokens(),
+            end.localSteps());
     folder.writeSummary(summary);
     Report.write(folder);
     return summary;

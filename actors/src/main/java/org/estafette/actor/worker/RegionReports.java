@@ -25,7 +25,7 @@ final class RegionReports {
   private final List<ServerMessage.RegionNote> notes = new ArrayList<>();
 
   /** What the region has not pushed yet. */
-  private ServerMessage.OpenRound open = new ServerMessage.OpenRound(1, 0, 0, Double.NaN);
+  private ServerMessage.OpenRound open = new ServerMessage.OpenRound(1, 0, 0, Double.NaN, 0);
 
   RegionReports(PeerId region, int incarnation) {
     this.region = region;
@@ -51,7 +51,11 @@ final class RegionReports {
                 ""));
         open =
             new ServerMessage.OpenRound(
-                open.round(), open.steps() + r.steps(), open.tokens() + r.tokens(), r.meanLoss());
+                open.round(),
+                open.steps() + r.steps(),
+                open.tokens() + r.tokens(),
+                r.meanLoss(),
+                0);
       }
       case Decision.Refused r ->
           pushes.add(
@@ -80,7 +84,7 @@ final class RegionReports {
   /** The region has pushed that round, for the first time or again. */
   void pushed(long round) {
     if (round >= open.round()) {
-      open = new ServerMessage.OpenRound(round + 1, 0, 0, Double.NaN);
+      open = new ServerMessage.OpenRound(round + 1, 0, 0, Double.NaN, 0);
     }
   }
 

@@ -227,7 +227,9 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
           TrainedRound r = m.soFar();
           progress.trained(m.round(), r, false);
           tellTelemetry(
-              r, new ServerMessage.OpenRound(m.round(), r.steps(), r.tokens(), r.meanLoss()));
+              r,
+              new ServerMessage.OpenRound(
+                  m.round(), r.steps(), r.tokens(), r.meanLoss(), r.counted()));
         }
       }
       case WorkerMessage.RoundDropped m -> dropped(m);

@@ -1,9 +1,11 @@
 package org.estafette.actor.monitor;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.util.List;
+import java.util.Objects;
 import org.estafette.actor.record.DiscardedWork;
 import org.estafette.actor.record.Telemetry;
 import org.estafette.algorithm.Decision;
@@ -116,5 +118,30 @@ final class RunMonitorTest {
   private static Telemetry after(RunMonitor monitor) {
     monitor.validated(5, Score.of(1), null);
     return monitor.now().telemetry();
+  }
+
+  private static void push(RunMonitor monitor, long round, int steps, double meanLoss) {
+    Header push = new Header(1, PeerId.worker(0), 1, 1, round, 0, round);
+    RoundReport report = new RoundReport(steps, 10L * steps, 1, meanLoss, 0, 4L * steps);
+    monitor.decided(round, new Decision.Applied(push, report, 0, 1, round, false));
+  }
+
+  @Test
+  void aLongRoundShouldOutweighAShortOneBeforeIt() {
+    RunMonitor monitor = monitor();
+    push(monitor, 1, 6, 1.642);
+    monitor.stepped(PeerId.worker(0), 2, new UnpushedSteps(50, 500, 0.002, 2));
+    assertThat(monitor.now().withUnpushed().trainLoss()).isEqualTo(0.002);
+    push(monitor, 2, 94, 0.001);
+    assertThat(monitor.now().trainLoss()).isEqualTo(0.001);
+    assertThat(Objects.requireNonNull(monitor.workerLosses()).worstLoss()).isEqualTo(0.001);
+  }
+
+  @Test
+  void shortRoundsShouldBeAveraged() {
+    RunMonitor monitor = monitor();
+    push(monitor, 1, 1, 2);
+    push(monitor, 2, 1, 1);
+    assertThat(monitor.now().trainLoss()).isCloseTo(1.9, within(1e-12));
   }
 }

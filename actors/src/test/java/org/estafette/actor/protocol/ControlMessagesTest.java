@@ -117,7 +117,7 @@ final class ControlMessagesTest {
             1L << 40,
             1.5,
             List.of(new DeviceUse("GPU-1", 5, Double.NaN)),
-            new ServerMessage.OpenRound(7, 3, 1536, Double.NaN)),
+            new ServerMessage.OpenRound(7, 3, 1536, Double.NaN, 512)),
         new ServerMessage.NoParameters(1, 2, 3),
         new WorkerMessage.PeerRegistered(1, 2, both, 400, WorkerMessage.First.NEIGHBOUR, true),
         new WorkerMessage.LiveWorkers(
@@ -142,7 +142,7 @@ final class ControlMessagesTest {
                 new ServerMessage.RegionPush(
                     3, 5, 0, 0, 0, Double.NaN, 0, 0, Refusal.DIVERGED, "NaN")),
             List.of(new ServerMessage.RegionNote(3, Metric.Kind.QUARANTINED, "why")),
-            new ServerMessage.OpenRound(1, 2, 3, 0.5)),
+            new ServerMessage.OpenRound(1, 2, 3, 0.5, 0)),
         new ServerMessage.LinkReport(1, 2, Long.MIN_VALUE, 3, 4, "8-bit"),
         new ServerMessage.LinkReport(1, 2, null, 0, 0, null),
         new WorkerMessage.RunNamed("tour"),

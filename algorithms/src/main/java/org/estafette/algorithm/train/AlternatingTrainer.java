@@ -120,7 +120,7 @@ public final class AlternatingTrainer implements LocalTrainer {
   @Override
   public TrainedRound soFar() {
     RoundTally tally = new RoundTally();
-    tally.set(done.steps(), done.tokens(), done.meanLoss(), done.learningRate());
+    tally.set(done.steps(), done.tokens(), done.counted(), done.meanLoss(), done.learningRate());
     return tally.round(done.gradientNorm());
   }
 

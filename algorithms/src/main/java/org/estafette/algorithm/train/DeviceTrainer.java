@@ -299,7 +299,7 @@ public final class DeviceTrainer implements LocalTrainer {
       } else {
         device.axpy((float) weight(terms), gradient, Objects.requireNonNull(memory.sum));
       }
-      tally.set(taken, tokens, sum / weight(counted), rate);
+      tally.set(taken, tokens, counted, sum / weight(counted), rate);
     }
     if (since < taken) {
       device.fill(Objects.requireNonNull(memory.sum), 0); // Interrupted within a step.

@@ -4,12 +4,19 @@ package org.estafette.algorithm.train;
 public final class RoundTally {
   private int steps;
   private long tokens;
+  private long counted;
   private double meanLoss = Double.NaN;
   private double learningRate = Double.NaN;
 
   /** Sets the counts after a step; what is unknown is NaN. */
   public void set(int steps, long tokens, double meanLoss, double learningRate) {
+    set(steps, tokens, tokens, meanLoss, learningRate);
+  }
+
+  /** The same if only {@code counted} of the tokens enter the loss. */
+  void set(int steps, long tokens, long counted, double meanLoss, double learningRate) {
     this.steps = steps;
+    this.counted = counted;
     this.tokens = tokens;
     this.meanLoss = meanLoss;
     this.learningRate = learningRate;
@@ -19,6 +26,6 @@ public final class RoundTally {
   public TrainedRound round(double gradientNorm) {
     boolean unknown = Double.isNaN(meanLoss);
     return new TrainedRound(
-        steps, tokens, meanLoss, Double.NaN, 0, learningRate, gradientNorm, unknown, tokens);
+        steps, tokens, meanLoss, Double.NaN, 0, learningRate, gradientNorm, unknown, counted);
   }
 }
