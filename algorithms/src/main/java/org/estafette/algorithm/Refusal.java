@@ -37,7 +37,9 @@ public enum Refusal {
   /** The run is over. */
   RUN_OVER("the run is over"),
   /** The mailbox policy threw an exception when it was offered the update. */
-  MAILBOX_FAILED("the mailbox policy threw an exception");
+  MAILBOX_FAILED("the mailbox policy threw an exception"),
+  /** Its steps have not moved the parameters at all. */
+  ONLY_ZEROS("the update contains only zeros");
 
   private final String sentence;
 
@@ -56,7 +58,15 @@ public enum Refusal {
    */
   public boolean badContent() {
     return switch (this) {
-      case UNKNOWN_VERSION, WRONG_SHAPE, NOT_FINITE, NORM_TOO_LARGE -> true;
+      case UNKNOWN_VERSION, WRONG_SHAPE, NOT_FINITE, NORM_TOO_LARGE, ONLY_ZEROS -> true;
+      default -> false;
+    };
+  }
+
+  /** Whether it shows that the worker's training has gone wrong. */
+  public boolean badTraining() {
+    return switch (this) {
+      case NOT_FINITE, NORM_TOO_LARGE, ONLY_ZEROS, DIVERGED -> true;
       default -> false;
     };
   }

@@ -33,6 +33,7 @@ import org.estafette.algorithm.server.StepWeight;
 import org.estafette.algorithm.train.EstimatedGradients;
 import org.estafette.algorithm.train.InnerOptimizer;
 import org.estafette.algorithm.train.LearningRate;
+import org.estafette.algorithm.train.StepScale;
 import org.estafette.algorithm.train.PortableOptimizer;
 import org.estafette.algorithm.train.PushPreparation;
 import org.estafette.algorithm.train.RoundStages;
@@ -188,7 +189,15 @@ final class ConfiguredMethods {
           case AUTO -> OVERLAP_THRESHOLD;
           case ON -> 0;
         },
-        rate(config, budget));
+        rate(config, budget),
+        stepScale(config));
+  }
+
+  private static StepScale stepScale(RunConfig config) {
+    // Scripts have their own schedules, and a region's server does not know the length of the run.
+    boolean follows =
+        !config.model().external() && !config.regions().enabled() && !config.ownStrategy().named();
+    return follows ? optimizer(config).stepScale() : StepScale.UNKNOWN;
   }
 
   private static StalenessPolicy staleness(RunConfig config) {

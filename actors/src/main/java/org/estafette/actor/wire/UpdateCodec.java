@@ -15,6 +15,7 @@ import org.estafette.algorithm.Outcome;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.Refusal;
+import java.util.Map;
 import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.Update;
 import org.estafette.algorithm.codec.EncodedVector;
@@ -58,11 +59,16 @@ public final class UpdateCodec {
   /** A later exchange of a round that takes several. */
   private static final byte STAGE = 3;
 
-  /**
-   * Earlier releases drop an answer whose reason they do not know. So this one travels as a full
-   * mailbox, with a detail that begins with these words.
-   */
-  private static final String MAILBOX_FAILED = "its policy threw an exception: ";
+  /** A reason that earlier releases know, and the start of the detail that tells the real one. */
+  private record Disguise(Refusal reason, String prefix) {}
+
+  /** Earlier releases drop an answer whose reason they do not know. */
+  private static final Map<Refusal, Disguise> NEWER_REASONS =
+      Map.of(
+          Refusal.MAILBOX_FAILED,
+          new Disguise(Refusal.BACKLOG, "its policy threw an exception: "),
+          Refusal.ONLY_ZEROS,
+          new Disguise(Refusal.WRONG_SHAPE, "it contains only zeros: "));
 
   private UpdateCodec() {}
 
@@ -269,9 +275,9 @@ public final class UpdateCodec {
           b.put(APPLIED).putLong(a.version()).putLong(a.staleness()).putDouble(a.weight());
       case Outcome.Refused r -> {
         b.put(REFUSED);
-        boolean failed = r.reason() == Refusal.MAILBOX_FAILED;
-        text(b, (failed ? Refusal.BACKLOG : r.reason()).name());
-        text(b, failed ? MAILBOX_FAILED + r.detail() : r.detail());
+        Disguise older = NEWER_REASONS.get(r.reason());
+        text(b, (older == null ? r.reason() : older.reason()).name());
+        text(b, older == null ? r.detail() : older.prefix() + r.detail());
       }
     }
   }
@@ -288,9 +294,13 @@ public final class UpdateCodec {
   }
 
   private static Outcome refused(Refusal reason, String detail) {
-    return reason == Refusal.BACKLOG && detail.startsWith(MAILBOX_FAILED)
-        ? new Outcome.Refused(Refusal.MAILBOX_FAILED, detail.substring(MAILBOX_FAILED.length()))
-        : new Outcome.Refused(reason, detail);
+    for (Map.Entry<Refusal, Disguise> newer : NEWER_REASONS.entrySet()) {
+      Disguise older = newer.getValue();
+      if (reason == older.reason() && detail.startsWith(older.prefix())) {
+        return new Outcome.Refused(newer.getKey(), detail.substring(older.prefix().length()));
+      }
+    }
+    return new Outcome.Refused(reason, detail);
   }
 
   private static byte kind(@Nullable Assignment a) {

@@ -43,7 +43,7 @@ public record GuardState(
    *
    * @param slot its slot
    * @param against whether its pushes oppose the others'
-   * @param tooLong whether its pushes' norms are far above the typical norm
+   * @param tooLong whether its pushes' norms are far from the others'
    */
   public record Outlier(int slot, boolean against, boolean tooLong) {}
 

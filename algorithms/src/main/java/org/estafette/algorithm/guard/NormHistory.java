@@ -1,29 +1,32 @@
 package org.estafette.algorithm.guard;
 
 import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.LongToDoubleFunction;
 import org.estafette.memory.FlatVector;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the norm of a push by the median of recent accepted ones, which a minority of pushes
- * cannot distort.
+ * cannot distort. Norms are compared relative to their learning rates, so that the limit follows
+ * the schedule.
  *
- * <p>Rounds differ in length. The norm after H local steps grows like H if they are aligned, and
- * like √H if they are mostly noise. The typical norm is the larger of the two estimates, each from
- * the median of the norms divided by their own H or √H.
- *
- * <p>If all norms grow at once, for example with a new learning rate, every push would be refused.
- * Each consecutive refusal therefore doubles the limit until a push is accepted. A single worker
- * cannot exploit this, since the others' pushes are accepted in between.
+ * <p>If all norms grow at once, for example with another optimizer, every push would be refused.
+ * Once most workers have been refused, each refusal therefore doubles the limit, up to twice what
+ * most of them have sent. In the same way, pushes of zeros pass once most workers send them. One
+ * worker is no such majority, unless it is alone and the history is its own.
  */
 public final class NormHistory {
   /** Pushes below this fraction of the parameters' norm always pass. */
   private static final double HARMLESS = 0.01;
 
   /**
-   * Without a history, a push is refused if its norm exceeds this multiple of that of the
+   * If nothing else is known, a push is refused if its norm exceeds this multiple of that of the
    * parameters (or of a vector of ones).
    */
   private static final double INITIAL_LIMIT = 1e6;
@@ -32,95 +35,195 @@ public final class NormHistory {
   private static final int MIN_PUSHES = 4;
 
   private final GuardPlan plan;
-  private final RunningMedian perStep;
-  private final RunningMedian perRoot;
-  private final ArrayDeque<GuardState.Norm> window;
+  private final double unitNorm;
+  private final ArrayDeque<PushSize> window;
+  private final TypicalNorm asSent;
+  private final TypicalNorm perRate;
+  private final WorkerNorms byWorker = new WorkerNorms();
+
+  /** Since the last usual push: how many times too large each worker's latest push was. */
+  private final Map<Integer, Double> excess = new HashMap<>();
+
+  private double excessOfMost;
   private int inARow;
 
-  /** An empty history. */
+  /** The workers that have sent only zeros since the last push that moved the model. */
+  private final Set<Integer> motionless = new HashSet<>();
+
+  /** An empty history, for an optimizer whose steps can have any size. */
   public NormHistory(GuardPlan plan) {
+    this(plan, Double.NaN);
+  }
+
+  /**
+   * An empty history.
+   *
+   * @param unitNorm the norm that a step at rate 1 hardly exceeds; NaN if there is none
+   */
+  public NormHistory(GuardPlan plan, double unitNorm) {
     this.plan = plan;
-    this.perStep = new RunningMedian(plan.window());
-    this.perRoot = new RunningMedian(plan.window());
+    this.unitNorm = unitNorm;
+    this.asSent = new TypicalNorm(plan.window());
+    this.perRate = new TypicalNorm(plan.window());
     this.window = new ArrayDeque<>(plan.window());
   }
 
   /** A push was accepted. */
-  public void accepted(double norm, int steps) {
+  public void accepted(PushSize push) {
     // Fragments of a small model can be empty, which says nothing about the size of the others.
-    if (norm > 0) {
+    if (!(push.norm() > 0)) {
+      return;
+    }
+    motionless.clear();
+    // A raised limit stays until the median has caught up.
+    if (excessOfMost == 0 || !(push.norm() > limit(push))) {
       inARow = 0;
-      remember(new GuardState.Norm(norm, steps));
+      excessOfMost = 0;
+      excess.clear();
+    }
+    remember(push);
+    if (push.scale() > 0) {
+      byWorker.add(push);
     }
   }
 
-  private void remember(GuardState.Norm n) {
+  private void remember(PushSize push) {
     if (window.size() == plan.window()) {
       window.removeFirst();
     }
-    window.addLast(n);
-    perStep.add(n.norm() / n.steps());
-    perRoot.add(n.norm() / Math.sqrt(n.steps()));
+    window.addLast(push);
+    asSent.add(push.norm(), push.steps());
+    if (push.scale() > 0) {
+      perRate.add(push.norm() / push.scale(), push.steps());
+    }
   }
 
-  /** A push was refused for its norm, and its sender is not in quarantine. */
-  public void refused() {
-    inARow++;
+  /**
+   * A push was refused as too large.
+   *
+   * @param counts whether it may double the limit
+   * @param workers number of live workers
+   */
+  public void refused(PushSize push, boolean counts, int workers) {
+    inARow += counts ? 1 : 0;
+    double limit = limit(push);
+    excess.put(push.slot(), limit > 0 ? push.norm() / limit : Double.POSITIVE_INFINITY);
+    boolean ofHistory = window.size() >= plan.warmup();
+    if (areMost(excess.size(), workers, ofHistory && isOwn(push.slot()))) {
+      double[] rising = excess.values().stream().mapToDouble(x -> x).sorted().toArray();
+      excessOfMost = rising[rising.length - majority(workers, rising.length)];
+    }
+  }
+
+  private static int majority(int workers, int senders) {
+    return Math.max(workers / 2 + 1, Math.min(2, senders));
+  }
+
+  private static boolean areMost(int senders, int workers, boolean oneSuffices) {
+    return 2 * senders > workers && (senders > 1 || oneSuffices);
+  }
+
+  private boolean isOwn(int slot) {
+    return window.stream().allMatch(p -> p.slot() == slot || p.slot() == PushSize.NOBODY);
+  }
+
+  /**
+   * Records a push of zeros from steps that should have moved the parameters.
+   *
+   * @param workers number of live workers
+   * @return whether it may pass, because most workers have sent such pushes
+   */
+  public boolean zerosAreUsual(int slot, int workers) {
+    motionless.add(slot);
+    return areMost(motionless.size(), workers, isOwn(slot));
+  }
+
+  /** A worker no longer takes part. */
+  public void gone(int slot) {
+    byWorker.forget(slot);
   }
 
   /** The typical norm of a push of that many steps; NaN if there have been too few pushes. */
   public double typical(int steps) {
-    return window.size() < MIN_PUSHES ? Double.NaN : median(steps);
+    return window.size() < MIN_PUSHES ? Double.NaN : asSent.after(steps);
   }
 
-  private double median(int steps) {
-    return Math.max(perStep.median() * steps, perRoot.median() * Math.sqrt(steps));
+  private double median(PushSize push) {
+    return Double.isNaN(push.rate())
+        ? asSent.after(push.steps())
+        : perRate.after(push.steps()) * push.rate();
+  }
+
+  /** The push's norm as a multiple of the other workers'; NaN if that cannot be said. */
+  public double ratio(PushSize push) {
+    if (!(push.norm() > 0 && push.scale() > 0)) {
+      return Double.NaN;
+    }
+    double ratio = push.norm() / (byWorker.full() ? median(push) : byWorker.ofOthers(push));
+    return isOrdinary(push) ? Math.min(1, ratio) : ratio;
   }
 
   /**
-   * Why a push of this norm is too large; null if it is acceptable.
+   * Whether the optimizer explains the norm. A worker that joins late has no memory of large
+   * gradients, and so takes far longer steps than the others for a while.
+   */
+  private boolean isOrdinary(PushSize push) {
+    double fullSteps = Math.min(push.steps(), 2 * Math.sqrt(push.steps()));
+    return push.norm() <= fullSteps * push.rate() * unitNorm;
+  }
+
+  /** The limit before it is raised; NaN if there is nothing to go by. */
+  private double limit(PushSize push) {
+    return plan.normFactor()
+        * (window.size() < plan.warmup() ? push.steps() * push.rate() * unitNorm : median(push));
+  }
+
+  /**
+   * Why a push is too large; null if it is acceptable.
    *
-   * @param norm not NaN
-   * @param steps its local steps, >= 1
    * @param parameters the current x
    */
-  public @Nullable String tooLarge(double norm, int steps, FlatVector parameters) {
-    if (Double.isInfinite(plan.normFactor())) {
-      return null;
-    }
-    double typical = window.size() < plan.warmup() ? Double.NaN : median(steps);
-    if (norm <= plan.normFactor() * typical) {
+  public @Nullable String tooLarge(PushSize push, FlatVector parameters) {
+    double limit = limit(push);
+    if (Double.isInfinite(plan.normFactor()) || push.norm() <= limit || isOrdinary(push)) {
       return null; // The common case; the parameters' norm costs a pass over memory.
     }
     double x = Math.sqrt(parameters.squaredNorm());
-    double relaxed = Math.scalb(1, Math.min(inARow, 900));
-    if (!(typical > 0)) {
-      double limit = INITIAL_LIMIT * Math.max(x, Math.sqrt(parameters.length())) * relaxed;
-      return norm <= limit
-          ? null
-          : String.format(
-              Locale.ROOT,
-              "norm=%.4g (expected at most %.4g while there is no norm history)",
-              norm,
-              limit);
+    if (Double.isNaN(limit)) {
+      limit = INITIAL_LIMIT * Math.max(x, Math.sqrt(parameters.length()));
     }
-    double bound = Math.max(plan.normFactor() * typical * relaxed, HARMLESS * x);
-    return norm <= bound
+    double raised = Math.max(1, Math.min(Math.scalb(1.0, Math.min(inARow, 900)), 2 * excessOfMost));
+    double bound = Math.max(limit * raised, HARMLESS * x);
+    return push.norm() <= bound
         ? null
         : String.format(
             Locale.ROOT,
-            "norm=%.4g after %d steps (expected at most %.4g; the median of the last %d pushes is"
-                + " %.4g)",
-            norm,
-            steps,
+            "norm=%.4g after %d %s (expected at most %.4g%s)",
+            push.norm(),
+            push.steps(),
+            push.steps() == 1 ? "step" : "steps",
             bound,
-            window.size(),
-            typical);
+            basis(push));
+  }
+
+  private String basis(PushSize push) {
+    if (Double.isNaN(limit(push))) {
+      return " while there is no norm history";
+    }
+    return window.size() < plan.warmup()
+        ? String.format(Locale.ROOT, " at the run's learning rate of %.3g", push.rate())
+        : String.format(
+            Locale.ROOT, "; the median of the last %d pushes is %.4g", window.size(), median(push));
+  }
+
+  /** The learning rates are unknown from now on. */
+  public void forgetRates() {
+    byWorker.clear();
   }
 
   /** The norms, oldest first. */
   List<GuardState.Norm> norms() {
-    return List.copyOf(window);
+    return window.stream().map(p -> new GuardState.Norm(p.norm(), p.steps())).toList();
   }
 
   int inARow() {
@@ -129,10 +232,57 @@ public final class NormHistory {
 
   /** Restores a saved history. */
   public void restore(GuardState state) {
+    restore(state, before -> Double.NaN);
+  }
+
+  /**
+   * Restores a saved history, which has no learning rates.
+   *
+   * @param rate the learning rate that many local steps ago
+   */
+  public void restore(GuardState state, LongToDoubleFunction rate) {
     window.clear();
-    perStep.clear();
-    perRoot.clear();
-    state.norms().forEach(this::remember);
+    asSent.clear();
+    perRate.clear();
+    byWorker.clear();
+    long before = state.norms().stream().mapToLong(GuardState.Norm::steps).sum();
+    for (GuardState.Norm n : state.norms()) {
+      double then = rate.applyAsDouble(before - n.steps() / 2);
+      remember(new PushSize(PushSize.NOBODY, n.norm(), n.steps(), then));
+      before -= n.steps();
+    }
     inARow = state.refusedInARow();
+  }
+
+  /**
+   * A push was accepted.
+   *
+   * @deprecated use {@link #accepted(PushSize)}
+   */
+  @Deprecated
+  public void accepted(double norm, int steps) {
+    excessOfMost = 0;
+    accepted(new PushSize(PushSize.NOBODY, norm, steps, Double.NaN));
+  }
+
+  /**
+   * Doubles the limit, whoever was refused.
+   *
+   * @deprecated use {@link #refused(PushSize, boolean, int)}
+   */
+  @Deprecated
+  public void refused() {
+    inARow++;
+    excessOfMost = Double.POSITIVE_INFINITY;
+  }
+
+  /**
+   * Why a push of this norm is too large; null if it is acceptable.
+   *
+   * @deprecated use {@link #tooLarge(PushSize, FlatVector)}
+   */
+  @Deprecated
+  public @Nullable String tooLarge(double norm, int steps, FlatVector parameters) {
+    return tooLarge(new PushSize(PushSize.NOBODY, norm, steps, Double.NaN), parameters);
   }
 }

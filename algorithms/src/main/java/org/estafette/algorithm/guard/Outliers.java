@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
  * affect training.
  *
  * <p>A worker is marked if it alone opposes the others while they agree with each other ({@link
- * DirectionHistory}), or if its norms are far above the typical one ({@link NormHistory}). Four
+ * DirectionHistory}), or if its norms are far from the others' ({@link NormHistory}). Four
  * consecutive pushes set or clear the mark.
  *
- * <p>Marking needs at least three workers: if two disagree, either may be wrong. Several workers
+ * <p>Directions need at least three workers: if two disagree, either may be wrong. Several workers
  * that deviate in the same direction are not marked for it, since workers with different data look
  * the same.
  *
@@ -42,8 +42,12 @@ public final class Outliers {
 
   private static final double NOT_LONG = 2.5;
 
+  /** The same for a push that hardly moves the model, so that its data is as good as skipped. */
+  private static final double SHORT = 1e-3;
+
+  private static final double NOT_SHORT = 2e-3;
+
   private static final int CONSECUTIVE_PUSHES = 4;
-  private static final int MIN_WORKERS = 3;
 
   private final DirectionHistory directions;
 
@@ -53,14 +57,14 @@ public final class Outliers {
   /** Number of live workers that have pushed. */
   private int present;
 
-  /** Number of live workers whose newest push was oversized. */
-  private int longNow;
+  /** Number of live workers whose newest push had an odd length. */
+  private int oddNow;
 
   private static final class Worker {
     final Hysteresis direction;
     final Hysteresis length;
     boolean present;
-    boolean isLong;
+    boolean isOdd;
 
     Worker(boolean against, boolean tooLong) {
       direction = new Hysteresis(CONSECUTIVE_PUSHES, against);
@@ -94,8 +98,7 @@ public final class Outliers {
    * A push was accepted.
    *
    * @param delta must be finite
-   * @param ratio its norm divided by the typical norm for its number of steps; NaN if that is not
-   *     known
+   * @param ratio its norm divided by that of the others' pushes; NaN if that is not known
    * @return null if nothing has changed
    */
   public @Nullable Finding accepted(int slot, FlatVector delta, double ratio) {
@@ -107,7 +110,7 @@ public final class Outliers {
       worker.present = true;
       present++;
     }
-    longNow(worker, ratio > LONG);
+    oddNow(worker, ratio > LONG || (ratio > 0 && ratio < SHORT));
     boolean changed = directions.add(slot, delta) && direction(slot, worker);
     changed |= length(worker, ratio);
     return changed ? finding(worker, ratio) : null;
@@ -140,14 +143,15 @@ public final class Outliers {
   }
 
   private boolean length(Worker worker, double ratio) {
-    // If half of the workers have large norms, the whole run has changed.
-    boolean apart = present >= MIN_WORKERS && 2 * longNow < present;
-    return worker.length.next(worker.isLong && apart, ratio < NOT_LONG);
+    // If half of the workers have odd norms, the whole run has changed. Two are compared with each
+    // other.
+    boolean apart = present == 2 || 2 * oddNow < present;
+    return worker.length.next(worker.isOdd && apart, ratio < NOT_LONG && ratio > NOT_SHORT);
   }
 
-  private void longNow(Worker worker, boolean now) {
-    longNow += (now ? 1 : 0) - (worker.isLong ? 1 : 0);
-    worker.isLong = now;
+  private void oddNow(Worker worker, boolean now) {
+    oddNow += (now ? 1 : 0) - (worker.isOdd ? 1 : 0);
+    worker.isOdd = now;
   }
 
   private Finding finding(Worker worker, double ratio) {
@@ -166,8 +170,11 @@ public final class Outliers {
     }
     if (worker.length.on() || ended && !Double.isNaN(ratio)) {
       seen.add(
-          String.format(
-              Locale.ROOT, "%.1f times the usual length (expected below %.0f)", ratio, LONG));
+          ratio < NOT_SHORT
+              ? String.format(
+                  Locale.ROOT, "%.1e times the usual length (expected above %s)", ratio, SHORT)
+              : String.format(
+                  Locale.ROOT, "%.1f times the usual length (expected below %.0f)", ratio, LONG));
     }
     return new Finding(!ended, String.join("; ", seen));
   }
@@ -182,7 +189,7 @@ public final class Outliers {
     if (worker == null || !worker.present) {
       return;
     }
-    longNow(worker, false);
+    oddNow(worker, false);
     worker.present = false;
     present--;
     if (!worker.marked()) {
@@ -209,7 +216,7 @@ public final class Outliers {
       workers[slot] = null;
     }
     present = 0;
-    longNow = 0;
+    oddNow = 0;
     for (GuardState.Outlier m : marks) {
       put(m.slot(), new Worker(m.against(), m.tooLong()));
     }

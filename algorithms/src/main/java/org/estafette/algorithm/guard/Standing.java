@@ -16,6 +16,11 @@ public final class Standing {
     return good;
   }
 
+  /** Whether it is in quarantine, or its latest push was unusable. */
+  public boolean suspect() {
+    return quarantined || (newest & 1) != 0;
+  }
+
   /** A push was accepted. */
   public void accepted() {
     newest <<= 1;

@@ -267,6 +267,18 @@ abstract class AbstractServer implements Server {
       KnownWorkers.Member member, long answers, Outcome outcome, double at, Effects effects) {
     Assignment assignment =
         member.busySteps > 0 ? scheduler.reassign(member, at) : scheduler.next(member, at);
+    answer(member, answers, outcome, assignment, effects);
+    return assignment != null;
+  }
+
+  /** Sends a worker the parameters and that round; null for none. */
+  final void answer(
+      KnownWorkers.Member member,
+      long answers,
+      Outcome outcome,
+      @Nullable Assignment round,
+      Effects effects) {
+    Assignment assignment = round;
     member.waiting = assignment == null;
     Header header = new Header(plan.run(), PeerId.SERVER, 0, ++sent, epoch, version, member.round);
     if (assignment != null) {
@@ -277,7 +289,6 @@ abstract class AbstractServer implements Server {
     effects.send(
         member.id,
         new GlobalModel(header, parametersFor(member, effects), answers, outcome, assignment));
-    return assignment != null;
   }
 
   private Lease parametersFor(KnownWorkers.Member member, Effects effects) {
@@ -336,6 +347,7 @@ abstract class AbstractServer implements Server {
   @Override
   public final void budget(long localSteps) {
     scheduler.budget(localSteps);
+    guard.forgetRates();
   }
 
   @Override
@@ -398,7 +410,7 @@ abstract class AbstractServer implements Server {
     scheduler.restore(saved.localSteps(), saved.shardProgress(), saved.workers());
     knownWorkers.restore(saved.workers());
     scheduler.restoreOpenSteps(saved.open());
-    guard.restore(saved.guard());
+    guard.restore(saved.guard(), scheduler::rateBefore);
     snapshots.restore(saved.vectors());
     epoch = saved.epoch();
     version = saved.version();

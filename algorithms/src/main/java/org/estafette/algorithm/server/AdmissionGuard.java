@@ -2,6 +2,11 @@ package org.estafette.algorithm.server;
 
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.LongToDoubleFunction;
+import org.estafette.algorithm.codec.EncodedVector;
+import org.estafette.algorithm.codec.Encoding;
+import org.estafette.algorithm.guard.PushSize;
+import org.estafette.algorithm.train.StepScale;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.Header;
@@ -31,7 +36,12 @@ final class AdmissionGuard {
   private final boolean bindsRounds;
   private final NormHistory history;
   private final @Nullable Outliers outliers;
-  private double norm = Double.NaN;
+
+  /** Whether steps that leave the parameters as they were are a sign of a broken worker. */
+  private final boolean expectsMovement;
+
+  /** Of the push whose values were checked last. */
+  private PushSize size = new PushSize(0, 0, 1, Double.NaN);
 
   /** Whether pushes may cover only some of the parameters. */
   boolean takesParts;
@@ -49,9 +59,17 @@ final class AdmissionGuard {
     this.parameters = parameters;
     this.plan = server.guard();
     this.bindsRounds = bindsRounds;
-    this.history = new NormHistory(plan);
+    boolean normalized = server.stepScale() == StepScale.NORMALIZED;
+    this.history =
+        new NormHistory(plan, normalized ? Math.sqrt(parameters.vector().length()) : Double.NaN);
+    // Otherwise a worker's own data may be fitted perfectly.
+    this.expectsMovement = comparesNorms() && (normalized || server.sharesSteps());
     this.outliers =
         plan.outliers() ? new Outliers(parameters.vector().length(), server.seed()) : null;
+  }
+
+  private boolean comparesNorms() {
+    return Double.isFinite(plan.normFactor());
   }
 
   /** Refuses messages of another run or of an outdated incarnation. */
@@ -141,13 +159,17 @@ final class AdmissionGuard {
               + member.busySteps
               + " that were assigned)");
     }
+    if (member.overtaken) {
+      return new Outcome.Refused(
+          Refusal.ROUND_OVER, "round " + h.round() + " was late, and another worker has done it");
+    }
     boolean assigned = member.busySteps > 0 || member.quarantinedRound;
     if (bindsRounds && (!assigned || h.round() != member.round)) {
       // Its steps went back to the queue, so another worker may have them by now, or its path is
       // not known.
       return new Outcome.Refused(Refusal.ROUND_OVER, "round " + h.round() + " is not assigned");
     }
-    Outcome.Refused badValues = checkValues(push);
+    Outcome.Refused badValues = checkValues(push, member);
     if (badValues == null && member.guardStatus.quarantined()) {
       return new Outcome.Refused(
           Refusal.QUARANTINED,
@@ -166,7 +188,7 @@ final class AdmissionGuard {
   }
 
   /** Checks the values in one pass: if the sum of squares is finite, so is every element. */
-  private Outcome.@Nullable Refused checkValues(PseudoGradient push) {
+  private Outcome.@Nullable Refused checkValues(PseudoGradient push, KnownWorkers.Member member) {
     FlatVector delta = push.delta().vector();
     double squared = delta.squaredNorm();
     // The squares may overflow float64 even if the elements are finite.
@@ -175,9 +197,23 @@ final class AdmissionGuard {
           Refusal.NOT_FINITE,
           "the pseudo-gradient of round " + push.header().round() + " contains NaN or infinity");
     }
-    norm = wholeNorm(push, squared);
-    String tooLarge = history.tooLarge(norm, push.report().steps(), parameters.vector());
+    int slot = member.id.slot();
+    size = new PushSize(slot, wholeNorm(push, squared), push.report().steps(), member.busyRate);
+    if (squared == 0 && shouldHaveMoved(push) && !history.zerosAreUsual(slot, knownWorkers.live())) {
+      return new Outcome.Refused(
+          Refusal.ONLY_ZEROS, "round " + push.header().round() + " has changed no parameter");
+    }
+    String tooLarge = history.tooLarge(size, parameters.vector());
     return tooLarge == null ? null : new Outcome.Refused(Refusal.NORM_TOO_LARGE, tooLarge);
+  }
+
+  private boolean shouldHaveMoved(PseudoGradient push) {
+    // Codecs that do more than round to a few bits may hold a whole push back for later ones.
+    Encoding encoding = EncodedVector.encoding(push.delta());
+    return expectsMovement
+        && size.rate() > 0
+        && push.report().counted() > 0
+        && (encoding == null || encoding.codec().endsWith("-bit"));
   }
 
   /** The norm that a push would have if it covered all parameters, so that any two compare. */
@@ -193,15 +229,13 @@ final class AdmissionGuard {
    * @return weight in (0, 1] from the plan's norm clipping
    */
   double recordAndWeigh(PseudoGradient push, KnownWorkers.Member member, Effects effects) {
-    int steps = push.report().steps();
-    double typical = history.typical(steps);
-    double factor = plan.clip().factor(norm, typical);
-    history.accepted(norm, steps);
+    double factor = plan.clip().factor(size.norm(), history.typical(size.steps()));
+    double ratio = history.ratio(size);
+    history.accepted(size);
     member.guardStatus.accepted();
     // Pushes of other parameters point elsewhere by design.
     if (outliers != null && push.report().coverage().isAll()) {
-      Outliers.Finding found =
-          outliers.accepted(member.id.slot(), push.delta().vector(), norm / typical);
+      Outliers.Finding found = outliers.accepted(member.id.slot(), push.delta().vector(), ratio);
       if (found != null) {
         effects.decided(new Decision.Outlier(member.id, found.marked(), found.reason()));
       }
@@ -211,6 +245,7 @@ final class AdmissionGuard {
 
   /** Removes a worker that left or was quarantined from the outlier statistics. */
   void left(KnownWorkers.Member member) {
+    history.gone(member.id.slot());
     if (outliers != null) {
       outliers.gone(member.id.slot());
     }
@@ -234,7 +269,12 @@ final class AdmissionGuard {
     return Release.DONE;
   }
 
-  /** Records a refused push, which may quarantine its sender. */
+  /** The size of pushes no longer follows the plan's learning rate. */
+  void forgetRates() {
+    history.forgetRates();
+  }
+
+  /** Records a refused push or a round that diverged, which may quarantine its sender. */
   void refused(Header h, Outcome.Refused why, Effects effects) {
     KnownWorkers.Member member = knownWorkers.find(h.sender());
     if (member == null) {
@@ -246,11 +286,16 @@ final class AdmissionGuard {
       if (status.quarantined() && status.good(plan)) {
         effects.decided(new Decision.Released(member.id, plan.probation(), ""));
       }
-    } else if (why.reason().badContent()) {
-      if (why.reason() == Refusal.NORM_TOO_LARGE && !status.quarantined()) {
-        history.refused();
+    } else if (why.reason().badContent() || why.reason().badTraining()) {
+      if (why.reason() == Refusal.NORM_TOO_LARGE) {
+        history.refused(size, !status.quarantined(), knownWorkers.live());
       }
-      if (status.bad(plan) && mayQuarantineOneMore()) {
+      boolean tooMany = status.bad(plan);
+      if (tooMany && why.reason() == Refusal.DIVERGED) {
+        // A worker that reports its own NaN now and then is working as it should.
+        tooMany = status.bad(plan.refusals()) == plan.refusals();
+      }
+      if (tooMany && mayQuarantineOneMore()) {
         status.quarantine();
         left(member);
         effects.decided(
@@ -260,8 +305,11 @@ final class AdmissionGuard {
     }
   }
 
-  /** Quarantine is only sound for a minority: one worker of three, but never one of two. */
+  /** Quarantine is only sound for a minority, or while another worker shows that training works. */
   private boolean mayQuarantineOneMore() {
+    if (comparesNorms() && knownWorkers.anyTrusted(KnownWorkers.Member::hasContributed)) {
+      return true;
+    }
     int live = 0;
     int quarantined = 1;
     for (KnownWorkers.Member m : knownWorkers.all()) {
@@ -277,9 +325,13 @@ final class AdmissionGuard {
     return GuardState.of(history, statuses, outliers);
   }
 
-  /** Restores a saved state; the workers must be restored first. */
-  void restore(GuardState state) {
-    history.restore(state);
+  /**
+   * Restores a saved state; the workers must be restored first.
+   *
+   * @param rate the learning rate that many local steps ago
+   */
+  void restore(GuardState state, LongToDoubleFunction rate) {
+    history.restore(state, rate);
     if (outliers != null) {
       outliers.restore(state.outliers());
     }
@@ -291,9 +343,12 @@ final class AdmissionGuard {
     }
   }
 
-  /** The outcome for a worker that reported NaN or infinity itself. */
-  static Outcome.Refused diverged(Header h) {
-    return new Outcome.Refused(
-        Refusal.DIVERGED, "round " + h.round() + " produced NaN or infinity");
+  /** Records that a worker has reported NaN or infinity itself, and returns its outcome. */
+  Outcome.Refused diverged(Header h, Effects effects) {
+    Outcome.Refused why =
+        new Outcome.Refused(Refusal.DIVERGED, "round " + h.round() + " produced NaN or infinity");
+    effects.decided(new Decision.Refused(h, why.reason(), why.detail()));
+    refused(h, why, effects);
+    return why;
   }
 }

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.Outcome;
 import org.estafette.algorithm.PeerId;
@@ -46,7 +47,20 @@ final class KnownWorkers {
     /** Where its round begins in the shard. */
     long busyStart;
 
+    /** The mean learning rate of its round; NaN if the size of its push need not follow that. */
+    double busyRate = Double.NaN;
+
     double assignedAt;
+
+    /** When its round was first assigned: {@code assignedAt} moves if it asks again. */
+    double busySince;
+
+    /** The worker whose round has the same steps of the budget; the first push counts. */
+    @Nullable Member rival;
+
+    /** Whether its round repeats that of its rival. */
+    boolean repeats;
+
     double pushedAt;
 
     /** Whether its rounds overlap its exchanges. */
@@ -62,6 +76,9 @@ final class KnownWorkers {
 
     /** Whether the current round was assigned in quarantine, so that its push will not count. */
     boolean quarantinedRound;
+
+    /** Whether its rival has pushed first, so that its push will not count either. */
+    boolean overtaken;
 
     final Standing guardStatus = new Standing();
 
@@ -88,6 +105,11 @@ final class KnownWorkers {
     /** Tells a worker that pulls which of its pushes are in the parameters. */
     Outcome.Welcome welcome() {
       return new Outcome.Welcome(appliedIncarnation, applied);
+    }
+
+    /** Whether a push of it has been applied. */
+    boolean hasContributed() {
+      return applied != 0;
     }
 
     /** Records that the push was applied. */
@@ -259,6 +281,11 @@ final class KnownWorkers {
     return partial > 0;
   }
 
+  /** Whether a live worker is not suspect, and meets the condition. */
+  boolean anyTrusted(Predicate<Member> condition) {
+    return all().stream().anyMatch(m -> m.live && !m.guardStatus.suspect() && condition.test(m));
+  }
+
   /** Number of live workers. */
   int live() {
     return live;
@@ -328,7 +355,7 @@ final class KnownWorkers {
               m.overhead,
               m.live,
               m.waiting,
-              m.busySteps,
+              m.repeats ? 0 : m.busySteps,
               m.busyShard,
               m.assignedAt,
               m.appliedIncarnation,
@@ -360,6 +387,7 @@ final class KnownWorkers {
       m.busyShard = r.busyShard();
       m.hasShard = r.round() > 0;
       m.assignedAt = r.assignedAt();
+      m.busySince = r.assignedAt();
       m.applied = r.applied();
       m.appliedIncarnation = r.appliedIncarnation();
       m.begins = r.begins();
@@ -368,8 +396,7 @@ final class KnownWorkers {
       } else if (r.applied() != 0) {
         covers(m, Coverage.ALL);
       }
-      // A live worker that neither waits nor has assigned steps is in a round assigned in
-      // quarantine.
+      // A live worker that neither waits nor has assigned steps is in a round that will not count.
       m.quarantinedRound = r.live() && !r.waiting() && r.busySteps() == 0;
     }
   }

@@ -24,15 +24,22 @@ import org.jspecify.annotations.Nullable;
 /**
  * The server of asynchronous Local-SGD (arXiv 2401.09135): each push is applied on arrival, and its
  * sender receives the new parameters and its next round without waiting for other workers, unless a
- * grace window is set.
+ * grace window is set. At the end of a run, idle workers repeat {@linkplain LateRounds late rounds}.
  */
 public final class ParameterServer extends AbstractServer {
   private static final String GRACE = "grace";
+  private static final String LATE = "late";
 
   private final List<Reply> held = new ArrayList<>();
   private FlatVector[] pushes = new FlatVector[1];
   private double[] weights = new double[1];
   private double windowEnds = Double.NaN;
+
+  /** Whether the timer for late rounds is set. */
+  private boolean watchesLateRounds;
+
+  /** Whether a worker was overtaken, and so has lost any round that it had for overlap. */
+  private boolean stepsCameBack;
 
   /** A push with the factors of its parts; null until one covers only some parameters. */
   private @Nullable FlatVector weighed;
@@ -78,11 +85,50 @@ public final class ParameterServer extends AbstractServer {
   void onTimer(String timer, double at, Effects effects) {
     if (timer.equals(GRACE)) {
       closeWindow(at, effects);
+    } else if (timer.equals(LATE)) {
+      watchesLateRounds = false;
+      repeatLateRounds(at, effects);
+    }
+  }
+
+  /** Answers a worker, and looks out for late rounds if there is no work for it. */
+  private void reply(
+      KnownWorkers.Member member, long answers, Outcome outcome, double at, Effects effects) {
+    if (!answer(member, answers, outcome, at, effects)) {
+      watchLateRounds(LateRounds.PATIENCE, effects);
+    }
+  }
+
+  private void watchLateRounds(double seconds, Effects effects) {
+    if (!watchesLateRounds && !scheduler.exhausted() && scheduler.nearsItsEnd()) {
+      watchesLateRounds = true;
+      effects.setTimer(LATE, seconds);
+    }
+  }
+
+  private void repeatLateRounds(double at, Effects effects) {
+    if (!scheduler.nearsItsEnd()) {
+      return;
+    }
+    double next =
+        new LateRounds(knownWorkers, plan.sharesSteps())
+            .pair(
+                at,
+                (idle, late) ->
+                    answer(
+                        idle,
+                        idle.lastSequence,
+                        idle.lastOutcome(),
+                        scheduler.repeat(idle, late, at),
+                        effects));
+    if (Double.isFinite(next)) {
+      watchLateRounds(Math.max(LateRounds.PATIENCE, next - at), effects);
     }
   }
 
   @Override
   void abandonRounds(Effects effects) {
+    watchesLateRounds = false;
     held.clear();
     windowEnds = Double.NaN;
     finish(effects); // The last push may have been applied in a grace window that never closed.
@@ -92,6 +138,10 @@ public final class ParameterServer extends AbstractServer {
   void onPushes(List<PseudoGradient> members, double at, Effects effects) {
     admit(members, at, effects);
     endGroup(at, effects);
+    if (stepsCameBack) {
+      stepsCameBack = false;
+      wake(at, effects);
+    }
   }
 
   @Override
@@ -99,13 +149,18 @@ public final class ParameterServer extends AbstractServer {
     Header h = pull.header();
     Outcome outcome = member.welcome();
     if (pull.diverged() && h.sequence() > member.lastSequence) {
-      Outcome.Refused why = AdmissionGuard.diverged(h);
-      effects.decided(new Decision.Refused(h, why.reason(), why.detail()));
-      outcome = why;
-      scheduler.reclaim(member);
+      outcome = guard.diverged(h, effects);
+      passOn(member, at, effects);
     }
     member.lastSequence = Math.max(member.lastSequence, h.sequence());
-    answer(member, h.sequence(), outcome, at, effects);
+    reply(member, h.sequence(), outcome, at, effects);
+  }
+
+  /** Ends the member's round, and offers its steps to the workers that wait. */
+  private void passOn(KnownWorkers.Member member, double at, Effects effects) {
+    scheduler.reclaim(member);
+    member.waiting = false; // It gets its own answer next.
+    wake(at, effects);
   }
 
   @Override
@@ -116,6 +171,7 @@ public final class ParameterServer extends AbstractServer {
   @Override
   void onMembersChanged(double at, Effects effects) {
     wake(at, effects);
+    watchLateRounds(LateRounds.PATIENCE, effects);
     endGroup(at, effects);
   }
 
@@ -152,6 +208,8 @@ public final class ParameterServer extends AbstractServer {
         weight = StepWeight.of(steps * delay, knownWorkers.shareOfFastest());
       }
       member.lastSequence = push.header().sequence();
+      stepsCameBack |= member.rival != null;
+      scheduler.overtakeRival(member);
       pushes[admitted.size()] = push.delta().vector();
       weights[admitted.size()] = weight * factor * guard.recordAndWeigh(push, member, effects);
       admitted.add(push);
@@ -307,10 +365,10 @@ public final class ParameterServer extends AbstractServer {
     }
     if (h.epoch() == epoch && h.sequence() > member.lastSequence && h.round() == member.round) {
       // Only a new push for the current round ends that round, not a late or repeated one.
-      scheduler.reclaim(member);
+      passOn(member, at, effects);
     }
     member.lastSequence = Math.max(member.lastSequence, h.sequence());
-    answer(member, h.sequence(), member.outcomeOfRefusal(h, why, epoch), at, effects);
+    reply(member, h.sequence(), member.outcomeOfRefusal(h, why, epoch), at, effects);
   }
 
   /** After pushes were applied: opens, keeps or closes the window, or answers at once. */
@@ -382,10 +440,14 @@ public final class ParameterServer extends AbstractServer {
     longestRound = 0;
     List<Reply> due = List.copyOf(held);
     held.clear();
-    for (Reply reply : due) {
-      answer(reply.member(), reply.answers(), reply.outcome(), at, effects);
+    for (Reply r : due) {
+      reply(r.member(), r.answers(), r.outcome(), at, effects);
     }
     finish(effects);
+    if (finished && watchesLateRounds) {
+      watchesLateRounds = false;
+      effects.cancelTimer(LATE);
+    }
   }
 
   /** Assigns steps that returned to the budget to waiting workers. */
@@ -394,7 +456,7 @@ public final class ParameterServer extends AbstractServer {
       return;
     }
     for (KnownWorkers.Member m : knownWorkers.all()) {
-      if (m.live() && m.waiting && scheduler.available()) {
+      if (m.live() && m.waiting && scheduler.unassignedFor(m) > 0) {
         answer(m, m.lastSequence, m.lastOutcome(), at, effects);
       }
     }
@@ -425,6 +487,8 @@ public final class ParameterServer extends AbstractServer {
   public void restore(ServerState state) {
     super.restore(state);
     windowEnds = state.windowEnds();
+    // A simulation restores its timers; any other run begins a new epoch.
+    watchesLateRounds = !finished && knownWorkers.all().stream().anyMatch(m -> m.waiting);
     held.clear();
     for (ServerState.HeldAnswer h : state.held()) {
       KnownWorkers.Member member = knownWorkers.find(PeerId.worker(h.slot()));

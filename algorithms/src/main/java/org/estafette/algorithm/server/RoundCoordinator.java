@@ -180,8 +180,7 @@ public final class RoundCoordinator extends AbstractServer {
     member.lastSequence = Math.max(member.lastSequence, h.sequence());
     if (pull.diverged() && h.round() == member.round && expected.remove(member.id)) {
       // The round continues without this worker; it learns the outcome with the next one.
-      Outcome.Refused why = AdmissionGuard.diverged(h);
-      effects.decided(new Decision.Refused(h, why.reason(), why.detail()));
+      Outcome.Refused why = guard.diverged(h, effects);
       scheduler.reclaim(member);
       outcomes.put(member.id, why);
       member.waiting = true;

@@ -7,12 +7,16 @@ import java.util.function.IntUnaryOperator;
 import org.estafette.algorithm.Assignment;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.pace.LocalSteps;
+import org.estafette.algorithm.train.StepScale;
 import org.estafette.algorithm.train.TrainOrder;
 import org.jspecify.annotations.Nullable;
 
 /** Assigns rounds: number of steps, shard, and position in the learning-rate schedule. */
 final class RoundScheduler {
   private static final long GOLDEN = 0x9E3779B97F4A7C15L;
+
+  /** Steps of a round from which its mean learning rate is estimated. */
+  private static final int RATE_SAMPLES = 8;
 
   private final ServerPlan plan;
   private final KnownWorkers knownWorkers;
@@ -24,6 +28,11 @@ final class RoundScheduler {
   private long done;
   private long outstanding;
   private long budget;
+
+  /** Whether the size of the workers' steps follows the plan's learning rate. */
+  private boolean knowsRate;
+
+  private boolean ended;
 
   /** Maps a round's steps to those of its current stage. */
   IntUnaryOperator stageSteps = steps -> steps;
@@ -44,6 +53,7 @@ final class RoundScheduler {
     this.knownWorkers = knownWorkers;
     this.plan = plan;
     this.budget = plan.budget();
+    this.knowsRate = plan.stepScale() != StepScale.UNKNOWN;
     this.queue = plan.sharesSteps() ? new StepQueue() : null;
     this.shardProgress = new long[plan.shardSizes().length];
   }
@@ -55,6 +65,10 @@ final class RoundScheduler {
           "budget=" + localSteps + " local steps (expected more than the " + done + " done)");
     }
     budget = localSteps;
+    ended = false;
+    // Workers that join from now on have a schedule of another length.
+    knowsRate = false;
+    knownWorkers.all().forEach(m -> m.busyRate = Double.NaN);
   }
 
   /** Local steps of the budget that are neither done nor assigned. */
@@ -65,9 +79,31 @@ final class RoundScheduler {
   /** Stops assigning rounds. */
   void end() {
     budget = done + outstanding;
+    ended = true;
   }
 
-  /** The member's next round; null if the whole budget is assigned. */
+  /** Whether the budget is all assigned, and was not cut short. */
+  boolean nearsItsEnd() {
+    return !ended && !available();
+  }
+
+  /**
+   * Whether the member must leave some steps to others. If its push was unusable, it would probably
+   * spoil the same steps again, or hold up the end of the run.
+   */
+  private boolean standsBack(KnownWorkers.Member member) {
+    return member.guardStatus.suspect() && !splitsEvenly && knownWorkers.anyTrusted(m -> true);
+  }
+
+  /** The unassigned steps that the member may get. */
+  long unassignedFor(KnownWorkers.Member member) {
+    if (!standsBack(member)) {
+      return unassigned();
+    }
+    return unassigned() - (queue == null ? plan.localSteps().fastest() : queue.waiting());
+  }
+
+  /** The member's next round; null if there are no steps for it. */
   @Nullable Assignment next(KnownWorkers.Member member, double at) {
     TrainOrder overlapped = member.overlapped;
     if (overlapped != null) {
@@ -75,7 +111,7 @@ final class RoundScheduler {
       member.overlapped = null;
       return assign(member, at, ++member.round, overlapped, "prefetched with the previous round");
     }
-    long left = unassigned();
+    long left = unassignedFor(member);
     if (left <= 0) {
       return null;
     }
@@ -88,6 +124,34 @@ final class RoundScheduler {
     int steps = (int) Math.min(wanted, Math.min(share, shareOfTheRest(member)));
     TrainOrder order = reserve(first, steps);
     return assign(member, at, round, order, reason(member, steps < wanted));
+  }
+
+  /**
+   * Gives an idle member the steps that another one is late with, or as many of its own shard. They
+   * are in the budget twice until one of the two has pushed or lost its round.
+   */
+  Assignment repeat(KnownWorkers.Member member, KnownWorkers.Member late, double at) {
+    long round = ++member.round;
+    int shard = firstStep(member, round, 0).shard();
+    long start = queue == null ? shardProgress[shard] : late.busyStart;
+    TrainOrder order = order(member, late.busySteps, shard, start, 0);
+    shardProgress[shard] += order.steps();
+    outstanding += order.steps();
+    member.rival = late;
+    late.rival = member;
+    member.repeats = true;
+    Assignment assignment = assign(member, at, round, order, "a round that another is late with");
+    member.order = order;
+    return assignment;
+  }
+
+  /** Takes the round from the member's rival, if it has one, because the member has pushed first. */
+  void overtakeRival(KnownWorkers.Member member) {
+    KnownWorkers.Member rival = member.rival;
+    if (rival != null) {
+      reclaim(rival);
+      rival.overtaken = true;
+    }
   }
 
   /**
@@ -133,6 +197,9 @@ final class RoundScheduler {
     member.busyShard = order.shard();
     member.hasShard = true;
     member.busyStart = order.shardStep();
+    member.busyRate = meanRate(order);
+    member.busySince = at;
+    member.overtaken = false;
     member.assignedAt = at;
     member.waiting = false;
     member.overlaps = shouldOverlap(member, member.busySteps);
@@ -142,6 +209,25 @@ final class RoundScheduler {
     member.order = order;
     member.overlapped = reserveOverlapped(member);
     return new Assignment(round, order, reason, member.overlapped);
+  }
+
+  private double meanRate(TrainOrder order) {
+    if (!knowsRate) {
+      return Double.NaN;
+    }
+    int samples = Math.min(order.steps(), RATE_SAMPLES);
+    double sum = 0;
+    for (int i = 0; i < samples; i++) {
+      double step = (i + 0.5) * order.steps() / samples - 0.5;
+      sum += plan.rate().at(order.scheduleStep() + step * order.scheduleStride());
+    }
+    return sum / samples;
+  }
+
+  /** About the learning rate that many steps ago; NaN if the size of steps need not follow it. */
+  double rateBefore(long steps) {
+    int schedules = plan.schedule() == ServerPlan.ScheduleScope.SHARD ? shardProgress.length : 1;
+    return knowsRate ? plan.rate().at((double) Math.max(0, done - steps) / schedules) : Double.NaN;
   }
 
   /**
@@ -164,7 +250,7 @@ final class RoundScheduler {
   private @Nullable TrainOrder reserveOverlapped(KnownWorkers.Member member) {
     TrainOrder first = firstStep(member, member.round + 1, member.busySteps);
     int steps = scheduledSteps(member, first);
-    long left = unassigned();
+    long left = unassignedFor(member);
     if (paths != null && first.shard() != member.busyShard) {
       return null; // Another path cannot start from this one's result.
     }
@@ -194,27 +280,29 @@ final class RoundScheduler {
               + (shardProgress.length - 1)
               + ")");
     }
-    return order(member, 1, shard, queue == null ? shardProgress[shard] : queue.next(), before);
+    long start =
+        queue == null ? shardProgress[shard] : standsBack(member) ? queue.nextFresh() : queue.next();
+    return order(member, 1, shard, start, before);
   }
 
   /** Takes a round's steps from the budget and the shard. */
   private TrainOrder reserve(TrainOrder first, int wanted) {
-    int steps = queue == null ? wanted : queue.take(wanted);
+    int steps = queue == null ? wanted : queue.take(first.shardStep(), wanted);
     shardProgress[first.shard()] += steps;
     outstanding += steps;
     return new TrainOrder(
         steps, first.shard(), first.shardStep(), first.scheduleStep(), first.scheduleStride());
   }
 
-  private void giveBack(TrainOrder order) {
+  private void giveBack(TrainOrder order, boolean refused) {
     shardProgress[order.shard()] -= order.steps();
     outstanding -= order.steps();
-    requeue(order.shardStep(), order.steps());
+    requeue(order.shardStep(), order.steps(), refused);
   }
 
-  private void requeue(long start, int steps) {
+  private void requeue(long start, int steps, boolean refused) {
     if (queue != null) {
-      queue.giveBack(start, steps);
+      queue.giveBack(start, steps, refused);
     }
   }
 
@@ -255,14 +343,16 @@ final class RoundScheduler {
   void recordPush(KnownWorkers.Member member, int steps) {
     outstanding -= member.busySteps;
     shardProgress[member.busyShard] += steps - member.busySteps;
-    requeue(member.busyStart + steps, member.busySteps - steps);
+    requeue(member.busyStart + steps, member.busySteps - steps, false);
     member.busySteps = 0;
+    member.order = null;
     done += steps;
   }
 
   /**
    * Returns the steps of the member's lost or refused round to the budget, and those of a round
-   * assigned for overlap, whose number is not used again.
+   * assigned for overlap, whose number is not used again. Steps that it has a rival for stay with
+   * that one.
    *
    * @return steps of the current round
    */
@@ -270,12 +360,21 @@ final class RoundScheduler {
     int steps = member.busySteps;
     outstanding -= steps;
     shardProgress[member.busyShard] -= steps;
-    requeue(member.busyStart, steps);
+    boolean refused = member.guardStatus.suspect() && !member.quarantinedRound;
+    KnownWorkers.Member rival = member.rival;
+    if (rival == null) {
+      requeue(member.busyStart, steps, refused);
+    } else {
+      member.rival = null;
+      member.repeats = false;
+      rival.rival = null;
+      rival.repeats = false;
+    }
     member.busySteps = 0;
     member.order = null;
     TrainOrder overlapped = member.overlapped;
     if (overlapped != null) {
-      giveBack(overlapped);
+      giveBack(overlapped, refused);
       member.overlapped = null;
       member.round++;
       return steps > 0 ? steps : overlapped.steps();
@@ -303,8 +402,8 @@ final class RoundScheduler {
   }
 
   /**
-   * Steps taken or assigned on each shard, without overlapped rounds: a restored server assigns
-   * those again.
+   * Steps taken or assigned on each shard, without overlapped and repeated rounds: a restored
+   * server assigns those again.
    */
   long[] shardProgress() {
     long[] progress = shardProgress.clone();
@@ -312,6 +411,7 @@ final class RoundScheduler {
       if (m.overlapped != null) {
         progress[m.overlapped.shard()] -= m.overlapped.steps();
       }
+      progress[m.busyShard] -= m.repeats ? m.busySteps : 0;
     }
     return progress;
   }
@@ -337,7 +437,7 @@ final class RoundScheduler {
     }
     List<OpenSteps> open = new ArrayList<>(queue.returned());
     for (KnownWorkers.Member m : knownWorkers.all()) {
-      if (m.busySteps > 0) {
+      if (m.busySteps > 0 && !m.repeats) {
         open.add(new OpenSteps(m.busyStart, m.busySteps, m.id.slot()));
       }
       if (m.overlapped != null) {
@@ -359,7 +459,7 @@ final class RoundScheduler {
       if (holder != null && holder.busySteps > 0) {
         holder.busyStart = steps.start();
       } else {
-        queue.giveBack(steps.start(), steps.steps());
+        queue.giveBack(steps.start(), steps.steps(), false);
       }
     }
   }

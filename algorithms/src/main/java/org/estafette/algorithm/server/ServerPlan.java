@@ -6,6 +6,7 @@ import org.estafette.algorithm.pace.GraceWindow;
 import org.estafette.algorithm.pace.LocalSteps;
 import org.estafette.algorithm.pace.ShardChoice;
 import org.estafette.algorithm.train.LearningRate;
+import org.estafette.algorithm.train.StepScale;
 
 /**
  * Settings of a server.
@@ -26,7 +27,8 @@ import org.estafette.algorithm.train.LearningRate;
  * @param overlapAbove exchanges that take more than this share of a round are overlapped: each
  *     round is then assigned together with the one before it, so that the worker can start it
  *     before its push is answered; 0 for always, infinite for never
- * @param rate the workers' learning rate, for schedules of local steps that follow it
+ * @param rate the workers' learning rate, for schedules of local steps and the guard
+ * @param stepScale how the size of the workers' steps depends on that rate
  */
 public record ServerPlan(
     long run,
@@ -42,7 +44,8 @@ public record ServerPlan(
     long seed,
     GuardPlan guard,
     double overlapAbove,
-    LearningRate rate) {
+    LearningRate rate,
+    StepScale stepScale) {
 
   /**
    * The weight at which all pushes of a round together move the model as far as the fastest worker
@@ -60,6 +63,12 @@ public record ServerPlan(
     SHARD,
     /** Local steps of the whole run: the rate decays equally for slow and fast workers. */
     RUN
+  }
+
+  /** For steps whose size need not follow the learning rate. */
+  public ServerPlan(
+      long run, double weight, StalenessPolicy staleness, double compensation, LocalSteps localSteps, GraceWindow grace, ShardChoice shards, long[] shardSizes, long budget, ScheduleScope schedule, long seed, GuardPlan guard, double overlapAbove, LearningRate rate) {
+    this(run, weight, staleness, compensation, localSteps, grace, shards, shardSizes, budget, schedule, seed, guard, overlapAbove, rate, StepScale.UNKNOWN);
   }
 
   /** With the standard guard, and without overlap. */
@@ -146,7 +155,7 @@ public record ServerPlan(
 
   /** This plan with another guard. */
   public ServerPlan with(GuardPlan other) {
-    return with(other, overlapAbove, rate);
+    return with(other, overlapAbove, rate, stepScale);
   }
 
   /** This plan with another choice of shards. */
@@ -165,12 +174,18 @@ public record ServerPlan(
         seed,
         guard,
         overlapAbove,
-        rate);
+        rate,
+        stepScale);
   }
 
   /** This plan for workers with that learning rate. */
   public ServerPlan with(LearningRate other) {
-    return with(guard, overlapAbove, other);
+    return with(other, stepScale);
+  }
+
+  /** This plan for workers with that learning rate, whose steps depend on it like that. */
+  public ServerPlan with(LearningRate other, StepScale scale) {
+    return with(guard, overlapAbove, other, scale);
   }
 
   /** This plan with all rounds overlapped, or none. */
@@ -180,7 +195,7 @@ public record ServerPlan(
 
   /** This plan with rounds overlapped if exchanges take more than this share of a round. */
   public ServerPlan withOverlap(double share) {
-    return with(guard, share, rate);
+    return with(guard, share, rate, stepScale);
   }
 
   /** Whether rounds may be overlapped. */
@@ -228,7 +243,7 @@ public record ServerPlan(
     return withOverlap(share);
   }
 
-  private ServerPlan with(GuardPlan other, double given, LearningRate followed) {
+  private ServerPlan with(GuardPlan other, double given, LearningRate followed, StepScale scale) {
     return new ServerPlan(
         run,
         weight,
@@ -243,7 +258,8 @@ public record ServerPlan(
         seed,
         other,
         given,
-        followed);
+        followed,
+        scale);
   }
 
   /** Checks the numbers. */

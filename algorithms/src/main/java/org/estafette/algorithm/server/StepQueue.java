@@ -20,20 +20,38 @@ final class StepQueue {
     return returned.isEmpty() ? fresh : returned.firstKey();
   }
 
-  /** Takes up to {@code wanted} consecutive steps from {@link #next} on, and says how many. */
-  int take(int wanted) {
-    Map.Entry<Long, Integer> first = returned.pollFirstEntry();
-    if (first == null) {
+  /** The same for a worker that leaves the steps that came back to others. */
+  long nextFresh() {
+    return fresh;
+  }
+
+  /** The number of steps that came back. */
+  long waiting() {
+    return returned.values().stream().mapToLong(steps -> steps).sum();
+  }
+
+  /**
+   * Takes up to {@code wanted} consecutive steps, and says how many.
+   *
+   * @param start {@link #next} or {@link #nextFresh}
+   */
+  int take(long start, int wanted) {
+    Integer there = returned.remove(start);
+    if (there == null) {
       fresh += wanted;
       return wanted;
     }
-    int taken = Math.min(wanted, first.getValue());
-    giveBack(first.getKey() + taken, first.getValue() - taken);
+    int taken = Math.min(wanted, there);
+    giveBack(start + taken, there - taken, false);
     return taken;
   }
 
-  /** Takes steps back, and joins them with their neighbours, so that rounds stay long. */
-  void giveBack(long start, int steps) {
+  /**
+   * Takes steps back, and joins them with their neighbours, so that rounds stay long.
+   *
+   * @param refused whether they must stay apart from the steps that were never handed out
+   */
+  void giveBack(long start, int steps, boolean refused) {
     if (steps == 0) {
       return;
     }
@@ -46,7 +64,7 @@ final class StepQueue {
     }
     Integer after = returned.remove(to);
     to += after == null ? 0 : after;
-    if (to == fresh) {
+    if (to == fresh && !refused) {
       fresh = from;
     } else {
       returned.put(from, Math.toIntExact(to - from));

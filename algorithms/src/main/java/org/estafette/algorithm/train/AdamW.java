@@ -49,6 +49,11 @@ public record AdamW(
   }
 
   @Override
+  public StepScale stepScale() {
+    return StepScale.NORMALIZED;
+  }
+
+  @Override
   public Step on(
       Device device, Layout layout, DeviceVector x, DeviceVector g, DeviceVector[] moments) {
     return on(device, runs(layout), x, g, moments);

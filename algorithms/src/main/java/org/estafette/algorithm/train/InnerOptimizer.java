@@ -28,6 +28,11 @@ public interface InnerOptimizer {
   Step on(
       Device device, Layout layout, DeviceVector x, DeviceVector gradient, DeviceVector[] moments);
 
+  /** How the size of its steps depends on the learning rate. */
+  default StepScale stepScale() {
+    return StepScale.UNKNOWN;
+  }
+
   /** Steps between updates of a parameter; 1 if all are updated at every step. */
   default int period() {
     return 1;

@@ -35,6 +35,11 @@ public record Lamb(double beta1, double beta2, double epsilon, double weightDeca
   }
 
   @Override
+  public StepScale stepScale() {
+    return StepScale.PROPORTIONAL;
+  }
+
+  @Override
   public int scratch() {
     return 1;
   }

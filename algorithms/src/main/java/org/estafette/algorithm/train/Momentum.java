@@ -60,6 +60,11 @@ public record Momentum(
   }
 
   @Override
+  public StepScale stepScale() {
+    return StepScale.PROPORTIONAL;
+  }
+
+  @Override
   public Step on(
       Device device, Layout layout, DeviceVector x, DeviceVector g, DeviceVector[] moments) {
     return (rate, step, scale) ->

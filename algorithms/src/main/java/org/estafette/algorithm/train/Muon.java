@@ -75,6 +75,11 @@ public record Muon(
     return others.moments();
   }
 
+  @Override
+  public StepScale stepScale() {
+    return StepScale.NORMALIZED;
+  }
+
   private static List<HiddenMatrix> matrices(Layout layout) {
     return layout.hidden().stream().flatMap(h -> HiddenMatrix.of(h).stream()).toList();
   }

@@ -44,6 +44,11 @@ public record NAdam(AdamW adam, double momentumDecay) implements InnerOptimizer 
   }
 
   @Override
+  public StepScale stepScale() {
+    return StepScale.NORMALIZED;
+  }
+
+  @Override
   public Step on(
       Device device, Layout layout, DeviceVector x, DeviceVector g, DeviceVector[] moments) {
     List<AdamW.Run> runs = adam.runs(layout);

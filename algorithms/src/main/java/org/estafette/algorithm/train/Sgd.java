@@ -27,6 +27,11 @@ public record Sgd(double weightDecay) implements InnerOptimizer {
   }
 
   @Override
+  public StepScale stepScale() {
+    return StepScale.PROPORTIONAL;
+  }
+
+  @Override
   public Step on(
       Device device, Layout layout, DeviceVector x, DeviceVector g, DeviceVector[] moments) {
     return (rate, step, scale) -> device.sgdStep(x, g, rate, weightDecay, scale);

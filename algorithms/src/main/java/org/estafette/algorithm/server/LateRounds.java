@@ -1,0 +1,65 @@
+package org.estafette.algorithm.server;
+
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.Queue;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
+
+/**
+ * Finds the rounds that hold up the end of a run, and idle workers to repeat them, like the backup
+ * tasks of MapReduce. A round is late once it has taken twice as long as it should, and some
+ * seconds more.
+ */
+final class LateRounds {
+  /** Seconds that any round is allowed on top, so that a hiccup wastes no work. */
+  static final double PATIENCE = 5;
+
+  private final KnownWorkers knownWorkers;
+  private final boolean sharesSteps;
+
+  /**
+   * @param sharesSteps whether any worker can take the very same steps. Otherwise the late worker
+   *     has data of its own, and so gets the time that its speed needs
+   */
+  LateRounds(KnownWorkers knownWorkers, boolean sharesSteps) {
+    this.knownWorkers = knownWorkers;
+    this.sharesSteps = sharesSteps;
+  }
+
+  /**
+   * Pairs idle workers, the fastest first, with those that are late.
+   *
+   * @return when the next round will be late; infinite if there is none, or nobody to repeat it
+   */
+  double pair(double now, BiConsumer<KnownWorkers.Member, KnownWorkers.Member> idleAndLate) {
+    Queue<KnownWorkers.Member> idle =
+        knownWorkers.all().stream()
+            .filter(m -> m.live() && m.waiting && !m.guardStatus.suspect())
+            .sorted(Comparator.comparingDouble(m -> m.secondsPerStep() + m.overhead))
+            .collect(Collectors.toCollection(ArrayDeque::new));
+    double next = Double.POSITIVE_INFINITY;
+    for (KnownWorkers.Member holder : knownWorkers.all()) {
+      if (idle.isEmpty()) {
+        break;
+      }
+      if (holder.busySteps > 0 && holder.rival == null) {
+        double lateAt = holder.busySince + 2 * expectedSeconds(holder, idle.element()) + PATIENCE;
+        if (lateAt <= now) {
+          idleAndLate.accept(idle.remove(), holder);
+        } else {
+          next = Math.min(next, lateAt);
+        }
+      }
+    }
+    return idle.isEmpty() ? Double.POSITIVE_INFINITY : next;
+  }
+
+  /** The time of the holder's round over the idle worker's link. */
+  private double expectedSeconds(KnownWorkers.Member holder, KnownWorkers.Member idle) {
+    double own = sharesSteps ? idle.secondsPerStep() : holder.secondsPerStep();
+    double other = sharesSteps ? holder.secondsPerStep() : idle.secondsPerStep();
+    double perStep = Double.isNaN(own) ? other : own;
+    return (Double.isNaN(perStep) ? 0 : holder.busySteps * perStep) + Math.max(0, idle.overhead);
+  }
+}
