@@ -172,6 +172,11 @@ public final class NormHistory {
     return push.norm() <= fullSteps * push.rate() * unitNorm;
   }
 
+  /** Whether a push that is not too large is also far from it, as those of a healthy worker are. */
+  public boolean isUsual(PushSize push) {
+    return isOrdinary(push) || !(push.norm() > Outliers.LONG * limit(push) / plan.normFactor());
+  }
+
   /** The limit before it is raised; NaN if there is nothing to go by. */
   private double limit(PushSize push) {
     return plan.normFactor()

@@ -38,7 +38,7 @@ public final class Outliers {
   private static final double STANDARD_ERRORS = 2;
 
   /** Multiples of the typical norm at which a push starts and stops counting as oversized. */
-  private static final double LONG = 5;
+  static final double LONG = 5;
 
   private static final double NOT_LONG = 2.5;
 

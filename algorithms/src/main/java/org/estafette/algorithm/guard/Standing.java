@@ -38,7 +38,7 @@ public final class Standing {
     return Long.bitCount(newest & (-1L >>> (Long.SIZE - within)));
   }
 
-  /** Quarantines the worker. */
+  /** Quarantines the worker, or begins its probation anew. */
   public void quarantine() {
     quarantined = true;
     good = 0;

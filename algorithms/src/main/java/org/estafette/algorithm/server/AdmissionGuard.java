@@ -171,6 +171,9 @@ final class AdmissionGuard {
     }
     Outcome.Refused badValues = checkValues(push, member);
     if (badValues == null && member.guardStatus.quarantined()) {
+      if (!history.isUsual(size)) {
+        return new Outcome.Refused(Refusal.QUARANTINED, "its pushes are still unusually large");
+      }
       return new Outcome.Refused(
           Refusal.QUARANTINED,
           "good pushes="
@@ -283,7 +286,9 @@ final class AdmissionGuard {
     Standing status = member.guardStatus;
     if (why.reason() == Refusal.QUARANTINED) {
       // A worker released by an operator may still push a round assigned in quarantine.
-      if (status.quarantined() && status.good(plan)) {
+      if (status.quarantined() && !history.isUsual(size)) {
+        status.quarantine();
+      } else if (status.quarantined() && status.good(plan)) {
         effects.decided(new Decision.Released(member.id, plan.probation(), ""));
       }
     } else if (why.reason().badContent() || why.reason().badTraining()) {

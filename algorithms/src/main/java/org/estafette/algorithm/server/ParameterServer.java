@@ -156,11 +156,13 @@ public final class ParameterServer extends AbstractServer {
     reply(member, h.sequence(), outcome, at, effects);
   }
 
-  /** Ends the member's round, and offers its steps to the workers that wait. */
+  /** Ends the member's round. If it has spoiled the steps, the workers that wait get them first. */
   private void passOn(KnownWorkers.Member member, double at, Effects effects) {
     scheduler.reclaim(member);
-    member.waiting = false; // It gets its own answer next.
-    wake(at, effects);
+    if (member.guardStatus.suspect()) {
+      member.waiting = false; // It gets its own answer next.
+      wake(at, effects);
+    }
   }
 
   @Override

@@ -14,6 +14,7 @@ import org.estafette.actor.cli.ExitStatus;
 import org.estafette.actor.cli.InterruptHandler;
 import org.estafette.actor.cli.RunFailedException;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.lab.chaos.BadWorkerRun;
 import org.estafette.lab.chaos.ChaosRun;
 import org.estafette.lab.chaos.PeerChaosRun;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +32,7 @@ import picocli.CommandLine.Option;
       "Simulates many small runs under random faults (killed workers and servers, cut links, lost,"
           + " duplicated, delayed, corrupt and poisoned messages) and checks Estafette's invariants"
           + " in each: runs with a server, and runs without one for all relay and gossip methods."
+          + " In runs of a third kind one worker computes garbage, and must not spoil the model unnoticed."
           + " The same kind and seed always give the same run.",
       "With --minutes faults are injected into one real run instead: processes are killed and"
           + " stopped, messages lost, and its result is compared with that of the same run without"
@@ -51,6 +53,7 @@ public final class SoakCommand implements Callable<Integer>, CommandProvider {
   enum Kind {
     server,
     peers,
+    workers,
     all
   }
 
@@ -58,7 +61,7 @@ public final class SoakCommand implements Callable<Integer>, CommandProvider {
       names = "--kind",
       paramLabel = "KIND",
       description = {
-        "Runs with a server, without one (peers), or both for each seed: ${COMPLETION-CANDIDATES}."
+        "Runs with a server, without one (peers), with a bad worker (workers), or all three for each seed: ${COMPLETION-CANDIDATES}."
             + " Default: ${DEFAULT-VALUE}."
       })
   Kind kind = Kind.all;
@@ -98,6 +101,7 @@ public final class SoakCommand implements Callable<Integer>, CommandProvider {
 
   private final SoakStatistics server = new SoakStatistics("server", "pushes applied");
   private final SoakStatistics peers = new SoakStatistics("peers", "rounds averaged");
+  private final BadWorkerTable badWorkers = new BadWorkerTable();
   private int done;
 
   @Override
@@ -118,11 +122,14 @@ public final class SoakCommand implements Callable<Integer>, CommandProvider {
     InterruptHandler.onFirst(() -> interrupted.set(true));
     long next = System.nanoTime() + LINE_NANOS;
     for (; done < runs && !interrupted.get(); done++) {
-      if (kind != Kind.peers) {
+      if (runs(Kind.server)) {
         server.add(ChaosRun.of(seed + done), to);
       }
-      if (kind != Kind.server) {
+      if (runs(Kind.peers)) {
         peers.add(PeerChaosRun.of(seed + done), to);
+      }
+      if (runs(Kind.workers)) {
+        badWorkers.add(BadWorkerRun.of(seed + done), to);
       }
       if (System.nanoTime() - next > 0) {
         next = System.nanoTime() + LINE_NANOS;
@@ -146,19 +153,27 @@ public final class SoakCommand implements Callable<Integer>, CommandProvider {
     return (interrupted.get() ? ExitStatus.INTERRUPTED : ExitStatus.OK).code();
   }
 
+  private boolean runs(Kind one) {
+    return kind == one || kind == Kind.all;
+  }
+
   private int bad() {
-    return server.bad() + peers.bad();
+    return server.bad() + peers.bad() + badWorkers.bad();
   }
 
   private void print(PrintStream to) {
     to.printf(Locale.ROOT, "  seeds      %d … %d%n", seed, seed + done - 1);
-    if (kind != Kind.peers) {
+    if (runs(Kind.server)) {
       to.printf(Locale.ROOT, "with a server: %,d runs%n", done);
       server.print("a new server took over", to);
     }
-    if (kind != Kind.server) {
+    if (runs(Kind.peers)) {
       to.printf(Locale.ROOT, "without a server: %,d runs%n", done);
       peers.print("a worker rejoined or joined late", to);
+    }
+    if (runs(Kind.workers)) {
+      to.printf(Locale.ROOT, "with a bad worker: %,d runs%n", done);
+      badWorkers.print(to);
     }
   }
 
@@ -166,11 +181,14 @@ public final class SoakCommand implements Callable<Integer>, CommandProvider {
     Map<String, Object> v = new LinkedHashMap<>();
     v.put("runs", done);
     v.put("first_seed", seed);
-    if (kind != Kind.peers) {
+    if (runs(Kind.server)) {
       v.put("server", server.json("takeovers", "pushes_applied", "pushes_refused"));
     }
-    if (kind != Kind.server) {
+    if (runs(Kind.peers)) {
       v.put("peers", peers.json("joins", "rounds_averaged", "messages_refused"));
+    }
+    if (runs(Kind.workers)) {
+      v.put("workers", badWorkers.json());
     }
     return v;
   }
