@@ -1,0 +1,155 @@
+package org.estafette.algorithm.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.estafette.algorithm.server.TwoWorkers.BAD;
+import static org.estafette.algorithm.server.TwoWorkers.GOOD;
+
+import org.estafette.algorithm.Decision;
+import org.estafette.algorithm.Refusal;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** One bad worker of two neither spoils the model nor holds up the run. */
+class BadWorkerTest {
+  private static TwoWorkers trained(long budget, boolean shared, boolean synchronous) {
+    TwoWorkers run = new TwoWorkers(TwoWorkers.plan(budget, shared), synchronous);
+    run.train(10);
+    return run;
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, false", "false, false", "true, true", "false, true"})
+  void aRefusedLastStepShouldGoToTheOtherWorker(boolean shared, boolean synchronous) {
+    try (TwoWorkers run = trained(21, shared, synchronous)) {
+      assertThat(run.round(GOOD)).as("idle").isNull();
+      assertThat(run.push(BAD, 1e6)).isEqualTo(Refusal.NORM_TOO_LARGE);
+      assertThat(run.round(BAD)).isNull();
+      assertThat(run.round(GOOD).order().shardStep()).isEqualTo(shared ? 20 : 10);
+      assertThat(run.push(GOOD, 1)).isNull();
+      assertThat(run.rig.server.finished()).isTrue();
+    }
+  }
+
+  @Test
+  void aLastStepThatDivergedShouldGoToTheOtherWorker() {
+    try (TwoWorkers run = trained(21, true, false)) {
+      run.diverge(BAD);
+      assertThat(run.round(BAD)).isNull();
+      assertThat(run.round(GOOD).order().shardStep()).isEqualTo(20);
+    }
+  }
+
+  @Test
+  void aRefusedStepShouldWaitForAWorkerThatIsBusy() {
+    try (TwoWorkers run = trained(100, true, false)) {
+      long step = run.round(BAD).order().shardStep();
+      run.push(BAD, 1e6);
+      assertThat(run.round(BAD).order().shardStep()).isGreaterThan(step);
+      run.push(GOOD, 1);
+      assertThat(run.round(GOOD).order().shardStep()).isEqualTo(step);
+    }
+  }
+
+  @Test
+  void aRefusedWorkerShouldGetTheStepAgainOnceItIsAlone() {
+    try (TwoWorkers run = trained(22, true, false)) {
+      run.push(BAD, 1e6);
+      assertThat(run.round(BAD)).isNull();
+      run.rig.live(BAD);
+      assertThat(run.round(BAD).order().shardStep()).isEqualTo(20);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void oneWorkersRefusalsShouldNeverRaiseTheBound(boolean otherHasLeft) {
+    try (TwoWorkers run = trained(1000, true, false)) {
+      if (otherHasLeft) {
+        run.rig.live(BAD);
+      }
+      for (int i = 0; i < 100; i++) {
+        assertThat(run.push(BAD, 40)).isEqualTo(Refusal.NORM_TOO_LARGE);
+      }
+    }
+  }
+
+  @Test
+  void oneLargePushOfTheOtherShouldNotLetItIn() {
+    try (TwoWorkers run = trained(1000, true, false)) {
+      assertThat(run.push(GOOD, 40)).isEqualTo(Refusal.NORM_TOO_LARGE);
+      for (int i = 0; i < 100; i++) {
+        assertThat(run.push(BAD, 1e4)).isEqualTo(Refusal.NORM_TOO_LARGE);
+      }
+    }
+  }
+
+  @Test
+  void theBoundShouldRiseAndStayIfBothWorkersPushesGrow() {
+    try (TwoWorkers run = trained(1000, true, false)) {
+      int refused = 0;
+      for (int i = 0; i < 200; i++) {
+        refused += run.push(i % 2, 1000) == null ? 0 : 1;
+      }
+      assertThat(refused).isEqualTo(6);
+      assertThat(run.quarantined()).isEmpty();
+    }
+  }
+
+  @Test
+  void theBoundShouldRiseForAWorkerThatHasAlwaysBeenAlone() {
+    try (TwoWorkers run = new TwoWorkers(TwoWorkers.plan(1000, true), false)) {
+      run.rig.live(GOOD);
+      for (int i = 0; i < 20; i++) {
+        run.push(GOOD, 1);
+      }
+      assertThat(run.push(GOOD, 50)).isEqualTo(Refusal.NORM_TOO_LARGE);
+      assertThat(run.push(GOOD, 50)).isNull();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aWorkerThatIsRefusedAgainAndAgainShouldStayOutAlsoAmongTwo(boolean synchronous) {
+    try (TwoWorkers run = trained(1000, true, synchronous)) {
+      for (int i = 0; i < 3; i++) {
+        run.push(BAD, 1000);
+        run.push(GOOD, 1);
+      }
+      assertThat(run.quarantined()).containsExactly(BAD);
+      for (int i = 0; i < 20; i++) {
+        assertThat(run.push(BAD, 20)).as("just within the bound").isEqualTo(Refusal.QUARANTINED);
+        assertThat(run.push(GOOD, 1)).isNull();
+      }
+      run.train(5);
+      assertThat(run.rig.effects.decisions(Decision.Released.class)).hasSize(1);
+    }
+  }
+
+  @Test
+  void aWorkerThatAlwaysDivergesShouldBeQuarantined() {
+    try (TwoWorkers run = trained(1000, true, false)) {
+      for (int i = 0; i < 3; i++) {
+        run.diverge(BAD);
+      }
+      assertThat(run.quarantined()).containsExactly(BAD);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"10, 10.0 times the usual length", "1e-4, 1.0e-04 times the usual length"})
+  void aFastWorkerWithOddPushesShouldBeMarkedAlsoAmongTwo(double size, String reason) {
+    try (TwoWorkers run = trained(1000, true, false)) {
+      for (int i = 0; i < 200; i++) {
+        run.push(BAD, size);
+      }
+      assertThat(run.rig.effects.decisions(Decision.Outlier.class))
+          .singleElement()
+          .satisfies(o -> {
+            assertThat(o.worker().slot()).isEqualTo(BAD);
+            assertThat(o.reason()).startsWith(reason);
+          });
+    }
+  }
+}
