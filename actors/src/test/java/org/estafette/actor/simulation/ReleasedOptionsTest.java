@@ -26,6 +26,18 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class ReleasedOptionsTest {
   private static final Path RELEASED = Path.of("src/test/resources/released/d8cf15c");
 
+  /**
+   * What the release got wrong. Its guard let one worker's refusals raise the bound, and gave a
+   * refused round to the same worker again; these settings refuse pushes all the time.
+   */
+  private static final Map<String, String> CORRECTED =
+      Map.of(
+          "guard.norm-factor=1.01 guard.norm-window=4 guard.norm-warmup=2",
+          "102 | 1280 | 166.667 | 4.00260",
+          "guard.norm-factor=1.01 guard.norm-warmup=2 guard.quarantine-after=1"
+              + " guard.quarantine-within=5 guard.probation=1",
+          "111 | 1280 | 124 | 3.30131");
+
   /** The first line is what all of them have in common. */
   private static List<String> lines() throws IOException {
     return Files.readAllLines(RELEASED.resolve("options.list"));
@@ -69,7 +81,9 @@ final class ReleasedOptionsTest {
   }
 
   private static void assertEndsAsInTheRelease(String line) throws Exception {
-    String[] expected = line.split(" \\| ");
+    String options = line.split(" \\| ")[0];
+    String corrected = CORRECTED.get(options);
+    String[] expected = (corrected == null ? line : options + " | " + corrected).split(" \\| ");
     RunMonitor.Snapshot end;
     try (TrainingParts parts =
         TrainingParts.open(

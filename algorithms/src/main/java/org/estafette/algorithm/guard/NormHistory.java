@@ -44,7 +44,10 @@ public final class NormHistory {
   /** Since the last usual push: how many times too large each worker's latest push was. */
   private final Map<Integer, Double> excess = new HashMap<>();
 
+  /** The excess that a majority of that many workers has reached; 0 if there is none. */
   private double excessOfMost;
+
+  private int majority;
   private int inARow;
 
   /** The workers that have sent only zeros since the last push that moved the model. */
@@ -77,14 +80,27 @@ public final class NormHistory {
     motionless.clear();
     // A raised limit stays until the median has caught up.
     if (excessOfMost == 0 || !(push.norm() > limit(push))) {
-      inARow = 0;
-      excessOfMost = 0;
-      excess.clear();
+      excess.remove(push.slot());
+      if (!tooTightForMost()) {
+        inARow = 0;
+        excessOfMost = 0;
+        excess.clear();
+      }
     }
     remember(push);
     if (push.scale() > 0) {
       byWorker.add(push);
     }
+  }
+
+  /**
+   * Whether most workers are refused only because the factor is below the standard one. The worker
+   * with the smallest pushes must not shut them out then.
+   */
+  private boolean tooTightForMost() {
+    return excessOfMost > 0
+        && excess.size() >= majority
+        && excessOfMost * plan.normFactor() <= GuardPlan.STANDARD.normFactor();
   }
 
   private void remember(PushSize push) {
@@ -111,12 +127,9 @@ public final class NormHistory {
     boolean ofHistory = window.size() >= plan.warmup();
     if (areMost(excess.size(), workers, ofHistory && isOwn(push.slot()))) {
       double[] rising = excess.values().stream().mapToDouble(x -> x).sorted().toArray();
-      excessOfMost = rising[rising.length - majority(workers, rising.length)];
+      majority = Math.max(workers / 2 + 1, Math.min(2, rising.length));
+      excessOfMost = rising[rising.length - majority];
     }
-  }
-
-  private static int majority(int workers, int senders) {
-    return Math.max(workers / 2 + 1, Math.min(2, senders));
   }
 
   private static boolean areMost(int senders, int workers, boolean oneSuffices) {
@@ -169,7 +182,9 @@ public final class NormHistory {
    */
   private boolean isOrdinary(PushSize push) {
     double fullSteps = Math.min(push.steps(), 2 * Math.sqrt(push.steps()));
-    return push.norm() <= fullSteps * push.rate() * unitNorm;
+    // Whoever asks for a tighter bound than the standard one gets less of this allowance too.
+    double share = Math.min(1, plan.normFactor() / GuardPlan.STANDARD.normFactor());
+    return push.norm() <= share * fullSteps * push.rate() * unitNorm;
   }
 
   /** Whether a push that is not too large is also far from it, as those of a healthy worker are. */

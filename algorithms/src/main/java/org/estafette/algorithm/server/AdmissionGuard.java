@@ -3,10 +3,6 @@ package org.estafette.algorithm.server;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongToDoubleFunction;
-import org.estafette.algorithm.codec.EncodedVector;
-import org.estafette.algorithm.codec.Encoding;
-import org.estafette.algorithm.guard.PushSize;
-import org.estafette.algorithm.train.StepScale;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.Header;
@@ -14,11 +10,15 @@ import org.estafette.algorithm.Outcome;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.Refusal;
+import org.estafette.algorithm.codec.EncodedVector;
+import org.estafette.algorithm.codec.Encoding;
 import org.estafette.algorithm.guard.GuardPlan;
 import org.estafette.algorithm.guard.GuardState;
 import org.estafette.algorithm.guard.NormHistory;
 import org.estafette.algorithm.guard.Outliers;
+import org.estafette.algorithm.guard.PushSize;
 import org.estafette.algorithm.guard.Standing;
+import org.estafette.algorithm.train.StepScale;
 import org.estafette.memory.Coverage;
 import org.estafette.memory.FlatVector;
 import org.jspecify.annotations.Nullable;
@@ -202,7 +202,9 @@ final class AdmissionGuard {
     }
     int slot = member.id.slot();
     size = new PushSize(slot, wholeNorm(push, squared), push.report().steps(), member.busyRate);
-    if (squared == 0 && shouldHaveMoved(push) && !history.zerosAreUsual(slot, knownWorkers.live())) {
+    if (squared == 0
+        && shouldHaveMoved(push)
+        && !history.zerosAreUsual(slot, knownWorkers.live())) {
       return new Outcome.Refused(
           Refusal.ONLY_ZEROS, "round " + push.header().round() + " has changed no parameter");
     }

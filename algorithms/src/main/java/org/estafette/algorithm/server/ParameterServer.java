@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The server of asynchronous Local-SGD (arXiv 2401.09135): each push is applied on arrival, and its
  * sender receives the new parameters and its next round without waiting for other workers, unless a
- * grace window is set. At the end of a run, idle workers repeat {@linkplain LateRounds late rounds}.
+ * grace window is set. At the end of a run, idle workers repeat {@linkplain LateRounds late
+ * rounds}.
  */
 public final class ParameterServer extends AbstractServer {
   private static final String GRACE = "grace";

@@ -145,7 +145,9 @@ final class RoundScheduler {
     return assignment;
   }
 
-  /** Takes the round from the member's rival, if it has one, because the member has pushed first. */
+  /**
+   * Takes the round from the member's rival, if it has one, because the member has pushed first.
+   */
   void overtakeRival(KnownWorkers.Member member) {
     KnownWorkers.Member rival = member.rival;
     if (rival != null) {
@@ -281,7 +283,9 @@ final class RoundScheduler {
               + ")");
     }
     long start =
-        queue == null ? shardProgress[shard] : standsBack(member) ? queue.nextFresh() : queue.next();
+        queue == null
+            ? shardProgress[shard]
+            : standsBack(member) ? queue.nextFresh() : queue.next();
     return order(member, 1, shard, start, before);
   }
 

@@ -67,8 +67,36 @@ public record ServerPlan(
 
   /** For steps whose size need not follow the learning rate. */
   public ServerPlan(
-      long run, double weight, StalenessPolicy staleness, double compensation, LocalSteps localSteps, GraceWindow grace, ShardChoice shards, long[] shardSizes, long budget, ScheduleScope schedule, long seed, GuardPlan guard, double overlapAbove, LearningRate rate) {
-    this(run, weight, staleness, compensation, localSteps, grace, shards, shardSizes, budget, schedule, seed, guard, overlapAbove, rate, StepScale.UNKNOWN);
+      long run,
+      double weight,
+      StalenessPolicy staleness,
+      double compensation,
+      LocalSteps localSteps,
+      GraceWindow grace,
+      ShardChoice shards,
+      long[] shardSizes,
+      long budget,
+      ScheduleScope schedule,
+      long seed,
+      GuardPlan guard,
+      double overlapAbove,
+      LearningRate rate) {
+    this(
+        run,
+        weight,
+        staleness,
+        compensation,
+        localSteps,
+        grace,
+        shards,
+        shardSizes,
+        budget,
+        schedule,
+        seed,
+        guard,
+        overlapAbove,
+        rate,
+        StepScale.UNKNOWN);
   }
 
   /** With the standard guard, and without overlap. */

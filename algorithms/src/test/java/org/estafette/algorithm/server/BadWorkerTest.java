@@ -6,6 +6,13 @@ import static org.estafette.algorithm.server.TwoWorkers.GOOD;
 
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Refusal;
+import org.estafette.algorithm.guard.Clipping;
+import org.estafette.algorithm.guard.GuardPlan;
+import org.estafette.algorithm.outer.LinearOuter;
+import org.estafette.algorithm.outer.Rules;
+import org.estafette.memory.Float64Vector;
+import org.estafette.memory.Precision;
+import org.estafette.testing.ServerRig;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -94,6 +101,20 @@ class BadWorkerTest {
       }
       assertThat(refused).isEqualTo(6);
       assertThat(run.quarantined()).isEmpty();
+    }
+  }
+
+  @Test
+  void theWorkerWithTheSmallestPushesShouldNotShutOutTheOthersUnderATightBound() {
+    GuardPlan tight = new GuardPlan(2, 128, 16, Clipping.NONE, 3, 20, 5, true);
+    Float64Vector x = Float64Vector.zeros(ServerRig.DIMENSION);
+    LinearOuter outer = new LinearOuter(new Rules.Sgd(1e-6), x.length(), Precision.FLOAT64);
+    try (ServerRig rig =
+        new ServerRig(new ParameterServer(ServerRig.plan(9000).with(tight), x, outer)).start(3)) {
+      for (int i = 0; i < 90; i++) {
+        rig.give(rig.push(i % 3, 2 + i, i < 30 || i % 3 == 0 ? 1 : 3));
+      }
+      assertThat(rig.effects.decisions(Decision.Refused.class)).hasSize(2);
     }
   }
 

@@ -21,7 +21,8 @@ import org.estafette.simulation.StepTime;
 
 /**
  * Runs a case with its bad worker and without. The loss must be within 5 % of the other run's, or
- * the run must doubt that worker and know a version without its garbage. The other run must doubt nobody.
+ * the run must doubt that worker and know a version without its garbage. The other run must doubt
+ * nobody.
  */
 public final class BadWorkerRun {
   private static final double TOLERANCE = 1.05;
@@ -46,7 +47,8 @@ public final class BadWorkerRun {
    *     finished
    * @param falseAlarms the doubts of the run without the bad worker
    */
-  public record Result(BadWorkerCase run, Ending ending, double lossRatio, List<Doubts.Doubt> falseAlarms) {
+  public record Result(
+      BadWorkerCase run, Ending ending, double lossRatio, List<Doubts.Doubt> falseAlarms) {
     /** Whether both runs have ended as they should. */
     public boolean good() {
       return ending != Ending.SPOILED && falseAlarms.isEmpty();
@@ -103,7 +105,8 @@ public final class BadWorkerRun {
   /** NaN if the run does not finish. */
   private double loss(int workers, int badSlot, SimulationListener listener) {
     Server server = run.server(workers);
-    VectorPool pool = VectorPool.unbounded("bad worker", Precision.FLOAT64, BadWorkerCase.DIMENSION);
+    VectorPool pool =
+        VectorPool.unbounded("bad worker", Precision.FLOAT64, BadWorkerCase.DIMENSION);
     try (ServerSimulator simulator =
         new ServerSimulator(
             SimulationPlan.of(workers, new Link(0.01, 0)),

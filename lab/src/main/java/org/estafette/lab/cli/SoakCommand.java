@@ -32,8 +32,8 @@ import picocli.CommandLine.Option;
       "Simulates many small runs under random faults (killed workers and servers, cut links, lost,"
           + " duplicated, delayed, corrupt and poisoned messages) and checks Estafette's invariants"
           + " in each: runs with a server, and runs without one for all relay and gossip methods."
-          + " In runs of a third kind one worker computes garbage, and must not spoil the model unnoticed."
-          + " The same kind and seed always give the same run.",
+          + " In runs of a third kind one worker computes garbage, and must not spoil the model"
+          + " unnoticed. The same kind and seed always give the same run.",
       "With --minutes faults are injected into one real run instead: processes are killed and"
           + " stopped, messages lost, and its result is compared with that of the same run without"
           + " faults.",
@@ -61,8 +61,8 @@ public final class SoakCommand implements Callable<Integer>, CommandProvider {
       names = "--kind",
       paramLabel = "KIND",
       description = {
-        "Runs with a server, without one (peers), with a bad worker (workers), or all three for each seed: ${COMPLETION-CANDIDATES}."
-            + " Default: ${DEFAULT-VALUE}."
+        "Runs with a server, without one (peers), with a bad worker (workers), or all three for"
+            + " each seed: ${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}."
       })
   Kind kind = Kind.all;
 
