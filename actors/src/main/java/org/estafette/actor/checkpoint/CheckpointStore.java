@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.estafette.actor.checkpoint.Checkpoint.NamedVector;
@@ -52,6 +53,7 @@ public final class CheckpointStore {
   private volatile int keep;
   private volatile WriteGuard guard = WriteGuard.NONE;
   private volatile BooleanSupplier full = () -> false;
+  private volatile Supplier<List<Long>> spared = List::of;
   private final DurableFiles disk;
   private final Set<Path> verified = new HashSet<>();
 
@@ -109,6 +111,21 @@ public final class CheckpointStore {
   public void keep(int newKeep) {
     checkKeep(newKeep);
     keep = newKeep;
+  }
+
+  /** Also keeps the newest checkpoint up to each of these versions, from the next write on. */
+  public void spare(Supplier<List<Long>> versions) {
+    spared = versions;
+  }
+
+  /** The newest intact checkpoint up to that version; null if there is none. */
+  public synchronized @Nullable Path upTo(long version) throws IOException {
+    for (Path path : list()) {
+      if (version(path) <= version && (verified.contains(path) || verify(path).ok())) {
+        return path;
+      }
+    }
+    return null;
   }
 
   /**
@@ -365,6 +382,10 @@ public final class CheckpointStore {
         unlessInUse(leftover, () -> deleteLeftover(leftover));
       }
     }
+    Set<@Nullable Path> needed = new HashSet<>();
+    for (long version : spared.get()) {
+      needed.add(upTo(version));
+    }
     int kept = 0;
     for (Path path : list()) {
       if (!verified.contains(path)) {
@@ -373,7 +394,7 @@ public final class CheckpointStore {
         }
         verified.add(path);
       }
-      if (kept < count || path.equals(justWritten)) {
+      if (kept < count || path.equals(justWritten) || needed.contains(path)) {
         kept++;
         continue;
       }

@@ -12,6 +12,7 @@ import org.estafette.actor.record.NumberFormats;
 import org.estafette.actor.record.PrivacySpent;
 import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.record.Summary;
+import org.estafette.actor.record.WorkerDoubt;
 import org.estafette.actor.record.WorkerLosses;
 import org.estafette.format.model.ModelFolder;
 import org.jspecify.annotations.Nullable;
@@ -68,6 +69,10 @@ final class SummaryPrinter {
     if (finished) {
       otherLength(out, config, s);
     }
+    for (WorkerDoubt doubt : s.doubts()) {
+      out.println("  doubt     " + doubt.finding());
+      out.println("            " + doubt.advice(folder.path().toString()));
+    }
     FineTuneResult fineTune = s.fineTune();
     if (fineTune != null) {
       FineTunePrinter.print(out, fineTune);
@@ -87,7 +92,7 @@ final class SummaryPrinter {
           best.tokens());
     }
     if (ModelFolder.is(checkpoint)) {
-      Path model = fineTune != null && fineTune.overfitted() ? folder.best() : checkpoint;
+      Path model = fineTune != null && fineTune.worsened() ? folder.best() : checkpoint;
       nextCommands(out, config, model, fineTune != null && fineTune.chat());
     }
   }

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -223,6 +224,12 @@ public final class LiveRun implements RunView, Consumer<Metric> {
     if (known != null) {
       known.link(link);
     }
+  }
+
+  /** These workers wait for the server, so no push is due from them. */
+  public synchronized void idle(List<String> workers) {
+    double at = clock.getAsDouble();
+    workers.stream().map(statistics::get).filter(Objects::nonNull).forEach(w -> w.idle(at));
   }
 
   /** Sets a worker's neighbours in the graph of that epoch. */

@@ -1,10 +1,8 @@
 package org.estafette.actor.monitor;
 
-import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
@@ -37,10 +35,6 @@ import org.jspecify.annotations.Nullable;
 public final class RunMonitor {
   private static final int POINTS = 100;
 
-  /** Refusals caused by the worker's own training. */
-  private static final Set<Refusal> DIVERGING =
-      EnumSet.of(Refusal.DIVERGED, Refusal.NOT_FINITE, Refusal.NORM_TOO_LARGE, Refusal.QUARANTINED);
-
   /** More rounds than a worker needs to leave quarantine, or the guard to adapt to new norms. */
   private static final int MAX_DIVERGED_ROUNDS = 30;
 
@@ -55,6 +49,7 @@ public final class RunMonitor {
   private final TelemetryCollector telemetry = new TelemetryCollector();
   private final OpenRounds openRounds = new OpenRounds();
   private final WorkerMachines machines = new WorkerMachines();
+  private final WorkerDoubts doubts = new WorkerDoubts(machines);
   private final Newest<PeerId> departed = new Newest<>(Newest.DEPARTED, this::forget);
   private long budgetTokens;
   private boolean budgetEstimated;
@@ -254,6 +249,7 @@ public final class RunMonitor {
     counts.resume(saved);
     participants.resume(saved.restarts());
     exchanges.resume(saved.exchanges());
+    doubts.restore(saved.doubts() == null ? List.of() : saved.doubts());
     snapshot = takeSnapshot(startsAt);
   }
 
@@ -273,7 +269,8 @@ public final class RunMonitor {
         s.staleness(),
         s.restarts(),
         s.exchanges(),
-        s.wasted());
+        s.wasted(),
+        doubts.all());
   }
 
   /** Changes the length of the run. */
@@ -356,11 +353,12 @@ public final class RunMonitor {
   public void decided(double at, Decision decision) {
     recordLoss(decision);
     openRounds.decided(decision);
+    doubts.decided(decision);
     switch (decision) {
       case Decision.Applied a -> applied(at, a);
       case Decision.Refused r -> {
         counts.refused(r.reason().key());
-        if (DIVERGING.contains(r.reason())) {
+        if (r.reason().badTraining() || r.reason() == Refusal.QUARANTINED) {
           firstDivergedAt = diverged.isEmpty() ? at : firstDivergedAt;
           lastDivergedAt = at;
           diverged.merge(r.header().sender(), 1, Integer::sum);
@@ -407,18 +405,21 @@ public final class RunMonitor {
   public void appliedInRegion(double at, Decision.Applied a) {
     recordLoss(a);
     openRounds.decided(a);
+    doubts.appliedInRegion(a.header().sender(), version);
     diverged.clear();
     write(DecisionMetrics.of(at, a));
   }
 
   /** Records what a region's server has found about one of its workers. */
   public void noted(Metric.WorkerEvent event) {
+    doubts.noted(event);
     write(event);
   }
 
   private void forget(PeerId worker) {
     participants.forget(worker);
     machines.forget(worker);
+    doubts.forget(worker);
     exchanges.forget(worker);
     diverged.remove(worker);
     synchronized (losses) {
@@ -623,6 +624,11 @@ public final class RunMonitor {
   /** The workers' machines and links. */
   public WorkerMachines machines() {
     return machines;
+  }
+
+  /** The workers that may have harmed the run. */
+  public WorkerDoubts doubts() {
+    return doubts;
   }
 
   /** What the run does besides training. */

@@ -1,10 +1,12 @@
 package org.estafette.actor.monitor;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import java.util.List;
 import org.estafette.actor.record.DiscardedWork;
 import org.estafette.actor.record.Exchanges;
 import org.estafette.actor.record.Pushes;
 import org.estafette.actor.record.Staleness;
+import org.estafette.actor.record.WorkerDoubt;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param restarts of workers
  * @param exchanges of a run without a server; null with a server
  * @param wasted training in discarded rounds; null if there was none
+ * @param doubts workers that may have harmed the run; null or empty for none
  */
 public record SavedCounters(
     double seconds,
@@ -27,4 +30,5 @@ public record SavedCounters(
     int restarts,
     @Nullable Exchanges exchanges,
     // Omitted if null, so that releases without this field can still read most checkpoints.
-    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable DiscardedWork wasted) {}
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable DiscardedWork wasted,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable List<WorkerDoubt> doubts) {}

@@ -28,6 +28,7 @@ final class WorkerStatistics {
   private double weightedSteps;
   private double longestRound;
   private double joinedAt = Double.NaN;
+  private double idleAt;
   private @Nullable Double stepsPerSecond;
   private @Nullable Double loss;
   private @Nullable Double lastPushAt;
@@ -46,6 +47,11 @@ final class WorkerStatistics {
 
   void link(WorkerLink newest) {
     link = newest;
+  }
+
+  /** It has no round at that time. */
+  void idle(double at) {
+    idleAt = at;
   }
 
   void add(Metric.PushRecord push) {
@@ -159,13 +165,16 @@ final class WorkerStatistics {
     return weightedSteps;
   }
 
-  /** Seconds since its last push if that is much longer than its rounds take; else null. */
+  /**
+   * Seconds since it last pushed or was idle, if that is much longer than its rounds take; else
+   * null.
+   */
   @Nullable Double overdue(double now) {
     if (!live || longestRound <= 0) {
       return null;
     }
     double since = Math.max(lastPushAt == null ? joinedAt : lastPushAt, joinedAt);
-    double silent = now - since;
+    double silent = now - Math.max(since, idleAt);
     return silent > 3 * longestRound + 10 ? (Double) silent : null;
   }
 

@@ -1,5 +1,6 @@
 package org.estafette.actor.record;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param question null if the data has none
  * @param answer the model's latest answer to it; null if there is none
  * @param time null for a simulated run
+ * @param doubted a worker whose doubtful pushes are in the model; null if there is none
  */
 public record FineTuneResult(
     @Nullable Double before,
@@ -28,7 +30,8 @@ public record FineTuneResult(
     boolean chat,
     @Nullable HeldOutQuestion question,
     @Nullable String answer,
-    @Nullable ValidationTime time) {
+    @Nullable ValidationTime time,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String doubted) {
   /** Losses that differ by a smaller factor count as equal. */
   public static final double NOTICEABLE = 1.02;
 
@@ -43,14 +46,42 @@ public record FineTuneResult(
    */
   public record Best(double loss, long tokens, String checkpoint) {}
 
+  /** For a run that doubts no worker. */
+  public FineTuneResult(
+      @Nullable Double before,
+      @Nullable Double after,
+      @Nullable Double accuracy,
+      @Nullable Best best,
+      String measuredOn,
+      boolean complete,
+      boolean chat,
+      @Nullable HeldOutQuestion question,
+      @Nullable String answer,
+      @Nullable ValidationTime time) {
+    this(before, after, accuracy, best, measuredOn, complete, chat, question, answer, time, null);
+  }
+
+  /** The same for a run that doubts that worker. */
+  public FineTuneResult doubting(String worker) {
+    return new FineTuneResult(
+        before, after, accuracy, best, measuredOn, complete, chat, question, answer, time, worker);
+  }
+
+  /** The best checkpoint if it has learned something; otherwise null. */
+  public @Nullable Best usefulBest() {
+    return best != null && (before == null || lower(best.loss(), before)) ? best : null;
+  }
+
   /** Whether the final model is worse than an earlier one that had learned something. */
+  public boolean worsened() {
+    Best useful = usefulBest();
+    return complete && after != null && useful != null && lower(useful.loss(), after);
+  }
+
+  /** Whether it has {@link #worsened}, and no worker is to blame. */
   @JsonProperty(access = JsonProperty.Access.READ_ONLY)
   public boolean overfitted() {
-    return complete
-        && after != null
-        && best != null
-        && lower(best.loss(), after)
-        && (before == null || lower(best.loss(), before));
+    return worsened() && doubted == null;
   }
 
   private static boolean lower(double loss, double than) {
@@ -70,8 +101,21 @@ public record FineTuneResult(
           best.tokens(),
           after);
     }
+    if (worsened() && best != null) {
+      return String.format(
+          Locale.ROOT,
+          "The model has become worse, perhaps because of %s: its validation loss was %.3f after"
+              + " %,d tokens and then rose to %.3f. Use the best checkpoint instead of the last.",
+          doubted,
+          best.loss(),
+          best.tokens(),
+          after);
+    }
     if (!complete || before == null || after == null || lower(after, before)) {
       return null;
+    }
+    if (doubted != null) {
+      return "The model got no better, perhaps because of " + doubted + ". Train again without it.";
     }
     return lower(before, after)
         ? "The model got no better: its validation loss has risen. Lower inner.rate or train for"

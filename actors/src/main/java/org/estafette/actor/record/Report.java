@@ -130,6 +130,8 @@ public final class Report {
     page.raw("<div class=grid>");
     if (runs.size() > 1) {
       comparison(page);
+    } else {
+      doubts(page, first);
     }
     charts(page);
     if (runs.size() == 1) {
@@ -166,6 +168,22 @@ public final class Report {
         + Html.escape(machine.os() + " " + machine.architecture())
         + " · "
         + Html.escape(summary.jdk());
+  }
+
+  private static void doubts(Html page, FolderContents run) {
+    Summary summary = run.summary();
+    if (summary == null || summary.doubts().isEmpty()) {
+      return;
+    }
+    page.raw("<section class='card wide'><h2>Doubts</h2>");
+    for (WorkerDoubt doubt : summary.doubts()) {
+      page.raw("<p role=alert><strong>")
+          .text(doubt.finding())
+          .raw(".</strong> ")
+          .text(doubt.advice(run.name()))
+          .raw("</p>");
+    }
+    page.raw("</section>");
   }
 
   private void charts(Html page) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -47,6 +48,7 @@ import org.jspecify.annotations.Nullable;
  * @param plannedTokens the length that the run announced, or was changed to; null if an earlier
  *     release wrote the summary
  * @param steps local steps of all workers together; null in the same case
+ * @param doubts the workers that may have harmed the run
  */
 public record Summary(
     String strategy,
@@ -79,7 +81,8 @@ public record Summary(
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Double coreLoss,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Double coreAccuracy,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long plannedTokens,
-    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long steps) {
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long steps,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<WorkerDoubt> doubts) {
   /** For a run from scratch. */
   public Summary(
       String strategy,
@@ -136,12 +139,14 @@ public record Summary(
         null,
         null,
         null,
-        null);
+        null,
+        List.of());
   }
 
   /** Copies the map, and drops the ε that earlier releases wrote for runs without a server. */
   public Summary {
     privacy = exchanges == null ? privacy : null;
+    doubts = doubts == null ? List.of() : List.copyOf(doubts);
     versions = Collections.unmodifiableSortedMap(new TreeMap<>(versions));
   }
 

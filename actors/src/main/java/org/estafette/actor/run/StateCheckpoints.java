@@ -115,6 +115,16 @@ public final class StateCheckpoints {
     store.keep(checkpoints);
   }
 
+  /** Also keeps the newest checkpoint up to each of these versions. */
+  public void spare(Supplier<List<Long>> versions) {
+    store.spare(versions);
+  }
+
+  /** The newest intact checkpoint up to that version; null if there is none. */
+  public @Nullable Path upTo(long version) throws IOException {
+    return store.upTo(version);
+  }
+
   /**
    * Writes a state whose vectors do not change meanwhile. If there already is an intact checkpoint
    * of this version, it is kept: no push has arrived since.

@@ -338,6 +338,14 @@ final class ModuleDriver implements ModelSource {
   }
 
   @Override
+  public void tick() {
+    ServerDriver driver = driver();
+    if (driver != null) {
+      guarded(driver::tick);
+    }
+  }
+
+  @Override
   public void left(RegisteredWorker worker) {
     registrations.values().removeIf(m -> m.worker().equals(worker.actor()));
     ServerDriver driver = driver();

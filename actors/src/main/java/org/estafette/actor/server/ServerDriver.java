@@ -31,6 +31,7 @@ import org.estafette.algorithm.View;
 import org.estafette.algorithm.path.ModuleStore;
 import org.estafette.algorithm.server.Server;
 import org.estafette.algorithm.server.ServerState;
+import org.estafette.algorithm.server.WorkerRecord;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
@@ -137,6 +138,17 @@ final class ServerDriver implements ModelSource {
         .server(MemberMonitor.text(Cluster.get(context.getSystem()).selfMember().address()), epoch);
     setup.port().history().serving(epoch, server.version());
     tell(new Event.Started(view(), now()));
+  }
+
+  @Override
+  public void tick() {
+    setup
+        .live()
+        .idle(
+            server.state().workers().stream()
+                .filter(WorkerRecord::waiting)
+                .map(w -> PeerId.worker(w.slot()).toString())
+                .toList());
   }
 
   @Override

@@ -2,6 +2,8 @@ package org.estafette.actor.session;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.estafette.actor.cluster.Coordinator;
@@ -17,6 +19,7 @@ import org.estafette.actor.record.PrivacySpent;
 import org.estafette.actor.record.Report;
 import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.record.Summary;
+import org.estafette.actor.record.WorkerDoubt;
 import org.estafette.actor.record.tensorboard.TensorBoard;
 import org.estafette.actor.run.ConfiguredServers;
 import org.estafette.actor.run.MemoryEstimate;
@@ -70,6 +73,7 @@ public final class RecordedRun implements AutoCloseable {
                   ? new FencedMetrics(
                       folder.checkpoints(), checkpoints::claimedEpoch, System::nanoTime, sink)
                   : sink);
+      checkpoints.spare(monitor.doubts()::goodVersions);
       if (parts.budget().estimated()) {
         monitor.budgetIsEstimated();
       }
@@ -175,6 +179,14 @@ public final class RecordedRun implements AutoCloseable {
     RunConfig config = parts.config();
     RunMonitor.Snapshot end = monitor.now();
     FineTuneResult fineTune = monitor.fineTune();
+    List<WorkerDoubt> doubts = new ArrayList<>();
+    for (WorkerDoubt doubt : monitor.doubts().all()) {
+      Long good = doubt.goodVersion();
+      doubts.add(good == null ? doubt : doubt.withCheckpoint(lastGood(good, fineTune)));
+      if (good != null && fineTune != null) {
+        fineTune = fineTune.doubting(doubt.name());
+      }
+    }
     // The final model may have been measured on more data than the curve shows.
     FineTuneResult whole = fineTune != null && fineTune.complete() ? fineTune : null;
     Long estimate = parts.memory().map(MemoryEstimate::bytes).orElse(null);
@@ -212,10 +224,22 @@ public final class RecordedRun implements AutoCloseable {
             core == null ? null : core.loss(),
             core == null || !core.classifies() ? null : core.accuracy(),
             monitor.plannedTokens(),
-            end.localSteps());
+            end.localSteps(),
+            doubts);
     folder.writeSummary(summary);
     Report.write(folder);
     return summary;
+  }
+
+  /** A fine-tune's best checkpoint has been validated, so it is good whatever went into it. */
+  private @Nullable String lastGood(long version, @Nullable FineTuneResult fineTune)
+      throws IOException {
+    FineTuneResult.Best best = fineTune == null ? null : fineTune.usefulBest();
+    if (best != null) {
+      return best.checkpoint();
+    }
+    Path earlier = checkpoints.upTo(version);
+    return earlier == null ? null : relative(folder, earlier);
   }
 
   private @Nullable PrivacySpent privacy(RunConfig config, RunMonitor.Snapshot end) {

@@ -51,6 +51,9 @@ final class ServerExchange implements WorkerExchange {
   /** Sequence number of the newest push since the last registration. */
   private long sent;
 
+  /** The same for the newest message whose answer was reported. */
+  private long reported;
+
   /** When the newest message to the server was sent. */
   private double askedAt;
 
@@ -127,6 +130,7 @@ final class ServerExchange implements WorkerExchange {
     PeerId id = PeerId.worker(w.slot());
     slot.assign(id, w.incarnation());
     sent = 0;
+    reported = 0;
     serverEndpoint = w.server();
     setup.port().connect(serverEndpoint);
     local.roundOver();
@@ -200,6 +204,9 @@ final class ServerExchange implements WorkerExchange {
         && model.assignment() == null) {
       local.roundOver(); // Answered, but no new round was assigned.
     }
+    if (event instanceof Event.Received r && r.message() instanceof GlobalModel model) {
+      report(model);
+    }
     if (encoder != null && event instanceof Event.Received) {
       // Within a node, copying a vector costs less than compressing it, however long it took.
       boolean sameNode = setup.port().endpoint().equals(serverEndpoint);
@@ -217,6 +224,15 @@ final class ServerExchange implements WorkerExchange {
       participant.on(event, effects);
     } else if (event instanceof Event.Received r && r.message() instanceof Update u) {
       u.discard();
+    }
+  }
+
+  /** Tells the node's screen of the first answer to each message. */
+  private void report(GlobalModel answer) {
+    PeerId self = slot.id();
+    if (self != null && answer.answers() > reported) {
+      reported = answer.answers();
+      setup.listener().answered(self, answer.outcome());
     }
   }
 

@@ -1,5 +1,6 @@
 package org.estafette.actor.worker;
 
+import org.estafette.algorithm.Outcome;
 import org.estafette.algorithm.PeerId;
 
 /**
@@ -52,6 +53,9 @@ public interface WorkerListener {
    * @param roundOver whether they end a round
    */
   default void trained(int steps, long tokens, double loss, boolean roundOver) {}
+
+  /** The server has answered a worker's push. */
+  default void answered(PeerId worker, Outcome outcome) {}
 
   /** The node hosts a part of the model, and this line says how that goes; empty for none. */
   default void hosting(String state) {}

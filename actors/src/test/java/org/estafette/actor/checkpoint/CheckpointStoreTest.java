@@ -83,6 +83,17 @@ class CheckpointStoreTest {
   }
 
   @Test
+  void shouldAlsoKeepTheLastOneBeforeADoubtfulVersion() throws IOException {
+    store.spare(() -> List.of(25L));
+    for (long version = 10; version <= 70; version += 10) {
+      store.write(checkpoint(version));
+    }
+    assertThat(store.list()).hasSize(4).endsWith(store.upTo(25));
+    assertThat(store.upTo(25)).hasFileName("version-00000020");
+    assertThat(store.upTo(19)).isNull();
+  }
+
+  @Test
   void shouldFallBackToTheNewestThatVerifiesAndReportTheOthers() throws IOException {
     for (long version = 1; version <= 3; version++) {
       store.write(checkpoint(version));

@@ -368,6 +368,8 @@ final class LiveRunTest {
     at[0] = 162;
     assertThat(live.status().warnings())
         .containsExactly("worker-0 on host:1 is overdue: no push for 60 s");
+    live.idle(List.of("worker-0"));
+    assertThat(live.status().warnings()).as("no push is due from an idle worker").isEmpty();
   }
 
   @Test

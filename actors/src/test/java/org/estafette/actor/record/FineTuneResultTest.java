@@ -25,6 +25,17 @@ final class FineTuneResultTest {
   }
 
   @Test
+  void shouldNotCallItOverfittingIfAWorkerIsDoubted() {
+    FineTuneResult spoiled = result(1.5, 1.19, 2.01, true).doubting("worker-1 (attic)");
+    assertThat(spoiled.overfitted()).isFalse();
+    assertThat(spoiled.warning())
+        .contains("worker-1 (attic)", "best checkpoint")
+        .doesNotContain("overfitted");
+    assertThat(result(1.5, 1.7, 12.69, true).doubting("worker-1").warning())
+        .contains("no better", "worker-1");
+  }
+
+  @Test
   void itsJsonShouldHoldTheWarningAndBeReadBack() throws IOException {
     FineTuneResult result = result(1.5, 0.13, 0.2, true);
     String json = Json.line(result);

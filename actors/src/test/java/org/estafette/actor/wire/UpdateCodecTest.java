@@ -80,6 +80,16 @@ final class UpdateCodecTest {
     assertThat(UpdateCodec.read(ByteBuffer.wrap(head), PAYLOAD).update()).isEqualTo(answer);
   }
 
+  @Test
+  void aPushOfZerosShouldBeRefusedUnderANameThatOlderReleasesKnow() throws Exception {
+    Outcome zeros = new Outcome.Refused(Refusal.ONLY_ZEROS, "round 5 has changed no parameter");
+    Header header = new Header(1, PeerId.SERVER, 0, 2, 3, 4, 5);
+    Update answer = new GlobalModel(header, PAYLOAD, 11, zeros, null);
+    byte[] head = UpdateCodec.write(answer);
+    assertThat(head).asString(ISO_8859_1).contains("WRONG_SHAPE").doesNotContain("ONLY_ZEROS");
+    assertThat(UpdateCodec.read(ByteBuffer.wrap(head), PAYLOAD).update()).isEqualTo(answer);
+  }
+
   /** The last field, which older releases ignore. */
   @Test
   void aWelcomeShouldNameTheWorkersLastAppliedPush() throws Exception {

@@ -7,8 +7,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import org.estafette.actor.record.NumberFormats;
+import org.estafette.actor.record.PlainText;
 import org.estafette.actor.worker.WorkerListener;
+import org.estafette.algorithm.Outcome;
 import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.Refusal;
 import org.estafette.platform.Platform;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +36,10 @@ public final class NodeDisplay implements WorkerListener, AutoCloseable {
   private final LongSupplier nanos;
   private final Map<String, Phase> phases = new HashMap<>();
   private final Set<String> joined = new HashSet<>();
+
+  /** The workers whose latest push was refused for its content. */
+  private final Set<PeerId> refused = new HashSet<>();
+
   private String run = "";
   private NodeTotals totals = new NodeTotals();
   private long countedAt;
@@ -139,6 +146,31 @@ public final class NodeDisplay implements WorkerListener, AutoCloseable {
   }
 
   @Override
+  public synchronized void answered(PeerId worker, Outcome outcome) {
+    if (outcome instanceof Outcome.Applied && refused.remove(worker)) {
+      message("  accepted  the server takes the pushes of " + worker + " again");
+    }
+    if (outcome instanceof Outcome.Refused r
+        && (r.reason().badTraining()
+            || r.reason() == Refusal.WRONG_SHAPE
+            || r.reason() == Refusal.QUARANTINED)) {
+      totals.refused();
+      if (refused.add(worker)) {
+        message(
+            "  refused   "
+                + worker
+                + ": "
+                + r.reason().sentence()
+                + "; "
+                + PlainText.line(r.detail(), PlainText.REASON));
+        message(
+            "            Its work does not count while this lasts. Check this machine and its"
+                + " settings.");
+      }
+    }
+  }
+
+  @Override
   public synchronized void exchanged(long sent, long received) {
     totals.exchanged(sent, received);
   }
@@ -232,6 +264,7 @@ public final class NodeDisplay implements WorkerListener, AutoCloseable {
     totals = new NodeTotals();
     printedSteps = 0;
     joined.clear();
+    refused.clear();
   }
 
   /** Replaces the progress by a summary, if the node has ever joined. */

@@ -9,6 +9,7 @@ import org.estafette.actor.record.NumberFormats;
 /** What all workers of a node have done in one run, and how that is worded. */
 final class NodeTotals {
   private long rounds;
+  private long refused;
   private long steps;
   private long tokens;
   private double loss = Double.NaN;
@@ -28,6 +29,11 @@ final class NodeTotals {
     tokens += moreTokens;
     loss = moreSteps > 0 ? meanLoss : loss;
     tokensPerSecond = seconds > 0 ? tokens / seconds : 0;
+  }
+
+  /** The server has refused a round for its content. */
+  void refused() {
+    refused++;
   }
 
   void exchanged(long moreSent, long moreReceived) {
@@ -53,6 +59,9 @@ final class NodeTotals {
       pieces.add(new Piece(NumberFormats.count(tokensPerSecond) + " tok/s", 3, ""));
       pieces.add(new Piece(bytes(), 2, ""));
     }
+    if (refused > 0) {
+      pieces.add(new Piece(refused + " refused", 7, "33"));
+    }
     if (!waiting.isEmpty() || steps == 0) {
       String text = waiting.isEmpty() ? "training" : waiting;
       pieces.add(new Piece(text.substring(0, Math.clamp(columns - 2L, 0, text.length())), 7, "36"));
@@ -64,7 +73,7 @@ final class NodeTotals {
   String plain(String waiting) {
     return String.format(
         Locale.ROOT,
-        "%9s  rounds %,d  steps %,d  loss %s  tokens/s %s  sent %s  received %s%s",
+        "%9s  rounds %,d  steps %,d  loss %s  tokens/s %s  sent %s  received %s%s%s",
         NumberFormats.duration(seconds),
         rounds,
         steps,
@@ -72,6 +81,7 @@ final class NodeTotals {
         NumberFormats.count(tokensPerSecond),
         NumberFormats.bytes(sent),
         NumberFormats.bytes(received),
+        refused == 0 ? "" : "  refused " + refused,
         waiting.isEmpty() ? "" : "  " + waiting);
   }
 
@@ -87,7 +97,8 @@ final class NodeTotals {
         + "; sent "
         + NumberFormats.bytes(sent)
         + ", received "
-        + NumberFormats.bytes(received);
+        + NumberFormats.bytes(received)
+        + (refused == 0 ? "" : "; the server refused " + counted(refused, "round"));
   }
 
   private String bytes() {

@@ -7,7 +7,9 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.util.List;
 import org.estafette.actor.worker.WorkerListener.Phase;
+import org.estafette.algorithm.Outcome;
 import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.Refusal;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -66,6 +68,24 @@ final class NodeDisplayTest {
             "  trained   1 round, 20 steps and 4,000 tokens in 5.0 s; sent 1.50 MB, received 3.00"
                 + " MB",
             "");
+  }
+
+  @Test
+  void shouldSayOnceWhyItsPushesAreRefusedAndWhenThatEnds() {
+    PeerId self = PeerId.worker(2);
+    trainOneRound();
+    display.answered(self, new Outcome.Refused(Refusal.TOO_STALE, "staleness=9"));
+    display.answered(self, new Outcome.Refused(Refusal.NORM_TOO_LARGE, "norm=912"));
+    display.answered(self, new Outcome.Refused(Refusal.QUARANTINED, "good pushes=1"));
+    display.answered(self, new Outcome.Applied(7, 0, 1));
+    display.close();
+    assertThat(screen().subList(1, 4))
+        .containsExactly(
+            "  refused   worker-2: the update's norm is much larger than usual; norm=912",
+            "            Its work does not count while this lasts. Check this machine and its"
+                + " settings.",
+            "  accepted  the server takes the pushes of worker-2 again");
+    assertThat(screen().get(4)).endsWith("; the server refused 2 rounds");
   }
 
   @Test
