@@ -559,7 +559,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
         monitor.stepped(
             worker.id(),
             open.round(),
-            new UnpushedSteps(open.steps(), open.tokens(), open.meanLoss(), at));
+            new UnpushedSteps(open.steps(), open.tokens(), open.meanLoss(), at, open.counted()));
       }
     }
   }
