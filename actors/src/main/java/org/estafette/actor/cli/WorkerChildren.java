@@ -1,5 +1,6 @@
 package org.estafette.actor.cli;
 
+import com.typesafe.config.ConfigUtil;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -199,6 +200,11 @@ final class WorkerChildren implements AutoCloseable {
       command.addAll(List.of("--modules", "--set", "cluster.leave-within=1h"));
       return command;
     }
+    // A node takes no folder from its coordinator, and these share the run's tokenized text.
+    for (String key : List.of("run.folder", "data.cache")) {
+      String folder = config.source().getString("estafette." + key);
+      command.addAll(List.of("--set", key + "=" + ConfigUtil.quoteString(folder)));
+    }
     if (stages != null) {
       new TreeMap<>(stages.settings())
           .forEach((key, value) -> command.addAll(List.of("--set", key + "=" + value)));
@@ -219,8 +225,8 @@ final class WorkerChildren implements AutoCloseable {
       // Or a child would refuse what the run may do beyond the available memory.
       command.addAll(List.of("--set", "compute.memory=" + config.device().memory()));
     }
+    command.addAll(List.of("--device", config.device().names()));
     if (!program.isEmpty()) {
-      command.addAll(List.of("--device", config.device().names()));
       command.add("--");
       command.addAll(program);
     }

@@ -130,7 +130,7 @@ public final class GuestNode implements JoinedNode {
       });
     } catch (RuntimeException | Error e) {
       if (!result.isDone()) {
-        linked.thenAccept(to -> to.report(LocalFacts.failure(e)));
+        linked.thenAccept(to -> to.report(FailureReport.of("", plan, e)));
       }
       fail(e);
     }

@@ -155,8 +155,7 @@ public final class JoinCheck {
   private void parts(
       RunDescription run, WorkerRole.Plan plan, @Nullable FileSource files, boolean ownDriver) {
     step = "files";
-    List<FileSurvey.Finding> findings =
-        JoinedParts.survey(run, plan.overrides(), files, plan.notices());
+    List<FileSurvey.Finding> findings = JoinedParts.survey(run, plan, files);
     findings.forEach(finding -> report(finding.ok(), finding.text()));
     if (!findings.stream().allMatch(FileSurvey.Finding::ok)) {
       return;

@@ -2,7 +2,6 @@ package org.estafette.actor.cluster;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.estafette.actor.config.ConfigException;
@@ -11,6 +10,7 @@ import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.files.FileSource;
 import org.estafette.actor.files.FileSurvey;
+import org.estafette.actor.files.InvitedFiles;
 import org.estafette.actor.files.NodeFiles;
 import org.estafette.actor.https.NotAdmittedException;
 import org.estafette.actor.process.Processes;
@@ -38,7 +38,7 @@ final class JoinedParts {
    */
   static NodeWork work(
       RunDescription run, WorkerRole.Plan plan, @Nullable FileSource source, boolean ownDriver) {
-    RunConfig config = config(run, plan.overrides(), _ -> {});
+    RunConfig config = config(run, plan, plan.notices());
     RegionRules.checkNode(config, false);
     if (plan.modules()) {
       return plan.joined().host(run, () -> new NodeModules(config));
@@ -70,7 +70,7 @@ final class JoinedParts {
    * @throws ConfigException if the run has no place for a guest with these settings
    */
   static void checkGuest(RunDescription run, WorkerRole.Plan plan) {
-    RegionRules.checkNode(config(run, plan.overrides(), _ -> {}), true);
+    RegionRules.checkNode(config(run, plan, _ -> {}), true);
   }
 
   /**
@@ -88,36 +88,39 @@ final class JoinedParts {
    * For {@code doctor}: what a join with these settings would use, fetch or miss.
    *
    * @param source as for {@link #open}
-   * @param notices is told of what takes long
    */
   static List<FileSurvey.Finding> survey(
-      RunDescription run,
-      Map<String, String> overrides,
-      @Nullable FileSource source,
-      Consumer<String> notices) {
-    return FileSurvey.of(config(run, overrides, notices), source, notices);
+      RunDescription run, WorkerRole.Plan plan, @Nullable FileSource source) {
+    return FileSurvey.of(config(run, plan, plan.notices()), source, plan.notices());
   }
 
   private static RunConfig config(
-      RunDescription run, Map<String, String> overrides, Consumer<String> notices) {
+      RunDescription run, WorkerRole.Plan plan, Consumer<String> notices) {
     RunConfig config =
         ConfigReader.parse(
             run.config(),
-            overrides,
+            plan.overrides(),
             key ->
                 notices.accept(
                     "  note      the coordinator's release "
                         + run.release()
                         + " has a key that this release does not know and ignores: "
-                        + key));
-    return TableSettings.apply(config) && config.typed("data.path")
-        ? ConfigReader.parse(run.config(), TableSettings.forOtherFile(overrides), _ -> {})
-        : config;
+                        + key),
+            cautions(notices));
+    if (TableSettings.apply(config) && config.typed("data.path")) {
+      config =
+          ConfigReader.parse(run.config(), TableSettings.forOtherFile(plan.overrides()), _ -> {});
+    }
+    return plan.route().invitation() == null ? config : InvitedFiles.confine(config);
+  }
+
+  private static Consumer<String> cautions(Consumer<String> notices) {
+    return caution -> notices.accept("  caution   " + caution);
   }
 
   private static TrainingParts load(
       RunDescription run, WorkerRole.Plan plan, @Nullable FileSource source, boolean ownDriver) {
-    RunConfig config = config(run, plan.overrides(), plan.notices());
+    RunConfig config = config(run, plan, _ -> {});
     Processes processes = plan.processes().apply(run.run());
     if (processes == null && config.model().external()) {
       throw new ConfigException(
@@ -163,10 +166,23 @@ final class JoinedParts {
   private static NodeFiles obtain(
       RunDescription run, RunConfig config, @Nullable FileSource source, Consumer<String> notices) {
     try {
-      return source == null
-          ? NodeFiles.unchecked(config, notices)
-          : NodeFiles.obtain(
+      if (source == null) {
+        return NodeFiles.unchecked(config, notices);
+      }
+      NodeFiles files =
+          NodeFiles.obtain(
               config, source, run.server().onThisMachine(), NotAdmittedException.class, notices);
+      if (files.ownData() || !config.typed("data.path")) {
+        return files;
+      }
+      try {
+        RunConfig asInRun =
+            ConfigReader.withRunsData(files.config(), run.config(), cautions(notices));
+        return new NodeFiles(asInRun, null, files.release());
+      } catch (RuntimeException e) {
+        files.release().run();
+        throw e;
+      }
     } catch (IOException e) {
       throw cannotFetch(e);
     }

@@ -353,7 +353,7 @@ final class JoiningActor extends AbstractBehavior<NodeMessage> {
   /** Tells the run too, which would otherwise never hear of this node. */
   private Behavior<NodeMessage> cannotTakePart(Throwable cause) {
     if (server != null && !(cause.getCause() instanceof RouteChange)) {
-      server.tell(LocalFacts.failure(plan.key(), cause));
+      server.tell(FailureReport.of(plan.key(), plan, cause));
     }
     return fail(cause);
   }

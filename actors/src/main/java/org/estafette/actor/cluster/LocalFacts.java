@@ -3,10 +3,7 @@ package org.estafette.actor.cluster;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
-import java.util.concurrent.CompletionException;
 import org.estafette.actor.protocol.NodeFacts;
-import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.record.MachineInfo;
 import org.estafette.actor.run.StageParts;
 import org.estafette.actor.run.TrainingParts;
@@ -36,19 +33,6 @@ public final class LocalFacts {
   /** The same for a module server. */
   static NodeFacts withoutDevice(String route) {
     return new NodeFacts(hostName(), hardware(List.of()), route, false);
-  }
-
-  /** Tells the run why this guest cannot take part. */
-  static ServerMessage.NodeFailed failure(Throwable cause) {
-    return failure("", cause);
-  }
-
-  /** The same for a member, whose key lets the run recognize it when it leaves the cluster. */
-  static ServerMessage.NodeFailed failure(String key, Throwable cause) {
-    Throwable why =
-        cause instanceof CompletionException && cause.getCause() != null ? cause.getCause() : cause;
-    return new ServerMessage.NodeFailed(
-        key, hostName(), Objects.requireNonNullElse(why.getMessage(), why.toString()));
   }
 
   /** How tensors travel from a member to the server. */

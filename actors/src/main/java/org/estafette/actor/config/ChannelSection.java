@@ -2,6 +2,7 @@ package org.estafette.actor.config;
 
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.Range;
+import org.estafette.algorithm.method.Scope;
 
 /**
  * {@code estafette.channel}, with "auto" resolved.
@@ -19,14 +20,16 @@ public record ChannelSection(int term, int mtu, String host, int port, String ad
           .where(
               "a power of two, 512KiB … 1GiB",
               term -> term >= 512 * 1024 && term <= 1 << 30 && Long.bitCount(term) == 1)
-          .map(Long::intValue);
+          .map(Long::intValue)
+          .in(Scope.ADJUSTABLE);
   private static final Option<Integer> MTU =
       Option.integer(
-          "channel.mtu",
-          65504,
-          Range.within(1024, 65504),
-          "Largest packet for tensors. Unless you set it, each node finds the largest that its"
-              + " network carries in one piece.");
+              "channel.mtu",
+              65504,
+              Range.within(1024, 65504),
+              "Largest packet for tensors. Unless you set it, each node finds the largest that its"
+                  + " network carries in one piece.")
+          .in(Scope.ADJUSTABLE);
   private static final Option<String> HOST =
       Option.text(
           "channel.host", "auto", "UDP address for tensors. \"auto\": that of control messages.");
@@ -46,7 +49,8 @@ public record ChannelSection(int term, int mtu, String host, int port, String ad
   static final Keys KEYS =
       new Keys()
           .section("channel", "Tensors between nodes.")
-          .add(TERM, MTU, HOST, PORT, ADVERTISE, SHM);
+          .add(TERM, MTU, HOST, PORT, ADVERTISE, SHM)
+          .scope("channel", Scope.MACHINE);
 
   static ChannelSection read(SectionReader v, ClusterSection cluster) {
     String host = v.get(HOST);

@@ -6,6 +6,7 @@ import java.util.Locale;
 import java.util.OptionalInt;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.Range;
+import org.estafette.algorithm.method.Scope;
 
 /** {@code estafette.cluster}. */
 public record ClusterSection(
@@ -95,7 +96,8 @@ public record ClusterSection(
               LEAVE_WITHIN,
               REJOIN_WITHIN,
               QUICK_DETECTION,
-              SURVIVORS);
+              SURVIVORS)
+          .scope("cluster", Scope.MACHINE);
 
   /** A port that is empty for "auto", its default. */
   static Option<OptionalInt> portOrAuto(String name, String meaning) {

@@ -15,6 +15,8 @@ import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.estafette.algorithm.method.Scope;
+import org.estafette.format.chat.VisibleText;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,28 +30,6 @@ public final class ConfigReader {
 
   /** The origin of a value that holds only for this start of a run. */
   private static final String UNRECORDED = "chosen by --invite";
-
-  /** Keys that describe a machine. They are not even sent, as older releases do not know them. */
-  private static final List<String> MACHINE =
-      List.of(
-          "compute.threads",
-          "compute.memory",
-          "files.cache-size",
-          "gateway.host",
-          "gateway.port",
-          "gateway.bind-host");
-
-  /** Keys that concern one node only, such as its addresses; other nodes have their own values. */
-  private static final List<String> NODE_LOCAL =
-      List.of(
-          "cluster",
-          "management",
-          "security",
-          "history.folder",
-          "channel.host",
-          "channel.port",
-          "channel.advertise",
-          "faults.plan");
 
   private ConfigReader() {}
 
@@ -195,28 +175,59 @@ public final class ConfigReader {
   }
 
   /**
-   * Reads text that {@link #render} produced on another node, overridden by this node's settings.
-   * Keys that concern only the other node are ignored, and so are keys that this release does not
-   * know: the other node may run a newer one.
+   * Reads text that {@link #renderForNodes} produced on another node, as plain data. The keys'
+   * {@linkplain Scope scopes} decide what is taken from it, and what from this node's settings.
+   * Keys that this release does not know are ignored: the other node may run a newer one.
    *
    * @param unknown called with each key that this release does not know
    */
   public static RunConfig parse(
       String text, Map<String, String> settings, Consumer<String> unknown) {
-    Config own =
-        FormerDefaults.complete(
-            Tuning.mergeChoices(HoconFile.parse(text, "the coordinator's configuration")));
-    for (String key : NODE_LOCAL) {
-      own = own.withoutPath(ROOT + "." + key);
-    }
-    ConfigObject given = section(own);
+    return parse(text, settings, unknown, _ -> {});
+  }
+
+  /**
+   * @param cautions called with a sentence for each setting that is not used as it was given
+   */
+  public static RunConfig parse(
+      String text,
+      Map<String, String> settings,
+      Consumer<String> unknown,
+      Consumer<String> cautions) {
+    Config sent = fromCoordinator(text, unknown);
+    Config typed = checked(settings(settings, RenamedKeys.ALL));
+    Config methods = typed.withFallback(sent);
+    Config run = NodeSettings.withoutMachine(NodeSettings.underOwnNames(sent, methods));
+    Config own = NodeSettings.allowed(run, NodeSettings.underOwnNames(typed, methods), cautions);
+    return of(ChangedRun.of(run, own));
+  }
+
+  /**
+   * For a node whose data has turned out to be the run's: it must be read as the run reads it.
+   *
+   * @param config what {@link #parse} made of the text
+   */
+  public static RunConfig withRunsData(RunConfig config, String text, Consumer<String> cautions) {
+    Config run = fromCoordinator(text, _ -> {});
+    return RunConfig.read(NodeSettings.forRunsData(run, config.source(), cautions));
+  }
+
+  private static Config fromCoordinator(String text, Consumer<String> unknown) {
+    Config sent = HoconFile.plain(text, "the coordinator's configuration");
+    Config run = FormerDefaults.complete(Tuning.mergeChoices(sent)).withOnlyPath(ROOT);
+    ConfigObject given = section(run);
     if (given != null) {
       for (String key : UnknownKeyCheck.unknown(given, reference().getConfig(ROOT))) {
-        own = own.withoutPath(ROOT + "." + key);
-        unknown.accept(String.join(".", ConfigUtil.splitPath(key)));
+        run = run.withoutPath(ROOT + "." + key);
+        unknown.accept(VisibleText.of(String.join(".", ConfigUtil.splitPath(key))));
       }
     }
-    return of(ChangedRun.of(checked(own), checked(settings(settings, RenamedKeys.ALL))));
+    return NodeSettings.underOwnNames(checked(run), run);
+  }
+
+  /** As {@link #recorded(Path, Map)} without settings, for what the file held. */
+  public static RunConfig recorded(String text) {
+    return of(FormerDefaults.complete(HoconFile.parse(text, "the run's configuration")));
   }
 
   /**
@@ -264,7 +275,7 @@ public final class ConfigReader {
   public static String renderForNodes(RunConfig config) {
     Config all = withoutUnrecorded(config.source());
     Config defaults = Reference.defaults(all).withFallback(reference());
-    Config sent = all.hasPath("akka") ? all.withOnlyPath("akka") : ConfigFactory.empty();
+    Config sent = ConfigFactory.empty();
     for (Map.Entry<String, ConfigValue> e : all.withOnlyPath(ROOT).entrySet()) {
       // An older release may not have the default of the chosen method, but the common one.
       if (!isValue(defaults, e)
@@ -273,9 +284,7 @@ public final class ConfigReader {
         sent = sent.withValue(e.getKey(), e.getValue());
       }
     }
-    for (String key : MACHINE) {
-      sent = sent.withoutPath(ROOT + "." + key);
-    }
+    sent = NodeSettings.withoutMachine(sent);
     return render(RenamedKeys.ALL.forOlderReleases(Tuning.isolateChoices(sent)));
   }
 
@@ -404,7 +413,8 @@ public final class ConfigReader {
   }
 
   private static RunConfig of(Config written, Config typed, Tuning.Source source) {
-    Config own = checked(written);
+    Config resolved = checked(written);
+    Config own = NodeSettings.underOwnNames(resolved, resolved);
     Config chosen =
         Tuning.choose(own.withFallback(reference()), typed.isResolved() ? typed : own, source);
     Config tuned = chosen.withFallback(own);

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.Range;
+import org.estafette.algorithm.method.Scope;
 import org.estafette.algorithm.model.CoreSize;
 
 /**
@@ -37,20 +38,22 @@ public record CoreSection(Optional<CoreSize> size, Training training, List<Integ
   /** The key that {@code node --core} sets. */
   public static final Option<Training> TRAINING =
       Option.choice(
-          "core.training",
-          Training.ALTERNATE,
-          "What a worker trains: \"alternate\" (a step of the core and of the full model in turn),"
-              + " \"full\" or \"core\".");
+              "core.training",
+              Training.ALTERNATE,
+              "What a worker trains: \"alternate\" (a step of the core and of the full model in"
+                  + " turn), \"full\" or \"core\".")
+          .in(Scope.ADJUSTABLE);
 
   /** Does not concern nodes that join. */
   public static final Option<List<Integer>> WEAK =
       Option.integers(
-          "core.weak-workers",
-          List.of(),
-          Range.atLeast(0),
-          0,
-          "Workers of `train` or `simulate` that train only the core, counted from 0, such as [2,"
-              + " 3].");
+              "core.weak-workers",
+              List.of(),
+              Range.atLeast(0),
+              0,
+              "Workers of `train` or `simulate` that train only the core, counted from 0, such as"
+                  + " [2, 3].")
+          .in(Scope.ADJUSTABLE);
 
   static final Keys KEYS =
       new Keys()

@@ -4,6 +4,7 @@ import java.util.Optional;
 import org.estafette.algorithm.data.Partitions;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.Range;
+import org.estafette.algorithm.method.Scope;
 import org.estafette.algorithm.method.StrategyKind;
 
 /**
@@ -21,7 +22,7 @@ public record DataSection(
     int packTokens,
     long size) {
   private static final Option<String> PATH =
-      Option.text("data.path", "", "File, folder or zip (docs/text.md).");
+      Option.text("data.path", "", "File, folder or zip (docs/text.md).").in(Scope.FILE);
   private static final Option<Double> ALPHA = Partitions.ALPHA.under("data");
   private static final Option<Optional<Integer>> PACK_TOKENS =
       Option.integer(
@@ -46,7 +47,9 @@ public record DataSection(
           .add(ALPHA)
           .method(MethodKind.ORDER, "shuffled", "The order of the samples (docs/epochs.md).")
           .method(MethodKind.TRANSFORM, "none", "What changes the training batches.")
-          .add(PACK_TOKENS, SIZE);
+          .add(PACK_TOKENS, SIZE)
+          .scope(MethodKind.DATA.key(), Scope.OWN_DATA)
+          .scope(MethodKind.TRANSFORM.key(), Scope.ADJUSTABLE);
 
   static DataSection read(SectionReader v, StrategyKind strategy) {
     v.get(ALPHA); // Checked whichever partition is chosen.

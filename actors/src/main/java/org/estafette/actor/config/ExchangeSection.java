@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Set;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.Range;
+import org.estafette.algorithm.method.Scope;
 import org.estafette.algorithm.method.StrategyKind;
 
 /**
@@ -87,7 +88,8 @@ public record ExchangeSection(
               "none",
               "Compression of pushes and answers (docs/quantization.md). Only \"async\" and"
                   + " \"sync\".")
-          .add(FEEDBACK, FLUSH_EVERY, STEP_AHEAD, ON_DEVICE, BITS);
+          .add(FEEDBACK, FLUSH_EVERY, STEP_AHEAD, ON_DEVICE, BITS)
+          .scope("exchange", Scope.ADJUSTABLE);
 
   static ExchangeSection read(SectionReader v, StrategyKind strategy) {
     Overlap overlap = v.get(OVERLAP);

@@ -1,6 +1,5 @@
 package org.estafette.actor.config;
 
-import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigValueFactory;
@@ -183,7 +182,7 @@ public final class FaultFormat {
    */
   public static Fault parse(String text) {
     try {
-      return read("fault", ConfigFactory.parseString(text).root(), Set.of()).getFirst();
+      return read("fault", HoconFile.plain(text, "the fault").root(), Set.of()).getFirst();
     } catch (com.typesafe.config.ConfigException e) {
       throw new ConfigException("the fault is not valid HOCON: " + e.getMessage());
     }

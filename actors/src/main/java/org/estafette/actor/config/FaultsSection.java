@@ -1,6 +1,7 @@
 package org.estafette.actor.config;
 
 import org.estafette.algorithm.method.Option;
+import org.estafette.algorithm.method.Scope;
 
 /**
  * {@code estafette.faults}.
@@ -11,11 +12,13 @@ import org.estafette.algorithm.method.Option;
 public record FaultsSection(boolean enabled, String plan) {
   private static final Option<Boolean> ENABLED =
       Option.flag(
-          "faults.enabled",
-          false,
-          "Allow faults to be injected (docs/faults.md). Never for a run whose result matters.");
+              "faults.enabled",
+              false,
+              "Allow faults to be injected (docs/faults.md). Never for a run whose result matters.")
+          .in(Scope.ADJUSTABLE);
   private static final Option<String> PLAN =
-      Option.text("faults.plan", "", "File or name of a plan; `--faults PLAN` sets both.");
+      Option.text("faults.plan", "", "File or name of a plan; `--faults PLAN` sets both.")
+          .in(Scope.MACHINE);
 
   static final Keys KEYS = new Keys().add(ENABLED, PLAN);
 

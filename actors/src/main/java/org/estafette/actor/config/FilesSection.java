@@ -2,6 +2,7 @@ package org.estafette.actor.config;
 
 import java.util.Optional;
 import org.estafette.algorithm.method.Option;
+import org.estafette.algorithm.method.Scope;
 import org.estafette.format.data.TableProvider;
 
 /**
@@ -20,7 +21,10 @@ public record FilesSection(boolean serveData, long cacheSize) {
           .or("auto");
   private static final Option<Long> CACHE_SIZE =
       Option.bytes(
-          "files.cache-size", "50GB", "Limit on the fetched files that this node keeps. [bytes]");
+              "files.cache-size",
+              "50GB",
+              "Limit on the fetched files that this node keeps. [bytes]")
+          .in(Scope.MACHINE);
 
   static final Keys KEYS =
       new Keys()

@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalInt;
 import org.estafette.algorithm.method.Option;
+import org.estafette.algorithm.method.Scope;
 
 /**
  * {@code estafette.gateway}: what the user asks for. The run's folder records the port and the
@@ -30,18 +31,22 @@ public record GatewaySection(
       Option.flag("gateway.enabled", false, "Accept nodes with an invitation: `train --invite`.");
   private static final Option<String> HOST =
       Option.text(
-          "gateway.host",
-          "",
-          "Addresses in the invitation, separated by commas: HOST, HOST:PORT, or the https://"
-              + " URL of a reverse proxy. Empty: those of this machine.");
+              "gateway.host",
+              "",
+              "Addresses in the invitation, separated by commas: HOST, HOST:PORT, or the https://"
+                  + " URL of a reverse proxy. Empty: those of this machine.")
+          .in(Scope.MACHINE);
   private static final Option<OptionalInt> PORT =
       ClusterSection.portOrAuto(
-          "gateway.port",
-          "\"auto\": "
-              + DEFAULT_PORT
-              + ", or a free one if that is taken; 0: a free one. A resumed run keeps its port.");
+              "gateway.port",
+              "\"auto\": "
+                  + DEFAULT_PORT
+                  + ", or a free one if that is taken; 0: a free one. A resumed run keeps its"
+                  + " port.")
+          .in(Scope.MACHINE);
   private static final Option<String> BIND_HOST =
-      Option.text("gateway.bind-host", "0.0.0.0", "Address to listen at; 0.0.0.0 stands for all.");
+      Option.text("gateway.bind-host", "0.0.0.0", "Address to listen at; 0.0.0.0 stands for all.")
+          .in(Scope.MACHINE);
   private static final Option<Direct> DIRECT =
       Option.choice(
           "gateway.direct",

@@ -1,6 +1,7 @@
 package org.estafette.actor.config;
 
 import org.estafette.algorithm.method.Option;
+import org.estafette.algorithm.method.Scope;
 
 /**
  * {@code estafette.history}.
@@ -11,17 +12,19 @@ import org.estafette.algorithm.method.Option;
  */
 public record HistorySection(boolean record, boolean vectors, String folder) {
   private static final Option<Boolean> RECORD =
-      Option.flag("history.record", false, "Runs with a server only.");
+      Option.flag("history.record", false, "Runs with a server only.").in(Scope.ADJUSTABLE);
   private static final Option<Boolean> VECTORS =
       Option.flag(
-          "history.vectors",
-          false,
-          "Also record each push's numbers, for small models: 4/3 of a push's bytes each.");
+              "history.vectors",
+              false,
+              "Also record each push's numbers, for small models: 4/3 of a push's bytes each.")
+          .in(Scope.ADJUSTABLE);
   private static final Option<String> FOLDER =
       Option.text(
-          "history.folder",
-          "",
-          "Empty: history/ in the run folder, or on a joined node run.folder/NAME-KEY/history.");
+              "history.folder",
+              "",
+              "Empty: history/ in the run folder, or on a joined node run.folder/NAME-KEY/history.")
+          .in(Scope.MACHINE);
 
   static final Keys KEYS =
       new Keys()

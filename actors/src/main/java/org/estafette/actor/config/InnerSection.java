@@ -3,6 +3,7 @@ package org.estafette.actor.config;
 import java.util.List;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.Range;
+import org.estafette.algorithm.method.Scope;
 import org.estafette.algorithm.method.StrategyKind;
 
 /** {@code estafette.inner}. */
@@ -31,7 +32,9 @@ public record InnerSection(
           .method(MethodKind.INNER, "adamw", "")
           .add(RATE, CLIP, RESET)
           .section("inner.gradient", "Where gradients come from.")
-          .method(MethodKind.GRADIENT, "backpropagation", "");
+          .method(MethodKind.GRADIENT, "backpropagation", "")
+          .scope("inner", Scope.ADJUSTABLE)
+          .scope("inner.gradient", Scope.RUN);
 
   static InnerSection read(SectionReader v, StrategyKind strategy) {
     return new InnerSection(

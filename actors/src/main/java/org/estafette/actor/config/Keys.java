@@ -1,6 +1,7 @@
 package org.estafette.actor.config;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -9,6 +10,7 @@ import java.util.stream.Collectors;
 import org.estafette.algorithm.method.MethodProvider;
 import org.estafette.algorithm.method.Methods;
 import org.estafette.algorithm.method.Option;
+import org.estafette.algorithm.method.Scope;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +25,20 @@ final class Keys {
 
   private final Map<String, Entry> entries = new LinkedHashMap<>();
   private final List<Option<?>> options = new ArrayList<>();
+  private final Map<String, Scope> scopes = new HashMap<>();
+
+  /** Declares who decides a key on a node, or the keys of a section that do not say otherwise. */
+  Keys scope(String path, Scope scope) {
+    scopes.put(path, scope);
+    return this;
+  }
+
+  /** The scope of a key: its own, or else that of its section. All else is the run's. */
+  Scope scopeOf(String path) {
+    return path.isEmpty()
+        ? Scope.RUN
+        : Objects.requireNonNullElseGet(scopes.get(path), () -> scopeOf(parent(path)));
+  }
 
   /** Describes a section. In one that gets no keys, users choose them. */
   Keys section(String path, String comment) {
@@ -35,6 +51,7 @@ final class Keys {
 
   Keys add(List<Option<?>> options) {
     options.forEach(option -> key(option.name(), option.literal(), option.meaning()));
+    options.forEach(option -> option.scope().ifPresent(own -> scope(option.name(), own)));
     this.options.addAll(options);
     return this;
   }
@@ -62,6 +79,7 @@ final class Keys {
     // A section that the other keys only lie in keeps its comment.
     other.entries.forEach(entries::putIfAbsent);
     options.addAll(other.options);
+    scopes.putAll(other.scopes);
     return this;
   }
 

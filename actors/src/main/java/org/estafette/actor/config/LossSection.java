@@ -3,6 +3,7 @@ package org.estafette.actor.config;
 import org.estafette.algorithm.loss.CrossEntropy;
 import org.estafette.algorithm.loss.Dpo;
 import org.estafette.algorithm.method.Option;
+import org.estafette.algorithm.method.Scope;
 import org.estafette.algorithm.method.StrategyKind;
 import org.estafette.algorithm.model.ProcessModel;
 
@@ -20,16 +21,18 @@ public record LossSection(
 
   private static final Option<String> ADAPTER_DIGEST =
       Option.text(
-          "loss.adapter-digest",
-          "",
-          "SHA-256 of the files of model.adapter, which is part of dpo's reference; a run records"
-              + " it, and refuses other files.");
+              "loss.adapter-digest",
+              "",
+              "SHA-256 of the files of model.adapter, which is part of dpo's reference; a run"
+                  + " records it, and refuses other files.")
+          .in(Scope.RUN);
 
   static final Keys KEYS =
       new Keys()
           .section("loss", "What training minimises, explained in docs/losses.md.")
           .method(MethodKind.LOSS, AUTO, "\"auto\": dpo for preferences, otherwise cross-entropy.")
-          .add(ADAPTER_DIGEST);
+          .add(ADAPTER_DIGEST)
+          .scope("loss", Scope.ADJUSTABLE);
 
   static LossSection read(SectionReader v, StrategyKind strategy) {
     String name = v.text(MethodKind.LOSS.key());

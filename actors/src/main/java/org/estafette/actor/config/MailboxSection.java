@@ -9,6 +9,7 @@ import org.estafette.algorithm.mailbox.MailboxProvider;
 import org.estafette.algorithm.mailbox.QueueOptions;
 import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.method.Option;
+import org.estafette.algorithm.method.Scope;
 
 /**
  * {@code estafette.mailbox}.
@@ -20,14 +21,18 @@ import org.estafette.algorithm.method.Option;
 public record MailboxSection(String name, Map<String, String> sections) {
   private static final Option<String> NAME =
       Option.text(
-          "mailbox",
-          "auto",
-          "Order in which updates are handled. \"auto\": to suit the strategy.\n"
-              + Keys.summaries(MethodKind.MAILBOXES));
+              "mailbox",
+              "auto",
+              "Order in which updates are handled. \"auto\": to suit the strategy.\n"
+                  + Keys.summaries(MethodKind.MAILBOXES))
+          .in(Scope.ADJUSTABLE);
   private static final String SECTIONS = "mailboxes";
 
   static final Keys KEYS =
-      new Keys().add(NAME).section(SECTIONS, "A section for each mailbox.\n" + policyOptions());
+      new Keys()
+          .add(NAME)
+          .section(SECTIONS, "A section for each mailbox.\n" + policyOptions())
+          .scope(SECTIONS, Scope.ADJUSTABLE);
 
   /** Only a comment: each policy has a section of its own, in which any key is allowed. */
   private static String policyOptions() {

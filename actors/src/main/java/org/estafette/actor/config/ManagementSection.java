@@ -2,6 +2,7 @@ package org.estafette.actor.config;
 
 import java.util.OptionalInt;
 import org.estafette.algorithm.method.Option;
+import org.estafette.algorithm.method.Scope;
 
 /**
  * {@code estafette.management}.
@@ -34,7 +35,8 @@ public record ManagementSection(
   static final Keys KEYS =
       new Keys()
           .section("management", "HTTP, metrics and dashboard of this node (docs/management.md).")
-          .add(ENABLED, HOST, PORT, WRITES, USER, PASSWORD_FILE);
+          .add(ENABLED, HOST, PORT, WRITES, USER, PASSWORD_FILE)
+          .scope("management", Scope.MACHINE);
 
   static ManagementSection read(SectionReader v) {
     return new ManagementSection(

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.Range;
+import org.estafette.algorithm.method.Scope;
 import org.estafette.algorithm.method.StrategyKind;
 import org.estafette.algorithm.model.ProcessModel;
 import org.estafette.algorithm.model.lora.LoraConfig;
@@ -37,29 +38,33 @@ public record ModelSection(
     String loraConfig,
     String digest,
     Optional<WeightFormat> base) {
-  private static final Option<Integer> BATCH =
-      Option.integer("model.batch", 8, Range.atLeast(1), "Sequences or rows per local step.");
-  private static final Option<Integer> ACCUMULATE =
+  static final Option<Integer> BATCH =
+      Option.integer("model.batch", 8, Range.atLeast(1), "Sequences or rows per local step.")
+          .in(Scope.ADJUSTABLE);
+  static final Option<Integer> ACCUMULATE =
       Option.integer(
-          "model.accumulate",
-          1,
-          Range.atLeast(1),
-          "Batches whose gradients make up one local step.");
+              "model.accumulate",
+              1,
+              Range.atLeast(1),
+              "Batches whose gradients make up one local step.")
+          .in(Scope.ADJUSTABLE);
   private static final Option<Integer> CONTEXT =
       Option.integer(
           "model.context", 128, Range.atLeast(1), "Tokens that a text model sees at once.");
   private static final Option<String> INIT =
       Option.text(
-          "model.init",
-          "",
-          "Initial parameters: a safetensors file, a model folder or org/name[@revision]. Empty:"
-              + " random.");
+              "model.init",
+              "",
+              "Initial parameters: a safetensors file, a model folder or org/name[@revision]."
+                  + " Empty: random.")
+          .in(Scope.FILE);
   private static final Option<String> ADAPTER =
       Option.text(
-          "model.adapter",
-          "",
-          "Folder or name of a PEFT adapter for model.init: trained on if lora.rank is set, else"
-              + " merged first.");
+              "model.adapter",
+              "",
+              "Folder or name of a PEFT adapter for model.init: trained on if lora.rank is set,"
+                  + " else merged first.")
+          .in(Scope.FILE);
   private static final Option<String> DIGEST =
       Option.text(
           "model.digest",
@@ -72,7 +77,8 @@ public record ModelSection(
               false,
               "Recompute a text model's activations: a third more time, much less memory. \"auto\":"
                   + " if they would not fit.")
-          .or("auto");
+          .or("auto")
+          .in(Scope.ADJUSTABLE);
 
   /** The key {@code model.base}, whose values the command line takes too. */
   public static final Option<Optional<WeightFormat>> BASE =
@@ -85,7 +91,8 @@ public record ModelSection(
           .map(name ->
               Arrays.stream(WeightFormat.values())
                   .filter(format -> format.toString().equals(name))
-                  .findFirst());
+                  .findFirst())
+          .in(Scope.ADJUSTABLE);
 
   static final Option<Boolean> FINE_TUNING =
       Option.flag(

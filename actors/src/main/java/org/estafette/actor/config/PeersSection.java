@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.Range;
+import org.estafette.algorithm.method.Scope;
 import org.estafette.algorithm.method.StrategyKind;
 
 /**
@@ -39,7 +40,8 @@ public record PeersSection(
           .map("double"::equals);
   private static final Option<Duration> RELAY_TIMEOUT =
       Option.duration(
-          "relay.timeout", "30s", Range.above(0), "How long a round waits for a neighbour.");
+              "relay.timeout", "30s", Range.above(0), "How long a round waits for a neighbour.")
+          .in(Scope.ADJUSTABLE);
 
   private static final Option<Boolean> GOSSIP_ASYNCHRONOUS =
       Option.flag(
@@ -51,7 +53,8 @@ public record PeersSection(
           "Average the models from the start of the round during its steps; dp-sgd only.");
   private static final Option<Duration> GOSSIP_TIMEOUT =
       Option.duration(
-          "gossip.timeout", "30s", Range.above(0), "How long a round waits for a neighbour.");
+              "gossip.timeout", "30s", Range.above(0), "How long a round waits for a neighbour.")
+          .in(Scope.ADJUSTABLE);
 
   static final Keys KEYS =
       new Keys()

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.Range;
+import org.estafette.algorithm.method.Scope;
 
 /**
  * {@code estafette.privacy}.
@@ -63,10 +64,11 @@ public record PrivacySection(
           "privacy.range", 1, Range.above(0), "Masked elements are clamped to this magnitude.");
   private static final Option<List<String>> PERSONAL =
       Option.list(
-          "privacy.personal",
-          "a list of strings, for example [\"layers.1\"]",
-          given -> given instanceof String prefix ? prefix : null,
-          "Name prefixes of tensors that stay with each worker.");
+              "privacy.personal",
+              "a list of strings, for example [\"layers.1\"]",
+              given -> given instanceof String prefix ? prefix : null,
+              "Name prefixes of tensors that stay with each worker.")
+          .in(Scope.ADJUSTABLE);
 
   static final Keys KEYS =
       new Keys()

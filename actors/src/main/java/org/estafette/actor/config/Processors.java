@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.Range;
+import org.estafette.algorithm.method.Scope;
 import org.estafette.device.ComputePrecision;
 import org.jspecify.annotations.Nullable;
 
@@ -22,17 +23,19 @@ public record Processors(
 
   private static final Option<String> DEVICE =
       Option.text(
-          "device",
-          "auto",
-          "\"auto\" (a GPU if there is one), \"cpu\", \"cuda:N\", \"cuda:*\" (all GPUs), or a"
-              + " comma-separated list that is assigned to workers in turn.");
+              "device",
+              "auto",
+              "\"auto\" (a GPU if there is one), \"cpu\", \"cuda:N\", \"cuda:*\" (all GPUs), or a"
+                  + " comma-separated list that is assigned to workers in turn.")
+          .in(Scope.MACHINE);
   private static final Option<String> PRECISION =
       Option.choice(
-          "compute.precision",
-          "float32",
-          List.of("float32", "bfloat16", "auto"),
-          "Of matrix products: \"float32\", \"bfloat16\", or \"auto\" for the faster one"
-              + " (docs/models.md).");
+              "compute.precision",
+              "float32",
+              List.of("float32", "bfloat16", "auto"),
+              "Of matrix products: \"float32\", \"bfloat16\", or \"auto\" for the faster one"
+                  + " (docs/models.md).")
+          .in(Scope.ADJUSTABLE);
 
   private static final Option<Optional<Integer>> THREADS =
       Option.integer(
@@ -41,7 +44,8 @@ public record Processors(
               Range.within(1, 1024),
               "Threads of each worker on this machine; \"auto\" divides the cores among the workers"
                   + " (docs/memory.md).")
-          .or("auto");
+          .or("auto")
+          .in(Scope.MACHINE);
   private static final Option<Optional<Long>> MEMORY =
       Option.bytes(
               "compute.memory",
@@ -49,7 +53,8 @@ public record Processors(
               "Main memory that the run may plan with on this machine; \"auto\" for what is"
                   + " available (docs/memory.md).")
           .where("a size above 0, for example 6GB", bytes -> bytes > 0)
-          .or("auto");
+          .or("auto")
+          .in(Scope.MACHINE);
 
   static final Keys KEYS = new Keys().add(DEVICE, PRECISION, THREADS, MEMORY);
 

@@ -11,28 +11,38 @@ import java.util.stream.Collectors;
 import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.method.MethodProvider;
 import org.estafette.algorithm.method.Option;
+import org.estafette.algorithm.method.Scope;
 
 /**
  * The reference configuration: every key with its default and a comment. It is generated from the
  * {@linkplain RunConfig#KEYS keys of the sections} and the options of the registered methods.
  */
 final class Reference {
-  static final Config CONFIG = ConfigFactory.parseString(withMethods().hocon());
+  private static final Keys KEYS = withMethods();
+
+  static final Config CONFIG = ConfigFactory.parseString(KEYS.hocon());
 
   private Reference() {}
 
   private static Keys withMethods() {
     Keys keys = new Keys().include(RunConfig.KEYS);
     for (MethodKind<?> kind : MethodKind.ALL) {
+      Scope ofKind = keys.scopeOf(kind.key());
       options(kind)
-          .forEach((name, declarations) ->
-              keys.key(
-                  kind.section() + "." + name,
-                  declarations.getFirst().literal(),
-                  comment(kind, declarations)));
-      keys.section(kind.ownSection(), "For a class of your own.");
+          .forEach((name, declarations) -> {
+            String path = kind.section() + "." + name;
+            Option<?> first = declarations.getFirst();
+            keys.key(path, first.literal(), comment(kind, declarations));
+            keys.scope(path, first.scope().orElse(ofKind));
+          });
+      keys.section(kind.ownSection(), "For a class of your own.").scope(kind.ownSection(), ofKind);
     }
     return keys;
+  }
+
+  /** Who decides a key on a node; the key is without {@code estafette.}. */
+  static Scope scope(String key) {
+    return KEYS.scopeOf(key);
   }
 
   /** Whether a value is the reference's own, so that nobody has set it, not even to the same. */

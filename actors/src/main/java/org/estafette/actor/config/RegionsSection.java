@@ -5,6 +5,7 @@ import java.util.Set;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.Range;
+import org.estafette.algorithm.method.Scope;
 
 /**
  * {@code estafette.regions}, and {@code estafette.simulation.regions}.
@@ -40,21 +41,25 @@ public record RegionsSection(
           "The regions that `train` starts itself. Empty: the first if other machines can join,"
               + " otherwise all.");
   private static final Option<String> JOIN =
-      Option.text("regions.join", "", "The region of a node's workers; `node --region` sets this.");
+      Option.text("regions.join", "", "The region of a node's workers; `node --region` sets this.")
+          .in(Scope.MACHINE);
   private static final Option<Boolean> SERVE =
       Option.flag(
-          "regions.serve",
-          false,
-          "The node is also that region's server; `node --region-server` sets both.");
+              "regions.serve",
+              false,
+              "The node is also that region's server; `node --region-server` sets both.")
+          .in(Scope.MACHINE);
   private static final Option<Integer> PUSHES =
       Option.integer(
-          "regions.pushes", 32, Range.atLeast(1), "Workers' pushes per push of their region.");
+              "regions.pushes", 32, Range.atLeast(1), "Workers' pushes per push of their region.")
+          .in(Scope.ADJUSTABLE);
   private static final Option<Double> MERGE =
       Option.number(
-          "regions.merge",
-          0.25,
-          Range.within(0, 1),
-          "Share of the run's model in the region's when they are merged.");
+              "regions.merge",
+              0.25,
+              Range.within(0, 1),
+              "Share of the run's model in the region's when they are merged.")
+          .in(Scope.ADJUSTABLE);
   private static final Option<Double> RATE =
       Option.number(
           "regions.rate", 1, Range.above(0), "Outer learning rate for the regions' pushes.");

@@ -6,6 +6,7 @@ import java.util.Optional;
 import org.estafette.algorithm.guard.GuardPlan;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.Range;
+import org.estafette.algorithm.method.Scope;
 import org.estafette.algorithm.method.StrategyKind;
 import org.estafette.topology.advice.GraphRequirements;
 
@@ -76,9 +77,10 @@ public record RunConfig(
           Range.atLeast(1),
           "Length of the run, all workers together, in tokens of text or rows of features.");
   private static final Option<String> FOLDER =
-      Option.text("run.folder", "runs", "Where run folders are created.");
+      Option.text("run.folder", "runs", "Where run folders are created.").in(Scope.MACHINE);
   private static final Option<Boolean> TENSORBOARD =
-      Option.flag("run.tensorboard", false, "Also write event files for TensorBoard.");
+      Option.flag("run.tensorboard", false, "Also write event files for TensorBoard.")
+          .in(Scope.MACHINE);
 
   /** All keys but the options of methods. */
   static final Keys KEYS =

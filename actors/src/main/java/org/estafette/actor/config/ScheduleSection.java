@@ -1,6 +1,7 @@
 package org.estafette.actor.config;
 
 import org.estafette.algorithm.method.Option;
+import org.estafette.algorithm.method.Scope;
 import org.estafette.algorithm.method.StrategyKind;
 import org.estafette.algorithm.server.ServerPlan;
 
@@ -8,15 +9,18 @@ import org.estafette.algorithm.server.ServerPlan;
 public record ScheduleSection(MethodChoice kind, ServerPlan.ScheduleScope scope) {
   private static final Option<ServerPlan.ScheduleScope> SCOPE =
       Option.choice(
-          "schedule.scope",
-          ServerPlan.ScheduleScope.RUN,
-          "\"run\": all workers decay together; \"shard\": one schedule per shard, as published.");
+              "schedule.scope",
+              ServerPlan.ScheduleScope.RUN,
+              "\"run\": all workers decay together; \"shard\": one schedule per shard, as"
+                  + " published.")
+          .in(Scope.RUN);
 
   static final Keys KEYS =
       new Keys()
           .section("schedule", "The learning-rate schedule.")
           .method(MethodKind.LEARNING_RATE, "cosine", "")
-          .add(SCOPE);
+          .add(SCOPE)
+          .scope("schedule", Scope.ADJUSTABLE);
 
   static ScheduleSection read(SectionReader v, StrategyKind strategy) {
     return new ScheduleSection(MethodKind.LEARNING_RATE.choose(v, strategy), v.get(SCOPE));

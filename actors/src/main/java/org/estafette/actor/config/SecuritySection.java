@@ -1,6 +1,7 @@
 package org.estafette.actor.config;
 
 import org.estafette.algorithm.method.Option;
+import org.estafette.algorithm.method.Scope;
 
 /**
  * {@code estafette.security}.
@@ -14,7 +15,7 @@ public record SecuritySection(String keys) {
           "",
           "Folder made by `estafette keys create` (docs/security.md). Empty: no keys.");
 
-  static final Keys KEYS = new Keys().add(FOLDER);
+  static final Keys KEYS = new Keys().add(FOLDER).scope("security", Scope.MACHINE);
 
   static SecuritySection read(SectionReader v) {
     return new SecuritySection(v.get(FOLDER));

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.Range;
+import org.estafette.algorithm.method.Scope;
 import org.estafette.algorithm.method.StrategyKind;
 import org.estafette.algorithm.model.LayerRange;
 import org.estafette.algorithm.stage.ScheduleProvider;
@@ -40,7 +41,8 @@ public record StagesSection(
               Range.within(1, MOST),
               "Stages of each worker; 1 never divides the model. \"auto\": only for machines on"
                   + " which it does not fit, and as few as their memory allows.")
-          .or("auto");
+          .or("auto")
+          .in(Scope.ADJUSTABLE);
   static final Option<List<Integer>> LAYERS =
       Option.integers(
           "stages.layers",

@@ -109,11 +109,12 @@ public final class UserClasses {
 
   /**
    * Uses the context class loader first, as in tests and notebooks only that one may see the class.
+   * No code of the class runs yet: a coordinator may name any, and its type is still unchecked.
    */
   private static Class<?> load(String className) throws ClassNotFoundException {
     ClassLoader context = Thread.currentThread().getContextClassLoader();
     return Class.forName(
-        className, true, context != null ? context : UserClasses.class.getClassLoader());
+        className, false, context != null ? context : UserClasses.class.getClassLoader());
   }
 
   private static String names(Class<?>[] types, String between) {

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.Range;
+import org.estafette.algorithm.method.Scope;
 
 /** {@code estafette.workers}. */
 public record WorkersSection(
@@ -17,9 +18,10 @@ public record WorkersSection(
               + " (docs/memory.md).");
   private static final Option<List<Double>> SPEEDS =
       Option.numbers(
-          "workers.speeds",
-          Range.aboveUpTo(0, 1),
-          "Relative speed of each worker, the fastest 1; others wait after each step.");
+              "workers.speeds",
+              Range.aboveUpTo(0, 1),
+              "Relative speed of each worker, the fastest 1; others wait after each step.")
+          .in(Scope.ADJUSTABLE);
   private static final Option<Double> STEP_SECONDS =
       Option.number(
           "workers.step-seconds",
@@ -28,10 +30,11 @@ public record WorkersSection(
           "Seconds of the fastest worker's step in `simulate`.");
   private static final Option<Duration> TIMEOUT =
       Option.duration(
-          "workers.timeout",
-          "60s",
-          Range.above(0),
-          "Timeout before a worker resends, beyond what its link needs for the tensors.");
+              "workers.timeout",
+              "60s",
+              Range.above(0),
+              "Timeout before a worker resends, beyond what its link needs for the tensors.")
+          .in(Scope.ADJUSTABLE);
   private static final Option<Integer> AWAIT_NODES =
       Option.integer(
           "workers.await-nodes",

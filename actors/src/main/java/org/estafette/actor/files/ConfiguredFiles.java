@@ -16,6 +16,7 @@ import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.format.data.CorpusReader;
 import org.estafette.format.data.DataFiles;
 import org.estafette.format.data.TextProvider;
+import org.estafette.format.data.ZipExcerpt;
 import org.estafette.format.flow.LatentProvider;
 import org.estafette.format.hub.Hub;
 import org.estafette.format.hub.HubName;
@@ -58,6 +59,18 @@ final class ConfiguredFiles {
       case VALIDATION -> DataFiles.validation(provider(), request()) != null;
       case DATA -> named ? !WITHOUT_FILES.contains(config.data().kind().name()) : isText();
     };
+  }
+
+  /** Whether the value is a path or a name, whether or not workers read it. */
+  boolean namesFile(Part part) {
+    return part == Part.VALIDATION ? !DataFiles.isShare(value(part)) : !value(part).isEmpty();
+  }
+
+  /** What is read of a part that is a zip of text; null for any other. */
+  @Nullable ZipExcerpt excerpt(Part part, Path file) throws IOException {
+    return part.isData()
+        ? ZipExcerpt.of(provider(), request(), file, part == Part.VALIDATION)
+        : null;
   }
 
   boolean isText() {

@@ -40,8 +40,7 @@ final class FileCache {
 
   /** The cache of this machine's user. */
   static FileCache ofUser(long bound) {
-    return new FileCache(
-        UserCache.folder().resolve("files"), bound, in -> Files.getFileStore(in).getUsableSpace());
+    return new FileCache(UserCache.fetched(), bound, in -> Files.getFileStore(in).getUsableSpace());
   }
 
   Path folder() {

@@ -18,6 +18,7 @@ public final class FileManifest {
   /** The most files of one part. */
   static final int MAX_FILES = 100_000;
 
+  private static final String WHOLE = ".whole";
   private static final int MAX_PARTS = 32;
   private static final int MAX_MESSAGE = 300;
 
@@ -110,6 +111,21 @@ public final class FileManifest {
 
   /** Null if the run's workers do not read such a part. */
   @Nullable ListedPart get(Part part) {
-    return content.parts().stream().filter(p -> p.key().equals(part.key)).findAny().orElse(null);
+    return get(part.key);
+  }
+
+  /** The size and digest of a zip of which only an excerpt is served; null for other parts. */
+  @Nullable ListedPart whole(Part part) {
+    return get(part.key + WHOLE);
+  }
+
+  /** What {@link #whole} finds. Earlier releases pass over it. */
+  static ListedPart whole(Part part, long bytes, String sha256) {
+    return new ListedPart(
+        part.key + WHOLE, ListedPart.Offer.WITHHELD, "", "", bytes, sha256, List.of());
+  }
+
+  private @Nullable ListedPart get(String key) {
+    return content.parts().stream().filter(p -> p.key().equals(key)).findAny().orElse(null);
   }
 }

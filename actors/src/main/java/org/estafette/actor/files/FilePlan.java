@@ -112,7 +112,7 @@ final class FilePlan {
   private Step decide(Part part, ListedPart listed) throws IOException {
     String run = "the run's " + part.label;
     String reason = VisibleText.of(listed.reason());
-    if (listed.offer() == Offer.UNKNOWN) {
+    if (listed.offer() == Offer.UNKNOWN && !InvitedFiles.mustFetch(given, part)) {
       String text = run + " was not checked, because the coordinator says: " + reason;
       return new Step(part, Action.UNCHECKED, text, listed, null);
     }
@@ -129,7 +129,7 @@ final class FilePlan {
             : found == null
                 ? "it does not exist"
                 : CopyCheck.difference(part, listed, new ConfiguredFiles(config), notices);
-    if (difference.isEmpty()) {
+    if (difference.isEmpty() || isWholeZip(part, found)) {
       return new Step(part, Action.COPY, "the " + part.label + " is " + copy, listed, found);
     }
     String differs = copy + " is not " + run + " (" + difference + ")";
@@ -162,6 +162,14 @@ final class FilePlan {
     moveToCache(part, listed);
     String text = found == null && !named ? "" : differs + ", so the run's is used instead";
     return new Step(part, Action.FETCH, text, listed, found);
+  }
+
+  /** Whether a copy is the zip of which the coordinator serves an excerpt. */
+  private boolean isWholeZip(Part part, @Nullable Path found) throws IOException {
+    ListedPart whole = manifest.whole(part);
+    return whole != null
+        && found != null
+        && CopyCheck.difference(part, whole, new ConfiguredFiles(config), notices).isEmpty();
   }
 
   private String value(Part part) {

@@ -25,6 +25,7 @@ import org.estafette.actor.files.ListedPart.Offer;
 import org.estafette.actor.run.ConfiguredStages;
 import org.estafette.actor.run.RunData;
 import org.estafette.actor.run.TrainingParts;
+import org.estafette.format.data.ZipExcerpt;
 import org.estafette.format.model.KnownDigests;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -55,6 +56,7 @@ public final class ServedFiles implements FileSource, AutoCloseable {
   private final RunConfig config;
   private final RunData data;
   private final ServedStages stages;
+  private final ServedZips zips;
   private final List<Path> secretPlaces = new ArrayList<>();
   private final Map<Part, LocalFiles> parts = new EnumMap<>(Part.class);
   private final List<ListedPart> unlisted = new ArrayList<>();
@@ -85,6 +87,7 @@ public final class ServedFiles implements FileSource, AutoCloseable {
   private ServedFiles(
       RunConfig config, boolean reference, RunData data, Path folder, ServedStages stages) {
     this.stages = stages;
+    this.zips = new ServedZips(folder);
     this.config = config;
     this.data = data;
     secretPlaces.add(folder);
@@ -196,14 +199,7 @@ public final class ServedFiles implements FileSource, AutoCloseable {
     try {
       List<ListedPart> listed = new ArrayList<>(unlisted);
       Map<String, Served> byDigest = new HashMap<>();
-      parts.forEach((part, files) -> {
-        ListedPart one = describe(part, files);
-        listed.add(one);
-        for (int i = 0; i < one.files().size(); i++) {
-          LocalFiles.File file = files.files().get(i);
-          byDigest.put(one.files().get(i).sha256(), new Served(files.nameOf(file), file));
-        }
-      });
+      parts.forEach((part, files) -> listed.addAll(describe(part, files, byDigest)));
       index.complete(new Index(FileManifest.of(listed, data).json(), byDigest));
     } catch (RuntimeException e) {
       LOG.error("cannot make the manifest of the run's files", e);
@@ -211,38 +207,66 @@ public final class ServedFiles implements FileSource, AutoCloseable {
     }
   }
 
-  private ListedPart describe(Part part, LocalFiles files) {
-    try {
-      String withheld = whyWithheld(part, files);
+  /**
+   * @param byDigest receives the files that are served
+   */
+  private List<ListedPart> describe(Part part, LocalFiles files, Map<String, Served> byDigest) {
+    try (ZipExcerpt zip = new ConfiguredFiles(config).excerpt(part, files.root())) {
+      String withheld = whyWithheld(part, files, zip == null ? List.of() : zip.names());
       if (!withheld.isEmpty()) {
         String digest = files.digest(bytes -> unread.addAndGet(-bytes));
-        return ListedPart.withheld(part, withheld, files.bytes(), digest);
+        return List.of(ListedPart.withheld(part, withheld, files.bytes(), digest));
       }
-      List<ListedFile> listed = files.read(bytes -> unread.addAndGet(-bytes));
-      // Readers of data go by names. The folder of a model by name is called after its commit.
-      String name =
-          part.isData() || files.files().getFirst().name().isEmpty() ? files.name() : part.label;
-      return new ListedPart(
-          part.key, Offer.SERVED, "", name, files.bytes(), ListedPart.digest(listed), listed);
+      if (zip == null || zip.isWhole()) {
+        return List.of(serve(part, files, byDigest));
+      }
+      LocalFiles excerpt = zips.write(part, zip, files.name());
+      unread.addAndGet(excerpt.bytes());
+      String whole = ListedPart.digest(files.read(bytes -> unread.addAndGet(-bytes)));
+      return List.of(
+          serve(part, excerpt, byDigest), FileManifest.whole(part, files.bytes(), whole));
     } catch (LocalFiles.ChangedException e) {
       LOG.warn("{} of the run's {} has changed since the run began", e.name, part.label);
       boolean secret = part.isData() && !config.files().serveData();
-      return ListedPart.without(part, Offer.CHANGED, changed(secret ? "a file" : e.name));
+      return List.of(ListedPart.without(part, Offer.CHANGED, changed(secret ? "a file" : e.name)));
     } catch (IOException e) {
       if (!index.isDone()) {
         cannotRead(part, e);
       }
-      return ListedPart.without(part, Offer.UNKNOWN, "it cannot read the files");
+      return List.of(ListedPart.without(part, Offer.UNKNOWN, "it cannot read the files"));
     }
   }
 
-  /** Empty if the part is served. */
-  private String whyWithheld(Part part, LocalFiles files) {
+  private ListedPart serve(Part part, LocalFiles files, Map<String, Served> byDigest)
+      throws IOException {
+    List<ListedFile> listed = files.read(bytes -> unread.addAndGet(-bytes));
+    for (int i = 0; i < listed.size(); i++) {
+      LocalFiles.File file = files.files().get(i);
+      byDigest.put(listed.get(i).sha256(), new Served(files.nameOf(file), file));
+    }
+    // Readers of data go by names. The folder of a model by name is called after its commit.
+    String name =
+        part.isData() || files.files().getFirst().name().isEmpty() ? files.name() : part.label;
+    return new ListedPart(
+        part.key, Offer.SERVED, "", name, files.bytes(), ListedPart.digest(listed), listed);
+  }
+
+  /**
+   * Empty if the part is served.
+   *
+   * @param entries that are read of it, if it is a zip
+   */
+  private String whyWithheld(Part part, LocalFiles files, List<String> entries) {
     if (part.isData() && !config.files().serveData()) {
       return "it keeps its data to itself (files.serve-data)";
     }
     if (files.files().isEmpty()) {
       return "it has no files";
+    }
+    for (String entry : entries) {
+      if (SECRETS.contains(entry.substring(entry.lastIndexOf('/') + 1))) {
+        return "it contains " + entry + ", which is a key";
+      }
     }
     long length = 0;
     for (LocalFiles.File file : files.files()) {
@@ -281,6 +305,7 @@ public final class ServedFiles implements FileSource, AutoCloseable {
   @Override
   public synchronized void close() {
     stages.close();
+    zips.close();
     index.completeExceptionally(new IOException("the run is over"));
     if (reader != null) {
       reader.interrupt();

@@ -8,7 +8,9 @@ import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -24,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * password. Read once, when opened; immutable.
  */
 public final class KeyFolder {
+  /** Keys whose files are gone; see {@link #keepInMemory}. */
+  private static final Map<Path, KeyFolder> IN_MEMORY = new ConcurrentHashMap<>();
+
   private final Path path;
   private final KeyContents contents;
   private final List<String> warnings;
@@ -47,6 +52,10 @@ public final class KeyFolder {
 
   static KeyFolder open(Path folder, Instant now) {
     Path path = folder.toAbsolutePath().normalize();
+    KeyFolder kept = IN_MEMORY.get(path);
+    if (kept != null) {
+      return kept;
+    }
     KeyInspection inspection = KeyInspector.inspect(path, now);
     if (!inspection.problems().isEmpty()) {
       throw new ConfigException(
@@ -57,6 +66,16 @@ public final class KeyFolder {
     } catch (BadKeyFileException e) {
       throw new ConfigException("estafette.security.keys: " + e.text());
     }
+  }
+
+  /**
+   * Has this process find these keys at their path even when the files are deleted.
+   *
+   * @return ends that
+   */
+  public Runnable keepInMemory() {
+    IN_MEMORY.put(path, this);
+    return () -> IN_MEMORY.remove(path);
   }
 
   /** The configured folder; empty if there is none. */

@@ -91,7 +91,7 @@ public record OpenedRun(
     return config.epochs().off()
         ? TrainingParts.open(config, progress, notices)
         : TrainingParts.openResumed(
-            ConfigReader.parse(previousConfig, Map.of(), key -> {}), config, progress, notices);
+            ConfigReader.recorded(previousConfig), config, progress, notices);
   }
 
   /** A copy with the configuration of its parts. */

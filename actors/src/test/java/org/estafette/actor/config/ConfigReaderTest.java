@@ -252,7 +252,7 @@ final class ConfigReaderTest {
             }
             akka.loglevel = "DEBUG"
             """);
-    RunConfig again = ConfigReader.parse(ConfigReader.render(first), Map.of(), key -> {});
+    RunConfig again = ConfigReader.recorded(ConfigReader.render(first));
     assertThat(again).usingRecursiveComparison().ignoringFields("source").isEqualTo(first);
     assertThat(again.source().getString("akka.loglevel")).isEqualTo("DEBUG");
     assertThat(ConfigReader.render(again)).isEqualTo(ConfigReader.render(first));

@@ -35,6 +35,8 @@ final class ConfigurationDoc {
         The default is what `estafette train` uses when nothing is set. [Tuning](tuning.md) chooses some of these values, here for two workers and the default model. A file gets the value after "in a file" instead, unless it sets `tuning = on`; so does a run with `tuning = off`.
 
         "[…]" is the range; "For …" lists the methods that use an option, with their own defaults in parentheses. Keys that choose a method also accept [your own class](bring-your-own.md).
+
+        The column "node" says what a [node that joins](cluster.md#a-nodes-own-settings) may set. A key without an entry is the run's, and only the coordinator sets it. The machine's keys say "own": a node never takes them from its coordinator. "may" means that a node can replace the run's value, and "own data" that it can do so for data that it brings. With "copy", it can name its copy of the run's file.
         """);
     ConfigObject root = ConfigReader.reference().getObject("estafette");
     table(out, "", root);
@@ -59,7 +61,7 @@ final class ConfigurationDoc {
   }
 
   private static void table(StringBuilder out, String prefix, ConfigObject object) {
-    out.append("\n| key | default | |\n|---|---|---|\n");
+    out.append("\n| key | default | node | |\n|---|---|---|---|\n");
     rows(out, prefix, object);
   }
 
@@ -71,6 +73,7 @@ final class ConfigurationDoc {
         String key = prefix + e.getKey();
         out.append("| `").append(key).append("` | ");
         out.append(used(key, e.getValue())).append(" | ");
+        out.append(onNode(key)).append("| ");
         out.append(comment(e.getValue())).append(" |\n");
       }
     }
@@ -81,12 +84,22 @@ final class ConfigurationDoc {
       if (e.getValue() instanceof ConfigObject inner && !inner.isEmpty()) {
         String comment = comment(inner);
         if (!comment.isEmpty()) {
-          out.append("| **").append(prefix).append(e.getKey()).append("** | | ");
+          out.append("| **").append(prefix).append(e.getKey()).append("** | | | ");
           out.append(comment).append(" |\n");
         }
         rows(out, prefix + e.getKey() + ".", inner);
       }
     }
+  }
+
+  private static String onNode(String key) {
+    return switch (Reference.scope(key)) {
+      case RUN -> "";
+      case ADJUSTABLE -> "may ";
+      case OWN_DATA -> "own data ";
+      case FILE -> "copy ";
+      case MACHINE -> "own ";
+    };
   }
 
   /** What a run without settings uses, and what a file gets if that differs. */

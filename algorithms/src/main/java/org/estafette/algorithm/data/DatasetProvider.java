@@ -25,7 +25,7 @@ public interface DatasetProvider extends MethodProvider {
    */
   static DatasetProvider named(String className) {
     try {
-      Class<?> type = Class.forName(className);
+      Class<?> type = Class.forName(className, false, DatasetProvider.class.getClassLoader());
       return type.asSubclass(DatasetProvider.class).getConstructor().newInstance();
     } catch (ClassNotFoundException e) {
       throw refusal(className, "there is no such class on the class path", e);

@@ -28,6 +28,7 @@ public final class Option<T> {
   private final Function<Object, @Nullable T> reader;
   private final Range bounds;
   private final boolean overridesDefault;
+  private final @Nullable Scope scope;
 
   private Option(
       String name,
@@ -37,7 +38,7 @@ public final class Option<T> {
       String range,
       String meaning,
       Function<Object, @Nullable T> reader) {
-    this(name, defaultValue, literal, expected, range, meaning, reader, Range.ANY, false);
+    this(name, defaultValue, literal, expected, range, meaning, reader, Range.ANY, false, null);
   }
 
   private Option(
@@ -49,7 +50,8 @@ public final class Option<T> {
       String meaning,
       Function<Object, @Nullable T> reader,
       Range bounds,
-      boolean overridesDefault) {
+      boolean overridesDefault,
+      @Nullable Scope scope) {
     this.name = name;
     this.defaultValue = defaultValue;
     this.literal = literal;
@@ -59,6 +61,7 @@ public final class Option<T> {
     this.reader = reader;
     this.bounds = bounds;
     this.overridesDefault = overridesDefault;
+    this.scope = scope;
   }
 
   /** A number. */
@@ -91,7 +94,8 @@ public final class Option<T> {
         meaning,
         given -> asInteger(given, range),
         range,
-        false);
+        false,
+        null);
   }
 
   /** An integer of 64 bits. */
@@ -256,7 +260,10 @@ public final class Option<T> {
         expected + ", or " + word,
         rangeWith(word),
         meaning,
-        given -> isWord(given, word) ? value : reader.apply(given));
+        given -> isWord(given, word) ? value : reader.apply(given),
+        Range.ANY,
+        false,
+        scope);
   }
 
   /** The same option, which also accepts a word such as "auto" or "off" and defaults to it. */
@@ -274,7 +281,10 @@ public final class Option<T> {
           }
           T value = reader.apply(given);
           return value == null ? null : Optional.of(value);
-        });
+        },
+        Range.ANY,
+        false,
+        scope);
   }
 
   /**
@@ -297,13 +307,16 @@ public final class Option<T> {
           return given instanceof String path && !path.isBlank() && asNumber(path) == null
               ? path
               : null;
-        });
+        },
+        Range.ANY,
+        false,
+        scope);
   }
 
   /** The same option with another default. */
   public Option<T> withDefault(T other) {
     return new Option<>(
-        name, other, literal(other), expected, range, meaning, reader, bounds, true);
+        name, other, literal(other), expected, range, meaning, reader, bounds, true, scope);
   }
 
   /** The same option, whose values are converted. */
@@ -318,7 +331,10 @@ public final class Option<T> {
         given -> {
           T value = reader.apply(given);
           return value == null ? null : convert.apply(value);
-        });
+        },
+        Range.ANY,
+        false,
+        scope);
   }
 
   /**
@@ -337,7 +353,10 @@ public final class Option<T> {
         given -> {
           T value = reader.apply(given);
           return value != null && test.test(value) ? value : null;
-        });
+        },
+        Range.ANY,
+        false,
+        scope);
   }
 
   /** The same {@linkplain #integer integer}, with an upper limit that another key sets. */
@@ -359,7 +378,30 @@ public final class Option<T> {
         meaning,
         reader,
         bounds,
-        false);
+        false,
+        scope);
+  }
+
+  /** The same option with a scope of its own. */
+  public Option<T> in(Scope other) {
+    return new Option<>(
+        name,
+        defaultValue,
+        literal,
+        expected,
+        range,
+        meaning,
+        reader,
+        bounds,
+        overridesDefault,
+        other);
+  }
+
+  /**
+   * Who decides its value on a node; empty if that is as for its section, or its kind of method.
+   */
+  public Optional<Scope> scope() {
+    return Optional.ofNullable(scope);
   }
 
   /** Whether it is another method's option {@linkplain #withDefault with another default}. */

@@ -5,6 +5,7 @@ import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.OptionValues;
 import org.estafette.algorithm.method.Range;
+import org.estafette.algorithm.method.Scope;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.memory.Elementwise;
 import org.estafette.memory.FlatVector;
@@ -120,7 +121,7 @@ public record EntropySgd(
   @AutoService(InnerOptimizerProvider.class)
   public static final class Provider implements InnerOptimizerProvider {
     private static final Option<Integer> WALK =
-        Option.integer("walk", 20, Range.within(0, 1000), "Gradients per step.");
+        Option.integer("walk", 20, Range.within(0, 1000), "Gradients per step.").in(Scope.RUN);
     private static final Option<Double> SPRING =
         Option.number(
             "spring", 0.03, Range.atLeast(0), "Pull towards the walk's start; grows by scoping.");

@@ -6,6 +6,7 @@ import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.OptionValues;
 import org.estafette.algorithm.method.Range;
+import org.estafette.algorithm.method.Scope;
 import org.estafette.memory.FlatVector;
 
 /**
@@ -140,7 +141,11 @@ public record Lars(int parts, double momentum, double weightDecay) implements Po
   public static final class ClarsProvider implements InnerOptimizerProvider {
     private static final Option<Integer> PARTS =
         Option.integer(
-            "parts", 8, Range.within(2, 100_000), "Batches that make the large batch of one step.");
+                "parts",
+                8,
+                Range.within(2, 100_000),
+                "Batches that make the large batch of one step.")
+            .in(Scope.RUN);
 
     @Override
     public MethodInfo methodInfo() {

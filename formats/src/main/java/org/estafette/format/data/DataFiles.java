@@ -1,6 +1,7 @@
 package org.estafette.format.data;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
@@ -45,6 +46,11 @@ public final class DataFiles {
         : null;
   }
 
+  /** Whether a value of {@code data.validation} is a share, and not a path. */
+  public static boolean isShare(String validation) {
+    return TextProvider.SHARE.read(validation) != null;
+  }
+
   static List<String> names(List<DocumentCandidate> files) {
     return files.stream().map(DocumentCandidate::name).toList();
   }
@@ -56,29 +62,49 @@ public final class DataFiles {
   static List<String> used(Path folder, TextFiles.Options options, SplitFiles.Use use)
       throws UnreadableDataException {
     List<DocumentCandidate> all = FolderScanner.of(folder, true, options.excluded()).candidates();
+    return names(used(all, options, use, false));
+  }
+
+  /**
+   * The same for any list of files.
+   *
+   * @param emptied whether the others may stay as empty files, where that is enough
+   */
+  static List<DocumentCandidate> used(
+      List<DocumentCandidate> all, TextFiles.Options options, SplitFiles.Use use, boolean emptied) {
     if (!options.byNames()) {
-      return names(all);
+      return all;
     }
     FolderLayout whole = layout(all, options);
     Set<String> used = inUse(whole, use);
     if (used.size() == all.size()) {
-      return names(all);
+      return all;
     }
     List<DocumentCandidate> some = all.stream().filter(f -> used.contains(f.name())).toList();
-    FolderLayout part = layout(some, options);
-    SplitFiles before = whole.splits().usedFor(use);
-    SplitFiles after = part.splits().usedFor(use);
-    // A folder with nothing but plain text for training is read by another reader.
-    boolean plain =
-        after.training().size() == some.size()
-            && some.stream().allMatch(file -> part.format(file) == DataFile.TEXT);
-    boolean same =
-        !plain
-            && before.training().equals(after.training())
-            && before.validation().equals(after.validation())
-            && some.stream().allMatch(file -> whole.format(file) == part.format(file))
-            && sources(all, some) == sources(some, some);
-    return names(same ? some : all);
+    List<DocumentCandidate> padded =
+        all.stream().map(f -> used.contains(f.name()) ? f : empty(f)).toList();
+    for (List<DocumentCandidate> copy : emptied ? List.of(some, padded) : List.of(some)) {
+      FolderLayout part = layout(copy, options);
+      SplitFiles before = whole.splits().usedFor(use);
+      SplitFiles after = part.splits().usedFor(use);
+      // A folder with nothing but plain text for training is read by another reader.
+      boolean plain =
+          after.training().size() == copy.size()
+              && copy.stream().allMatch(file -> part.format(file) == DataFile.TEXT);
+      if (!plain
+          && before.training().equals(after.training())
+          && before.validation().equals(after.validation())
+          && some.stream().allMatch(file -> whole.format(file) == part.format(file))
+          && sources(all, some) == sources(copy, some)) {
+        return copy;
+      }
+    }
+    return all;
+  }
+
+  private static DocumentCandidate empty(DocumentCandidate file) {
+    return new DocumentCandidate(
+        file.name(), 0, file.changed(), () -> new byte[0], InputStream::nullInputStream);
   }
 
   private static FolderLayout layout(List<DocumentCandidate> files, TextFiles.Options options) {

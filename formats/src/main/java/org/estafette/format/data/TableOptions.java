@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.OptionValues;
+import org.estafette.algorithm.method.Scope;
 import org.jspecify.annotations.Nullable;
 
 /** The keys of {@code data.kind = "table"}. */
@@ -17,7 +18,8 @@ record TableOptions(OptionValues values) {
   static final Option<List<String>> MODALITIES =
       texts("modalities", "Groups of columns for multimodn, each as \"name=column,column\".");
   static final Option<List<String>> SITES =
-      texts("sites", "Files in which `estafette data columns` has described other sites' tables.");
+      texts("sites", "Files in which `estafette data columns` has described other sites' tables.")
+          .in(Scope.MACHINE);
   static final Option<List<String>> MISSING =
       texts("missing", "Further values that stand for an empty cell, such as -999.");
   static final Option<String> DECIMAL =
@@ -27,7 +29,8 @@ record TableOptions(OptionValues values) {
           List.of("auto", "point", "comma"),
           "The decimal mark, point or comma, in columns whose numbers can be read both ways.");
   static final Option<String> SCHEMA =
-      Option.text("table.schema", "", "The columns of all sites, which a run records for itself.");
+      Option.text("table.schema", "", "The columns of all sites, which a run records for itself.")
+          .in(Scope.RUN);
 
   private static Option<List<String>> texts(String name, String meaning) {
     return Option.list(

@@ -26,6 +26,7 @@ import org.estafette.algorithm.data.TokenDataset;
 import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.Range;
+import org.estafette.algorithm.method.Scope;
 import org.estafette.algorithm.tokenizer.ByteTokenizer;
 import org.estafette.algorithm.tokenizer.Tokenizer;
 import org.estafette.format.tokenizer.TokenizerFolder;
@@ -46,14 +47,14 @@ public final class TextProvider implements DatasetProvider {
    */
   private static final int NEWEST_RULES = 3;
 
-  private static final Option<Double> SHARE =
+  static final Option<Double> SHARE =
       Option.number(
           "validation",
           TextOptions.DEFAULT_VALIDATION_FRACTION,
           Range.between(0, 1),
           "Path of the validation data, or the share to hold out if there are no validation"
               + " files.");
-  static final Option<String> VALIDATION = SHARE.orPath();
+  static final Option<String> VALIDATION = SHARE.orPath().in(Scope.FILE);
   private static final Option<Optional<Long>> MAX_BYTES =
       Option.bytes(
               "max-bytes",
@@ -72,12 +73,14 @@ public final class TextProvider implements DatasetProvider {
           "The text field of JSON and of tables; \"\" reads JSON and CSV as plain text.");
   private static final Option<String> TOKENIZER =
       Option.text(
-          "tokenizer",
-          "",
-          "A tokenizer.json, or the folder or name of a model that has one; without it each byte is"
-              + " a token.");
+              "tokenizer",
+              "",
+              "A tokenizer.json, or the folder or name of a model that has one; without it each"
+                  + " byte is a token.")
+          .in(Scope.FILE);
   private static final Option<String> CACHE =
-      Option.text("cache", "", "Folder for tokenized text; \"\": `tokens` in run.folder.");
+      Option.text("cache", "", "Folder for tokenized text; \"\": `tokens` in run.folder.")
+          .in(Scope.MACHINE);
   private static final Option<Integer> RULES =
       Option.integer(
           "rules",
@@ -205,6 +208,14 @@ public final class TextProvider implements DatasetProvider {
     TextFiles.Options options = fileOptions(request);
     return DataFiles.used(
         folder, other == null ? options : TextSources.without(other, options), use);
+  }
+
+  /** The same for a zip; see {@link ZipExcerpt}. */
+  static List<DocumentCandidate> entries(
+      DatasetRequest request, ZipScanner zip, boolean validation) {
+    SplitFiles.Use use =
+        validation ? SplitFiles.Use.MEASURING : use(request, validationPath(request));
+    return DataFiles.used(zip.candidates(request.get(RULES) == 1), fileOptions(request), use, true);
   }
 
   private static Tokenizer tokenizer(String path, int rules) {

@@ -12,6 +12,7 @@ import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.OptionValues;
 import org.estafette.algorithm.method.Range;
+import org.estafette.algorithm.method.Scope;
 import org.estafette.algorithm.train.DataTransform;
 import org.estafette.algorithm.train.DataTransformProvider;
 import org.estafette.algorithm.transform.Ball;
@@ -22,9 +23,10 @@ import org.estafette.algorithm.transform.LatentPerturbation.Plan;
 public abstract sealed class LatentProvider implements DataTransformProvider {
   private static final Option<String> FLOW =
       Option.text(
-          "latent.flow",
-          "",
-          "A safetensors file with a normalizing flow. Empty: the flow of data.kind = warped.");
+              "latent.flow",
+              "",
+              "A safetensors file with a normalizing flow. Empty: the flow of data.kind = warped.")
+          .in(Scope.FILE);
   private static final Option<Ball> NORM =
       Option.choice("latent.norm", Ball.L2, "The norm that epsilon limits: \"l2\" or \"linf\".");
 

@@ -131,7 +131,9 @@ public record FileDigests(Map<String, String> sha256) {
     Set<String> names = new TreeSet<>(sha256.keySet());
     names.retainAll(TOKENIZER);
     if (!names.isEmpty()) {
-      check(names, ofTokenizer(tokenizer), tokenizer, "tokenizer");
+      // An empty path is no tokenizer, and not the working directory.
+      FileDigests seen = tokenizer.toString().isEmpty() ? NONE : ofTokenizer(tokenizer);
+      check(names, seen, tokenizer, "tokenizer");
     }
   }
 

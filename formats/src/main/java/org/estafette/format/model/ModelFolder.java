@@ -138,11 +138,13 @@ public record ModelFolder(
               + AdapterConfig.NAME
               + " (expected one of them); move the adapter to a folder of its own");
     }
-    Path named = namedBase(path, config);
+    // A coordinator must not choose what is opened on a node, or downloaded with the node's token.
+    boolean fetched = path.toAbsolutePath().startsWith(UserCache.fetched());
+    Path named = fetched ? null : namedBase(path, config);
     // Release 1e0611e0 stacked adapters; then it is the model below them that has moved.
     boolean stacked = named != null && hasAdapters(named) && moved != null && !hasAdapters(moved);
     Path folder = moved == null || stacked ? named : moved;
-    HubName onHub = folder == null ? config.baseOnHub() : HubName.of(folder);
+    HubName onHub = folder != null ? HubName.of(folder) : fetched ? null : config.baseOnHub();
     if (onHub != null) {
       return adapt(path, config, openBase(path, onHub));
     }

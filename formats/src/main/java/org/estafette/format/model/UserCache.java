@@ -31,6 +31,11 @@ public final class UserCache {
     return files.caches(files.home(variable("HOME"))).resolve("estafette").toAbsolutePath();
   }
 
+  /** Where the files lie that were fetched from coordinators. */
+  public static Path fetched() {
+    return folder().resolve("files");
+  }
+
   private static String variable(String name) {
     String value = System.getProperty(name, System.getenv(name));
     return value == null ? "" : value.strip();

@@ -17,6 +17,22 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ModelFolderTest {
   @Test
+  void aFetchedAdapterShouldNotChooseItsBase(@TempDir Path cache) throws IOException {
+    Path base = TinyFolders.model(cache.resolve("files/base"), "");
+    Path adapter =
+        TinyFolders.adapter(
+            base.resolveSibling("a"), "'target_modules': ['q_proj']", TinyFolders.queries(2, 0, 1));
+    assertThat(ModelFolder.open(adapter).adapters()).isNotNull();
+    System.setProperty(UserCache.VARIABLE, cache.toString());
+    try {
+      assertThatThrownBy(() -> ModelFolder.open(adapter)).hasMessageContaining("--base DIR");
+      assertThat(ModelFolder.open(adapter, base).adapters()).isNotNull();
+    } finally {
+      System.clearProperty(UserCache.VARIABLE);
+    }
+  }
+
+  @Test
   void shouldRefuseAdaptersThatNameNoBaseModel(@TempDir Path folder) throws IOException {
     Files.writeString(
         folder.resolve(AdapterConfig.NAME),

@@ -1,0 +1,62 @@
+package org.estafette.actor.cluster;
+
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
+import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.discovery.JoinException;
+import org.estafette.actor.protocol.ServerMessage;
+import org.estafette.format.model.UserCache;
+
+/** What a node tells its run if it cannot take part. Its own screen has the whole reason. */
+final class FailureReport {
+  private static final Set<String> DATA = Set.of("data.path", "data.validation");
+
+  private FailureReport() {}
+
+  /**
+   * @param key of a member, by which the run recognizes it when it leaves the cluster; empty for a
+   *     guest
+   */
+  static ServerMessage.NodeFailed of(String key, WorkerRole.Plan plan, Throwable cause) {
+    Throwable why =
+        cause instanceof CompletionException && cause.getCause() != null ? cause.getCause() : cause;
+    return new ServerMessage.NodeFailed(key, LocalFacts.hostName(), reason(plan, why));
+  }
+
+  private static String reason(WorkerRole.Plan plan, Throwable why) {
+    boolean bringsData =
+        plan.overrides().keySet().stream().map(ConfigReader::currentName).anyMatch(DATA::contains);
+    if (bringsData && !(why instanceof JoinException)) {
+      return "only its own screen says why, as the reason may quote the data that it brings";
+    }
+    String reason = Objects.requireNonNullElse(why.getMessage(), why.toString());
+    if (plan.route().invitation() != null) {
+      for (String place : places(plan)) {
+        reason = reason.replace(place, "...");
+      }
+    }
+    return reason;
+  }
+
+  /** The folders and files of this machine that an error may name, the longest first. */
+  private static List<String> places(WorkerRole.Plan plan) {
+    Stream<String> known =
+        Stream.of(
+            UserCache.folder().toString(),
+            Path.of("").toAbsolutePath().toString(),
+            System.getProperty("user.home"));
+    Stream<String> named =
+        ConfigReader.read(null, plan.overrides()).source().entrySet().stream()
+            .filter(e -> ConfigReader.isTyped(e.getValue()))
+            .map(e -> String.valueOf(e.getValue().unwrapped()));
+    return Stream.concat(known, named)
+        .filter(place -> place.matches(".*[/\\\\].+"))
+        .sorted(Comparator.comparingInt(String::length).reversed())
+        .toList();
+  }
+}

@@ -1,0 +1,41 @@
+package org.estafette.actor.files;
+
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.format.model.UserCache;
+
+/**
+ * Keeps the paths of a coordinator from meaning anything on a node that it has invited. Such a node
+ * does not even look for a copy there: that it has a file, and what differs, would tell of its
+ * disk.
+ */
+public final class InvitedFiles {
+  private InvitedFiles() {}
+
+  /**
+   * Points each part that the node's user has not named to a place where nothing is. So a part is
+   * either fetched or missing, whatever the coordinator says of it or leaves unsaid.
+   */
+  public static RunConfig confine(RunConfig config) {
+    ConfiguredFiles configured = new ConfiguredFiles(config);
+    Map<String, String> places = new HashMap<>();
+    for (Part part : Part.values()) {
+      if (configured.namesFile(part) && !config.typed(part.key)) {
+        places.put(part.key, nowhere(part).toString());
+      }
+    }
+    return ConfigReader.withUnrecorded(config, places);
+  }
+
+  /** Whether a part of a confined configuration is missing unless it is fetched. */
+  static boolean mustFetch(RunConfig config, Part part) {
+    return new ConfiguredFiles(config).value(part).equals(nowhere(part).toString());
+  }
+
+  private static Path nowhere(Part part) {
+    return UserCache.fetched().resolve("not-fetched").resolve(part.key);
+  }
+}

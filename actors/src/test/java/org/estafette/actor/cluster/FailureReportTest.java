@@ -1,0 +1,60 @@
+package org.estafette.actor.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.typesafe.config.ConfigUtil;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.invitation.GatewayAddress;
+import org.estafette.actor.invitation.Invitation;
+import org.estafette.actor.invitation.Invitations;
+import org.estafette.actor.protocol.RunDescription;
+import org.estafette.actor.run.TinyRuns;
+import org.estafette.channel.Endpoint;
+import org.estafette.format.model.UserCache;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What an invited node tells of itself when it cannot take part. */
+final class FailureReportTest {
+  private static final Invitation INVITATION =
+      Invitations.inMemory().issue(List.of(GatewayAddress.of("127.0.0.1", 1)), null, "");
+
+  private static WorkerRole.Plan invited(Map<String, String> own) {
+    return new WorkerRole.Plan("gateway", "auto", 0, "b", 1, 0, own, _ -> {})
+        .routed(new RouteRequest(RouteRequest.Mode.TLS, INVITATION));
+  }
+
+  private static String report(Map<String, String> own, String error) {
+    return FailureReport.of("", invited(own), new ConfigException(error)).reason();
+  }
+
+  @Test
+  void shouldNotQuoteItsOwnData() {
+    assertThat(report(Map.of("data.path", "notes.csv"), "notes.csv has the column diagnosis"))
+        .doesNotContain("notes", "diagnosis")
+        .contains("its own screen");
+  }
+
+  @Test
+  void shouldNotNameItsFolders() {
+    String error = UserCache.fetched() + " is full, and /srv/secret/base differs";
+    assertThat(report(Map.of("model.init", "/srv/secret/base"), error))
+        .matches("\\.\\.\\..files is full, and \\.\\.\\. differs");
+  }
+
+  @Test
+  void shouldNotOpenTheCoordinatorsPathIfItServesNoFiles(@TempDir Path dir) throws IOException {
+    String config =
+        "estafette.data.path = " + ConfigUtil.quoteString(TinyRuns.text(dir).toString());
+    Endpoint server = new Endpoint("elsewhere", "none", 1, null);
+    var run = new RunDescription(1, 1, config, server, null, "run", null, null, 1, 1);
+    assertThatThrownBy(() -> JoinedParts.open(run, invited(Map.of()), null, false).close())
+        .isInstanceOf(ConfigException.class)
+        .hasMessageNotContaining(dir.toString());
+  }
+}
