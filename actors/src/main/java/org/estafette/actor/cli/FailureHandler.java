@@ -13,6 +13,7 @@ import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.discovery.PortInUseException;
 import org.estafette.actor.invitation.Invitation;
 import org.estafette.actor.process.ProcessFailure;
+import org.estafette.actor.record.PlainText;
 import org.estafette.channel.ChannelException;
 import org.estafette.device.DeviceLostException;
 import org.estafette.format.ModelFileException;
@@ -30,7 +31,8 @@ final class FailureHandler implements CommandLine.IExecutionExceptionHandler {
       Exception thrown, CommandLine command, CommandLine.ParseResult parsed) {
     Throwable cause = cause(thrown);
     ExitStatus status = status(cause);
-    System.err.println(PREFIX + Invitation.redact(message(cause, status, command)));
+    System.err.println(
+        PREFIX + PlainText.lines(Invitation.redact(message(cause, status, command))));
     if (status == ExitStatus.UNEXPECTED) {
       LoggerFactory.getLogger(FailureHandler.class).error("unexpected", cause);
       if (Boolean.getBoolean("estafette.stacktraces")) {

@@ -52,8 +52,9 @@ public final class Gateway implements AutoCloseable {
 
   private static final Pattern NODE_KEY = Pattern.compile("[A-Za-z0-9._-]{1,128}");
 
-  /** The keys of the workers that the coordinator starts itself. */
-  private static final Pattern RESERVED = Pattern.compile("(local|process)(-[0-9]+)?");
+  /** The keys of the workers and hosts that the coordinator starts itself. */
+  private static final Pattern RESERVED =
+      Pattern.compile("(local|process|chain|modules)(-[0-9]+)?");
 
   private static final AtomicLong STAND_INS = new AtomicLong();
   private static final Duration FAREWELL = Duration.ofSeconds(2);
@@ -171,7 +172,8 @@ public final class Gateway implements AutoCloseable {
     if (!NODE_KEY.matcher(hello.node()).matches() || RESERVED.matcher(hello.node()).matches()) {
       return new LinkMessage.Refused(
           "this node's key cannot be used (expected at most 128 ASCII letters, digits, '-', '_' and"
-              + " '.', and neither 'local' nor 'process'); choose another with --key",
+              + " '.', and none of 'local', 'process', 'chain' and 'modules'); choose another with"
+              + " --key",
           true);
     }
     if (hello.run() != run.run() || closed) {

@@ -26,6 +26,7 @@ public final class NodeKeys implements AutoCloseable {
   private static final int MAX_BYTES = 64 * 1024;
 
   private final Path temporary;
+  private Runnable forget = () -> {};
 
   private NodeKeys(Path temporary) {
     this.temporary = temporary;
@@ -57,7 +58,8 @@ public final class NodeKeys implements AutoCloseable {
   }
 
   /**
-   * At the node: writes what {@link #issue} made into a temporary folder, for its owner only.
+   * At the node: reads what {@link #issue} made. The keys pass through a temporary folder, and then
+   * stay only in memory.
    *
    * @throws IOException if they cannot be stored or used; the message can follow "because"
    */
@@ -76,8 +78,9 @@ public final class NodeKeys implements AutoCloseable {
     }
     NodeKeys keys = store(files);
     try {
-      KeyFolder.open(keys.folder());
-      SecretFiles.deleteOnExit(keys.temporary);
+      KeyFolder read = KeyFolder.open(keys.folder());
+      SecretFiles.delete(keys.temporary); // Now, because a process that is killed cannot.
+      keys.forget = read.keepInMemory();
       return keys;
     } catch (ConfigException e) {
       Optional<Duration> behind = KeyFolderGenerator.clockBehind(keys.folder());
@@ -112,14 +115,15 @@ public final class NodeKeys implements AutoCloseable {
         behind.toSeconds() / 3600.0);
   }
 
-  /** The value for {@code security.keys}. */
+  /** The value for {@code security.keys}, in this process. */
   public Path folder() {
     return temporary.resolve("keys");
   }
 
-  /** Deletes the folder, which otherwise happens when the JVM exits. */
+  /** Forgets the keys. */
   @Override
   public void close() {
+    forget.run();
     try {
       SecretFiles.delete(temporary);
     } catch (IOException e) {

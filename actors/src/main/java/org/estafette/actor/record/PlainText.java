@@ -13,7 +13,14 @@ public final class PlainText {
 
   private static final Pattern BLANK = Pattern.compile("[\\s\\p{Cc}\\p{Cf}\\p{Cs}\\p{Zl}\\p{Zp}]+");
 
+  private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}&&[^\\n\\t]]");
+
   private PlainText() {}
+
+  /** A message of any length that may quote another machine, without what steers a terminal. */
+  public static String lines(String text) {
+    return CONTROL.matcher(text.replace("\r\n", "\n")).replaceAll(" ");
+  }
 
   /**
    * Replaces line breaks, control characters and marks of direction by spaces, and cuts the text.

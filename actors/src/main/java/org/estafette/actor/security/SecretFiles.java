@@ -34,11 +34,4 @@ public final class SecretFiles {
       }
     }
   }
-
-  /** Deletes a folder with what is in it now when the JVM exits, after its shutdown hooks. */
-  public static void deleteOnExit(Path folder) throws IOException {
-    try (Stream<Path> all = Files.walk(folder)) {
-      all.forEach(p -> p.toFile().deleteOnExit());
-    }
-  }
 }

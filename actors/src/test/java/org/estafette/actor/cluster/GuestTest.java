@@ -158,7 +158,9 @@ final class GuestTest {
       InvitingRun.Guest revoked = run.join("guest", 1);
       assertRefused(replaced, "the same key");
       assertRefused(replaced, "give each its own --key");
-      assertRefused(run.join("local-0", 1), "--key");
+      for (String key : List.of("local-0", "chain-1", "modules")) {
+        assertRefused(run.join(key, 1), "--key");
+      }
       run.awaitRounds("guest");
 
       run.invitations.revoke(run.invitation.id());

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.SecuritySection;
 import org.estafette.actor.security.KeyFolder;
 import org.estafette.actor.security.KeyFolderGenerator;
@@ -41,6 +42,7 @@ final class NodeKeysTest {
     Path folder;
     try (NodeKeys unpacked = NodeKeys.unpack(issued)) {
       folder = unpacked.folder();
+      assertThat(folder.getParent()).as("what a killed member would leave").doesNotExist();
       KeyFolder node = KeyFolder.open(folder);
       assertThat(node.warnings()).isEmpty();
       assertThat(node.channelKey()).isEqualTo(own.channelKey());
@@ -48,6 +50,7 @@ final class NodeKeysTest {
       assertThat(KeyFolder.forManagement(in(folder))).isEmpty();
     }
     assertThat(folder.getParent()).doesNotExist();
+    assertThatThrownBy(() -> KeyFolder.open(folder)).isInstanceOf(ConfigException.class);
   }
 
   @Test

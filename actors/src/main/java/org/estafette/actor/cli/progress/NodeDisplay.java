@@ -100,10 +100,11 @@ public final class NodeDisplay implements WorkerListener, AutoCloseable {
 
   /** Prints a line that stays, above the progress. */
   public synchronized void message(String text) {
+    String plain = PlainText.lines(text); // It may quote the coordinator.
     if (line != null) {
-      line.message(text);
+      line.message(plain);
     } else {
-      out.println(text);
+      out.println(plain);
       out.flush();
     }
   }

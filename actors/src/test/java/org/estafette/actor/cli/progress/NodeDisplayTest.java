@@ -39,6 +39,12 @@ final class NodeDisplayTest {
     return List.of(bytes.toString(UTF_8).replaceAll("[^\n]*\r\u001b\\[2K", "").split("\n", -1));
   }
 
+  @Test
+  void aCoordinatorShouldNotSteerTheTerminal() {
+    display.joined("a", "tour\u001b]0;title\u0007", PeerId.worker(2), "TLS");
+    assertThat(bytes.toString(UTF_8)).contains("tour").doesNotContain("\u001b", "\u0007");
+  }
+
   private void trainOneRound() {
     display.joined("a", "tour", PeerId.worker(2), "TLS");
     display.phase("a", Phase.TRAINING);
