@@ -1,7 +1,10 @@
 package org.estafette.actor.monitor;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
+import org.estafette.algorithm.Refusal;
 import java.util.TreeMap;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.PeerId;
@@ -27,11 +30,15 @@ final class OpenRounds {
 
   private final Map<PeerId, TreeMap<Long, Report>> open = new HashMap<>();
   private final Map<PeerId, Long> counted = new HashMap<>();
+
+  /** The workers whose latest push was unusable, so that their next steps will hardly count. */
+  private final Set<PeerId> failing = new HashSet<>();
+
   private @Nullable UnpushedSteps sum;
 
   /** Replaces the worker's earlier report of that round. */
   void reported(PeerId worker, long round, UnpushedSteps steps, long budgetTokens) {
-    if (round > counted.getOrDefault(worker, Long.MIN_VALUE)) {
+    if (round > counted.getOrDefault(worker, Long.MIN_VALUE) && !failing.contains(worker)) {
       TreeMap<Long, Report> rounds = open.computeIfAbsent(worker, w -> new TreeMap<>());
       rounds.put(round, new Report(steps, loss(worker, round, steps, budgetTokens)));
       if (rounds.size() > ROUNDS_PER_WORKER) {
@@ -61,7 +68,12 @@ final class OpenRounds {
     switch (decision) {
       case Decision.Applied a -> counted(a.header().sender(), a.header().round());
       case Decision.Mixed m -> counted(m.worker(), m.round());
-      case Decision.Refused r -> discarded(r.header().sender(), r.header().round());
+      case Decision.Refused r -> {
+        if (r.reason().badTraining() || r.reason() == Refusal.QUARANTINED) {
+          failing.add(r.header().sender());
+        }
+        discarded(r.header().sender(), r.header().round());
+      }
       case Decision.Wasted w -> discarded(w.worker(), w.round());
       case Decision.Joined j -> forget(j.worker());
       case Decision.Left l -> forget(l.worker());
@@ -71,6 +83,7 @@ final class OpenRounds {
 
   private void counted(PeerId worker, long round) {
     counted.put(worker, round);
+    failing.remove(worker);
     TreeMap<Long, Report> rounds = open.get(worker);
     if (rounds != null && !rounds.isEmpty()) {
       rounds.headMap(round, true).clear();
@@ -87,6 +100,7 @@ final class OpenRounds {
 
   private void forget(PeerId worker) {
     counted.remove(worker);
+    failing.remove(worker);
     if (open.remove(worker) != null) {
       addUp();
     }
