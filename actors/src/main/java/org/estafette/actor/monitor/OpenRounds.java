@@ -4,10 +4,10 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import org.estafette.algorithm.Refusal;
 import java.util.TreeMap;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.RoundReport;
 import org.jspecify.annotations.Nullable;
 
