@@ -33,7 +33,7 @@ public enum Refusal {
   /** The mailbox is full. */
   BACKLOG("the mailbox is full"),
   /** It arrived after its round had ended. */
-  ROUND_OVER("the synchronous round that the update belongs to is over"),
+  ROUND_OVER("the round that the update belongs to is over"),
   /** The run is over. */
   RUN_OVER("the run is over"),
   /** The mailbox policy threw an exception when it was offered the update. */
