@@ -83,6 +83,9 @@ public record NodeFiles(RunConfig config, @Nullable RunData run, Runnable releas
         throw new ConfigException(step.message());
       }
     }
+    if (!plan.toFetch().isEmpty()) {
+      ServedMemory.check(config, source, retries);
+    }
     for (Step step : plan.steps()) {
       if (!step.message().isEmpty()) {
         notices.accept(

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -56,6 +57,7 @@ public final class ServedFiles implements FileSource, AutoCloseable {
   private final RunConfig config;
   private final RunData data;
   private final ServedStages stages;
+  private final ServedMemory memory;
   private final ServedZips zips;
   private final List<Path> secretPlaces = new ArrayList<>();
   private final Map<Part, LocalFiles> parts = new EnumMap<>(Part.class);
@@ -77,15 +79,26 @@ public final class ServedFiles implements FileSource, AutoCloseable {
             () -> parts.stages().map(ConfiguredStages::facts),
             () -> parts.stages().flatMap(ConfiguredStages::base));
     return new ServedFiles(
-        parts.config(), parts.model().needsReference(), RunData.of(parts), folder, stages);
+        parts.config(),
+        parts.model().needsReference(),
+        RunData.of(parts),
+        folder,
+        stages,
+        new ServedMemory(() -> Optional.of(parts.leastMemory())));
   }
 
   ServedFiles(RunConfig config, boolean reference, RunData data, Path folder) {
-    this(config, reference, data, folder, ServedStages.none());
+    this(config, reference, data, folder, ServedStages.none(), ServedMemory.NONE);
   }
 
   private ServedFiles(
-      RunConfig config, boolean reference, RunData data, Path folder, ServedStages stages) {
+      RunConfig config,
+      boolean reference,
+      RunData data,
+      Path folder,
+      ServedStages stages,
+      ServedMemory memory) {
+    this.memory = memory;
     this.stages = stages;
     this.zips = new ServedZips(folder);
     this.config = config;
@@ -138,6 +151,9 @@ public final class ServedFiles implements FileSource, AutoCloseable {
 
   @Override
   public InputStream open(String sha256, long from) throws IOException {
+    if (sha256.equals(ServedMemory.NAME)) {
+      return memory.open();
+    }
     InputStream ofStages = stages.open(sha256, from);
     if (ofStages != null) {
       return ofStages;

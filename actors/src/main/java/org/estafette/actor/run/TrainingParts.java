@@ -58,6 +58,7 @@ public final class TrainingParts implements AutoCloseable {
   private volatile @Nullable MemoryEstimate memory;
   private volatile @Nullable LocalStages localStages;
   private @Nullable ConfiguredStages stages;
+  private @Nullable LeastMemory leastMemory;
   private volatile Runnable afterClose = () -> {};
 
   private TrainingParts(
@@ -462,6 +463,14 @@ public final class TrainingParts implements AutoCloseable {
               config, dataset, batches, model, budget, devices, this::leastOfWorker);
     }
     return Optional.ofNullable(stages);
+  }
+
+  /** What a node must have at least, for those that have yet to fetch the model. */
+  public synchronized LeastMemory leastMemory() {
+    if (leastMemory == null) {
+      leastMemory = LeastMemory.of(leastOfWorker(), devices.gpus(1).isEmpty());
+    }
+    return leastMemory;
   }
 
   private StageFacts.Need leastOfWorker() {

@@ -265,4 +265,15 @@ class StageFilesTest {
     begin("files.serve-data", "false");
     assertThat(files(run.onNode())).as("a stage would see the data").isEmpty();
   }
+
+  @Test
+  void aNodeThatIsTooSmallForAWorkerShouldFetchNothing() throws IOException {
+    begin("stages.count", "1");
+    assertThatThrownBy(
+            () -> run.join("compute.memory", "1MB", "core.training", "full").release().run())
+        .hasMessageMatching("1 worker needs at least .* of compute.memory\\), so nothing was .*");
+    assertThat(disks.sent.get()).isLessThan(1000);
+    run.join().release().run();
+    assertThat(disks.sent.get()).isGreaterThan(100_000);
+  }
 }
