@@ -389,13 +389,16 @@ public final class RunMonitor {
           write(DecisionMetrics.of(at, r));
         }
       }
-      case Decision.Quarantined q -> write(DecisionMetrics.of(at, q));
-      case Decision.Released r -> write(DecisionMetrics.of(at, r));
+      case Decision.Quarantined q ->
+          write(DecisionMetrics.of(at, q).on(machines.machine(q.worker())));
+      case Decision.Released r ->
+          write(DecisionMetrics.of(at, r).on(machines.machine(r.worker())));
       case Decision.Wasted w -> {
         counts.wasted(w.steps(), w.tokens());
         write(DecisionMetrics.of(at, w));
       }
-      case Decision.Outlier o -> write(DecisionMetrics.of(at, o));
+      case Decision.Outlier o ->
+          write(DecisionMetrics.of(at, o).on(machines.machine(o.worker())));
       case Decision.RoundClosed r -> {}
     }
     snapshot = takeSnapshot(at);

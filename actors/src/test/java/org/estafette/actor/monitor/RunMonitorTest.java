@@ -10,6 +10,9 @@ import org.estafette.actor.record.DiscardedWork;
 import org.estafette.actor.record.Telemetry;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Header;
+import org.estafette.actor.record.WorkerDoubt;
+import org.estafette.actor.record.WorkerMachine;
+import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.model.Score;
@@ -135,6 +138,28 @@ final class RunMonitorTest {
     push(monitor, 2, 94, 0.001);
     assertThat(monitor.now().trainLoss()).isEqualTo(0.001);
     assertThat(Objects.requireNonNull(monitor.workerLosses()).worstLoss()).isEqualTo(0.001);
+  }
+
+  @Test
+  void shouldNotShowTheStepsOfAWorkerWhosePushesAreUnusable() {
+    RunMonitor monitor = monitor();
+    Header push = new Header(1, PeerId.worker(0), 1, 1, 1, 0, 1);
+    monitor.decided(1, new Decision.Refused(push, Refusal.NORM_TOO_LARGE, ""));
+    monitor.stepped(PeerId.worker(0), 2, new UnpushedSteps(1, 100, 50, 2));
+    assertThat(monitor.now().withUnpushed().tokens()).isZero();
+  }
+
+  @Test
+  void doubtsShouldNameTheMachineAndSurviveAResume() {
+    RunMonitor monitor = monitor();
+    monitor.machines().registered(PeerId.worker(0), new WorkerMachine("attic", null, null, null, false));
+    push(monitor, 7, 1, 2);
+    monitor.decided(8, new Decision.Outlier(PeerId.worker(0), true, "too long"));
+    RunMonitor resumed = monitor();
+    resumed.restoreCounters(monitor.counters());
+    assertThat(resumed.doubts().all())
+        .containsExactly(
+            new WorkerDoubt("worker-0", "attic", "it was marked as an outlier: too long", 6L, null));
   }
 
   @Test
