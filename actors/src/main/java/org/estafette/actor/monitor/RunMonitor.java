@@ -391,14 +391,12 @@ public final class RunMonitor {
       }
       case Decision.Quarantined q ->
           write(DecisionMetrics.of(at, q).on(machines.machine(q.worker())));
-      case Decision.Released r ->
-          write(DecisionMetrics.of(at, r).on(machines.machine(r.worker())));
+      case Decision.Released r -> write(DecisionMetrics.of(at, r).on(machines.machine(r.worker())));
       case Decision.Wasted w -> {
         counts.wasted(w.steps(), w.tokens());
         write(DecisionMetrics.of(at, w));
       }
-      case Decision.Outlier o ->
-          write(DecisionMetrics.of(at, o).on(machines.machine(o.worker())));
+      case Decision.Outlier o -> write(DecisionMetrics.of(at, o).on(machines.machine(o.worker())));
       case Decision.RoundClosed r -> {}
     }
     snapshot = takeSnapshot(at);

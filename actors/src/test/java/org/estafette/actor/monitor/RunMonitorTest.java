@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.Objects;
 import org.estafette.actor.record.DiscardedWork;
 import org.estafette.actor.record.Telemetry;
-import org.estafette.algorithm.Decision;
-import org.estafette.algorithm.Header;
 import org.estafette.actor.record.WorkerDoubt;
 import org.estafette.actor.record.WorkerMachine;
-import org.estafette.algorithm.Refusal;
+import org.estafette.algorithm.Decision;
+import org.estafette.algorithm.Header;
 import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.model.Score;
 import org.estafette.device.DeviceUse;
@@ -152,14 +152,17 @@ final class RunMonitorTest {
   @Test
   void doubtsShouldNameTheMachineAndSurviveAResume() {
     RunMonitor monitor = monitor();
-    monitor.machines().registered(PeerId.worker(0), new WorkerMachine("attic", null, null, null, false));
+    monitor
+        .machines()
+        .registered(PeerId.worker(0), new WorkerMachine("attic", null, null, null, false));
     push(monitor, 7, 1, 2);
     monitor.decided(8, new Decision.Outlier(PeerId.worker(0), true, "too long"));
     RunMonitor resumed = monitor();
     resumed.restoreCounters(monitor.counters());
     assertThat(resumed.doubts().all())
         .containsExactly(
-            new WorkerDoubt("worker-0", "attic", "it was marked as an outlier: too long", 6L, null));
+            new WorkerDoubt(
+                "worker-0", "attic", "it was marked as an outlier: too long", 6L, null));
   }
 
   @Test
