@@ -19,6 +19,7 @@ import org.estafette.actor.discovery.LocalAddress;
 import org.estafette.actor.discovery.LookupException;
 import org.estafette.actor.discovery.PortInUseException;
 import org.estafette.actor.discovery.PortProbe;
+import org.estafette.actor.files.Backoff;
 import org.estafette.actor.server.RunActor;
 import org.estafette.channel.ChannelException;
 import org.estafette.device.DeviceLostException;
@@ -30,7 +31,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RejoinLoop implements AutoCloseable {
   private static final Duration PAUSE = Duration.ofSeconds(1);
-  private static final Duration MAX_PAUSE = Duration.ofSeconds(30);
   private static final String NO_TIMEOUT = "100d";
 
   private final WorkerRole.Plan plan;
@@ -102,7 +102,7 @@ public final class RejoinLoop implements AutoCloseable {
         RouteChoice route = new RouteChoice(plan)) {
       Ending loss = null;
       String told = "";
-      int failures = 0;
+      Backoff pauses = new Backoff(PAUSE);
       while (true) {
         long began = System.nanoTime();
         Ending last = joinOnce(route);
@@ -126,11 +126,14 @@ public final class RejoinLoop implements AutoCloseable {
           told = news;
           plan.notices().accept(news);
         }
-        boolean ranLong = System.nanoTime() - began > TimeUnit.MINUTES.toNanos(1);
-        failures = ranLong || last.failure() == null || last.lostContact() ? 0 : failures + 1;
-        if (!last.lostContact() || wasLost) {
-          long pause = Math.min(MAX_PAUSE.toMillis(), PAUSE.toMillis() << Math.min(failures, 5));
-          leaveRequested.await(pause, TimeUnit.MILLISECONDS);
+        Duration took = Duration.ofNanos(System.nanoTime() - began);
+        // A member makes its next attempt only when the cluster answers.
+        if (took.toMinutes() >= 1 || last.failure() == null || (last.lostContact() && !invited)) {
+          pauses.reset();
+        }
+        if (!last.lostContact() || wasLost || invited) {
+          Duration pause = pauses.next(last.lostContact() ? took : Backoff.LONGEST);
+          leaveRequested.await(pause.toMillis(), TimeUnit.MILLISECONDS);
         }
         awaitCluster();
         if (left()) {

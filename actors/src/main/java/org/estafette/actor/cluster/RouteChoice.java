@@ -9,6 +9,7 @@ import java.util.Objects;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.discovery.JoinException;
+import org.estafette.actor.files.Backoff;
 import org.estafette.actor.https.Dialer;
 import org.estafette.actor.https.HttpsDialer;
 import org.estafette.actor.https.NotAdmittedException;
@@ -22,13 +23,14 @@ import org.slf4j.LoggerFactory;
  * node. Each attempt chooses anew, because the machine may have moved. Not thread-safe.
  */
 public final class RouteChoice implements AutoCloseable {
-  private static final Duration DIAL_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
   private static final Duration ON_DEMAND_PATIENCE = Duration.ofSeconds(5);
 
   /** How long an invited node tries to enter a cluster that it has found to be reachable. */
   private static final String ENTRY_TIMEOUT = "20s";
 
   private final WorkerRole.Plan plan;
+  private final Backoff redials = new Backoff(FIRST_PAUSE);
   private @Nullable Invitation dialed;
   private @Nullable Dialer dialer;
   private @Nullable NodeKeys keys;
@@ -119,8 +121,11 @@ public final class RouteChoice implements AutoCloseable {
     long began = System.nanoTime();
     String lastReported = "";
     while (true) {
+      long attempt = System.nanoTime();
       try {
-        return invited(gateway, own);
+        Way way = invited(gateway, own);
+        redials.reset();
+        return way;
       } catch (NotAdmittedException e) {
         throw JoinException.permanent(String.valueOf(e.getMessage()));
       } catch (IOException e) {
@@ -135,7 +140,7 @@ public final class RouteChoice implements AutoCloseable {
         }
       }
       try {
-        Thread.sleep(DIAL_INTERVAL);
+        Thread.sleep(redials.next(Duration.ofNanos(System.nanoTime() - attempt)));
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         throw JoinException.temporary("interrupted while dialing " + plan.join());

@@ -10,12 +10,12 @@ import org.estafette.format.chat.VisibleText;
 /** Waits between attempts to reach the coordinator, and gives up if nothing moves. Thread-safe. */
 final class Retries {
   private static final Duration FIRST_PAUSE = Duration.ofMillis(50);
-  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(2);
 
   private final Duration patience;
   private final Class<? extends IOException> refusal;
   private final Consumer<String> notices;
   private final Pace pace = new Pace(System::nanoTime);
+  private final Backoff backoff = new Backoff(FIRST_PAUSE);
   private boolean failing;
   private boolean told;
   private long failingSince;
@@ -50,6 +50,7 @@ final class Retries {
 
   synchronized void succeeded() {
     failing = false;
+    backoff.reset();
   }
 
   /** Returns when it is time for the next attempt, or throws the failure if there is to be none. */
@@ -65,7 +66,7 @@ final class Retries {
     if (isWorthTelling()) {
       notices.accept("  fetching  was interrupted, and will go on: " + reason(failure));
     }
-    sleep(failed.compareTo(LONGEST_PAUSE) > 0 ? LONGEST_PAUSE : failed.plus(FIRST_PAUSE));
+    sleep(backoff.next(Duration.ZERO)); // Short pauses, because the patience is short.
   }
 
   private synchronized Duration failingFor() {

@@ -4,12 +4,14 @@ import akka.actor.typed.ActorSystem;
 import java.io.IOException;
 import java.net.ProtocolException;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.estafette.actor.discovery.JoinException;
+import org.estafette.actor.files.Backoff;
 import org.estafette.actor.https.Dialer;
 import org.estafette.actor.https.MessageSocket;
 import org.estafette.actor.https.NotAdmittedException;
@@ -43,6 +45,7 @@ public final class GuestLink implements Tunnel, AutoCloseable {
   private final CompletableFuture<String> outcome = new CompletableFuture<>();
   private final CompletableFuture<Void> firstLink = new CompletableFuture<>();
   private final Thread thread;
+  private final Backoff redials;
   private volatile @Nullable RunProxy proxy;
   private volatile @Nullable TensorPort port;
   private volatile String runOver = "";
@@ -73,6 +76,7 @@ public final class GuestLink implements Tunnel, AutoCloseable {
     this.dialer = dialer;
     this.plan = plan;
     this.listener = listener;
+    this.redials = new Backoff(plan.tick().dividedBy(2));
     this.thread = Thread.ofVirtual().name("estafette-dialer").unstarted(this::keepLinked);
     thread.start();
   }
@@ -133,10 +137,15 @@ public final class GuestLink implements Tunnel, AutoCloseable {
         if (!why.isEmpty()) {
           listener.back();
         }
+        long began = System.nanoTime();
         why = watch(linked.link());
+        if (since(began).compareTo(Backoff.LONGEST) > 0) {
+          redials.reset(); // Otherwise the link counts as one more attempt that has failed.
+        }
         if (outcome.isDone()) {
           return;
         }
+        linked.link().await(System.nanoTime()); // Closing waits only for the latest link.
         LinkMessage.Refused refusal = refused;
         refused = null;
         if (refusal != null) {
@@ -155,16 +164,25 @@ public final class GuestLink implements Tunnel, AutoCloseable {
   /** Waits until the link has ended, and returns why. */
   private String watch(Link link) throws InterruptedException {
     CompletableFuture<String> ended = link.ended();
+    Backoff probes = new Backoff(plan.tick());
     while (!endsWithin(ended, plan.tick().dividedBy(4))) {
+      if (link.silentTicks() <= SUSPICIOUS_TICKS) {
+        probes.reset();
+        continue;
+      }
       // Silence alone may be a slow link or a busy coordinator, and a new link costs the round.
-      if (link.silentTicks() > SUSPICIOUS_TICKS
-          && answers()
-          && !endsWithin(ended, plan.tick())
-          && link.silentTicks() > SUSPICIOUS_TICKS) {
+      long began = System.nanoTime();
+      if (!answers()) {
+        endsWithin(ended, probes.next(since(began)));
+      } else if (!endsWithin(ended, plan.tick()) && link.silentTicks() > SUSPICIOUS_TICKS) {
         link.end("the connection has stopped working, as after sleep or a new address");
       }
     }
     return ended.join();
+  }
+
+  private static Duration since(long nanoTime) {
+    return Duration.ofNanos(System.nanoTime() - nanoTime);
   }
 
   private static boolean endsWithin(CompletableFuture<?> ended, Duration time)
@@ -195,7 +213,10 @@ public final class GuestLink implements Tunnel, AutoCloseable {
     if (!lost.isEmpty() && plan.patience().isZero()) {
       throw JoinException.temporary("the link to " + dialer.address() + " is lost: " + lost);
     }
-    // In attempts of at least a tick, so that the time in which this machine sleeps does not count.
+    if (!lost.isEmpty()) {
+      Thread.sleep(redials.next(Duration.ZERO)); // All guests may have lost their links together.
+    }
+    // The sum of attempts and pauses, so that the time in which this machine sleeps does not count.
     Duration waited = Duration.ZERO;
     while (true) {
       long began = System.nanoTime();
@@ -208,9 +229,8 @@ public final class GuestLink implements Tunnel, AutoCloseable {
         throw JoinException.permanent(String.valueOf(e.getMessage()));
       } catch (IOException e) {
         LOG.debug("no link to {}: {}", dialer.address(), e.getMessage());
-        // At random, so that the guests of a coordinator that is back do not all dial at once.
-        Thread.sleep(Duration.ofNanos(ThreadLocalRandom.current().nextLong(plan.tick().toNanos())));
-        waited = waited.plusNanos(Math.min(System.nanoTime() - began, Handshake.TIMEOUT.toNanos()));
+        Duration attempt = Collections.min(List.of(since(began), Handshake.TIMEOUT));
+        waited = waited.plus(attempt);
         if (waited.compareTo(plan.patience()) > 0
             || (lost.isEmpty() && waited.compareTo(Handshake.TIMEOUT) > 0)) {
           throw JoinException.temporary(
@@ -221,6 +241,9 @@ public final class GuestLink implements Tunnel, AutoCloseable {
                   + " s: "
                   + e.getMessage());
         }
+        Duration pause = redials.next(attempt);
+        Thread.sleep(pause);
+        waited = waited.plus(pause);
       }
     }
   }
@@ -264,14 +287,17 @@ public final class GuestLink implements Tunnel, AutoCloseable {
     return new IOException(reason);
   }
 
-  /** Leaves, once the gateway has what the workers have sent. Waits for two seconds at most. */
+  /**
+   * Leaves, once the gateway has what the workers have sent, for which it waits two seconds at
+   * most. Then the link holds no vector any more.
+   */
   @Override
   public void close() {
     outcome.complete("this node has left");
     boolean interrupted = Thread.interrupted();
     try {
       thread.interrupt();
-      thread.join(FAREWELL);
+      Link.awaitInterrupted(thread);
       RunProxy linked = proxy;
       if (linked != null) {
         linked.tell(new LinkMessage.Leaving());

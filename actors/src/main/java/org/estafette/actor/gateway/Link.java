@@ -36,6 +36,7 @@ final class Link implements Tunnel {
   static final int MESSAGES_PER_TICK = 2000;
 
   private static final int TICKS_TO_FINISH = 3;
+  private static final Duration THREAD_PATIENCE = Duration.ofSeconds(30);
   private static final long MAX_QUEUED_BYTES = 4 << 20;
   private static final Logger LOG = LoggerFactory.getLogger(Link.class);
   private static final byte[] HEARTBEAT = {};
@@ -247,12 +248,19 @@ final class Link implements Tunnel {
     return ended.copy();
   }
 
+  /** Such a thread is about to end, but on a busy machine it may wait long for a processor. */
+  static void awaitInterrupted(Thread thread) throws InterruptedException {
+    if (!thread.join(THREAD_PATIENCE)) {
+      LOG.warn("{} did not end in {} s", thread.getName(), THREAD_PATIENCE.toSeconds());
+    }
+  }
+
   /** Waits until the link has ended and released its vectors, and ends it at the deadline. */
   void await(long deadlineNanos) throws InterruptedException {
     for (Thread thread : threads) {
       if (!thread.join(Duration.ofNanos(deadlineNanos - System.nanoTime()))) {
         end("it was closed at this end");
-        thread.join(tick);
+        awaitInterrupted(thread);
       }
     }
   }

@@ -145,10 +145,14 @@ public final class HttpsDialer implements Dialer {
         throw failure(all, failures);
       }
       try {
+        long began = System.nanoTime();
         T result = request.at(address, connect);
         answered = address;
         answeredAt = now();
-        extraThirds = 0;
+        // A join takes several requests, and a busy gateway needs the longer time for each.
+        if (System.nanoTime() - began < timeouts.connect().toNanos() / 2) {
+          extraThirds = 0;
+        }
         return result;
       } catch (DialException e) {
         failures.put(address, e);

@@ -17,6 +17,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import org.estafette.actor.checkpoint.StoredCheckpoint;
 import org.estafette.actor.control.Origin;
 import org.estafette.actor.history.CombinedHistory;
 import org.estafette.actor.https.HttpsDialer;
@@ -25,6 +26,7 @@ import org.estafette.actor.invitation.Invitations;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.monitor.WorkerStatus;
 import org.estafette.actor.record.Metric;
+import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TinyRuns;
 import org.estafette.actor.run.TrainingParts;
 
@@ -42,7 +44,8 @@ final class InvitingRun implements AutoCloseable {
   record Guest(String key, GuestNode node, CuttableDialer network, Queue<String> notices) {}
 
   /**
-   * Starts a run that goes on until it is stopped, unless the settings give it a budget.
+   * Starts a run that goes on until it is stopped, unless the settings give it a budget. A folder
+   * that has a run is resumed.
    *
    * @param local workers at the coordinator, of {@code workers.count}
    */
@@ -60,14 +63,16 @@ final class InvitingRun implements AutoCloseable {
     all.addAll(List.of(settings));
     this.parts = TinyRuns.parts(TinyRuns.text(dir), all.toArray(String[]::new));
     this.invitations = Invitations.open(Invitations.folderOf(folder));
+    StateCheckpoints checkpoints = parts.checkpoints(folder.resolve("checkpoints"), 3, "tiny");
+    StoredCheckpoint saved = checkpoints.latest().checkpoint();
     this.coordinator =
         Coordinator.start(
             new Coordinator.Plan(
                 System.nanoTime(),
                 parts,
                 new RunMonitor(parts.config().tokens(), metrics),
-                parts.checkpoints(folder.resolve("checkpoints"), 3, "tiny"),
-                null,
+                checkpoints,
+                saved == null ? null : checkpoints.read(saved),
                 local,
                 parts.config().workers().count() - local,
                 new Origin("tiny", "test", hocon -> {}).at(folder)));
