@@ -1,7 +1,10 @@
 package org.estafette.actor.cluster;
 
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.estafette.actor.config.ConfigException;
@@ -132,7 +135,7 @@ final class JoinedParts {
     NodeFiles files;
     TrainingParts parts;
     try {
-      files = obtain(run, config, source, plan.notices());
+      files = obtain(run, config, source, plan);
     } catch (RuntimeException e) {
       if (processes != null) {
         processes.close();
@@ -164,7 +167,8 @@ final class JoinedParts {
   }
 
   private static NodeFiles obtain(
-      RunDescription run, RunConfig config, @Nullable FileSource source, Consumer<String> notices) {
+      RunDescription run, RunConfig config, @Nullable FileSource source, WorkerRole.Plan plan) {
+    Consumer<String> notices = plan.notices();
     try {
       if (source == null) {
         return NodeFiles.unchecked(config, notices);
@@ -176,8 +180,18 @@ final class JoinedParts {
         return files;
       }
       try {
+        // A table's node has been given some settings that its user knows nothing of.
+        Set<String> implied = new HashSet<>(TableSettings.forOtherFile(Map.of()).keySet());
+        implied.removeAll(plan.overrides().keySet());
         RunConfig asInRun =
-            ConfigReader.withRunsData(files.config(), run.config(), cautions(notices));
+            ConfigReader.withRunsData(
+                files.config(),
+                run.config(),
+                caution -> {
+                  if (implied.stream().noneMatch(caution::startsWith)) {
+                    cautions(notices).accept(caution);
+                  }
+                });
         return new NodeFiles(asInRun, null, files.release());
       } catch (RuntimeException e) {
         files.release().run();

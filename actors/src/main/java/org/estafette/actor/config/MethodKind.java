@@ -6,6 +6,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.estafette.algorithm.codec.CodecProvider;
@@ -237,6 +238,27 @@ public final class MethodKind<P extends MethodProvider> {
             ? Topologies.canonical(written)
             : anyCase ? written.toLowerCase(Locale.ROOT) : written;
     return methods.find(written).isEmpty() && methods.find(name).isPresent() ? name : written;
+  }
+
+  /**
+   * Refuses a configuration that names a built-in method by its class. The method would take its
+   * options from the section for users' classes, where nobody knows which of them are paths.
+   *
+   * @param typed whether this machine's user has set a key, who may name any class
+   */
+  public static void refuseBuiltInClasses(Config config, Predicate<String> typed) {
+    for (MethodKind<?> kind : ALL) {
+      String written = config.getString("estafette." + kind.key);
+      for (MethodProvider method : kind.methods.all()) {
+        if (written.startsWith("org.estafette.")
+            && written.equals(method.getClass().getName())
+            && !typed.test(kind.key)) {
+          throw new ConfigException(
+              "the run has " + kind.key + " = " + written + " (expected " + method.methodInfo().name()
+                  + ": an invited node takes a built-in method only by its name)");
+        }
+      }
+    }
   }
 
   /** The registered methods. */

@@ -113,6 +113,13 @@ final class NodeSettings {
     for (Map.Entry<String, ConfigValue> e : values(node).entrySet()) {
       String path = e.getKey();
       if (ConfigReader.isTyped(e.getValue()) && scope(path, node, theirs) == Scope.OWN_DATA) {
+        if (path.equals(VALIDATION) && !isShare(theirs)) {
+          // The run's value is a path on the coordinator's disk, and its file was not fetched.
+          throw new ConfigException(
+              "this node sets data.validation = "
+                  + e.getValue().unwrapped()
+                  + " for the run's data (expected the run's validation file); leave that out");
+        }
         all =
             theirs.hasPath(path)
                 ? all.withValue(path, theirs.getValue(path))

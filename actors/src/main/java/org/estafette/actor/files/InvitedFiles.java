@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.MethodKind;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.format.model.UserCache;
 
@@ -20,6 +21,7 @@ public final class InvitedFiles {
    * either fetched or missing, whatever the coordinator says of it or leaves unsaid.
    */
   public static RunConfig confine(RunConfig config) {
+    MethodKind.refuseBuiltInClasses(config.source(), config::typed);
     ConfiguredFiles configured = new ConfiguredFiles(config);
     Map<String, String> places = new HashMap<>();
     for (Part part : Part.values()) {

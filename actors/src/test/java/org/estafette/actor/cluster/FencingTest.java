@@ -62,7 +62,7 @@ final class FencingTest {
 
   private static PseudoGradient push(VectorPool pool, Header header) {
     Lease delta = pool.lease();
-    delta.vector().fill(1);
+    delta.vector().fill(1e-4);
     return new PseudoGradient(header, delta, new RoundReport(5, 160, 1, 5, 0));
   }
 

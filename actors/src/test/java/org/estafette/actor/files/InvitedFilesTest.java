@@ -9,6 +9,10 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.MethodKind;
+import org.estafette.algorithm.method.MethodProvider;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.run.RunData;
 import org.estafette.actor.run.TinyRuns;
@@ -76,6 +80,27 @@ final class InvitedFilesTest {
         assertThat(Path.of(files.value(part))).isAbsolute().doesNotExist();
       }
     }
+  }
+
+  @Test
+  void shouldRefuseABuiltInMethodThatIsNamedByItsClassToSmuggleInAPath() {
+    for (MethodKind<?> kind : List.of(MethodKind.DATA, MethodKind.MODEL, MethodKind.TRANSFORM)) {
+      for (MethodProvider method : kind.methods().all()) {
+        String text = "estafette." + kind.key() + " = \"" + method.getClass().getName() + "\"";
+        RunConfig node = ConfigReader.parse(text, Map.of(), _ -> {});
+        assertThatThrownBy(() -> InvitedFiles.confine(node))
+            .hasMessageContaining("(expected " + method.methodInfo().name() + ":");
+      }
+    }
+  }
+
+  @Test
+  void aShareOfItsOwnShouldNotBringBackTheCoordinatorsValidationFile() {
+    String text = "estafette.data { path = run.txt, validation = private.txt }";
+    Map<String, String> own = Map.of("data.path", "mine.txt", "data.validation", "0.2");
+    RunConfig node = InvitedFiles.confine(ConfigReader.parse(text, own, _ -> {}));
+    assertThatThrownBy(() -> ConfigReader.withRunsData(node, text, _ -> {}))
+        .hasMessageContaining("data.validation = 0.2 for the run's data");
   }
 
   @Test

@@ -1,6 +1,7 @@
 package org.estafette.actor.invitation;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.core.type.TypeReference;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -33,11 +34,26 @@ public final class NodeKeysFuzz {
       }
       return;
     }
-    try (keys;
-        Stream<Path> files = Files.walk(keys.folder().getParent())) {
-      if (!files.filter(Files::isRegularFile).allMatch(f -> NAMES.contains(f.toFile().getName()))) {
-        throw new IllegalStateException("another file was written");
+    try (keys) {
+      if (Files.exists(keys.folder().getParent())) {
+        throw new IllegalStateException("the keys were left on the disk");
       }
+    }
+    checkNames(new JsonMapper().readValue(data, new TypeReference<Map<String, String>>() {}));
+  }
+
+  /** Writes the files once more, as those that passed through the disk are gone. */
+  private static void checkNames(Map<String, String> accepted) throws IOException {
+    Path folder = Files.createTempDirectory("estafette-fuzz");
+    try {
+      KeyFolderGenerator.writeInvited(folder.resolve("keys"), accepted);
+      try (Stream<Path> files = Files.walk(folder)) {
+        if (!files.filter(Files::isRegularFile).allMatch(f -> NAMES.contains(f.toFile().getName()))) {
+          throw new IllegalStateException("another file was written");
+        }
+      }
+    } finally {
+      SecretFiles.delete(folder);
     }
   }
 
