@@ -254,7 +254,12 @@ public final class MethodKind<P extends MethodProvider> {
             && written.equals(method.getClass().getName())
             && !typed.test(kind.key)) {
           throw new ConfigException(
-              "the run has " + kind.key + " = " + written + " (expected " + method.methodInfo().name()
+              "the run has "
+                  + kind.key
+                  + " = "
+                  + written
+                  + " (expected "
+                  + method.methodInfo().name()
                   + ": an invited node takes a built-in method only by its name)");
         }
       }

@@ -1,7 +1,7 @@
 package org.estafette.actor.invitation;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -48,7 +48,9 @@ public final class NodeKeysFuzz {
     try {
       KeyFolderGenerator.writeInvited(folder.resolve("keys"), accepted);
       try (Stream<Path> files = Files.walk(folder)) {
-        if (!files.filter(Files::isRegularFile).allMatch(f -> NAMES.contains(f.toFile().getName()))) {
+        if (!files
+            .filter(Files::isRegularFile)
+            .allMatch(f -> NAMES.contains(f.toFile().getName()))) {
           throw new IllegalStateException("another file was written");
         }
       }
