@@ -270,7 +270,7 @@ public final class RunMonitor {
         s.restarts(),
         s.exchanges(),
         s.wasted(),
-        doubts.all());
+        doubts.lasting());
   }
 
   /** Changes the length of the run. */

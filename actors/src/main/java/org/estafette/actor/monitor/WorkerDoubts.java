@@ -78,7 +78,16 @@ public final class WorkerDoubts {
 
   /** The doubts at this moment, without checkpoints. */
   public synchronized List<WorkerDoubt> all() {
-    return doubts.all().stream()
+    return located(doubts.all());
+  }
+
+  /** Those that still hold after a resume. */
+  synchronized List<WorkerDoubt> lasting() {
+    return located(doubts.lasting());
+  }
+
+  private List<WorkerDoubt> located(List<Doubts.Doubt> some) {
+    return some.stream()
         .map(d ->
             new WorkerDoubt(
                 d.worker().toString(), hosts.get(d.worker()), d.reason(), d.goodVersion(), null))

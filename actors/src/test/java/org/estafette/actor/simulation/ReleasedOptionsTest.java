@@ -33,7 +33,7 @@ final class ReleasedOptionsTest {
   private static final Map<String, String> CORRECTED =
       Map.of(
           "guard.norm-factor=1.01 guard.norm-window=4 guard.norm-warmup=2",
-          "102 | 1280 | 166.667 | 4.00260",
+          "112 | 1280 | 128 | 3.06310",
           "guard.norm-factor=1.01 guard.norm-warmup=2 guard.quarantine-after=1"
               + " guard.quarantine-within=5 guard.probation=1",
           "111 | 1280 | 124 | 3.30131");

@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  * the schedule.
  *
  * <p>If all norms grow at once, for example with another optimizer, every push would be refused.
- * Once most workers have been refused, each refusal therefore doubles the limit, up to twice what
- * most of them have sent. In the same way, pushes of zeros pass once most workers send them. One
- * worker is no such majority, unless it is alone and the history is its own.
+ * Once all workers have been refused, each refusal therefore doubles the limit, up to twice what
+ * all of them have sent. In the same way, pushes of zeros pass once all workers send them. A
+ * majority is not enough, because one machine may have most of the workers.
  */
 public final class NormHistory {
   /** Pushes below this fraction of the parameters' norm always pass. */
@@ -36,6 +36,7 @@ public final class NormHistory {
 
   private final GuardPlan plan;
   private final double unitNorm;
+  private final double lowestRate;
   private final ArrayDeque<PushSize> window;
   private final TypicalNorm asSent;
   private final TypicalNorm perRate;
@@ -44,10 +45,12 @@ public final class NormHistory {
   /** Since the last usual push: how many times too large each worker's latest push was. */
   private final Map<Integer, Double> excess = new HashMap<>();
 
-  /** The excess that a majority of that many workers has reached; 0 if there is none. */
-  private double excessOfMost;
+  /** The excess up to which the limit may be raised; 0 for none. */
+  private double granted;
 
-  private int majority;
+  /** The number of refused workers that keeps the limit raised although others pass. */
+  private int majority = Integer.MAX_VALUE;
+
   private int inARow;
 
   /** The workers that have sent only zeros since the last push that moved the model. */
@@ -55,15 +58,18 @@ public final class NormHistory {
 
   /** An empty history, for an optimizer whose steps can have any size. */
   public NormHistory(GuardPlan plan) {
-    this(plan, Double.NaN);
+    this(plan, Double.NaN, 0);
   }
 
   /**
    * An empty history.
    *
    * @param unitNorm the norm that a step at rate 1 hardly exceeds; NaN if there is none
+   * @param peakRate the schedule's highest learning rate
    */
-  public NormHistory(GuardPlan plan, double unitNorm) {
+  public NormHistory(GuardPlan plan, double unitNorm, double peakRate) {
+    // A script that has joined the run may have no warm-up.
+    this.lowestRate = peakRate / 10;
     this.plan = plan;
     this.unitNorm = unitNorm;
     this.asSent = new TypicalNorm(plan.window());
@@ -79,11 +85,12 @@ public final class NormHistory {
     }
     motionless.clear();
     // A raised limit stays until the median has caught up.
-    if (excessOfMost == 0 || !(push.norm() > limit(push))) {
+    if (granted == 0 || !(push.norm() > limit(push))) {
       excess.remove(push.slot());
-      if (!tooTightForMost()) {
+      if (excess.size() < majority) {
+        majority = Integer.MAX_VALUE;
         inARow = 0;
-        excessOfMost = 0;
+        granted = 0;
         excess.clear();
       }
     }
@@ -91,16 +98,6 @@ public final class NormHistory {
     if (push.scale() > 0) {
       byWorker.add(push);
     }
-  }
-
-  /**
-   * Whether most workers are refused only because the factor is below the standard one. The worker
-   * with the smallest pushes must not shut them out then.
-   */
-  private boolean tooTightForMost() {
-    return excessOfMost > 0
-        && excess.size() >= majority
-        && excessOfMost * plan.normFactor() <= GuardPlan.STANDARD.normFactor();
   }
 
   private void remember(PushSize push) {
@@ -115,45 +112,67 @@ public final class NormHistory {
   }
 
   /**
+   * The workers that have a say in raising the limit: all that are not in quarantine.
+   *
+   * @param live the slots of those that take part
+   * @param contributors the slots of those that have had a push applied, live or not
+   */
+  public record Voters(Set<Integer> live, Set<Integer> contributors) {}
+
+  /**
    * A push was refused as too large.
    *
    * @param counts whether it may double the limit
-   * @param workers number of live workers
    */
-  public void refused(PushSize push, boolean counts, int workers) {
+  public void refused(PushSize push, boolean counts, Voters voters) {
     inARow += counts ? 1 : 0;
+    if (window.size() < plan.warmup()) {
+      return; // That limit is not an estimate, and so cannot be out of date.
+    }
     double limit = limit(push);
     excess.put(push.slot(), limit > 0 ? push.norm() / limit : Double.POSITIVE_INFINITY);
-    boolean ofHistory = window.size() >= plan.warmup();
-    if (areMost(excess.size(), workers, ofHistory && isOwn(push.slot()))) {
-      double[] rising = excess.values().stream().mapToDouble(x -> x).sorted().toArray();
-      majority = Math.max(workers / 2 + 1, Math.min(2, rising.length));
-      excessOfMost = rising[rising.length - majority];
+    double[] rising = excess.values().stream().mapToDouble(x -> x).sorted().toArray();
+    if (areAll(excess.keySet(), voters)) {
+      granted = Math.max(granted, rising[0]);
+    }
+    // Under a factor below the standard one, the worker with the smallest pushes could shut out
+    // all others.
+    int most = Math.max(2, voters.live().size() / 2 + 1);
+    double ofMost = rising.length < most ? Double.NaN : rising[rising.length - most];
+    if (ofMost * plan.normFactor() <= GuardPlan.STANDARD.normFactor()) {
+      granted = Math.max(granted, ofMost);
+      majority = most;
     }
   }
 
-  private static boolean areMost(int senders, int workers, boolean oneSuffices) {
-    return 2 * senders > workers && (senders > 1 || oneSuffices);
-  }
-
-  private boolean isOwn(int slot) {
-    return window.stream().allMatch(p -> p.slot() == slot || p.slot() == PushSize.NOBODY);
+  /** Whether these are all live workers, and all that the history may have come from. */
+  private boolean areAll(Set<Integer> slots, Voters voters) {
+    return slots.containsAll(voters.live())
+        && window.stream()
+            .allMatch(p ->
+                p.slot() == PushSize.NOBODY
+                    ? slots.containsAll(voters.contributors())
+                    : slots.contains(p.slot()) || !voters.contributors().contains(p.slot()));
   }
 
   /**
    * Records a push of zeros from steps that should have moved the parameters.
    *
-   * @param workers number of live workers
-   * @return whether it may pass, because most workers have sent such pushes
+   * @return whether it may pass, because all workers have sent such pushes
    */
-  public boolean zerosAreUsual(int slot, int workers) {
+  public boolean zerosAreUsual(int slot, Voters voters) {
     motionless.add(slot);
-    return areMost(motionless.size(), workers, isOwn(slot));
+    // Without momentum, a batch that is fitted perfectly gives zeros on any worker.
+    return Double.isNaN(unitNorm)
+        ? motionless.containsAll(voters.live())
+        : areAll(motionless, voters);
   }
 
   /** A worker no longer takes part. */
   public void gone(int slot) {
     byWorker.forget(slot);
+    excess.remove(slot);
+    motionless.remove(slot);
   }
 
   /** The typical norm of a push of that many steps; NaN if there have been too few pushes. */
@@ -195,7 +214,9 @@ public final class NormHistory {
   /** The limit before it is raised; NaN if there is nothing to go by. */
   private double limit(PushSize push) {
     return plan.normFactor()
-        * (window.size() < plan.warmup() ? push.steps() * push.rate() * unitNorm : median(push));
+        * (window.size() < plan.warmup()
+            ? push.steps() * Math.max(push.rate(), lowestRate) * unitNorm
+            : median(push));
   }
 
   /**
@@ -212,7 +233,7 @@ public final class NormHistory {
     if (Double.isNaN(limit)) {
       limit = INITIAL_LIMIT * Math.max(x, Math.sqrt(parameters.length()));
     }
-    double raised = Math.max(1, Math.min(Math.scalb(1.0, Math.min(inARow, 900)), 2 * excessOfMost));
+    double raised = Math.max(1, Math.min(Math.scalb(1.0, Math.min(inARow, 900)), 2 * granted));
     double bound = Math.max(limit * raised, HARMLESS * x);
     return push.norm() <= bound
         ? null
@@ -281,19 +302,19 @@ public final class NormHistory {
    */
   @Deprecated
   public void accepted(double norm, int steps) {
-    excessOfMost = 0;
+    granted = 0;
     accepted(new PushSize(PushSize.NOBODY, norm, steps, Double.NaN));
   }
 
   /**
    * Doubles the limit, whoever was refused.
    *
-   * @deprecated use {@link #refused(PushSize, boolean, int)}
+   * @deprecated use {@link #refused(PushSize, boolean, Voters)}
    */
   @Deprecated
   public void refused() {
     inARow++;
-    excessOfMost = Double.POSITIVE_INFINITY;
+    granted = Double.POSITIVE_INFINITY;
   }
 
   /**

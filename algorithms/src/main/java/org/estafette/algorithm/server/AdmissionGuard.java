@@ -1,5 +1,6 @@
 package org.estafette.algorithm.server;
 
+import java.util.HashSet;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongToDoubleFunction;
@@ -40,6 +41,11 @@ final class AdmissionGuard {
   /** Whether steps that leave the parameters as they were are a sign of a broken worker. */
   private final boolean expectsMovement;
 
+  private final boolean normalized;
+
+  /** Pushes that were accepted, of all workers. */
+  private long accepted;
+
   /** Of the push whose values were checked last. */
   private PushSize size = new PushSize(0, 0, 1, Double.NaN);
 
@@ -59,13 +65,37 @@ final class AdmissionGuard {
     this.parameters = parameters;
     this.plan = server.guard();
     this.bindsRounds = bindsRounds;
-    boolean normalized = server.stepScale() == StepScale.NORMALIZED;
+    this.normalized = server.stepScale() == StepScale.NORMALIZED;
     this.history =
-        new NormHistory(plan, normalized ? Math.sqrt(parameters.vector().length()) : Double.NaN);
+        normalized
+            ? new NormHistory(plan, Math.sqrt(parameters.vector().length()), peakRate(server))
+            : new NormHistory(plan);
     // Otherwise a worker's own data may be fitted perfectly.
     this.expectsMovement = comparesNorms() && (normalized || server.sharesSteps());
     this.outliers =
         plan.outliers() ? new Outliers(parameters.vector().length(), server.seed()) : null;
+  }
+
+  /** Samples the schedule, more densely at its start. */
+  private static double peakRate(ServerPlan server) {
+    double peak = 0;
+    for (double step = server.budget(); step > 0.5; step *= 0.8) {
+      peak = Math.max(peak, server.rate().at(step));
+    }
+    return peak;
+  }
+
+  private NormHistory.Voters voters() {
+    NormHistory.Voters voters = new NormHistory.Voters(new HashSet<>(), new HashSet<>());
+    for (KnownWorkers.Member m : knownWorkers.all()) {
+      if (m.live() && !m.guardStatus.quarantined()) {
+        voters.live().add(m.id.slot());
+      }
+      if (m.hasContributed() && !m.guardStatus.quarantined()) {
+        voters.contributors().add(m.id.slot());
+      }
+    }
+    return voters;
   }
 
   private boolean comparesNorms() {
@@ -202,9 +232,7 @@ final class AdmissionGuard {
     }
     int slot = member.id.slot();
     size = new PushSize(slot, wholeNorm(push, squared), push.report().steps(), member.busyRate);
-    if (squared == 0
-        && shouldHaveMoved(push)
-        && !history.zerosAreUsual(slot, knownWorkers.live())) {
+    if (squared == 0 && shouldHaveMoved(push) && !history.zerosAreUsual(slot, voters())) {
       return new Outcome.Refused(
           Refusal.ONLY_ZEROS, "round " + push.header().round() + " has changed no parameter");
     }
@@ -216,7 +244,7 @@ final class AdmissionGuard {
     // Codecs that do more than round to a few bits may hold a whole push back for later ones.
     Encoding encoding = EncodedVector.encoding(push.delta());
     return expectsMovement
-        && size.rate() > 0
+        && (size.rate() > 0 || (normalized && Double.isNaN(size.rate())))
         && push.report().counted() > 0
         && (encoding == null || encoding.codec().endsWith("-bit"));
   }
@@ -238,6 +266,8 @@ final class AdmissionGuard {
     double ratio = history.ratio(size);
     history.accepted(size);
     member.guardStatus.accepted();
+    accepted++;
+    member.acceptedBeforeRefusals++;
     // Pushes of other parameters point elsewhere by design.
     if (outliers != null && push.report().coverage().isAll()) {
       Outliers.Finding found = outliers.accepted(member.id.slot(), push.delta().vector(), ratio);
@@ -295,14 +325,17 @@ final class AdmissionGuard {
       }
     } else if (why.reason().badContent() || why.reason().badTraining()) {
       if (why.reason() == Refusal.NORM_TOO_LARGE) {
-        history.refused(size, !status.quarantined(), knownWorkers.live());
+        history.refused(size, !status.quarantined(), voters());
+      }
+      if (status.bad(plan.within()) == 0) {
+        member.acceptedBeforeRefusals = accepted;
       }
       boolean tooMany = status.bad(plan);
       if (tooMany && why.reason() == Refusal.DIVERGED) {
         // A worker that reports its own NaN now and then is working as it should.
         tooMany = status.bad(plan.refusals()) == plan.refusals();
       }
-      if (tooMany && mayQuarantineOneMore()) {
+      if (tooMany && mayQuarantine(member)) {
         status.quarantine();
         left(member);
         effects.decided(
@@ -313,8 +346,11 @@ final class AdmissionGuard {
   }
 
   /** Quarantine is only sound for a minority, or while another worker shows that training works. */
-  private boolean mayQuarantineOneMore() {
-    if (comparesNorms() && knownWorkers.anyTrusted(KnownWorkers.Member::hasContributed)) {
+  private boolean mayQuarantine(KnownWorkers.Member member) {
+    boolean othersPass = accepted > member.acceptedBeforeRefusals;
+    if (comparesNorms()
+        && othersPass
+        && knownWorkers.anyTrusted(KnownWorkers.Member::hasContributed)) {
       return true;
     }
     int live = 0;

@@ -94,6 +94,9 @@ public final class Doubts {
   private void refused(PeerId id, Refusal reason, String detail) {
     Worker worker = worker(id);
     int pushes = ++worker.refusedInARow;
+    if (pushes == 1 && reason == Refusal.ONLY_ZEROS) {
+      return; // The worker that repeats its steps may get zeros too.
+    }
     String what = pushes == 1 ? "its last push was" : "its last " + pushes + " pushes were";
     worker.refused = what + " refused: " + reason.key() + ", " + detail;
   }
@@ -141,9 +144,18 @@ public final class Doubts {
     // If nobody's pushes pass, the run is at fault, and not a machine.
     boolean somePass =
         workers.values().stream().anyMatch(w -> !w.before.isEmpty() && w.refused == null);
+    return all(somePass);
+  }
+
+  /** The same without those that a single good push would end. */
+  public List<Doubt> lasting() {
+    return all(false);
+  }
+
+  private List<Doubt> all(boolean withRefusals) {
     List<Doubt> doubts = new ArrayList<>();
     workers.forEach((id, worker) -> {
-      String reason = worker.reason(somePass);
+      String reason = worker.reason(withRefusals);
       if (reason != null) {
         doubts.add(new Doubt(id, reason, worker.goodVersion()));
       }

@@ -82,6 +82,9 @@ final class KnownWorkers {
 
     final Standing guardStatus = new Standing();
 
+    /** The accepted pushes that are its own, or are older than its recent refusals. */
+    long acceptedBeforeRefusals;
+
     /** Whether its round began with whole parameters, while later answers are encoded. */
     boolean begins;
 

@@ -3,6 +3,7 @@ package org.estafette.algorithm.server;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -331,12 +332,14 @@ public final class RoundCoordinator extends AbstractServer {
     if (scheduler.splitsEvenly && scheduler.unassigned() < 2) {
       scheduler.end();
     }
-    boolean anyone = false;
+    Set<KnownWorkers.Member> selected = new LinkedHashSet<>();
     for (KnownWorkers.Member m : knownWorkers.all()) {
-      if (!takesPart(m) || !ends && !aggregation.selects(version, m.id.slot())) {
-        continue;
+      if (takesPart(m) && (ends || aggregation.selects(version, m.id.slot()))) {
+        selected.add(m);
       }
-      anyone = true;
+    }
+    scheduler.selected = selected::contains;
+    for (KnownWorkers.Member m : selected) {
       // A quarantined worker gets the round too, but the round does not wait for it.
       if (send(m, at, effects, outcomeOf(m)) && !m.guardStatus.quarantined()) {
         expected.add(m.id);
@@ -345,7 +348,7 @@ public final class RoundCoordinator extends AbstractServer {
     running = !expected.isEmpty();
     awaitingQuorum &= !running;
     if (!running
-        && !anyone
+        && selected.isEmpty()
         && aggregation.aggregatesEmptyRounds()
         && knownWorkers.all().stream().anyMatch(this::waits)) {
       close(effects);

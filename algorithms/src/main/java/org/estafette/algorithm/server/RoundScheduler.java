@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.IntUnaryOperator;
+import java.util.function.Predicate;
 import org.estafette.algorithm.Assignment;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.pace.LocalSteps;
@@ -45,6 +46,9 @@ final class RoundScheduler {
 
   /** Whether a round ends when the slowest worker has pushed. */
   boolean synchronous;
+
+  /** Whether a worker may take part in the current round. */
+  Predicate<KnownWorkers.Member> selected = member -> true;
 
   /** Chooses the shards if they are paths. */
   @Nullable PathWorkers paths;
@@ -92,7 +96,7 @@ final class RoundScheduler {
    * spoil the same steps again, or hold up the end of the run.
    */
   private boolean standsBack(KnownWorkers.Member member) {
-    return member.guardStatus.suspect() && !splitsEvenly && knownWorkers.anyTrusted(m -> true);
+    return member.guardStatus.suspect() && !splitsEvenly && knownWorkers.anyTrusted(selected);
   }
 
   /** The unassigned steps that the member may get. */

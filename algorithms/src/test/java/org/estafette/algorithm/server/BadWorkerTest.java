@@ -10,6 +10,9 @@ import org.estafette.algorithm.guard.Clipping;
 import org.estafette.algorithm.guard.GuardPlan;
 import org.estafette.algorithm.outer.LinearOuter;
 import org.estafette.algorithm.outer.Rules;
+import org.estafette.algorithm.robust.Aggregation;
+import org.estafette.algorithm.robust.Mean;
+import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Precision;
 import org.estafette.testing.ServerRig;
@@ -83,6 +86,79 @@ class BadWorkerTest {
   }
 
   @Test
+  void aWorkerThatReturnsFirstAfterAFailoverShouldNotRaiseTheBound() {
+    try (TwoWorkers before = trained(1000, true, false);
+        TwoWorkers after = trained(1000, true, false)) {
+      after.rig.server.restore(before.rig.server.state());
+      after.rig.live(BAD);
+      for (int i = 0; i < 100; i++) {
+        assertThat(after.push(BAD, 40)).isEqualTo(Refusal.NORM_TOO_LARGE);
+      }
+    }
+  }
+
+  @Test
+  void aMachineWithMostOfTheWorkersShouldNotRaiseTheBound() {
+    try (ServerRig rig = threeWorkers(GuardPlan.STANDARD)) {
+      for (int i = 0; i < 90; i++) {
+        rig.give(i < 30 ? rig.push(i % 3, 2 + i, 1) : rig.push(1 + i % 2, 2 + i, 200));
+      }
+      assertThat(rig.server.version()).isEqualTo(30);
+    }
+  }
+
+  @Test
+  void theFasterWorkerShouldNotBeQuarantinedBeforeTheOtherHasReported() {
+    try (TwoWorkers run = trained(1000, true, false)) {
+      for (int i = 0; i < 100; i++) {
+        run.push(i % 4 == 3 ? 1 : 0, 50);
+      }
+      assertThat(run.quarantined()).isEmpty();
+      assertThat(run.rig.effects.decisions(Decision.Refused.class)).hasSize(4);
+    }
+  }
+
+  @Test
+  void aRefusedWorkerShouldNotWaitForOneThatTheRoundDoesNotSelect() {
+    Aggregation onlyTheFirst =
+        new Aggregation() {
+          @Override
+          public void aggregate(FlatVector into, FlatVector[] pushes, double[] weights, int n) {
+            new Mean().aggregate(into, pushes, weights, n);
+          }
+
+          @Override
+          public boolean selects(long round, int slot) {
+            return slot == 0;
+          }
+        };
+    Server server =
+        new RoundCoordinator(
+            ServerRig.plan(10),
+            Float64Vector.zeros(ServerRig.DIMENSION),
+            outer(),
+            RoundCoordinator.Averaging.UNIFORM,
+            onlyTheFirst,
+            2,
+            30);
+    try (ServerRig rig = new ServerRig(server).start(2)) {
+      rig.give(rig.push(0, 2, Double.NaN));
+      rig.give(rig.push(0, 3, 1));
+      assertThat(server.finished()).isTrue();
+    }
+  }
+
+  private static LinearOuter outer() {
+    return new LinearOuter(new Rules.Sgd(1e-6), ServerRig.DIMENSION, Precision.FLOAT64);
+  }
+
+  private static ServerRig threeWorkers(GuardPlan guard) {
+    Float64Vector x = Float64Vector.zeros(ServerRig.DIMENSION);
+    return new ServerRig(new ParameterServer(ServerRig.plan(9000).with(guard), x, outer()))
+        .start(3);
+  }
+
+  @Test
   void oneLargePushOfTheOtherShouldNotLetItIn() {
     try (TwoWorkers run = trained(1000, true, false)) {
       assertThat(run.push(GOOD, 40)).isEqualTo(Refusal.NORM_TOO_LARGE);
@@ -107,10 +183,7 @@ class BadWorkerTest {
   @Test
   void theWorkerWithTheSmallestPushesShouldNotShutOutTheOthersUnderATightBound() {
     GuardPlan tight = new GuardPlan(2, 128, 16, Clipping.NONE, 3, 20, 5, true);
-    Float64Vector x = Float64Vector.zeros(ServerRig.DIMENSION);
-    LinearOuter outer = new LinearOuter(new Rules.Sgd(1e-6), x.length(), Precision.FLOAT64);
-    try (ServerRig rig =
-        new ServerRig(new ParameterServer(ServerRig.plan(9000).with(tight), x, outer)).start(3)) {
+    try (ServerRig rig = threeWorkers(tight)) {
       for (int i = 0; i < 90; i++) {
         rig.give(rig.push(i % 3, 2 + i, i < 30 || i % 3 == 0 ? 1 : 3));
       }
@@ -153,6 +226,7 @@ class BadWorkerTest {
     try (TwoWorkers run = trained(1000, true, false)) {
       for (int i = 0; i < 3; i++) {
         run.diverge(BAD);
+        run.push(GOOD, 1);
       }
       assertThat(run.quarantined()).containsExactly(BAD);
     }

@@ -34,6 +34,7 @@ class DoubtsTest {
     refuse(BAD, Refusal.NOT_FINITE);
     assertThat(doubts.all())
         .containsExactly(new Doubts.Doubt(BAD, "its last push was refused: not_finite, odd", null));
+    assertThat(doubts.lasting()).isEmpty();
     refuse(GOOD, Refusal.NOT_FINITE);
     assertThat(doubts.all()).as("the run is at fault").isEmpty();
     apply(GOOD, 1);
