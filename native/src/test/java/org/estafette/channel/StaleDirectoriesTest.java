@@ -72,8 +72,8 @@ class StaleDirectoriesTest {
   @Test
   void shouldKeepTheDirectoryOfARunningDriverRegardlessOfAge() throws Exception {
     try (TestNode node = TestNode.open(TestNode.config())) {
+      // Not its lock file: Java opens a file to set its time, and closing it would drop the lock.
       aged(node.directory());
-      aged(node.directory().resolveSibling(node.directory().getFileName() + ".lock"));
       assertThat(StaleDirectories.find()).doesNotContain(node.directory());
       StaleDirectories.sweep();
       assertThat(node.directory()).isDirectory();
