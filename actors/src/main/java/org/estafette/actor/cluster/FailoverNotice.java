@@ -15,8 +15,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.estafette.actor.protocol.ControlMessage;
+import org.estafette.actor.protocol.ServiceKeys;
 import org.estafette.actor.server.RunResult;
-import org.estafette.actor.wire.ServiceKeys;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -30,7 +30,6 @@ import org.estafette.actor.invitation.Invitations;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.record.Metric;
-import org.estafette.actor.security.InvitedPeers;
 import org.estafette.actor.server.RunResult;
 import org.estafette.actor.transport.TensorPort;
 import org.jspecify.annotations.Nullable;

@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import org.estafette.actor.manage.ManagedNode;
 import org.estafette.actor.protocol.ControlMessage;
-import org.estafette.actor.wire.ServiceKeys;
+import org.estafette.actor.protocol.ServiceKeys;
 import org.jspecify.annotations.Nullable;
 
 /**

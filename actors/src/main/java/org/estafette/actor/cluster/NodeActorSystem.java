@@ -35,7 +35,6 @@ import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.discovery.HostPort;
 import org.estafette.actor.discovery.PortInUseException;
 import org.estafette.actor.protocol.ProtocolVersions;
-import org.estafette.actor.security.ArteryTls;
 import org.estafette.actor.security.KeyFolder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -9,7 +9,6 @@ import akka.cluster.typed.Down;
 import java.time.Duration;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.estafette.actor.security.InvitedPeers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

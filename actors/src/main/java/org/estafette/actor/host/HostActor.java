@@ -16,6 +16,7 @@ import org.estafette.actor.config.FaultFormat;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.fault.NodeFaults;
 import org.estafette.actor.protocol.HostMessage;
+import org.estafette.actor.transport.LiveHost;
 import org.estafette.actor.transport.PacketEnd;
 import org.estafette.actor.transport.TensorPort;
 import org.estafette.algorithm.Packet;
@@ -200,7 +201,7 @@ final class HostActor extends AbstractBehavior<Object> {
     } else {
       return;
     }
-    List<Integer> live = m.live().stream().map(HostMessage.LiveHost::host).toList();
+    List<Integer> live = m.live().stream().map(LiveHost::host).toList();
     for (int other : others) {
       if (!live.contains(other)) {
         calls.execute(() -> listener.hostLost(other));

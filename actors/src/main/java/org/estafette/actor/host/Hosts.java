@@ -19,6 +19,7 @@ import org.estafette.actor.protocol.HostPurpose;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.actor.record.PlainText;
 import org.estafette.actor.transport.LinkSpeed;
+import org.estafette.actor.transport.LiveHost;
 import org.estafette.actor.transport.PacketEnd;
 import org.estafette.actor.transport.TensorPort;
 import org.estafette.algorithm.Packet;
@@ -402,17 +403,17 @@ public final class Hosts implements PacketSender {
     packets.update(
         last,
         live.values().stream()
-            .map(e -> new HostMessage.LiveHost(e.info.number(), e.endpoint, e.worker))
+            .map(e -> new LiveHost(e.info.number(), e.endpoint, e.worker))
             .toList());
     live.values().forEach(this::welcome);
   }
 
   /** Only members reach each other directly, and a guest learns no addresses. */
   private void welcome(Entry to) {
-    List<HostMessage.LiveHost> hosts = new ArrayList<>();
+    List<LiveHost> hosts = new ArrayList<>();
     for (Entry e : live.values()) {
       Endpoint direct = to.info.guest() || e.info.guest() ? null : e.endpoint;
-      hosts.add(new HostMessage.LiveHost(e.info.number(), direct, e.worker));
+      hosts.add(new LiveHost(e.info.number(), direct, e.worker));
     }
     to.actor.tell(new HostMessage.HostRegistered(to.info.number(), port.endpoint(), last, hosts));
   }

@@ -4,7 +4,7 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.receptionist.ServiceKey;
 import java.util.List;
 import org.estafette.actor.record.PlainText;
-import org.estafette.actor.wire.ServiceKeys;
+import org.estafette.actor.transport.LiveHost;
 import org.estafette.channel.Endpoint;
 import org.jspecify.annotations.Nullable;
 
@@ -74,14 +74,6 @@ public sealed interface HostMessage extends ControlMessage {
    */
   record HostRegistered(int host, Endpoint coordinator, int last, List<LiveHost> live)
       implements ToHost {}
-
-  /**
-   * A registered host.
-   *
-   * @param endpoint null if packets for it go through the coordinator
-   * @param worker the slot under which fault plans know it; null for none
-   */
-  record LiveHost(int host, @Nullable Endpoint endpoint, @Nullable Integer worker) {}
 
   /**
    * The host has lost that number.

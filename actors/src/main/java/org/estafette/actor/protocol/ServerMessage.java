@@ -12,7 +12,6 @@ import org.estafette.actor.monitor.RunControl;
 import org.estafette.actor.monitor.Validation;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.record.PlainText;
-import org.estafette.actor.wire.ServiceKeys;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Refusal;

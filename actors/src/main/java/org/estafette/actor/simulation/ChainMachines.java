@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.config.SimulatedStagesSection;
-import org.estafette.actor.stage.Boundaries;
+import org.estafette.actor.run.Boundaries;
 import org.estafette.algorithm.PacketSender;
 import org.estafette.algorithm.model.LayerRange;
 import org.estafette.algorithm.stage.ChainPlan;

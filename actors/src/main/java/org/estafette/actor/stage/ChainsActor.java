@@ -26,6 +26,7 @@ import org.estafette.actor.host.Hosts;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.record.PlainText;
+import org.estafette.actor.run.Boundaries;
 import org.estafette.actor.run.ConfiguredStages;
 import org.estafette.actor.worker.WorkerListener;
 import org.estafette.actor.worker.WorkerSetup;

@@ -8,7 +8,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Collectors;
-import org.estafette.actor.protocol.HostMessage.LiveHost;
 import org.estafette.actor.transport.PacketFrames.Kind;
 import org.estafette.actor.transport.PacketFrames.Meta;
 import org.estafette.algorithm.Packet;

@@ -45,7 +45,7 @@ final class ChangedSettingTest {
   @ParameterizedTest
   @ValueSource(strings = {"async", "gossip", "relay"})
   void shouldReadWhatTheFirstReleaseWrote(String run) throws Exception {
-    Path file = Path.of("src/test/resources/released/d8cf15c/run-folders", run, "config.conf");
+    Path file = Releases.FOLDER.resolve("d8cf15c/run-folders/" + run + "/config.conf");
     List<ChangedSetting> changed = ChangedSetting.of(Files.readString(file));
     assertThat(changed)
         .extracting(ChangedSetting::key)

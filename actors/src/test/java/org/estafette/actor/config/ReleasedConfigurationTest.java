@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Configurations and fault plans of commit d8cf15c are read and mean the same. */
 final class ReleasedConfigurationTest {
-  private static final Path RELEASED = Path.of("src/test/resources/released/d8cf15c");
+  private static final Path RELEASED = Releases.FOLDER.resolve("d8cf15c");
   private static final Config REFERENCE =
       ConfigFactory.parseFile(RELEASED.resolve("estafette-reference.conf").toFile());
 

@@ -17,6 +17,7 @@ import org.estafette.actor.host.HostCluster.Started;
 import org.estafette.actor.protocol.HostOffer;
 import org.estafette.actor.protocol.HostPurpose;
 import org.estafette.actor.transport.LinkSpeed;
+import org.estafette.actor.transport.TestPackets;
 import org.estafette.algorithm.Packet;
 import org.estafette.algorithm.PeerId;
 import org.estafette.channel.DropReason;

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.Releases;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.run.TrainingParts;
 import org.estafette.algorithm.data.ReadProgress;
@@ -24,7 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * after the same pushes, tokens and seconds, with the same loss.
  */
 final class ReleasedOptionsTest {
-  private static final Path RELEASED = Path.of("src/test/resources/released/d8cf15c");
+  private static final Path RELEASED = Releases.FOLDER.resolve("d8cf15c");
 
   /**
    * What the release got wrong. Its guard let one worker's refusals raise the bound, and gave a

@@ -2,7 +2,6 @@ package org.estafette.actor.transport;
 
 import java.nio.ByteBuffer;
 import java.util.List;
-import org.estafette.actor.protocol.HostMessage.LiveHost;
 import org.estafette.actor.transport.PacketFrames.Kind;
 import org.estafette.actor.transport.PacketFrames.Meta;
 import org.estafette.algorithm.Packet;

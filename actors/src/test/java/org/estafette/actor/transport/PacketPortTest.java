@@ -17,8 +17,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
-import org.estafette.actor.host.TestPackets;
-import org.estafette.actor.protocol.HostMessage.LiveHost;
 import org.estafette.algorithm.Packet;
 import org.estafette.channel.Endpoint;
 import org.estafette.channel.FrameHeader;

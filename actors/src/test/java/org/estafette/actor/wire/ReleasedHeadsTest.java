@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import org.estafette.actor.config.Releases;
 import org.estafette.algorithm.Assignment;
 import org.estafette.algorithm.ExchangeTag;
 import org.estafette.algorithm.GlobalModel;
@@ -32,7 +32,7 @@ final class ReleasedHeadsTest {
   private static final Lease PAYLOAD = Lease.unpooled(Float32Vector.allocate(4));
 
   static List<String> released() throws IOException {
-    return Files.readAllLines(Path.of("src/test/resources/released/d8cf15c/update-heads.hex"));
+    return Files.readAllLines(Releases.FOLDER.resolve("d8cf15c/update-heads.hex"));
   }
 
   /** The head that the release wrote, by its name in the fixture. */

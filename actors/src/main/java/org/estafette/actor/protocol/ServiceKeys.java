@@ -1,4 +1,4 @@
-package org.estafette.actor.wire;
+package org.estafette.actor.protocol;
 
 import akka.actor.typed.internal.receptionist.DefaultServiceKey;
 import akka.actor.typed.receptionist.ServiceKey;

@@ -1,4 +1,4 @@
-package org.estafette.actor.host;
+package org.estafette.actor.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

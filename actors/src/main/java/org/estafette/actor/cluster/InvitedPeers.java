@@ -1,4 +1,4 @@
-package org.estafette.actor.security;
+package org.estafette.actor.cluster;
 
 import akka.actor.AbstractExtensionId;
 import akka.actor.ActorSystem;
@@ -13,7 +13,7 @@ import java.util.function.Predicate;
  * The peers of an actor system whose certificates name an invitation, as {@link ArteryTls} has seen
  * them. Thread-safe.
  */
-public final class InvitedPeers implements Extension {
+final class InvitedPeers implements Extension {
   private static final Id ID = new Id();
 
   /** More than a cluster has members; those that left long ago are forgotten. */
@@ -22,19 +22,19 @@ public final class InvitedPeers implements Extension {
   private final LinkedHashMap<InetSocketAddress, String> invitations = new LinkedHashMap<>();
   private volatile Predicate<String> valid = _ -> true;
 
-  InvitedPeers() {}
+  private InvitedPeers() {}
 
-  public static InvitedPeers of(ActorSystem system) {
+  static InvitedPeers of(ActorSystem system) {
     return ID.get(system);
   }
 
   /** From here on, a handshake fails unless this accepts the id of the peer's invitation. */
-  public void admitOnly(Predicate<String> validInvitation) {
+  void admitOnly(Predicate<String> validInvitation) {
     valid = validInvitation;
   }
 
   /** The id of the invitation in the certificate of the peer that was dialled there last. */
-  public synchronized Optional<String> invitationAt(String host, int port) {
+  synchronized Optional<String> invitationAt(String host, int port) {
     return Optional.ofNullable(invitations.get(InetSocketAddress.createUnresolved(host, port)));
   }
 

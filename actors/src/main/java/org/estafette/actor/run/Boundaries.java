@@ -1,4 +1,4 @@
-package org.estafette.actor.stage;
+package org.estafette.actor.run;
 
 import java.util.ArrayList;
 import java.util.List;

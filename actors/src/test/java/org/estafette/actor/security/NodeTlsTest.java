@@ -8,7 +8,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
@@ -21,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Handshakes between nodes, without a network. */
 @Timeout(60)
-final class ArteryTlsTest {
+final class NodeTlsTest {
   @TempDir Path dir;
   private Path keys = Path.of("");
 
@@ -72,48 +74,52 @@ final class ArteryTlsTest {
     }
   }
 
-  private static Sessions between(ArteryTls client, ArteryTls server) throws SSLException {
-    return shake(client.createClientSSLEngine("b", 1), server.createServerSSLEngine("a", 2));
+  private static NodeTls tls(Path folder) {
+    return new NodeTls(folder, _ -> true);
+  }
+
+  private static Sessions between(NodeTls client, NodeTls server) throws SSLException {
+    return shake(client.clientEngine("b", 1), server.serverEngine("a", 2));
   }
 
   @Test
   void shouldRefuseAPeerWhoseInvitationHasEnded() throws Exception {
     Path folder = dir.resolve("invited");
     KeyFolderGenerator.writeInvited(folder, KeyFolderGenerator.forInvited(keys, "0123abcd"));
-    InvitedPeers peers = new InvitedPeers();
-    ArteryTls server = new ArteryTls(keys, peers);
-    SSLSession invited = between(new ArteryTls(folder), server).server();
-    peers.admitOnly("0123abcd"::equals);
-    assertThat(server.verifyServerSession("a", invited).isEmpty()).isTrue();
-    peers.admitOnly(_ -> false);
-    assertThat(server.verifyServerSession("a", invited).get()).hasMessageContaining("not valid");
-    SSLSession own = between(new ArteryTls(keys), server).server();
-    assertThat(server.verifyServerSession("a", own).isEmpty()).isTrue();
+    Set<String> valid = new HashSet<>();
+    NodeTls server = new NodeTls(keys, valid::contains);
+    SSLSession invited = between(tls(folder), server).server();
+    valid.add("0123abcd");
+    assertThat(server.refusalOfClient(invited)).isNull();
+    valid.clear();
+    assertThat(server.refusalOfClient(invited)).hasMessageContaining("not valid");
+    SSLSession own = between(tls(keys), server).server();
+    assertThat(server.refusalOfClient(own)).isNull();
   }
 
   @Test
   void shouldAcceptAPeerOfTheSameAuthority() throws Exception {
     Path other = dir.resolve("other");
     KeyFolderGenerator.add(keys, other, List.of("beta"), 90, false);
-    ArteryTls a = new ArteryTls(keys);
-    ArteryTls b = new ArteryTls(other);
+    NodeTls a = tls(keys);
+    NodeTls b = tls(other);
     Sessions shaken = between(a, b);
     assertThat(shaken.client().getProtocol()).isEqualTo("TLSv1.3");
-    assertThat(a.verifyClientSession("b", shaken.client()).isEmpty()).isTrue();
-    assertThat(b.verifyServerSession("a", shaken.server()).isEmpty()).isTrue();
+    assertThat(a.refusalOfServer("b", shaken.client(), _ -> {})).isNull();
+    assertThat(b.refusalOfClient(shaken.server())).isNull();
   }
 
   @Test
   void shouldRefuseAPeerOfAnotherAuthorityOnBothSides() throws Exception {
     Path foreign = dir.resolve("foreign");
     KeyFolderGenerator.create(foreign, List.of(), 90, false);
-    ArteryTls ours = new ArteryTls(keys);
-    ArteryTls theirs = new ArteryTls(foreign);
+    NodeTls ours = tls(keys);
+    NodeTls theirs = tls(foreign);
     assertThatThrownBy(() -> between(ours, theirs)).isInstanceOf(SSLException.class);
     assertThatThrownBy(() -> between(theirs, ours)).isInstanceOf(SSLException.class);
     SSLEngine without = KeyFolder.open(keys).client().createSSLEngine("b", 1);
     without.setUseClientMode(true);
-    assertThatThrownBy(() -> shake(without, ours.createServerSSLEngine("a", 2)))
+    assertThatThrownBy(() -> shake(without, ours.serverEngine("a", 2)))
         .as("a client without a certificate")
         .isInstanceOf(SSLException.class);
   }
@@ -129,9 +135,9 @@ final class ArteryTlsTest {
         authority.issueTo("CN=web", List.of("web"), 90, Instant.now());
     Files.writeString(service.resolve("tls.crt"), Pem.write(issued.certificate()));
     Files.writeString(service.resolve("tls.key"), Pem.write(issued.key()));
-    ArteryTls node = new ArteryTls(keys);
-    Sessions shaken = between(node, new ArteryTls(service));
-    assertThat(node.verifyClientSession("web", shaken.client()).get())
+    NodeTls node = tls(keys);
+    Sessions shaken = between(node, tls(service));
+    assertThat(node.refusalOfServer("web", shaken.client(), _ -> {}))
         .isInstanceOf(SSLException.class)
         .hasMessageContaining("has a certificate for [")
         .hasMessageContaining("web")
@@ -142,8 +148,8 @@ final class ArteryTlsTest {
   void shouldUseReplacedKeysFromTheNextConnectionOn() throws Exception {
     Path other = dir.resolve("other");
     KeyFolderGenerator.add(keys, other, List.of("beta"), 90, false);
-    ArteryTls a = new ArteryTls(keys);
-    ArteryTls b = new ArteryTls(other);
+    NodeTls a = tls(keys);
+    NodeTls b = tls(other);
     X509Certificate before = (X509Certificate) between(a, b).client().getPeerCertificates()[0];
     Files.writeString(other.resolve("tls.crt"), "half written");
     assertThat(between(a, b).client().getPeerCertificates()[0])
