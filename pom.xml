@@ -19,6 +19,7 @@
     <module>native</module>
     <module>algorithms</module>
     <module>formats</module>
+    <module>training</module>
     <module>actors</module>
     <module>lab</module>
     <module>bench</module>
@@ -154,6 +155,17 @@
       <dependency>
         <groupId>org.estafette</groupId>
         <artifactId>estafette-formats</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>org.estafette</groupId>
+        <artifactId>estafette-training</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.estafette</groupId>
+        <artifactId>estafette-training</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
       </dependency>

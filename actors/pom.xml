@@ -19,11 +19,13 @@
     </dependency>
     <dependency>
       <groupId>org.estafette</groupId>
-      <artifactId>estafette-algorithms</artifactId>
+      <artifactId>estafette-training</artifactId>
     </dependency>
     <dependency>
       <groupId>org.estafette</groupId>
-      <artifactId>estafette-formats</artifactId>
+      <artifactId>estafette-training</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.estafette</groupId>
@@ -101,10 +103,6 @@
       <artifactId>micrometer-registry-prometheus</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.bouncycastle</groupId>
-      <artifactId>bcpkix-jdk18on</artifactId>
-    </dependency>
-    <dependency>
       <groupId>com.typesafe</groupId>
       <artifactId>config</artifactId>
     </dependency>
@@ -150,11 +148,6 @@
       <artifactId>awaitility</artifactId>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <groupId>com.google.jimfs</groupId>
-      <artifactId>jimfs</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
   <build>
     <resources>
@@ -176,7 +169,7 @@
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>
-            <!-- Tiny runs and the command line in process, for the tests of lab. Maven needs the jar even if it skips tests. -->
+            <!-- The command line in process, for the tests of lab. Maven needs the jar even if it skips tests. -->
             <goals>
               <goal>test-jar</goal>
             </goals>

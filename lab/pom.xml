@@ -35,6 +35,12 @@
     </dependency>
     <dependency>
       <groupId>org.estafette</groupId>
+      <artifactId>estafette-training</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.estafette</groupId>
       <artifactId>estafette-actors</artifactId>
       <type>test-jar</type>
       <scope>test</scope>

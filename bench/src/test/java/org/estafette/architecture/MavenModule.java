@@ -13,7 +13,8 @@ enum MavenModule {
   NATIVE(List.of("platform", "memory", "kernel", "device", "channel")),
   ALGORITHMS(List.of("algorithm", "simulation", "history", "fault"), TOPOLOGY, NATIVE),
   FORMATS(List.of("format"), ALGORITHMS),
-  ACTORS(List.of("actor", ""), FORMATS),
+  TRAINING(List.of(), FORMATS),
+  ACTORS(List.of("actor", ""), TRAINING),
   LAB(List.of("lab"), ACTORS),
   BENCH(List.of("bench"), LAB);
 
@@ -21,7 +22,8 @@ enum MavenModule {
   private final List<MavenModule> uses;
 
   /**
-   * @param packages those directly below {@code org.estafette}; "" is that package itself
+   * @param packages those directly below {@code org.estafette}; "" is that package itself. {@link
+   *     Rules#ACTORS} divides {@code actor} between two modules.
    * @param uses it may also use what these use
    */
   MavenModule(List<String> packages, MavenModule... uses) {
@@ -32,6 +34,10 @@ enum MavenModule {
   /** The module that a class belongs in, by its package; empty for other people's classes. */
   static Optional<MavenModule> of(JavaClass type) {
     String name = type.getBaseComponentType().getPackageName();
+    int rank = Rules.rank(name);
+    if (rank >= 0 && rank < Rules.ACTORS.indexOf(Rules.FIRST_WITH_AKKA)) {
+      return Optional.of(TRAINING);
+    }
     return Stream.of(values()).filter(m -> m.holds(name)).findFirst();
   }
 

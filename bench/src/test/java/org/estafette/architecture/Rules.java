@@ -79,6 +79,9 @@ final class Rules {
           "java.text.NumberFormat",
           Set.of("getInstance", "getNumberInstance", "getIntegerInstance", "getPercentInstance"));
 
+  /** It and the packages after it are in {@code actors/}, those before it in {@code training/}. */
+  static final String FIRST_WITH_AKKA = "mailbox";
+
   /**
    * The packages of {@code org.estafette.actor}, from the ground up: each may use those before it
    * and none after it. A package that is not listed counts as its parent.
@@ -96,17 +99,21 @@ final class Rules {
           "record.tensorboard",
           "history",
           "wire",
-          "mailbox",
           "monitor",
           "process",
           "run",
           "validation",
           "files",
-          // Training: nodes, and the actors on them.
+          "transport",
+          // Runs in virtual time.
+          "simulation",
+          // Searches over many runs.
+          "sweep",
+          // Nodes, and the actors on them.
+          FIRST_WITH_AKKA,
           "discovery",
           "https",
           "protocol",
-          "transport",
           "control",
           "host",
           "module",
@@ -118,10 +125,6 @@ final class Rules {
           "manage",
           "cluster",
           "session",
-          // Runs in virtual time.
-          "simulation",
-          // Searches over many runs.
-          "sweep",
           // The command line.
           "cli.progress",
           "cli.topology",
@@ -210,7 +213,10 @@ final class Rules {
             .dependOnClassesThat(resideInAPackage("org.estafette.format..")));
     rules.put(
         "only actors know Akka",
-        onlyIn(resideInAnyPackage("akka.."), "org.estafette.actor..", "org.estafette.bench.."));
+        noClasses()
+            .that(not(in(MavenModule.ACTORS, MavenModule.BENCH)))
+            .should()
+            .dependOnClassesThat(resideInAnyPackage("akka..", "scala..")));
     rules.put(
         "only the channel knows Aeron",
         onlyIn(
@@ -288,11 +294,30 @@ final class Rules {
     return rules;
   }
 
+  /** Index of a package in {@link #ACTORS}; −1 for one that has no place there. */
+  static int rank(String packageName) {
+    String prefix = "org.estafette.actor.";
+    String name = packageName;
+    while (name.startsWith(prefix)) {
+      int at = ACTORS.indexOf(name.substring(prefix.length()));
+      if (at >= 0) {
+        return at;
+      }
+      name = name.substring(0, name.lastIndexOf('.'));
+    }
+    return -1;
+  }
+
   private static ArchRule onlyIn(DescribedPredicate<JavaClass> what, String... packages) {
     return noClasses()
         .that(resideInAPackage("org.estafette..").and(not(resideInAnyPackage(packages))))
         .should()
         .dependOnClassesThat(what);
+  }
+
+  private static DescribedPredicate<JavaClass> in(MavenModule... modules) {
+    List<MavenModule> all = List.of(modules);
+    return describe("in " + all, c -> MavenModule.of(c).filter(all::contains).isPresent());
   }
 
   private static DescribedPredicate<JavaClass> named(String... names) {
@@ -379,31 +404,17 @@ final class Rules {
 
     @Override
     public void check(JavaClass item, ConditionEvents events) {
-      int own = rank(item);
+      int own = rank(item.getPackageName());
       if (own < 0) {
         events.add(
             SimpleConditionEvent.violated(
                 item, item.getName() + ": its package has no place in the order of actors"));
       }
       for (Dependency use : item.getDirectDependenciesFromSelf()) {
-        if (rank(use.getTargetClass().getBaseComponentType()) > own) {
+        if (rank(use.getTargetClass().getBaseComponentType().getPackageName()) > own) {
           events.add(SimpleConditionEvent.violated(item, use.getDescription()));
         }
       }
-    }
-
-    /** Index of a class's package in the order; −1 for classes outside actors. */
-    private static int rank(JavaClass of) {
-      String prefix = "org.estafette.actor.";
-      String name = of.getPackageName();
-      while (name.startsWith(prefix)) {
-        int at = ACTORS.indexOf(name.substring(prefix.length()));
-        if (at >= 0) {
-          return at;
-        }
-        name = name.substring(0, name.lastIndexOf('.'));
-      }
-      return -1;
     }
   }
 

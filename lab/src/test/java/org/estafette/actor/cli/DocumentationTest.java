@@ -61,6 +61,7 @@ final class DocumentationTest {
             "native",
             "algorithms",
             "formats",
+            "training",
             "actors",
             "lab",
             "bench",
