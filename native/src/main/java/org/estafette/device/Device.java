@@ -51,7 +51,10 @@ public interface Device extends AutoCloseable {
   ImageOps images();
 
   /** The operations of decoders like Llama: RMS norm, rotary positions, SwiGLU. */
-  DecoderOps decoder();
+  default DecoderOps decoder() {
+    throw new UnsupportedOperationException(
+        getClass().getName() + " has no decoder(), which this model needs; use another device");
+  }
 
   /** The compression kernels; by default the CPU's. */
   default CodecOps codecs() {

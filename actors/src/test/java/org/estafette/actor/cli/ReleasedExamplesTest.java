@@ -36,14 +36,19 @@ final class ReleasedExamplesTest {
     }
   }
 
-  @Test
-  void thoseOfTheSecondReleaseShouldCompileUnchangedToo() throws Exception {
-    Path sources = Path.of("src/test/resources/released/1e0611e0/examples").toAbsolutePath();
-    Path to = dir.resolve("second");
+  @ParameterizedTest
+  @CsvSource({
+    "1e0611e0, Bigram CsvRows Mixer TrainBook",
+    "281805e0, Bigram CsvRows ElasticAveraging Halving Lion Mixer NewestFirst Signs TrainBook"
+  })
+  void thoseOfLaterReleasesShouldCompileUnchangedToo(String release, String classes)
+      throws Exception {
+    Path sources = EXAMPLES.getParent().resolveSibling(release).resolve("examples");
+    Path to = dir.resolve(release);
     InProcessCli.Result r =
         InProcessCli.call(dir, "compile", sources.toString(), "--to", to.toString());
     assertThat(r.status()).as(r.err()).isZero();
-    for (String name : List.of("Bigram", "CsvRows", "Mixer", "TrainBook")) {
+    for (String name : classes.split(" ")) {
       assertThat(to.resolve("org/example/" + name + ".class")).exists();
     }
   }

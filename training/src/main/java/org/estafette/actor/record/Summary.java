@@ -143,6 +143,72 @@ public record Summary(
         List.of());
   }
 
+  /** Without the planned length, the steps and the doubts. */
+  public Summary(
+      String strategy,
+      int workers,
+      int localSteps,
+      long tokens,
+      double seconds,
+      double tokensPerSecond,
+      double finalLoss,
+      @Nullable Double validationLoss,
+      @Nullable Double validationAccuracy,
+      Pushes pushes,
+      Staleness staleness,
+      double gain,
+      @Nullable String checkpoint,
+      long seed,
+      long modelVersion,
+      int workerRestarts,
+      @Nullable Exchanges exchanges,
+      @Nullable DiscardedWork wasted,
+      @Nullable WorkerLosses workerLosses,
+      @Nullable PrivacySpent privacy,
+      SortedMap<String, String> versions,
+      String jdk,
+      MachineInfo machine,
+      @Nullable FineTuneResult fineTune,
+      @Nullable Long estimatedMemoryBytes,
+      @Nullable Long peakMemoryBytes,
+      @Nullable Map<String, WorkerLink> links,
+      @Nullable Double coreLoss,
+      @Nullable Double coreAccuracy) {
+    this(
+        strategy,
+        workers,
+        localSteps,
+        tokens,
+        seconds,
+        tokensPerSecond,
+        finalLoss,
+        validationLoss,
+        validationAccuracy,
+        pushes,
+        staleness,
+        gain,
+        checkpoint,
+        seed,
+        modelVersion,
+        workerRestarts,
+        exchanges,
+        wasted,
+        workerLosses,
+        privacy,
+        versions,
+        jdk,
+        machine,
+        fineTune,
+        estimatedMemoryBytes,
+        peakMemoryBytes,
+        links,
+        coreLoss,
+        coreAccuracy,
+        null,
+        null,
+        List.of());
+  }
+
   /** Copies the map, and drops the ε that earlier releases wrote for runs without a server. */
   public Summary {
     privacy = exchanges == null ? privacy : null;

@@ -1,0 +1,35 @@
+package org.estafette.architecture;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
+
+/** Code that was written against the API of any release still compiles and links. */
+final class ReleasedApiTest {
+  private static final String REMEDY =
+      "Users' code relies on this (docs/library.md#versions). Keep what is gone or changed next to"
+          + " its successor: marked @Deprecated, with a sentence of Javadoc that leads to the new"
+          + " one, and doing nothing but call it. A record keeps its released constructors and"
+          + " accessors, and a new method of an interface gets a default implementation.";
+
+  @TestFactory
+  Stream<DynamicTest> nothingShouldBeBrokenSince() throws IOException {
+    PublicApi api = new PublicApi(getClass().getClassLoader());
+    return Releases.lists().entrySet().stream()
+        .map(list ->
+            DynamicTest.dynamicTest(
+                list.getKey(), () -> assertThat(api.broken(list.getValue())).as(REMEDY).isEmpty()));
+  }
+
+  @Test
+  void shouldHaveReadEveryRelease() throws IOException {
+    assertThat(Releases.lists())
+        .containsKeys(
+            "d8cf15c/public-api.list", "d8cf15c/api.list", "1e0611e0/api.list", "281805e0/api.list")
+        .allSatisfy((name, types) -> assertThat(types).hasSizeGreaterThan(150));
+  }
+}
