@@ -5,6 +5,6 @@ package org.estafette.actor.cli;
  * annotated with picocli's {@code @Command}.
  */
 public interface CommandProvider {
-  /** The name of the built-in command that this one follows in {@code --help}. */
+  /** The name of the built-in command that this one follows in {@code --help}, in its group. */
   String after();
 }

@@ -27,7 +27,7 @@ final class ControlCommands {
   /** {@code estafette resume}. */
   @Command(
       name = "resume",
-      description = "Resumes a paused cluster.",
+      description = "Resumes a paused cluster. For a run that has ended, see `train --resume`.",
       mixinStandardHelpOptions = true,
       footer = {"", "Example:", "  estafette resume"})
   static final class Resume extends ManagementCommand {

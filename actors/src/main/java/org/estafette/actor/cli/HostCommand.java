@@ -46,13 +46,16 @@ final class HostCommand implements Callable<Integer> {
   @Option(names = "--json")
   boolean json;
 
+  @Option(names = "--verbose")
+  boolean verbose;
+
   @Override
   public Integer call() throws Exception {
     if (parent != null) {
       NodeCommand.exitWithParent(parent);
     }
     ServerProcess process =
-        new ServerProcess(run, id, join, 0, driver, List.of(role), Map.of(), plain, json);
+        new ServerProcess(run, id, join, 0, driver, List.of(role), Map.of(), plain, json, verbose);
     try {
       return process.run(InterruptHandler::onTermination, node -> {});
     } catch (ServerProcess.OutdatedException e) {

@@ -48,6 +48,7 @@ final class LauncherProcess {
       List<String> program,
       boolean plain,
       boolean json,
+      boolean verbose,
       PrintStream out)
       throws Exception {
     RunConfig config = run.config();
@@ -55,7 +56,8 @@ final class LauncherProcess {
     RunFolder folder = run.begin();
     int status = ExitStatus.UNEXPECTED.code();
     try {
-      status = start(folder, config, stages, standby, nodesOnly, program, plain, json, out);
+      status =
+          start(folder, config, stages, standby, nodesOnly, program, plain, json, verbose, out);
       return status;
     } finally {
       if (status != ExitStatus.OK.code() && status != ExitStatus.INTERRUPTED.code()) {
@@ -73,6 +75,7 @@ final class LauncherProcess {
       List<String> program,
       boolean plain,
       boolean json,
+      boolean verbose,
       PrintStream out)
       throws Exception {
     Optional<InvitedRun> invited = InvitedRun.prepare(recorded, folder);
@@ -87,7 +90,7 @@ final class LauncherProcess {
         ServerChildren servers =
             new ServerChildren(
                 folder,
-                options(folder, id, node.address(), driver.directory(), plain, json),
+                options(folder, id, node.address(), driver.directory(), plain, json, verbose),
                 out::println,
                 node::down);
         WorkerChildren workers =
@@ -131,7 +134,13 @@ final class LauncherProcess {
   }
 
   private static List<String> options(
-      RunFolder folder, long id, String join, Path driver, boolean plain, boolean json) {
+      RunFolder folder,
+      long id,
+      String join,
+      Path driver,
+      boolean plain,
+      boolean json,
+      boolean verbose) {
     List<String> options =
         new ArrayList<>(
             List.of(
@@ -150,6 +159,9 @@ final class LauncherProcess {
     }
     if (json) {
       options.add("--json");
+    }
+    if (verbose) {
+      options.add("--verbose");
     }
     return options;
   }

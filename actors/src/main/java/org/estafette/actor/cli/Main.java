@@ -22,46 +22,58 @@ import picocli.CommandLine.IVersionProvider;
     footer = {
       "",
       "Examples:",
+      "  estafette train --model Qwen/Qwen3-0.6B --data chats.jsonl --lora",
       "  estafette train                          a GPT on the JDK's own sources",
-      "  estafette train --data book.txt --workers 4 --tokens 6000000",
-      "  estafette simulate conf/sim/mixture.conf",
-      "  estafette topology ring --n 16           how a graph affects averaging",
+      "  estafette node --join est1...            join a run that has --invite",
       "  estafette status                         progress of the active run",
       "  estafette runs                           all runs with their results",
       "  estafette COMMAND --help                 details of a command",
     })
 public final class Main {
-  private static final List<Class<?>> BUILT_IN =
+  /** The built-in commands by task, in the order of {@code --help}. */
+  private static final List<HelpGroup<Class<?>>> GROUPS =
       List.of(
-          TrainCommand.class,
-          NodeCommand.class,
-          HostCommand.class,
-          SimulateCommand.class,
-          SweepCommand.class,
-          GenerateCommand.class,
-          EvaluateCommand.class,
-          PredictCommand.class,
-          CheckpointCommand.class,
-          DataCommand.class,
-          InviteCommand.class,
-          KeysCommand.class,
-          ReportCommand.class,
-          RunsCommand.class,
-          TopologyCommand.class,
-          TokenizerCommand.class,
-          HistoryCommand.class,
-          DoctorCommand.class,
-          CompileCommand.class,
-          ClasspathCommand.class,
-          StatusCommand.class,
-          WorkersCommand.class,
-          EventsCommand.class,
-          ControlCommands.Pause.class,
-          ControlCommands.Resume.class,
-          ControlCommands.Stop.class,
-          ControlCommands.Change.class,
-          ControlCommands.Release.class,
-          FaultCommand.class);
+          new HelpGroup<>(
+              "Fine-tune or train a model, and use it",
+              List.of(
+                  TrainCommand.class,
+                  GenerateCommand.class,
+                  EvaluateCommand.class,
+                  PredictCommand.class,
+                  CheckpointCommand.class,
+                  DataCommand.class,
+                  TokenizerCommand.class)),
+          new HelpGroup<>(
+              "Add machines",
+              List.of(
+                  NodeCommand.class, HostCommand.class, InviteCommand.class, KeysCommand.class)),
+          new HelpGroup<>(
+              "Watch and steer a run",
+              List.of(
+                  StatusCommand.class,
+                  WorkersCommand.class,
+                  EventsCommand.class,
+                  ControlCommands.Pause.class,
+                  ControlCommands.Resume.class,
+                  ControlCommands.Stop.class,
+                  ControlCommands.Change.class,
+                  ControlCommands.Release.class)),
+          new HelpGroup<>(
+              "Compare runs and settings",
+              List.of(RunsCommand.class, ReportCommand.class, SweepCommand.class)),
+          new HelpGroup<>(
+              "Study methods and faults",
+              List.of(
+                  SimulateCommand.class,
+                  TopologyCommand.class,
+                  FaultCommand.class,
+                  HistoryCommand.class)),
+          new HelpGroup<>(
+              "Set up and extend",
+              List.of(DoctorCommand.class, CompileCommand.class, ClasspathCommand.class)));
+
+  private static final List<Class<?>> BUILT_IN =
+      GROUPS.stream().flatMap(group -> group.members().stream()).toList();
 
   private Main() {}
 
@@ -124,6 +136,8 @@ public final class Main {
   private static CommandLine commandLine(List<Class<?>> commands) {
     CommandLine main = new CommandLine(new Main());
     commands.forEach(c -> main.addSubcommand(c));
+    GroupedHelp.commands(main, GROUPS);
+    main.getSubcommands().values().forEach(GroupedHelp::options);
     return main.registerConverter(Long.class, Main::number)
         .registerConverter(long.class, Main::number)
         .registerConverter(Integer.class, text -> Math.toIntExact(number(text)))

@@ -1,7 +1,9 @@
 package org.estafette.actor.cli;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -14,9 +16,13 @@ import org.estafette.actor.record.WorkerMachine;
 import org.estafette.actor.run.TrainingOverview;
 import org.estafette.actor.server.RunResult;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Prints a run's header, events and progress. */
 final class ProgressPrinter {
+  private static final Logger LOG = LoggerFactory.getLogger(ProgressPrinter.class);
+
   private ProgressPrinter() {}
 
   /** Prints the events that a simulated run shows too: faults, long validations and stages. */
@@ -84,22 +90,35 @@ final class ProgressPrinter {
   }
 
   /** Prints the run's data, model, methods and folder. */
-  static void header(ProgressDisplay display, RunFolder folder, TrainingOverview overview) {
-    header(display, overview);
+  static void header(
+      ProgressDisplay display, RunFolder folder, TrainingOverview overview, boolean verbose) {
+    header(display, overview, verbose);
+    lines(overview.facts(), overview.choices()).forEach(line -> LOG.info("{}", line));
     display.message("  run       " + folder.path());
   }
 
-  /** Prints data, model and methods, and why tuning chose them. */
-  static void header(ProgressDisplay display, TrainingOverview overview) {
-    overview
-        .facts()
-        .forEach(
-            (name, fact) -> display.message(String.format(Locale.ROOT, "  %-9s %s", name, fact)));
+  /**
+   * Prints data, model and methods, and why tuning chose them.
+   *
+   * @param verbose whether to print also what all fine-tunes have in common
+   */
+  static void header(ProgressDisplay display, TrainingOverview overview, boolean verbose) {
+    List<String> lines =
+        verbose
+            ? lines(overview.facts(), overview.choices())
+            : lines(overview.mainFacts(), overview.mainChoices());
+    lines.forEach(display::message);
+  }
+
+  private static List<String> lines(Map<String, String> facts, List<String> choices) {
+    List<String> lines = new ArrayList<>();
+    facts.forEach((name, fact) -> lines.add(String.format(Locale.ROOT, "  %-9s %s", name, fact)));
     String label = "  chosen    ";
-    for (String choice : overview.choices()) {
-      display.message(label + choice);
+    for (String choice : choices) {
+      lines.add(label + choice);
       label = " ".repeat(label.length());
     }
+    return lines;
   }
 
   /** Prints where the run can be joined and watched. */
@@ -110,19 +129,34 @@ final class ProgressPrinter {
     }
   }
 
-  /** Updates the progress display until the run ends. */
+  /**
+   * Updates the progress display until the run ends.
+   *
+   * @param forecast whether a line of its own says how long the run will take
+   */
   static RunResult await(
-      CompletableFuture<RunResult> result, ProgressDisplay display, RunMonitor monitor, long began)
+      CompletableFuture<RunResult> result,
+      ProgressDisplay display,
+      RunMonitor monitor,
+      long began,
+      boolean forecast)
       throws Exception {
     monitor.activity().showOn(display::activity);
     LastShownValidation shown = new LastShownValidation();
+    ExpectedTime expected = new ExpectedTime();
     while (true) {
       try {
         return result.get(500, TimeUnit.MILLISECONDS);
       } catch (TimeoutException e) {
         RunMonitor.Snapshot now = monitor.now().withUnpushed();
         display.target(now.budgetTokens());
-        display.update(shown.next(now, (System.nanoTime() - began) / 1e9));
+        double at = (System.nanoTime() - began) / 1e9;
+        if (forecast) {
+          expected
+              .next(at, now.localSteps(), now.tokens(), now.budgetTokens())
+              .ifPresent(display::message);
+        }
+        display.update(shown.next(now, at));
       }
     }
   }

@@ -47,7 +47,8 @@ record ServerProcess(
     List<String> roles,
     Map<String, String> overrides,
     boolean plain,
-    boolean json) {
+    boolean json,
+    boolean verbose) {
 
   /** The run's configuration has changed: it must be reloaded before this node can take over. */
   static final class OutdatedException extends Exception {
@@ -143,13 +144,14 @@ record ServerProcess(
     boolean invited = config.gateway().enabled();
     if (here.epoch() == 1) {
       notices.forEach(line -> display.message("  " + line));
-      ProgressPrinter.header(display, folder, parts.overview());
+      ProgressPrinter.header(display, folder, parts.overview(), verbose);
       ProgressPrinter.addresses(display, invited ? List.of() : JoinLines.of(join, config), url);
     } else if (invited) {
       InvitedRun.moveHere(config, folder).map(JoinLines::of).ifPresent(display::message);
     } else if (join.isEmpty()) {
       ProgressPrinter.addresses(display, JoinLines.of(node.address(), config), null);
     }
-    return ProgressPrinter.await(node.result(), display, here.monitor(), takeover.began());
+    return ProgressPrinter.await(
+        node.result(), display, here.monitor(), takeover.began(), parts.overview().isFineTune());
   }
 }

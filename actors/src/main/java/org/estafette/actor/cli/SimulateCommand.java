@@ -50,6 +50,7 @@ final class SimulateCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     PrintStream out = options.json ? System.err : System.out;
     OpenedRun run = FolderChoice.open(options);
+    SettingNotes.of(options, run.config()).forEach(out::println);
     try (TrainingParts parts =
         run.openParts(
             new ReadProgressPrinter(out, options.plain), line -> out.println("  " + line))) {
@@ -111,7 +112,7 @@ final class SimulateCommand implements Callable<Integer> {
       } else {
         run.start();
       }
-      ProgressPrinter.header(display, parts.overview());
+      ProgressPrinter.header(display, parts.overview(), true);
       display.message("  run       " + folder.path() + " (seconds are virtual)");
       run.reportDivision();
       monitor.activity().showOn(display::activity);

@@ -99,6 +99,7 @@ final class StandbyLoop {
               List.of("standby"),
               overrides,
               true,
+              false,
               false);
       long began = System.nanoTime();
       try {

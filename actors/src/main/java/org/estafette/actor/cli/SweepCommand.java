@@ -176,8 +176,8 @@ final class SweepCommand implements Callable<Integer>, TrainingProgram.Owner {
   }
 
   private void check(SearchSpace space) {
-    List<String> fixed =
-        options.settings().keySet().stream().map(ConfigReader::currentName).toList();
+    List<String> fixed = new ArrayList<>(options.hyperparameters.given().keySet());
+    options.settings().keySet().forEach(key -> fixed.add(ConfigReader.currentName(key)));
     for (KeyRange range : space.ranges()) {
       // With a range of seeds, --seed is only that of the search.
       if (fixed.contains(range.key()) && !range.key().equals("seed")) {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -41,7 +42,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "train",
     description = {
-      "Trains a model on a cluster of actors, asynchronously.",
+      "Fine-tunes a model or trains a new one, on this machine and on those that join.",
       "After --: your own training program, started once per worker."
     },
     preprocessor = TrainingProgram.AfterDashes.class,
@@ -49,9 +50,10 @@ import picocli.CommandLine.Option;
     footer = {
       "",
       "Examples:",
-      "  estafette train",
-      "  estafette train --data book.txt --workers 4 --tokens 6000000",
       "  estafette train --model Qwen/Qwen3-0.6B --data chats.jsonl --lora",
+      "  estafette train --model my/base --data chats.jsonl --rank 8 --lr 2e-4",
+      "  estafette train                             a GPT on the JDK's own sources",
+      "  estafette train --data book.txt --workers 4 --tokens 6000000",
       "  estafette train --data patients.csv --label outcome",
       "  estafette train conf/shakespeare.conf --set outer.rate=0.5",
       "  estafette train --processes --workers 4     one JVM per worker",
@@ -138,6 +140,13 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
       description = "Print what the run would choose, and list the memory it needs; do not train.")
   boolean dryRun;
 
+  @Option(
+      names = "--verbose",
+      description =
+          "Also in a fine-tune, print how updates are merged and all that was chosen. The run's log"
+              + " always has it.")
+  boolean verbose;
+
   @Override
   public TrainingProgram program() {
     return program;
@@ -189,6 +198,12 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
         throw new ConfigException(
             "--label with a program of your own (expected the program to read its table itself)");
       }
+      Collection<String> own = options.hyperparameters.given().values();
+      if (!own.isEmpty()) {
+        throw new ConfigException(
+            String.join(" ", own)
+                + " with a program of your own (expected the program to set this itself)");
+      }
       options.defaults = TrainingProgram.settings();
     }
     PrintStream out = options.json ? System.err : System.out;
@@ -223,6 +238,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
     }
     Optional<GatewayPlan> gateway =
         InvitedRun.plan(config, existing != null ? existing.path() : run.out());
+    SettingNotes.of(options, config).forEach(out::println);
     if (dryRun) {
       return explain(setup, gateway.map(JoinLines::of).orElse(List.of()), out);
     }
@@ -239,6 +255,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
           program.command,
           options.plain,
           options.json,
+          verbose,
           out);
     }
     try (TrainingParts parts =
@@ -268,7 +285,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
             setup.fit(
                 new ReadProgressPrinter(out, options.plain), line -> out.println("  " + line));
         ProgressDisplay display = ProgressDisplay.of(out, true, parts.config().tokens())) {
-      ProgressPrinter.header(display, parts.overview());
+      ProgressPrinter.header(display, parts.overview(), true);
       parts.memory().orElseThrow().lines().forEach(line -> display.message("  " + line));
       gateway.forEach(display::message);
     }
@@ -362,7 +379,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
                 metric -> ProgressPrinter.show(display, metric),
                 display::message)) {
       // Before the start, which takes seconds.
-      ProgressPrinter.header(display, folder, parts.overview());
+      ProgressPrinter.header(display, folder, parts.overview(), verbose);
       Coordinator.Plan plan = run.plan(elsewhere ? 0 : workers, elsewhere ? workers : 0);
       RunResult ended;
       ServerOutput output = new ServerOutput(folder, config, out, options.json);
@@ -398,7 +415,9 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
         if (processes && !nodesOnly) {
           children.start(parts.localStages().orElse(null));
         }
-        ended = ProgressPrinter.await(coordinator.result(), display, run.monitor(), began);
+        ended =
+            ProgressPrinter.await(
+                coordinator.result(), display, run.monitor(), began, parts.overview().isFineTune());
       } catch (ExecutionException e) {
         // A run that could not even start would fail again.
         if (run.monitor().now().version() > (resumed == null ? 0 : resumed.from().version())) {

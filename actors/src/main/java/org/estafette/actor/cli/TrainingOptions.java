@@ -18,6 +18,7 @@ import org.estafette.actor.run.ChatSettings;
 import org.estafette.actor.run.ConfigSource;
 import org.estafette.actor.run.TableSettings;
 import org.estafette.algorithm.data.Dataset;
+import org.estafette.algorithm.model.lora.LoraConfig;
 import org.estafette.format.hub.HubName;
 import org.estafette.format.model.BaseFormat;
 import org.estafette.platform.Platform;
@@ -61,6 +62,8 @@ final class TrainingOptions {
       names = "--lora",
       description = "Train adapters of rank 16 on all matrices of --model, not its own weights.")
   boolean lora;
+
+  @Mixin HyperparameterOptions hyperparameters = new HyperparameterOptions();
 
   @Mixin BaseOption base = new BaseOption();
 
@@ -203,13 +206,18 @@ final class TrainingOptions {
   /** What follows from the stored model that the run starts from; overrides all else. */
   private final Map<String, String> derived = new LinkedHashMap<>();
 
+  /** Whether the options ask for adapters with the defaults of {@code --lora}. */
+  boolean adapters() {
+    return lora || hyperparameters.rank != null;
+  }
+
   /** Reads what kind of model {@code --model} names. Must come before the configuration is read. */
   void openModel() throws IOException {
     derived.clear();
     if (model != null) {
       pretrained = PretrainedSettings.of(model, base.folder);
       defaults = new LinkedHashMap<>(pretrained.defaults());
-      if (lora) {
+      if (adapters()) {
         defaults.putAll(FineTuneDefaults.lora(pretrained.folder().form().width()));
         BaseFormat.of(pretrained.folder())
             .ifPresent(format -> defaults.put("model.base", format.toString()));
@@ -257,6 +265,8 @@ final class TrainingOptions {
       settings.put("faults.plan", quoted(faultPlan(faults)));
       settings.put("faults.enabled", "true");
     }
+    hyperparameters.check(parse(set).keySet());
+    settings.putAll(hyperparameters.settings());
     settings.putAll(parse(set));
     settings.putAll(derived);
     return settings;
@@ -332,6 +342,10 @@ final class TrainingOptions {
    * @param recorded that of the run to be resumed; null for a new run
    */
   RunConfig read(@Nullable Path recorded) {
+    return hyperparameters.applyTo(tuned(recorded), userSets(HyperparameterOptions.ACCUMULATE));
+  }
+
+  private RunConfig tuned(@Nullable Path recorded) {
     RunConfig config = readWithDefaults(recorded);
     Map<String, String> ofTable = recorded == null ? TableDefaults.of(config) : Map.of();
     if (!ofTable.isEmpty()) {
@@ -406,6 +420,7 @@ final class TrainingOptions {
               : "--lora for a run with model.lora.rank = 0, which trains all weights (expected"
                   + " only one of the two)");
     }
+    checkRank(config, recorded);
     if (recorded != null) {
       derived.putAll(BaseSettings.keptCommits(recorded, config));
       config = read(recorded);
@@ -439,6 +454,29 @@ final class TrainingOptions {
     return read(recorded);
   }
 
+  private void checkRank(RunConfig config, @Nullable Path recorded) {
+    Integer rank = hyperparameters.rank;
+    if (rank == null) {
+      return;
+    }
+    if (recorded == null && config.model().init().isEmpty()) {
+      throw new ConfigException(
+          "--rank " + rank + " without a model to adapt (expected --model MODEL as well)");
+    }
+    if (recorded != null) {
+      int begun =
+          ConfigReader.recorded(recorded, Map.of()).model().lora().map(LoraConfig::rank).orElse(0);
+      if (begun != rank) {
+        throw new ConfigException(
+            "--rank "
+                + rank
+                + " for a run that "
+                + (begun == 0 ? "trains all weights" : "began with rank " + begun)
+                + " (expected no --rank with --resume, or a new run)");
+      }
+    }
+  }
+
   /** As {@link #readWithBase} for a new run, with the settings that follow from its chats. */
   RunConfig readNew() throws IOException {
     return withChats(readWithBase(null));
@@ -459,8 +497,12 @@ final class TrainingOptions {
     return settings.isEmpty() ? config : read(null);
   }
 
-  /** Whether {@code --set} or the file gives this key a value. */
+  /** Whether an option for this key, {@code --set} or the file gives it a value. */
   boolean userSets(String key) {
+    if (hyperparameters.given().containsKey(key)) {
+      // --batch is the step, which may still be computed in smaller batches.
+      return !key.equals(HyperparameterOptions.BATCH);
+    }
     return parse(set).keySet().stream().map(ConfigReader::currentName).anyMatch(key::equals)
         || (conf != null && ConfigReader.sets(conf, key));
   }

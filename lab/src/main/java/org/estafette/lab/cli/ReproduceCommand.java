@@ -68,7 +68,7 @@ public final class ReproduceCommand implements Callable<Integer>, CommandProvide
 
   @Override
   public String after() {
-    return "runs";
+    return "simulate";
   }
 
   @Override

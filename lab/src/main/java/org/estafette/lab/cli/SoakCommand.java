@@ -29,6 +29,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "soak",
     description = {
+      "Checks Estafette's invariants in many runs under random faults.",
       "Simulates many small runs under random faults (killed workers and servers, cut links, lost,"
           + " duplicated, delayed, corrupt and poisoned messages) and checks Estafette's invariants"
           + " in each: runs with a server, and runs without one for all relay and gossip methods."
@@ -106,7 +107,7 @@ public final class SoakCommand implements Callable<Integer>, CommandProvider {
 
   @Override
   public String after() {
-    return "tokenizer";
+    return "fault";
   }
 
   @Override

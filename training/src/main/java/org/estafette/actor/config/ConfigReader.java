@@ -114,7 +114,12 @@ public final class ConfigReader {
 
   /** The settings that tuning chose, each with its reason. */
   public static List<String> choices(RunConfig config) {
-    return config.tuned() ? Tuning.reasons(config.source()) : List.of();
+    return config.tuned() ? Tuning.reasons(config.source(), true) : List.of();
+  }
+
+  /** Those of the {@link #choices} that have given way to a setting of the user's. */
+  public static List<String> unusualChoices(RunConfig config) {
+    return config.tuned() ? Tuning.reasons(config.source(), false) : List.of();
   }
 
   /** What a user should know about how the configuration was read, a sentence each. */

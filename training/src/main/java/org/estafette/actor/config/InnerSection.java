@@ -14,7 +14,8 @@ public record InnerSection(
           "inner.rate",
           0.003,
           Range.above(0),
-          "Peak learning rate. Set without an optimizer it is AdamW's, unless tuning = on.");
+          "Peak learning rate. Set without an optimizer it is AdamW's, unless tuning = on;"
+              + " --lr changes no optimizer.");
   private static final Option<Double> CLIP =
       Option.number(
           "inner.clip", 1, Range.within(0, 1e9), "Largest global norm of the gradient; 0 for any.");

@@ -163,8 +163,12 @@ final class Tuning {
     return value.origin().description().startsWith(CHOSEN);
   }
 
-  /** The chosen settings, each with its reason. */
-  static List<String> reasons(Config all) {
+  /**
+   * The chosen settings, each with its reason.
+   *
+   * @param usualToo false for only those that the user's settings have led to
+   */
+  static List<String> reasons(Config all, boolean usualToo) {
     Config usual = usual(all);
     Set<String> recorded = chosenPaths(all);
     List<String> lines = new ArrayList<>();
@@ -173,7 +177,11 @@ final class Tuning {
       ConfigValue value = all.getValue(path);
       ConfigValue marked =
           !isChosen(value) && recorded.contains(path) ? usual.getValue(path) : value;
-      if (!rule.reason().isEmpty() && marked.origin().description().equals(mark(rule))) {
+      boolean wanted =
+          usualToo
+              || !usual.hasPath(path)
+              || !usual.getValue(path).origin().description().equals(mark(rule));
+      if (wanted && !rule.reason().isEmpty() && marked.origin().description().equals(mark(rule))) {
         lines.add(rule.key() + " = " + value.unwrapped() + ": " + rule.reason());
       }
     }

@@ -72,7 +72,7 @@ final class TuningRules {
           keep(
               "inner.optimizer",
               run -> run.meantForDefault("inner.rate"),
-              "an inner.rate without an optimizer is AdamW's; inner.optimizer = muon needs half"
+              "an inner.rate without an optimizer is AdamW's; --lr keeps Muon, which needs half"
                   + " the steps"),
           keep(
               "inner.optimizer",

@@ -7,11 +7,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.estafette.actor.config.ConfigReader;
-import org.estafette.actor.config.InnerSection;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.process.Processes;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.Dataset;
+import org.estafette.algorithm.data.Example;
+import org.estafette.algorithm.data.ExampleDataset;
+import org.estafette.algorithm.model.lora.LoraConfig;
 import org.jspecify.annotations.Nullable;
 
 /** What users are told about a run when it starts. */
@@ -46,9 +48,36 @@ public final class TrainingOverview {
 
   /** The settings that tuning chose and the run uses, each with its reason. */
   public List<String> choices() {
-    return ConfigReader.choices(config).stream()
+    return used(ConfigReader.choices(config));
+  }
+
+  /** As {@link #choices}, but for a fine-tune only those that the user's settings have led to. */
+  public List<String> mainChoices() {
+    return isFineTune() ? used(ConfigReader.unusualChoices(config)) : choices();
+  }
+
+  private List<String> used(List<String> choices) {
+    return choices.stream()
         .filter(line -> !UnusedKeys.isUnused(line.substring(0, line.indexOf(' ')), config))
         .toList();
+  }
+
+  /** Whether the run starts from a trained language model. */
+  public boolean isFineTune() {
+    return !BaseSettings.architecture(config).isEmpty() && !config.model().external();
+  }
+
+  /** As {@link #facts}, but without how updates are merged if that is as in any fine-tune. */
+  public Map<String, String> mainFacts() {
+    Map<String, String> facts = facts();
+    if (isFineTune()
+        && config.strategy().equals("async sgd by-cost")
+        && ConfigReader.isUntouched(config, "outer")
+        && !config.typed("local-steps.count")) {
+      facts.remove("strategy");
+      facts.put("training", optimizer());
+    }
+    return facts;
   }
 
   /** What the run is made of, as text for users: one line per fact. */
@@ -61,6 +90,7 @@ public final class TrainingOverview {
     }
     facts.put("model", model.describe());
     model.describeBase().ifPresent(base -> facts.put("base", base));
+    config.model().lora().ifPresent(lora -> facts.put("adapters", adapters(lora)));
     model
         .paths()
         .ifPresent(paths -> {
@@ -79,17 +109,15 @@ public final class TrainingOverview {
     } else {
       facts.put("process", processes.toString());
     }
-    InnerSection inner = config.inner();
+    if (isFineTune()) {
+      facts.put("step", step());
+    }
     facts.put(
         "training",
         String.format(
             Locale.ROOT,
             "%s, %d local %s (%s)",
-            config.model().external()
-                ? "as the processes do"
-                : ConfiguredMethods.optimizerName(config)
-                    + " at rate "
-                    + plain(BigDecimal.valueOf(inner.rate())),
+            config.model().external() ? "as the processes do" : optimizer(),
             config.localSteps().count(),
             config.localSteps().count() == 1 ? "step" : "steps",
             config.localSteps().schedule().name()));
@@ -104,6 +132,45 @@ public final class TrainingOverview {
               + String.format(Locale.ROOT, "%.2f", ConfiguredServers.gain(config)));
     }
     return facts;
+  }
+
+  private String optimizer() {
+    return ConfiguredMethods.optimizerName(config)
+        + " at rate "
+        + plain(BigDecimal.valueOf(config.inner().rate()));
+  }
+
+  private String adapters(LoraConfig lora) {
+    if (!config.model().loraConfig().isEmpty()) {
+      return "those of " + config.model().adapter() + ", with their rank and alpha";
+    }
+    return "LoRA of rank "
+        + lora.rank()
+        + " and alpha "
+        + plain(BigDecimal.valueOf(lora.alpha()))
+        + (lora.targets().contains(LoraConfig.ALL)
+            ? " on all matrices of the blocks"
+            : " on " + String.join(", ", lora.targets()));
+  }
+
+  /** Packed examples make a step much larger than users of other trainers expect of a batch. */
+  private String step() {
+    int sequences = config.model().stepBatch();
+    String step =
+        String.format(
+            Locale.ROOT,
+            "%,d %s with a context of %,d tokens",
+            sequences,
+            sequences == 1 ? "sequence" : "sequences",
+            config.model().context());
+    if (!(dataset instanceof ExampleDataset packed)) {
+      return step;
+    }
+    double tokens = (double) config.tokens() / Math.max(1, budget.steps());
+    double each =
+        packed.examples().training().stream().mapToInt(Example::length).average().orElse(1);
+    return String.format(
+        Locale.ROOT, "%s; on average %.1f examples of %,.0f tokens", step, tokens / each, each);
   }
 
   private static String plain(BigDecimal number) {

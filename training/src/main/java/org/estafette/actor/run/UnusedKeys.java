@@ -50,6 +50,11 @@ final class UnusedKeys {
               "another outer.weight than by-steps",
               c -> !is(c, "outer.weight", "by-steps")),
           new Rule("model.base", "adapters, as with --lora", c -> c.model().lora().isPresent()),
+          new Rule(
+              "model.lora.alpha", "adapters, as with --lora", c -> c.model().lora().isPresent()),
+          new Rule(
+              "model.lora.targets", "adapters, as with --lora", c -> c.model().lora().isPresent()),
+          new Rule("model.context", "text or chats", c -> !hasRows(c)),
           new Rule("model.fine-tuning", "tuning = on", c -> is(c, "tuning", "on")),
           new Rule(
               "outer.averaging",
@@ -122,6 +127,11 @@ final class UnusedKeys {
 
   private static boolean is(RunConfig config, String key, String value) {
     return config.source().getString("estafette." + key).equalsIgnoreCase(value);
+  }
+
+  private static boolean hasRows(RunConfig config) {
+    return Set.of("cifar10", "images", "logistic", "mixture", "table", "warped")
+        .contains(config.data().kind().name());
   }
 
   private static boolean addsNoise(RunConfig config) {

@@ -1,0 +1,143 @@
+package org.estafette.actor.cli;
+
+import java.math.BigDecimal;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.RunConfig;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The settings that most runs change. Each of these options leaves the other choices alone. */
+final class HyperparameterOptions {
+  static final String RATE = "inner.rate";
+  static final String BATCH = "model.batch";
+  static final String ACCUMULATE = "model.accumulate";
+  static final String CONTEXT = "model.context";
+  static final String RANK = "model.lora.rank";
+
+  @Option(
+      names = "--lr",
+      paramLabel = "RATE",
+      description =
+          "Peak learning rate of the optimizer that the run uses anyway. Default: by the model's"
+              + " width.")
+  @Nullable Double rate;
+
+  @Option(
+      names = "--batch",
+      paramLabel = "N",
+      description =
+          "Sequences or rows in one step of one worker. Short chats are packed, several to a"
+              + " sequence. If memory is short, the step is computed in parts.")
+  @Nullable Integer batch;
+
+  @Option(
+      names = "--context",
+      paramLabel = "N",
+      description =
+          "Tokens in a sequence; longer chats are cut. Default: 128, with --model 512, and up to"
+              + " 2048 if the chats need it.")
+  @Nullable Integer context;
+
+  @Option(names = "--rank", paramLabel = "N", description = "As --lora, with this rank.")
+  @Nullable Integer rank;
+
+  /** The given options as they were typed, by the keys that they set. */
+  Map<String, String> given() {
+    Map<String, String> given = new LinkedHashMap<>();
+    if (rate != null) {
+      String number =
+          Double.isFinite(rate)
+              ? BigDecimal.valueOf(rate).stripTrailingZeros().toPlainString()
+              : rate.toString();
+      given.put(RATE, "--lr " + number);
+    }
+    if (batch != null) {
+      given.put(BATCH, "--batch " + batch);
+    }
+    if (context != null) {
+      given.put(CONTEXT, "--context " + context);
+    }
+    if (rank != null) {
+      given.put(RANK, "--rank " + rank);
+    }
+    return given;
+  }
+
+  /**
+   * Refuses values that no run can have, and a key that is given twice.
+   *
+   * @param typed the keys of {@code --set}
+   */
+  void check(Set<String> typed) {
+    Map<String, String> given = given();
+    if (rate != null && !(rate > 0 && Double.isFinite(rate))) {
+      throw new ConfigException(given.get(RATE) + " (expected a number above 0, such as 2e-4)");
+    }
+    if (batch != null) {
+      TrainingOptions.atLeast(1, "--batch", batch);
+    }
+    if (context != null) {
+      TrainingOptions.atLeast(1, "--context", context);
+    }
+    if (rank != null && rank < 1) {
+      throw new ConfigException(
+          given.get(RANK) + " (expected >= 1; without --rank and --lora, all weights are trained)");
+    }
+    for (String key : typed) {
+      String option = given.get(ConfigReader.currentName(key));
+      if (option != null) {
+        throw new ConfigException(
+            option
+                + " and --set "
+                + key
+                + " (expected only one of the two"
+                + (option.startsWith("--batch")
+                    ? "; to compute a step in parts, add --set model.accumulate=PARTS to --batch)"
+                    : ")"));
+      }
+    }
+  }
+
+  /** The settings that tuning may see: all but the rate. */
+  Map<String, String> settings() {
+    Map<String, String> settings = new LinkedHashMap<>();
+    Optional.ofNullable(batch).ifPresent(n -> settings.put(BATCH, n.toString()));
+    Optional.ofNullable(context).ifPresent(n -> settings.put(CONTEXT, n.toString()));
+    Optional.ofNullable(rank).ifPresent(n -> settings.put(RANK, n.toString()));
+    return settings;
+  }
+
+  /**
+   * Puts the rate and the step into a configuration. The rate comes after tuning, for which a rate
+   * on the command line would ask for AdamW.
+   *
+   * @param divided whether the user has set {@code model.accumulate}. If not, a value above 1 is
+   *     what a resumed run needed to fit into memory, and is found anew.
+   */
+  RunConfig applyTo(RunConfig tuned, boolean divided) {
+    Map<String, String> settings = new LinkedHashMap<>();
+    if (rate != null) {
+      settings.put(RATE, rate.toString());
+    }
+    int parts = tuned.model().accumulate();
+    if (batch != null && parts > 1) {
+      if (divided && batch % parts != 0) {
+        throw new ConfigException(
+            "--batch "
+                + batch
+                + " with model.accumulate = "
+                + parts
+                + " (expected a multiple of "
+                + parts
+                + ": --batch is the whole step, and model.accumulate the number of its parts)");
+      }
+      settings.put(divided ? BATCH : ACCUMULATE, String.valueOf(divided ? batch / parts : 1));
+    }
+    return settings.isEmpty() ? tuned : ConfigReader.with(tuned, settings);
+  }
+}
