@@ -63,6 +63,7 @@
     <json.schema.version>1.5.9</json.schema.version>
     <kubernetes.model.version>7.4.0</kubernetes.model.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
+    <apiguardian.version>1.1.2</apiguardian.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
     <!-- Only dev/fuzz fetches it. -->
@@ -367,6 +368,11 @@
         <version>${jspecify.version}</version>
       </dependency>
       <dependency>
+        <groupId>org.apiguardian</groupId>
+        <artifactId>apiguardian-api</artifactId>
+        <version>${apiguardian.version}</version>
+      </dependency>
+      <dependency>
         <groupId>org.assertj</groupId>
         <artifactId>assertj-core</artifactId>
         <version>${assertj.version}</version>
@@ -445,6 +451,10 @@
     <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.apiguardian</groupId>
+      <artifactId>apiguardian-api</artifactId>
     </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>

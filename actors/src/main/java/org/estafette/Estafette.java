@@ -2,6 +2,7 @@ package org.estafette;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import org.apiguardian.api.API;
 import org.estafette.actor.checkpoint.CheckpointException;
 import org.estafette.actor.data.UnreadableDataException;
 import org.estafette.format.ModelFileException;
@@ -21,6 +22,7 @@ import org.estafette.format.ModelFileException;
  * }
  * }</pre>
  */
+@API(status = API.Status.STABLE)
 public final class Estafette {
   private Estafette() {}
 

@@ -1,5 +1,6 @@
 package org.estafette;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param tokensPerSecond recent throughput of all workers
  * @param workers that are training
  */
+@API(status = API.Status.STABLE)
 public record Progress(
     double seconds,
     long tokens,

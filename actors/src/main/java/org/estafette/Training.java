@@ -11,6 +11,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import org.apiguardian.api.API;
 import org.estafette.actor.cluster.Coordinator;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.monitor.RunControl;
@@ -32,6 +33,7 @@ import org.estafette.algorithm.data.ReadProgress;
 import org.jspecify.annotations.Nullable;
 
 /** A run in progress. Thread-safe. */
+@API(status = API.Status.STABLE)
 public final class Training implements AutoCloseable {
   private static final String CALLER = "the program that started it";
 

@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import org.apiguardian.api.API;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.record.RunFolder;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The keys are those of a configuration file, without {@code estafette.}; docs/configuration.md
  * has them all.
  */
+@API(status = API.Status.STABLE)
 public final class TrainingConfig {
   private final @Nullable Path file;
   private final @Nullable Path resumed;

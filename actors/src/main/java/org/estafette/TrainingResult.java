@@ -1,6 +1,7 @@
 package org.estafette;
 
 import java.nio.file.Path;
+import org.apiguardian.api.API;
 import org.estafette.actor.record.Summary;
 import org.jspecify.annotations.Nullable;
 
@@ -13,5 +14,6 @@ import org.jspecify.annotations.Nullable;
  *     stopped before it had one
  * @param summary as in {@code summary.json}
  */
+@API(status = API.Status.STABLE)
 public record TrainingResult(
     boolean finished, Path folder, @Nullable Path checkpoint, Summary summary) {}

@@ -1,5 +1,6 @@
 package org.estafette.algorithm;
 
+import org.apiguardian.api.API;
 import org.estafette.algorithm.train.TrainOrder;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param overlapped the order for round + 1 if the worker may start it before this round's push is
  *     answered; null if it must wait for the answer
  */
+@API(status = API.Status.STABLE)
 public record Assignment(
     long round, TrainOrder order, String reason, @Nullable TrainOrder overlapped) {
   /** A round after which the worker waits for the answer. */

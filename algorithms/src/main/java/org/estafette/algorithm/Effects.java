@@ -1,12 +1,14 @@
 package org.estafette.algorithm;
 
 import java.util.List;
+import org.apiguardian.api.API;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
 
 /** What a participant asks its driver to do. Called only from within {@link Participant#on}. */
+@API(status = API.Status.STABLE)
 public interface Effects {
   /** Sends a message; the driver takes over its leases. */
   void send(PeerId to, Message message);

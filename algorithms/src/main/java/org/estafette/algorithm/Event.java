@@ -1,5 +1,6 @@
 package org.estafette.algorithm;
 
+import org.apiguardian.api.API;
 import org.estafette.algorithm.train.TrainedRound;
 import org.estafette.memory.Lease;
 
@@ -7,6 +8,7 @@ import org.estafette.memory.Lease;
  * An input to a participant. {@code at} is in seconds since the run began: virtual time in the
  * simulator, monotonic time on a node.
  */
+@API(status = API.Status.STABLE)
 public sealed interface Event {
   /** Seconds since the run began. */
   double at();

@@ -1,6 +1,7 @@
 package org.estafette.algorithm;
 
 import java.util.List;
+import org.apiguardian.api.API;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * <p>{@link #loadShared} becomes {@link #load}, so that a subclass that overrides only the latter
  * sees all parameters.
  */
+@API(status = API.Status.STABLE)
 public class ForwardingEffects implements Effects {
   private final Effects to;
 

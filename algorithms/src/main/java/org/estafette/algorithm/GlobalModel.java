@@ -1,5 +1,6 @@
 package org.estafette.algorithm;
 
+import org.apiguardian.api.API;
 import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  *     an earlier answer, and this is that answer's sequence number. Only {@link
  *     org.estafette.algorithm.server.EncodingWorker} sees such answers
  */
+@API(status = API.Status.STABLE)
 public record GlobalModel(
     Header header,
     Lease parameters,

@@ -1,5 +1,7 @@
 package org.estafette.algorithm;
 
+import org.apiguardian.api.API;
+
 /**
  * Sender and context of a message. (run, sender, incarnation, sequence) is unique: a second message
  * with the same four is a duplicate.
@@ -15,6 +17,7 @@ package org.estafette.algorithm;
  *     neighbours' messages of the same round
  * @param round counts the worker's rounds
  */
+@API(status = API.Status.STABLE)
 public record Header(
     long run,
     PeerId sender,

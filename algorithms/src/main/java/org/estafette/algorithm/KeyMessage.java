@@ -4,6 +4,7 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.apiguardian.api.API;
 
 /**
  * A small message of secure aggregation, see {@link org.estafette.algorithm.privacy.MaskingServer}.
@@ -12,6 +13,7 @@ import java.util.TreeMap;
  * @param topic what it is about
  * @param values keys or seeds by worker slot, depending on the topic
  */
+@API(status = API.Status.STABLE)
 public record KeyMessage(Header header, Topic topic, SortedMap<Integer, byte[]> values)
     implements Message {
   /** What a message is about. */

@@ -1,6 +1,7 @@
 package org.estafette.algorithm;
 
 import java.util.List;
+import org.apiguardian.api.API;
 
 /**
  * Pushes that were queued together and belong to the same momentum period. They are applied in one
@@ -8,6 +9,7 @@ import java.util.List;
  *
  * @param members at least two, in order of arrival
  */
+@API(status = API.Status.STABLE)
 public record MergedPush(List<PseudoGradient> members) implements Update.Contribution {
   /**
    * @throws IllegalArgumentException if there are fewer than two members

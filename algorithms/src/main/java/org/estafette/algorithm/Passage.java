@@ -1,5 +1,7 @@
 package org.estafette.algorithm;
 
+import org.apiguardian.api.API;
+
 /**
  * The former name of {@link ExchangeTag}, kept for existing classes.
  *
@@ -8,6 +10,7 @@ package org.estafette.algorithm;
  * @param mass see {@link ExchangeTag#mass}
  * @deprecated use {@link ExchangeTag}
  */
+@API(status = API.Status.DEPRECATED)
 @Deprecated
 public record Passage(int exchange, int part, double mass) {
   /** See {@link ExchangeTag#PARAMETERS_PART}. */

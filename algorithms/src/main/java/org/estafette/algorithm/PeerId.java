@@ -1,6 +1,7 @@
 package org.estafette.algorithm;
 
 import java.util.Optional;
+import org.apiguardian.api.API;
 
 /**
  * A member of a run: the server, or a worker identified by its slot. A replacement takes over its
@@ -8,6 +9,7 @@ import java.util.Optional;
  *
  * @param slot worker slot 0, 1, …; −1 is the server
  */
+@API(status = API.Status.STABLE)
 public record PeerId(int slot) implements Comparable<PeerId> {
   /** The owner of the global model. */
   public static final PeerId SERVER = new PeerId(-1);

@@ -1,5 +1,6 @@
 package org.estafette.algorithm;
 
+import org.apiguardian.api.API;
 import org.estafette.memory.Lease;
 
 /**
@@ -10,6 +11,7 @@ import org.estafette.memory.Lease;
  * @param delta Δ, shape (d)
  * @param report report on the round
  */
+@API(status = API.Status.STABLE)
 public record PseudoGradient(Header header, Lease delta, RoundReport report)
     implements Update.Contribution {
   @Override

@@ -1,6 +1,7 @@
 package org.estafette.algorithm;
 
 import java.util.List;
+import org.apiguardian.api.API;
 
 /**
  * A worker's request for the model and for work, sent when it joins and when an answer is overdue.
@@ -11,6 +12,7 @@ import java.util.List;
  *     header.round()} is lost
  * @param codecs encodings in which the worker accepts answers; empty for plain float32 only
  */
+@API(status = API.Status.STABLE)
 public record Pull(Header header, double secondsPerStep, boolean diverged, List<String> codecs)
     implements Message {
   /** Copies the list; pulls saved by releases without codecs have none. */

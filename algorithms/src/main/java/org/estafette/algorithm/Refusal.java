@@ -1,8 +1,10 @@
 package org.estafette.algorithm;
 
 import java.util.Locale;
+import org.apiguardian.api.API;
 
 /** Why an update was not applied. Refused updates are counted by reason. */
+@API(status = API.Status.STABLE)
 public enum Refusal {
   /** An update with the same identity was applied before. */
   DUPLICATE("an update with the same run, sender, incarnation and sequence was applied before"),

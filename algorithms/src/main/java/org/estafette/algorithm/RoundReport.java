@@ -1,5 +1,6 @@
 package org.estafette.algorithm;
 
+import org.apiguardian.api.API;
 import org.estafette.memory.Coverage;
 
 /**
@@ -13,6 +14,7 @@ import org.estafette.memory.Coverage;
  * @param counted terms of the loss: the tokens that count in it, or pairs of preferences
  * @param coverage the parameters that the round trained; the server ignores the rest of the push
  */
+@API(status = API.Status.STABLE)
 public record RoundReport(
     int steps,
     long tokens,

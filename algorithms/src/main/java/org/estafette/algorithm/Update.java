@@ -1,5 +1,7 @@
 package org.estafette.algorithm;
 
+import org.apiguardian.api.API;
+
 /**
  * A message with a tensor. The holder of an update owns its leases and must pass it on or
  * {@linkplain #discard() discard} it.
@@ -7,6 +9,7 @@ package org.estafette.algorithm;
  * <p>Only {@link Conflatable} updates may be replaced by a newer one from the same sender; dropping
  * a pseudo-gradient loses training.
  */
+@API(status = API.Status.STABLE)
 public sealed interface Update extends Message permits Update.Conflatable, Update.Contribution {
   /** Releases the memory of an update that will not be used. */
   void discard();

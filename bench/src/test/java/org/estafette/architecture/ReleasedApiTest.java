@@ -2,7 +2,6 @@ package org.estafette.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
@@ -17,7 +16,7 @@ final class ReleasedApiTest {
           + " accessors, and a new method of an interface gets a default implementation.";
 
   @TestFactory
-  Stream<DynamicTest> nothingShouldBeBrokenSince() throws IOException {
+  Stream<DynamicTest> nothingShouldBeBrokenSince() {
     PublicApi api = new PublicApi(getClass().getClassLoader());
     return Releases.lists().entrySet().stream()
         .map(list ->
@@ -26,7 +25,7 @@ final class ReleasedApiTest {
   }
 
   @Test
-  void shouldHaveReadEveryRelease() throws IOException {
+  void shouldHaveReadEveryRelease() {
     assertThat(Releases.lists())
         .containsKeys(
             "d8cf15c/public-api.list", "d8cf15c/api.list", "1e0611e0/api.list", "281805e0/api.list")

@@ -1,6 +1,7 @@
 package org.estafette.device;
 
 import java.util.Locale;
+import org.apiguardian.api.API;
 
 /**
  * Dimensions of a causal attention.
@@ -13,6 +14,7 @@ import java.util.Locale;
  *     (grouped-query attention)
  * @param window number of latest tokens that a token sees, itself included
  */
+@API(status = API.Status.STABLE)
 public record AttentionShape(
     int sequences, int tokens, int heads, int headWidth, int keyHeads, int window) {
   /**

@@ -1,6 +1,7 @@
 package org.estafette.device;
 
 import java.util.List;
+import org.apiguardian.api.API;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.StoredMatrix;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * the calling thread and on as many of the {@link org.estafette.kernel.ComputeThreads} as that
  * thread's limit allows. Its results do not depend on their number.
  */
+@API(status = API.Status.STABLE)
 public interface Device extends AutoCloseable {
   /** The name for {@link Devices#open}, such as {@code cpu} or {@code cuda:0}. */
   String name();

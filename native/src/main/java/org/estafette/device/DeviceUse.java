@@ -1,5 +1,7 @@
 package org.estafette.device;
 
+import org.apiguardian.api.API;
+
 /**
  * A device's memory use and utilisation, across all processes.
  *
@@ -7,4 +9,5 @@ package org.estafette.device;
  * @param memoryBytes memory in use
  * @param busy recent utilisation, 0 … 1; NaN if unknown
  */
+@API(status = API.Status.STABLE)
 public record DeviceUse(String id, long memoryBytes, double busy) {}

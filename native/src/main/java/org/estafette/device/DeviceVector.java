@@ -1,6 +1,7 @@
 package org.estafette.device;
 
 import java.util.Locale;
+import org.apiguardian.api.API;
 import org.estafette.memory.TensorSpec;
 
 /**
@@ -10,6 +11,7 @@ import org.estafette.memory.TensorSpec;
  * @param address address of element 0 in the device's address space
  * @param length number of elements
  */
+@API(status = API.Status.STABLE)
 public record DeviceVector(long address, long length) {
   /**
    * @throws IllegalArgumentException if the length is negative

@@ -1,5 +1,7 @@
 package org.estafette.kernel;
 
+import org.apiguardian.api.API;
+
 /**
  * Coefficients of one elementwise outer step that is linear in the pseudo-gradient g, the momentum
  * m and the buffer b. All outer optimizers except AdamW have this form.
@@ -24,6 +26,7 @@ package org.estafette.kernel;
  * @param fromGradient coefficient of g in x
  * @param fromBuffer coefficient of T in x
  */
+@API(status = API.Status.STABLE)
 public record LinearStep(
     Kind kind,
     double decay,

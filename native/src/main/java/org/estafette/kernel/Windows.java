@@ -1,6 +1,7 @@
 package org.estafette.kernel;
 
 import java.util.Locale;
+import org.apiguardian.api.API;
 
 /**
  * Sliding windows over images, for convolutions and pooling. Images are height × width × channels
@@ -18,6 +19,7 @@ import java.util.Locale;
  * @param stride distance between windows in pixels
  * @param padding rows and columns of zeros on each side of the image; less than the window's size
  */
+@API(status = API.Status.STABLE)
 public record Windows(
     int height,
     int width,

@@ -1,5 +1,6 @@
 package org.estafette.memory;
 
+import org.apiguardian.api.API;
 import org.estafette.kernel.AdamStep;
 import org.estafette.kernel.LinearStep;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * except in {@link #copyFrom}, the same precision; otherwise {@link IllegalArgumentException} is
  * thrown before anything changes. Not thread-safe.
  */
+@API(status = API.Status.STABLE)
 public sealed interface FlatVector permits Float32Vector, Float64Vector {
   /** Number of elements. */
   long length();

@@ -3,6 +3,7 @@ package org.estafette.memory;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.ref.Reference;
+import org.apiguardian.api.API;
 import org.estafette.kernel.AdamStep;
 import org.estafette.kernel.LinearStep;
 import org.estafette.kernel.ParallelCopy;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 // No finally block is needed around the fences: if a kernel throws, nothing uses the memory
 // afterwards.
+@API(status = API.Status.STABLE)
 @SuppressWarnings("ReachabilityFenceUsage")
 public final class Float32Vector implements FlatVector {
   private static final ValueLayout.OfFloat F32 = ValueLayout.JAVA_FLOAT;

@@ -1,6 +1,7 @@
 package org.estafette.memory;
 
 import java.util.Arrays;
+import org.apiguardian.api.API;
 import org.estafette.kernel.AdamStep;
 import org.estafette.kernel.LinearStep;
 import org.jspecify.annotations.Nullable;
@@ -10,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * product and sum is rounded separately (no fused multiply-add), like in the independent programs
  * that produced the traces.
  */
+@API(status = API.Status.STABLE)
 public final class Float64Vector implements FlatVector {
   private final double[] array;
   private double[] sortBuffer = {};

@@ -6,12 +6,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.apiguardian.api.API;
 
 /**
  * The position of each named tensor inside a flat vector. Tensors start at multiples of {@link
  * #ALIGNMENT} elements, which is a 64-byte boundary in a float32 vector; the padding in between
  * stays zero.
  */
+@API(status = API.Status.STABLE)
 public final class Layout {
   /** Alignment of tensors, in elements: 16 float32 are one 64-byte cache line. */
   public static final int ALIGNMENT = 16;

@@ -1,5 +1,7 @@
 package org.estafette.memory;
 
+import org.apiguardian.api.API;
+
 /**
  * A reference-counted lease on a pooled vector. Each holder closes it exactly once; call {@link
  * #retain()} for every additional holder. The vector returns to its pool when the last holder
@@ -7,6 +9,7 @@ package org.estafette.memory;
  *
  * <p>Thread-safe: holders may close on different threads.
  */
+@API(status = API.Status.STABLE)
 public interface Lease extends AutoCloseable {
   /**
    * The vector.

@@ -1,6 +1,9 @@
 package org.estafette.memory;
 
+import org.apiguardian.api.API;
+
 /** Element type of a {@link FlatVector}. */
+@API(status = API.Status.STABLE)
 public enum Precision {
   /** 4 bytes, off-heap: used for training. */
   FLOAT32(Float.BYTES),

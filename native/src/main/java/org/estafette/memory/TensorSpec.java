@@ -2,6 +2,7 @@ package org.estafette.memory;
 
 import java.util.List;
 import java.util.Objects;
+import org.apiguardian.api.API;
 
 /**
  * A named tensor inside a flat vector.
@@ -10,6 +11,7 @@ import java.util.Objects;
  * @param shape sizes of the dimensions, row-major; empty for a scalar
  * @param offset index of its first element; a multiple of {@link Layout#ALIGNMENT}
  */
+@API(status = API.Status.STABLE)
 public record TensorSpec(String name, List<Integer> shape, long offset) {
   /**
    * @throws IllegalArgumentException if a dimension is not positive or the offset is not aligned

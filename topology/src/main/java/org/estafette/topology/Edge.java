@@ -1,5 +1,7 @@
 package org.estafette.topology;
 
+import org.apiguardian.api.API;
+
 /**
  * An undirected edge between two nodes. Stored with the smaller number first, so that 3–1 and 1–3
  * are equal.
@@ -7,6 +9,7 @@ package org.estafette.topology;
  * @param a the smaller node, from 0
  * @param b the larger node
  */
+@API(status = API.Status.STABLE)
 public record Edge(int a, int b) implements Comparable<Edge> {
   /**
    * Orders the ends.

@@ -5,11 +5,13 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.TreeSet;
+import org.apiguardian.api.API;
 
 /**
  * An immutable undirected graph over the nodes 0 … size − 1, without loops or parallel edges. It
  * may be disconnected; see {@link #connected()}.
  */
+@API(status = API.Status.STABLE)
 public final class Graph {
   /** In {@link #distances()}: no path. */
   public static final int UNREACHABLE = -1;

@@ -3,6 +3,7 @@ package org.estafette.algorithm.codec;
 import java.lang.foreign.MemorySegment;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.apiguardian.api.API;
 import org.estafette.algorithm.method.MethodProvider;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.OptionValues;
@@ -16,6 +17,7 @@ import org.estafette.memory.Layout;
  * {@code @AutoService(CodecProvider.class)}. Pushes go to a server, so codecs work with {@code
  * async} and {@code sync} only, which {@link #methodInfo} must state.
  */
+@API(status = API.Status.STABLE)
 public interface CodecProvider extends MethodProvider {
   /**
    * A codec for the pushes of one worker.

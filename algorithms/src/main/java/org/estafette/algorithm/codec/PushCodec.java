@@ -4,6 +4,7 @@ import java.lang.foreign.MemorySegment;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
+import org.apiguardian.api.API;
 import org.estafette.algorithm.train.PushPreparation;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceVector;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * discarded after {@code prepare}, so changes to the codec's state must take effect only in {@code
  * encode}. The calls never overlap, and each sees the writes of the earlier ones.
  */
+@API(status = API.Status.STABLE)
 public interface PushCodec extends PushPreparation {
   /** Returned by {@link #encode} if the vector is to be sent unencoded. */
   long AS_IS = -1;

@@ -1,6 +1,9 @@
 package org.estafette.algorithm.codec;
 
+import org.apiguardian.api.API;
+
 /** Why a push had no effect on the server. */
+@API(status = API.Status.STABLE)
 public enum PushReturn {
   /** The server refused it. */
   REFUSED,

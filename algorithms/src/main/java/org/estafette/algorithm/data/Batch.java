@@ -1,6 +1,9 @@
 package org.estafette.algorithm.data;
 
+import org.apiguardian.api.API;
+
 /** The samples of one training or evaluation step. Batches are allocated once and refilled. */
+@API(status = API.Status.STABLE)
 public sealed interface Batch {
   /** Samples in this batch: sequences of a text, rows of features. */
   int size();

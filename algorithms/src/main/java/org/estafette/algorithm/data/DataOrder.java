@@ -1,9 +1,12 @@
 package org.estafette.algorithm.data;
 
+import org.apiguardian.api.API;
+
 /**
  * The order in which an epoch goes through the samples of a shard: its examples, windows of text,
  * rows or images. {@code estafette.data.order} selects it.
  */
+@API(status = API.Status.STABLE)
 @FunctionalInterface
 public interface DataOrder {
   /**

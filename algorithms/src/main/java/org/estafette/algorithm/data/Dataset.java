@@ -1,5 +1,6 @@
 package org.estafette.algorithm.data;
 
+import org.apiguardian.api.API;
 import org.estafette.algorithm.tokenizer.ByteTokenizer;
 import org.estafette.algorithm.tokenizer.Tokenizer;
 
@@ -9,6 +10,7 @@ import org.estafette.algorithm.tokenizer.Tokenizer;
  *
  * <p>Immutable and thread-safe: all workers of a node share one.
  */
+@API(status = API.Status.STABLE)
 public interface Dataset {
   /** Number of training shards. */
   int shards();

@@ -1,6 +1,7 @@
 package org.estafette.algorithm.data;
 
 import java.lang.reflect.InvocationTargetException;
+import org.apiguardian.api.API;
 import org.estafette.algorithm.method.MethodProvider;
 
 /**
@@ -8,6 +9,7 @@ import org.estafette.algorithm.method.MethodProvider;
  * class name; the class must be public and have a public no-argument constructor. It is called once
  * on every node, and must return the same dataset everywhere for the same request.
  */
+@API(status = API.Status.STABLE)
 @FunctionalInterface
 public interface DatasetProvider extends MethodProvider {
   /**

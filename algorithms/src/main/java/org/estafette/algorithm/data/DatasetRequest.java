@@ -3,6 +3,7 @@ package org.estafette.algorithm.data;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.apiguardian.api.API;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.OptionValues;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param batching how batches are made of the samples: {@code data.order} and {@code
  *     data.pack-tokens}
  */
+@API(status = API.Status.STABLE)
 public record DatasetRequest(
     Map<String, String> options,
     int shards,

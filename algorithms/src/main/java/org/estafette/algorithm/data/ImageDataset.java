@@ -2,6 +2,7 @@ package org.estafette.algorithm.data;
 
 import java.util.Arrays;
 import java.util.Locale;
+import org.apiguardian.api.API;
 import org.estafette.algorithm.random.CounterRandom;
 
 /**
@@ -11,6 +12,7 @@ import org.estafette.algorithm.random.CounterRandom;
  *
  * <p>Filling a batch allocates nothing.
  */
+@API(status = API.Status.STABLE)
 public final class ImageDataset implements Images, CountedValidation, IndexedDataset {
   private static final long AUGMENTATION_KEY = CounterRandom.key("augmentation");
 

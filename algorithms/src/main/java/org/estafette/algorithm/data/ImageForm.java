@@ -1,6 +1,7 @@
 package org.estafette.algorithm.data;
 
 import java.util.Locale;
+import org.apiguardian.api.API;
 
 /**
  * Size of an image. Its values are stored in (row, column, channel) order, the layout that {@link
@@ -10,6 +11,7 @@ import java.util.Locale;
  * @param width columns
  * @param channels values per pixel
  */
+@API(status = API.Status.STABLE)
 public record ImageForm(int height, int width, int channels) {
   /**
    * @throws IllegalArgumentException if a size is below 1

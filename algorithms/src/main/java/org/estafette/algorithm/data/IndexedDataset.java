@@ -1,9 +1,12 @@
 package org.estafette.algorithm.data;
 
+import org.apiguardian.api.API;
+
 /**
  * A dataset whose samples are of one size and can be read by their number. That is all it takes for
  * runs by epochs, and for any {@link DataOrder}.
  */
+@API(status = API.Status.STABLE)
 public interface IndexedDataset extends Dataset {
   /** The samples of a shard: its rows, its images, or the windows that cover its text. */
   long samples(int shard);

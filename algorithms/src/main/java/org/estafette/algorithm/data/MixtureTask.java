@@ -2,6 +2,7 @@ package org.estafette.algorithm.data;
 
 import com.google.auto.service.AutoService;
 import java.util.List;
+import org.apiguardian.api.API;
 import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.random.CounterRandom;
@@ -25,6 +26,7 @@ import org.estafette.algorithm.random.CounterRandom;
  * @param validation where these come from
  * @param dataSeed decides centres, noise and partitioning, independently of the run's seed
  */
+@API(status = API.Status.STABLE)
 public record MixtureTask(
     int width,
     int classes,

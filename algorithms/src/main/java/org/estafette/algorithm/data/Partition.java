@@ -1,6 +1,9 @@
 package org.estafette.algorithm.data;
 
+import org.apiguardian.api.API;
+
 /** How training data is assigned to the shards. A source is a JDK module, a folder, a class. */
+@API(status = API.Status.STABLE)
 public interface Partition {
   /**
    * The shard of each item, 0 … shards − 1. Every node computes it for itself, so it must depend

@@ -1,5 +1,7 @@
 package org.estafette.algorithm.data;
 
+import org.apiguardian.api.API;
+
 /**
  * Labelled rows of features. A shard is reshuffled for every epoch; with batch size B, step s takes
  * positions s·B … s·B + B − 1 of the endless sequence of epochs. Validation has a fixed random
@@ -7,6 +9,7 @@ package org.estafette.algorithm.data;
  *
  * <p>Filling a batch allocates nothing.
  */
+@API(status = API.Status.STABLE)
 public final class RowDataset implements CountedValidation, IndexedDataset {
   private final RowTable training;
   private final RowTable validation;

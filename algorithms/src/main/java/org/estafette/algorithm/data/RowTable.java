@@ -1,5 +1,7 @@
 package org.estafette.algorithm.data;
 
+import org.apiguardian.api.API;
+
 /**
  * Rows of features, each with a class and a source for non-iid partitions. The arrays are neither
  * copied nor modified.
@@ -9,6 +11,7 @@ package org.estafette.algorithm.data;
  * @param labels a class for each row, from 0
  * @param sources a source for each row, from 0: for most tasks the class
  */
+@API(status = API.Status.STABLE)
 @SuppressWarnings("ArrayRecordComponent") // shared on purpose: copies would double the memory
 public record RowTable(int width, float[] features, int[] labels, int[] sources) {
   /**

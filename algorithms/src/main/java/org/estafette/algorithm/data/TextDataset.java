@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import org.apiguardian.api.API;
 import org.estafette.algorithm.random.CounterRandom;
 
 /**
@@ -15,6 +16,7 @@ import org.estafette.algorithm.random.CounterRandom;
  *
  * <p>Filling a batch allocates nothing.
  */
+@API(status = API.Status.STABLE)
 public final class TextDataset extends WindowDataset {
   /** Vocabulary size. */
   public static final int VOCABULARY = 256;

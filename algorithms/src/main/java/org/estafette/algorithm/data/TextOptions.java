@@ -1,5 +1,7 @@
 package org.estafette.algorithm.data;
 
+import org.apiguardian.api.API;
+
 /**
  * Settings for turning a text into a dataset.
  *
@@ -10,6 +12,7 @@ package org.estafette.algorithm.data;
  * @param validationFraction part kept for validation, strictly between 0 and 1
  * @param seed decides the batches and partitioning; not the split
  */
+@API(status = API.Status.STABLE)
 public record TextOptions(
     int sequenceLength,
     int shards,

@@ -4,9 +4,11 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.text.Normalizer;
 import java.util.Arrays;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /** Decodes text in the encodings that editors and operating systems use. */
+@API(status = API.Status.STABLE)
 public final class UnicodeText {
   /** The Windows default in Western Europe and America; a superset of Latin-1. */
   public static final Charset WESTERN = Charset.forName("windows-1252");

@@ -1,5 +1,6 @@
 package org.estafette.algorithm.graph;
 
+import org.apiguardian.api.API;
 import org.estafette.algorithm.method.MethodProvider;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.OptionValues;
@@ -9,6 +10,7 @@ import org.estafette.topology.Graph;
  * Creates the graph along which workers without a server exchange; {@code estafette.topology.kind}
  * and the command {@code topology} give its name, or name its class.
  */
+@API(status = API.Status.STABLE)
 public interface GraphProvider extends MethodProvider {
   /**
    * A graph of {@code request.nodes()} nodes. Every node of a cluster creates it for itself, so it

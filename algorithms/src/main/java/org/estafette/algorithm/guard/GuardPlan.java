@@ -1,6 +1,7 @@
 package org.estafette.algorithm.guard;
 
 import java.util.List;
+import org.apiguardian.api.API;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.OptionReader;
 import org.estafette.algorithm.method.Range;
@@ -18,6 +19,7 @@ import org.estafette.algorithm.method.Range;
  * @param probation consecutive good pushes after which it is released
  * @param outliers whether to mark workers whose pushes differ from the others'
  */
+@API(status = API.Status.STABLE)
 public record GuardPlan(
     double normFactor,
     int window,

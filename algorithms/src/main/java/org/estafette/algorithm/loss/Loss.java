@@ -1,5 +1,6 @@
 package org.estafette.algorithm.loss;
 
+import org.apiguardian.api.API;
 import org.estafette.algorithm.model.Model;
 import org.estafette.device.Device;
 
@@ -7,6 +8,7 @@ import org.estafette.device.Device;
  * What training minimises. The trainers of a node share one, each from its own thread, so state
  * that changes belongs into the models that it returns, or must be thread-safe.
  */
+@API(status = API.Status.STABLE)
 @FunctionalInterface
 public interface Loss {
   /**

@@ -1,5 +1,6 @@
 package org.estafette.algorithm.loss;
 
+import org.apiguardian.api.API;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.model.Model;
 import org.estafette.algorithm.model.ModelMemory;
@@ -13,6 +14,7 @@ import org.estafette.memory.Layout;
  * A model with another loss. Subclasses compute that loss and its gradient. Validation and all else
  * stay the model's own unless they override it.
  */
+@API(status = API.Status.STABLE)
 public abstract class LossModel implements Model {
   private final Model model;
 

@@ -1,12 +1,14 @@
 package org.estafette.algorithm.loss;
 
 import java.util.function.Supplier;
+import org.apiguardian.api.API;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.method.MethodProvider;
 import org.estafette.algorithm.method.OptionValues;
 import org.estafette.memory.Float32Vector;
 
 /** Creates a loss; {@code estafette.loss.kind} gives its name or its class. */
+@API(status = API.Status.STABLE)
 public interface LossProvider extends MethodProvider {
   /**
    * What a loss is made from. It is the same on every node, and after a run is resumed.

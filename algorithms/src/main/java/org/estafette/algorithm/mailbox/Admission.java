@@ -1,9 +1,11 @@
 package org.estafette.algorithm.mailbox;
 
+import org.apiguardian.api.API;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.Refusal;
 
 /** What a mailbox did with an update. */
+@API(status = API.Status.STABLE)
 public sealed interface Admission {
   /** It was queued. */
   record Accepted() implements Admission {}

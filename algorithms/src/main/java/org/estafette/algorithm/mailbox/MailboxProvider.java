@@ -1,5 +1,6 @@
 package org.estafette.algorithm.mailbox;
 
+import org.apiguardian.api.API;
 import org.estafette.algorithm.method.MethodProvider;
 
 /**
@@ -7,6 +8,7 @@ import org.estafette.algorithm.method.MethodProvider;
  * also be a class that implements {@link UpdateQueue}, named by {@code policy} in a section of
  * {@code estafette.mailboxes}.
  */
+@API(status = API.Status.STABLE)
 @FunctionalInterface
 public interface MailboxProvider extends MethodProvider {
   /**

@@ -4,6 +4,7 @@ import com.google.auto.service.AutoService;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import org.apiguardian.api.API;
 import org.estafette.algorithm.MergedPush;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.Refusal;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The next push has position {@code counter mod N} in the period, where {@code counter} is the
  * last value given to {@link #advancedTo}; a push that the consumer refuses does not advance it.
  */
+@API(status = API.Status.STABLE)
 public sealed class MergingQueue implements UpdateQueue permits DelayedNesterovQueue {
   private static final Admission ACCEPTED = new Admission.Accepted();
 

@@ -1,6 +1,7 @@
 package org.estafette.algorithm.mailbox;
 
 import java.util.Map;
+import org.apiguardian.api.API;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.Range;
 
@@ -11,6 +12,7 @@ import org.estafette.algorithm.method.Range;
  * @param period N, pushes between two momentum refreshes
  * @param values other keys of the mailbox's configuration section
  */
+@API(status = API.Status.STABLE)
 public record QueueOptions(int capacity, int period, Map<String, String> values) {
   /** The option that every mailbox has. */
   public static final Option<Integer> CAPACITY =

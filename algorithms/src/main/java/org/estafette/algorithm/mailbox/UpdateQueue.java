@@ -1,5 +1,6 @@
 package org.estafette.algorithm.mailbox;
 
+import org.apiguardian.api.API;
 import org.estafette.algorithm.Update;
 import org.jspecify.annotations.Nullable;
 
@@ -8,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A user's own policy is a class with a public constructor that takes {@link QueueOptions}.
  */
+@API(status = API.Status.STABLE)
 public interface UpdateQueue {
   /**
    * Offers an update. If it is refused, its memory is released before this returns; if it replaces

@@ -3,6 +3,7 @@ package org.estafette.algorithm.method;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import org.apiguardian.api.API;
 
 /**
  * Describes a method to the configuration, its checks and the reference.
@@ -12,6 +13,7 @@ import java.util.Set;
  * @param strategies the strategies it can be used with
  * @param options what can be set
  */
+@API(status = API.Status.STABLE)
 public record MethodInfo(
     String name, String summary, Set<StrategyKind> strategies, List<Option<?>> options) {
   /** Copies the collections. */

@@ -3,8 +3,10 @@ package org.estafette.algorithm.method;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.apiguardian.api.API;
 
 /** The values of a method's options, checked against their ranges. */
+@API(status = API.Status.STABLE)
 public final class OptionValues {
   private final Map<String, Object> values;
 

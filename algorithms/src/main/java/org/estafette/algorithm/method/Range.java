@@ -1,6 +1,7 @@
 package org.estafette.algorithm.method;
 
 import java.math.BigDecimal;
+import org.apiguardian.api.API;
 
 /**
  * The numbers that an option accepts.
@@ -10,6 +11,7 @@ import java.math.BigDecimal;
  * @param most upper bound
  * @param below whether the upper bound is exclusive
  */
+@API(status = API.Status.STABLE)
 public record Range(double least, boolean above, double most, boolean below) {
   /** All finite numbers. */
   public static final Range ANY = new Range(-Double.MAX_VALUE, false, Double.MAX_VALUE, false);

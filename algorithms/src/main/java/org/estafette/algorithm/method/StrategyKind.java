@@ -1,8 +1,10 @@
 package org.estafette.algorithm.method;
 
 import java.util.Locale;
+import org.apiguardian.api.API;
 
 /** How workers exchange updates: {@code estafette.strategy}. */
+@API(status = API.Status.STABLE)
 public enum StrategyKind {
   /** A server applies each push on arrival. */
   ASYNC,

@@ -1,5 +1,6 @@
 package org.estafette.algorithm.model;
 
+import org.apiguardian.api.API;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.device.DeviceVector;
 
@@ -10,6 +11,7 @@ import org.estafette.device.DeviceVector;
  * <p>A batch may go through the model in several parts. The vectors of a part are row-major, may be
  * longer than its rows, and are valid only during the call.
  */
+@API(status = API.Status.STABLE)
 public interface Classifier extends Model {
   /** The number of classes, and of logits in a row. */
   int classes();

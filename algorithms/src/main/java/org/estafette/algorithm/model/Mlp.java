@@ -4,6 +4,7 @@ import com.google.auto.service.AutoService;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import org.apiguardian.api.API;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.Images;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * A multi-layer perceptron with softmax cross-entropy: x ← activation(x·Wᵀ + b) for each hidden
  * layer, logits = x·Wᵀ + b. Without hidden layers it is multinomial logistic regression.
  */
+@API(status = API.Status.STABLE)
 public final class Mlp implements HasCore, Classifier, InputGradients {
   private final Device device;
   private final MlpConfig config;

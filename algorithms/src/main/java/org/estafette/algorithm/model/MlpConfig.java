@@ -1,6 +1,7 @@
 package org.estafette.algorithm.model;
 
 import java.util.List;
+import org.apiguardian.api.API;
 import org.estafette.memory.Layout;
 
 /**
@@ -10,6 +11,7 @@ import org.estafette.memory.Layout;
  * @param activation after each hidden layer
  * @param initialization of the weights; biases start at 0, except with TORCH
  */
+@API(status = API.Status.STABLE)
 public record MlpConfig(
     List<Integer> widths, Activation activation, Initialization initialization) {
   /** Nonlinearity. */

@@ -1,5 +1,6 @@
 package org.estafette.algorithm.model;
 
+import org.apiguardian.api.API;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.device.DeviceVector;
 import org.estafette.memory.Coverage;
@@ -11,6 +12,7 @@ import org.estafette.memory.Layout;
  * Its activations are sized for one batch shape and live in memory that the caller provides ({@link
  * #memory}) or that it allocates itself. Not thread-safe.
  */
+@API(status = API.Status.STABLE)
 public interface Model extends AutoCloseable {
   /** The tensors of the parameters. */
   Layout layout();

@@ -1,6 +1,7 @@
 package org.estafette.algorithm.model;
 
 import java.util.Map;
+import org.apiguardian.api.API;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.method.MethodProvider;
@@ -13,6 +14,7 @@ import org.estafette.device.Device;
  * class name; the class must be public and have a public no-argument constructor. It is called once
  * per worker on every node.
  */
+@API(status = API.Status.STABLE)
 @FunctionalInterface
 public interface ModelProvider extends MethodProvider {
   /**

@@ -2,12 +2,14 @@ package org.estafette.algorithm.outer;
 
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
+import org.apiguardian.api.API;
 import org.estafette.kernel.LinearStep;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Precision;
 import org.jspecify.annotations.Nullable;
 
 /** A linear rule with its momentum and buffer vectors. */
+@API(status = API.Status.STABLE)
 public final class LinearOuter implements OuterOptimizer {
   private final OuterRule rule;
   private final @Nullable FlatVector momentum;

@@ -1,9 +1,11 @@
 package org.estafette.algorithm.outer;
 
 import java.util.SequencedMap;
+import org.apiguardian.api.API;
 import org.estafette.memory.FlatVector;
 
 /** An outer rule with its vectors. Applies pseudo-gradients in order of arrival. */
+@API(status = API.Status.STABLE)
 public interface OuterOptimizer {
   /**
    * Applies {@code count} pushes, one after another.

@@ -1,10 +1,12 @@
 package org.estafette.algorithm.outer;
 
 import java.util.Optional;
+import org.apiguardian.api.API;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.Range;
 
 /** Options that several outer optimizers share. */
+@API(status = API.Status.STABLE)
 public final class OuterOptions {
   /** Outer learning rate ε. */
   public static final Option<Double> RATE =

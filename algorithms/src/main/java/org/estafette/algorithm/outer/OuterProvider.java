@@ -2,6 +2,7 @@ package org.estafette.algorithm.outer;
 
 import java.util.Map;
 import java.util.Optional;
+import org.apiguardian.api.API;
 import org.estafette.algorithm.method.MethodProvider;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.OptionValues;
@@ -11,6 +12,7 @@ import org.estafette.memory.Precision;
  * Creates an outer optimizer. {@code estafette.outer.rule} gives its name or its class, which must
  * be public and have a public no-argument constructor.
  */
+@API(status = API.Status.STABLE)
 @FunctionalInterface
 public interface OuterProvider extends MethodProvider {
   /**

@@ -1,11 +1,13 @@
 package org.estafette.algorithm.outer;
 
+import org.apiguardian.api.API;
 import org.estafette.kernel.LinearStep;
 
 /**
  * A linear outer rule: returns the coefficients of the step for the t-th push. Immutable; a user's
  * own rule implements this and is named in the configuration.
  */
+@API(status = API.Status.STABLE)
 public interface OuterRule {
   /**
    * The step for the next push.

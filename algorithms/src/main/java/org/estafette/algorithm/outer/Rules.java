@@ -6,12 +6,14 @@ import static org.estafette.algorithm.outer.OuterOptions.RATE;
 
 import com.google.auto.service.AutoService;
 import java.util.Optional;
+import org.apiguardian.api.API;
 import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.Range;
 import org.estafette.kernel.LinearStep;
 
 /** The built-in outer rules. ε is the outer learning rate, β the momentum decay, g = w·Δ. */
+@API(status = API.Status.STABLE)
 public final class Rules {
   private Rules() {}
 

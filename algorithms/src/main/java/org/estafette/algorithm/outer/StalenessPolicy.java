@@ -1,9 +1,12 @@
 package org.estafette.algorithm.outer;
 
+import org.apiguardian.api.API;
+
 /**
  * Weights pushes by their staleness τ. A pure function, so that drivers, merged passes and traces
  * agree.
  */
+@API(status = API.Status.STABLE)
 public interface StalenessPolicy {
   /**
    * Factor on a push of staleness τ; NaN if the push is too stale and must be refused.

@@ -1,5 +1,6 @@
 package org.estafette.algorithm.outer;
 
+import org.apiguardian.api.API;
 import org.estafette.algorithm.method.MethodProvider;
 import org.estafette.algorithm.method.OptionValues;
 
@@ -8,6 +9,7 @@ import org.estafette.algorithm.method.OptionValues;
  * class. One without options needs no provider: the configuration can name a {@link
  * StalenessPolicy} directly.
  */
+@API(status = API.Status.STABLE)
 public interface StalenessProvider extends MethodProvider {
   /**
    * The policy. The limit {@code staleness.max} is added to it.

@@ -3,6 +3,7 @@ package org.estafette.algorithm.pace;
 import com.google.auto.service.AutoService;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.apiguardian.api.API;
 import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.OptionValues;
@@ -11,6 +12,7 @@ import org.estafette.algorithm.method.StrategyKind;
 import org.estafette.algorithm.train.LearningRate;
 
 /** How many local steps the next round of a worker has. */
+@API(status = API.Status.STABLE)
 public interface LocalSteps {
   /** H, the local steps of the fastest worker. */
   int fastest();

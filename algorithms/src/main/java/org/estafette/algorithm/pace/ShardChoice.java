@@ -1,8 +1,10 @@
 package org.estafette.algorithm.pace;
 
 import java.util.Arrays;
+import org.apiguardian.api.API;
 
 /** Which shard a worker trains on next. */
+@API(status = API.Status.STABLE)
 public interface ShardChoice {
   /**
    * The next shard, from 0. The arrays belong to the server and must not be changed.

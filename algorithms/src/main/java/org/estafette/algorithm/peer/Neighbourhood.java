@@ -2,6 +2,7 @@ package org.estafette.algorithm.peer;
 
 import java.util.List;
 import java.util.Locale;
+import org.apiguardian.api.API;
 import org.estafette.algorithm.PeerId;
 
 /**
@@ -19,6 +20,7 @@ import org.estafette.algorithm.PeerId;
  * @param partners if the method uses several graphs (double relay trees): the neighbours in the
  *     graph of each part; empty if every neighbour exchanges every part
  */
+@API(status = API.Status.STABLE)
 public record Neighbourhood(
     PeerId self,
     int workers,

@@ -1,5 +1,6 @@
 package org.estafette.algorithm.peer;
 
+import org.apiguardian.api.API;
 import org.estafette.algorithm.Participant;
 import org.estafette.memory.FlatVector;
 
@@ -13,6 +14,7 @@ import org.estafette.memory.FlatVector;
  * org.estafette.algorithm.NeighbourShare} and {@link org.estafette.algorithm.Pull} that its mailbox
  * delivers. All peers in the same epoch must see the same live set.
  */
+@API(status = API.Status.STABLE)
 public interface Peer extends Participant {
   /** The parameters after the last finished round, shape (d); read between events only. */
   FlatVector parameters();

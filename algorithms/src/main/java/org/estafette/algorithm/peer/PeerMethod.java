@@ -2,6 +2,7 @@ package org.estafette.algorithm.peer;
 
 import java.util.List;
 import java.util.Map;
+import org.apiguardian.api.API;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.mailbox.Delivery;
 import org.estafette.memory.FlatVector;
@@ -20,6 +21,7 @@ import org.estafette.memory.Lease;
  * <p>All vectors have the model's length and the same precision, float32 or float64. No vectors are
  * allocated per round.
  */
+@API(status = API.Status.STABLE)
 public interface PeerMethod extends AutoCloseable {
   /**
    * Sets the worker's neighbourhood for the next exchanges: at the start, after a change of the

@@ -1,11 +1,13 @@
 package org.estafette.algorithm.peer;
 
+import org.apiguardian.api.API;
 import org.estafette.algorithm.mailbox.Delivery;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.Precision;
 
 /** Creates a {@link PeerMethod}, for workers that average with their neighbours in rounds. */
+@API(status = API.Status.STABLE)
 public interface PeerMethodProvider extends PeerProvider {
   /**
    * One worker's side of the method.

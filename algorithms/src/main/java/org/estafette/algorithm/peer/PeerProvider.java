@@ -3,6 +3,7 @@ package org.estafette.algorithm.peer;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import org.apiguardian.api.API;
 import org.estafette.algorithm.mailbox.Delivery;
 import org.estafette.algorithm.method.MethodProvider;
 import org.estafette.algorithm.method.Option;
@@ -21,6 +22,7 @@ import org.estafette.topology.advice.GraphRequirements;
  * gives its name. Most methods implement {@link PeerMethodProvider}; implement this interface
  * directly only if the workers have no common rounds.
  */
+@API(status = API.Status.STABLE)
 public interface PeerProvider extends MethodProvider {
   /** The paces it supports: by default synchronous rounds only. */
   default Set<Pace> paces() {

@@ -1,6 +1,7 @@
 package org.estafette.algorithm.peer;
 
 import java.util.Locale;
+import org.apiguardian.api.API;
 
 /**
  * What a worker without a server does in a round, so that workers of unequal speed finish together.
@@ -9,6 +10,7 @@ import java.util.Locale;
  * @param length factor on the round's pseudo-gradient
  * @param stride how far one of its steps advances the learning-rate schedule
  */
+@API(status = API.Status.STABLE)
 public record RoundPace(int steps, double length, double stride) {
   /**
    * @throws IllegalArgumentException if a number is out of range

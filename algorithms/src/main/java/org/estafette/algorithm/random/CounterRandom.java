@@ -1,5 +1,6 @@
 package org.estafette.algorithm.random;
 
+import org.apiguardian.api.API;
 import org.estafette.kernel.SplitMix64;
 
 /**
@@ -7,6 +8,7 @@ import org.estafette.kernel.SplitMix64;
  * nothing. A key names a sequence ("seed 7, shard 2"), a counter a position in it; {@link #bits}
  * walks the SplitMix64 sequence (Steele, Lea, Flood 2014) that starts at the key.
  */
+@API(status = API.Status.STABLE)
 public final class CounterRandom {
   private static final double TWO_TO_MINUS_53 = 0x1.0p-53;
 

@@ -1,5 +1,6 @@
 package org.estafette.algorithm.robust;
 
+import org.apiguardian.api.API;
 import org.estafette.memory.FlatVector;
 
 /**
@@ -8,6 +9,7 @@ import org.estafette.memory.FlatVector;
  * {@code estafette.outer.aggregation.rule}; it is used by one thread at a time, and should allocate
  * nothing after its first use.
  */
+@API(status = API.Status.STABLE)
 public interface Aggregation {
   /**
    * into ← the aggregate.

@@ -1,5 +1,6 @@
 package org.estafette.algorithm.robust;
 
+import org.apiguardian.api.API;
 import org.estafette.algorithm.method.MethodProvider;
 import org.estafette.algorithm.method.OptionValues;
 
@@ -8,6 +9,7 @@ import org.estafette.algorithm.method.OptionValues;
  * its class. A rule without options needs no provider: the configuration can name an {@link
  * Aggregation} directly.
  */
+@API(status = API.Status.STABLE)
 public interface AggregationProvider extends MethodProvider {
   /**
    * The rule, for one thread.

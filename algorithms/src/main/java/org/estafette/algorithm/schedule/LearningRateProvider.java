@@ -1,10 +1,12 @@
 package org.estafette.algorithm.schedule;
 
+import org.apiguardian.api.API;
 import org.estafette.algorithm.method.MethodProvider;
 import org.estafette.algorithm.method.OptionValues;
 import org.estafette.algorithm.train.LearningRate;
 
 /** Creates a learning-rate schedule; {@code estafette.schedule.kind} gives its name. */
+@API(status = API.Status.STABLE)
 public interface LearningRateProvider extends MethodProvider {
   /**
    * The schedule.

@@ -1,10 +1,13 @@
 package org.estafette.algorithm.server;
 
+import org.apiguardian.api.API;
+
 /**
  * The former name of {@link LocalSgdWorker}, kept for existing classes.
  *
  * @deprecated use {@link LocalSgdWorker}, which serves synchronous runs as well
  */
+@API(status = API.Status.DEPRECATED)
 @Deprecated
 public final class AsyncWorker extends LocalSgdWorker {
   /** See {@link LocalSgdWorker#LocalSgdWorker}. */

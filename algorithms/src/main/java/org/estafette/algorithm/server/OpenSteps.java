@@ -1,5 +1,7 @@
 package org.estafette.algorithm.server;
 
+import org.apiguardian.api.API;
+
 /**
  * Consecutive steps of the shared shard that were handed out, and are not in the model.
  *
@@ -7,6 +9,7 @@ package org.estafette.algorithm.server;
  * @param steps their number
  * @param slot the worker that has them as its round, or {@link #NOBODY}
  */
+@API(status = API.Status.STABLE)
 public record OpenSteps(long start, int steps, int slot) {
   /** The steps wait to be handed out again. */
   public static final int NOBODY = -1;

@@ -1,5 +1,6 @@
 package org.estafette.algorithm.server;
 
+import org.apiguardian.api.API;
 import org.estafette.algorithm.guard.GuardPlan;
 import org.estafette.algorithm.outer.StalenessPolicy;
 import org.estafette.algorithm.pace.GraceWindow;
@@ -30,6 +31,7 @@ import org.estafette.algorithm.train.StepScale;
  * @param rate the workers' learning rate, for schedules of local steps and the guard
  * @param stepScale how the size of the workers' steps depends on that rate
  */
+@API(status = API.Status.STABLE)
 public record ServerPlan(
     long run,
     double weight,

@@ -1,5 +1,6 @@
 package org.estafette.algorithm.server;
 
+import org.apiguardian.api.API;
 import org.estafette.algorithm.Participant;
 
 /**
@@ -7,6 +8,7 @@ import org.estafette.algorithm.Participant;
  * participant, which usually wraps one. It receives {@code Started} once per incarnation; a
  * replacement is a new object.
  */
+@API(status = API.Status.STABLE)
 public interface ServerWorker extends Participant {
   /**
    * The state that lets a simulated run resume exactly. Read only {@linkplain #atRest at rest}; the

@@ -2,12 +2,14 @@ package org.estafette.algorithm.stage;
 
 import java.util.Iterator;
 import java.util.NoSuchElementException;
+import org.apiguardian.api.API;
 
 /**
  * The forward or backward pass of a micro-batch.
  *
  * @param microBatch its number within the round
  */
+@API(status = API.Status.STABLE)
 public record Pass(boolean forward, long microBatch) {
   /**
    * One forward, one backward (1F1B) over two ranges of micro-batches, each given by its first

@@ -1,6 +1,7 @@
 package org.estafette.algorithm.stage;
 
 import java.util.Iterator;
+import org.apiguardian.api.API;
 
 /**
  * The order in which each stage makes its passes and updates. The order is fixed, so results do not
@@ -11,6 +12,7 @@ import java.util.Iterator;
  * backward passes. Micro-batches go forward in order, and backward in order. By the last update all
  * must be back.
  */
+@API(status = API.Status.STABLE)
 public interface Schedule {
   /**
    * A stage's place in its chain.

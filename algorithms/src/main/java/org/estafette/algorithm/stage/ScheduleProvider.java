@@ -1,12 +1,14 @@
 package org.estafette.algorithm.stage;
 
 import java.util.Optional;
+import org.apiguardian.api.API;
 import org.estafette.algorithm.method.MethodProvider;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.OptionValues;
 import org.estafette.algorithm.method.Range;
 
 /** Creates a schedule; {@code estafette.stages.schedule} gives its name or its class. */
+@API(status = API.Status.STABLE)
 public interface ScheduleProvider extends MethodProvider {
   /** The length of the queues between stages, an option of the schedules that have some. */
   Option<Integer> QUEUE =

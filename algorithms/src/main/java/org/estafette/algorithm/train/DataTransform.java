@@ -1,5 +1,6 @@
 package org.estafette.algorithm.train;
 
+import org.apiguardian.api.API;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.model.Model;
 import org.estafette.device.DeviceVector;
@@ -8,6 +9,7 @@ import org.estafette.device.DeviceVector;
  * Changes each training batch before the model learns from it. Validation data stays as it is.
  * Every worker has its own instance, which may keep buffers.
  */
+@API(status = API.Status.STABLE)
 @FunctionalInterface
 public interface DataTransform {
   /** Leaves batches as they are. */

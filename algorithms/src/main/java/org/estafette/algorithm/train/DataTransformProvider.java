@@ -2,6 +2,7 @@ package org.estafette.algorithm.train;
 
 import com.google.auto.service.AutoService;
 import java.util.function.Supplier;
+import org.apiguardian.api.API;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.method.MethodProvider;
@@ -10,6 +11,7 @@ import org.estafette.algorithm.method.OptionValues;
 /**
  * Creates a data transform; {@code estafette.data.transform} gives its name, or names its class.
  */
+@API(status = API.Status.STABLE)
 public interface DataTransformProvider extends MethodProvider {
   /**
    * A transform for one worker.

@@ -1,6 +1,7 @@
 package org.estafette.algorithm.train;
 
 import java.util.Optional;
+import org.apiguardian.api.API;
 import org.estafette.algorithm.method.MethodProvider;
 import org.estafette.algorithm.method.OptionValues;
 
@@ -9,6 +10,7 @@ import org.estafette.algorithm.method.OptionValues;
  * Inner optimizers can use any source unless they {@linkplain InnerOptimizer#choosesGradients
  * choose gradients of their own}.
  */
+@API(status = API.Status.STABLE)
 public interface GradientSource extends MethodProvider {
   /**
    * Creates the gradient estimator.

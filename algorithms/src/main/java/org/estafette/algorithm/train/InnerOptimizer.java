@@ -1,6 +1,7 @@
 package org.estafette.algorithm.train;
 
 import java.util.List;
+import org.apiguardian.api.API;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceVector;
 import org.estafette.memory.FlatVector;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Turns a worker's gradients into steps. Learning rates come from the {@link LearningRate}; the
  * step count starts at 1, and restarts when the moments are reset.
  */
+@API(status = API.Status.STABLE)
 public interface InnerOptimizer {
   /** Number of vectors, as long as the parameters, that it keeps between steps. */
   int moments();

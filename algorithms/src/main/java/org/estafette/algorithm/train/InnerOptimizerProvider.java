@@ -1,6 +1,7 @@
 package org.estafette.algorithm.train;
 
 import java.util.Optional;
+import org.apiguardian.api.API;
 import org.estafette.algorithm.method.MethodProvider;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.OptionValues;
@@ -8,6 +9,7 @@ import org.estafette.algorithm.method.Range;
 import org.estafette.memory.Precision;
 
 /** Creates an inner optimizer; {@code estafette.inner.optimizer} gives its name or its class. */
+@API(status = API.Status.STABLE)
 public interface InnerOptimizerProvider extends MethodProvider {
   /** Weight decay, an option of every built-in optimizer. */
   Option<Double> WEIGHT_DECAY =

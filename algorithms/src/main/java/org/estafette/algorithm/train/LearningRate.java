@@ -1,6 +1,9 @@
 package org.estafette.algorithm.train;
 
+import org.apiguardian.api.API;
+
 /** A learning-rate schedule. */
+@API(status = API.Status.STABLE)
 @FunctionalInterface
 public interface LearningRate {
   /**

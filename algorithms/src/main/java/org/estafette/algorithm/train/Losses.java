@@ -1,5 +1,6 @@
 package org.estafette.algorithm.train;
 
+import org.apiguardian.api.API;
 import org.estafette.memory.FlatVector;
 
 /**
@@ -8,6 +9,7 @@ import org.estafette.memory.FlatVector;
  * shard; every number has a batch. Each call costs as much as a step, or half of that without a
  * gradient.
  */
+@API(status = API.Status.STABLE)
 public interface Losses {
   /** The number of the current step's batch. */
   long batch();

@@ -3,6 +3,7 @@ package org.estafette.algorithm.train;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.apiguardian.api.API;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceVector;
 import org.estafette.memory.FlatVector;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * on the host: in place on the CPU, and on copies with a GPU, which is slower than optimizers that
  * have their own kernels.
  */
+@API(status = API.Status.STABLE)
 public interface PortableOptimizer extends InnerOptimizer {
   /** Vectors, as long as the parameters, that steps need besides the moments. Not saved. */
   default int scratch() {

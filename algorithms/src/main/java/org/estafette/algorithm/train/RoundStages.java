@@ -1,6 +1,7 @@
 package org.estafette.algorithm.train;
 
 import java.util.SequencedMap;
+import org.apiguardian.api.API;
 import org.estafette.memory.FlatVector;
 
 /**
@@ -9,6 +10,7 @@ import org.estafette.memory.FlatVector;
  * sends the parameters; the last one ends with the round's pseudo-gradient. The workers' side is
  * {@link InnerOptimizer.Step#exchange}.
  */
+@API(status = API.Status.STABLE)
 public interface RoundStages {
   /** Stages of a round, at least 2. */
   int count();

@@ -1,5 +1,7 @@
 package org.estafette.algorithm.train;
 
+import org.apiguardian.api.API;
+
 /**
  * The work of one round.
  *
@@ -11,6 +13,7 @@ package org.estafette.algorithm.train;
  * @param stage for rounds of several exchanges: what the server has sent, see {@link RoundStages};
  *     otherwise 0
  */
+@API(status = API.Status.STABLE)
 public record TrainOrder(
     int steps, int shard, long shardStep, double scheduleStep, double scheduleStride, int stage) {
   /** A whole round, or the first exchange of one. */

@@ -1,5 +1,6 @@
 package org.estafette.algorithm.train;
 
+import org.apiguardian.api.API;
 import org.estafette.memory.Coverage;
 
 /**
@@ -18,6 +19,7 @@ import org.estafette.memory.Coverage;
  * @param counted terms of the loss: the tokens that count in it, or pairs of preferences
  * @param coverage the parameters that it trained
  */
+@API(status = API.Status.STABLE)
 public record TrainedRound(
     int steps,
     long tokens,

@@ -1,6 +1,9 @@
 package org.estafette.topology.advice;
 
+import org.apiguardian.api.API;
+
 /** A method's requirements on the communication graph and its weights. */
+@API(status = API.Status.STABLE)
 public sealed interface GraphRequirements {
   /**
    * None: the method defines its own graph.

@@ -1,5 +1,7 @@
 package org.estafette.actor.record;
 
+import org.apiguardian.api.API;
+
 /**
  * Traffic to and from the server: bytes of tensors divided by the tokens that all workers trained
  * on, since the run began or was resumed.
@@ -7,4 +9,5 @@ package org.estafette.actor.record;
  * @param pushes sent by workers
  * @param answers received by workers
  */
+@API(status = API.Status.STABLE)
 public record BytesPerToken(double pushes, double answers) {}

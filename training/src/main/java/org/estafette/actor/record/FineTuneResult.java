@@ -3,6 +3,7 @@ package org.estafette.actor.record;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.Locale;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param time null for a simulated run
  * @param doubted a worker whose doubtful pushes are in the model; null if there is none
  */
+@API(status = API.Status.STABLE)
 public record FineTuneResult(
     @Nullable Double before,
     @Nullable Double after,

@@ -1,5 +1,6 @@
 package org.estafette.actor.record;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,4 +10,5 @@ import org.jspecify.annotations.Nullable;
  * @param expected the answer in the data
  * @param before the untrained model's answer; null if there is none
  */
+@API(status = API.Status.STABLE)
 public record HeldOutQuestion(String prompt, String expected, @Nullable String before) {}

@@ -1,5 +1,7 @@
 package org.estafette.actor.record;
 
+import org.apiguardian.api.API;
+
 /**
  * The (ε, δ) guarantee of a differentially private run.
  *
@@ -8,4 +10,5 @@ package org.estafette.actor.record;
  * @param budget the largest epsilon allowed
  * @param rounds that were released, including those that a crash made the run repeat
  */
+@API(status = API.Status.STABLE)
 public record PrivacySpent(double epsilon, double delta, double budget, long rounds) {}

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +51,7 @@ import org.jspecify.annotations.Nullable;
  * @param steps local steps of all workers together; null in the same case
  * @param doubts the workers that may have harmed the run
  */
+@API(status = API.Status.STABLE)
 public record Summary(
     String strategy,
     int workers,

@@ -1,5 +1,7 @@
 package org.estafette.actor.record;
 
+import org.apiguardian.api.API;
+
 /**
  * The time that a run has spent on validations and samples. All but the last take place while the
  * workers train.
@@ -10,5 +12,6 @@ package org.estafette.actor.record;
  * @param processorSeconds that both have used at most: those of the validating thread, times the
  *     threads that it may use
  */
+@API(status = API.Status.STABLE)
 public record ValidationTime(
     double validationSeconds, double sampleSeconds, double finalSeconds, double processorSeconds) {}

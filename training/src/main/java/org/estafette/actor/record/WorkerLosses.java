@@ -4,6 +4,7 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import org.apiguardian.api.API;
 
 /**
  * The training loss of each worker.
@@ -12,6 +13,7 @@ import java.util.TreeMap;
  * @param worstLoss its loss
  * @param each moving averages of the training losses, by worker
  */
+@API(status = API.Status.STABLE)
 public record WorkerLosses(String worst, double worstLoss, Map<String, Double> each) {
   /** Copies the losses, in the order of the workers' numbers. */
   public WorkerLosses {

@@ -1,6 +1,7 @@
 package org.estafette.actor.run;
 
 import java.util.Map;
+import org.apiguardian.api.API;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.model.Model;
 import org.estafette.device.Device;
@@ -11,6 +12,7 @@ import org.estafette.device.Device;
  * @deprecated implement {@link org.estafette.algorithm.model.ModelProvider}, whose request holds
  *     the same values
  */
+@API(status = API.Status.DEPRECATED)
 @Deprecated
 @FunctionalInterface
 public interface ModelProvider extends org.estafette.algorithm.model.ModelProvider {

@@ -1,6 +1,7 @@
 package org.estafette.actor.run;
 
 import java.util.Map;
+import org.apiguardian.api.API;
 import org.estafette.algorithm.outer.OuterOptimizer;
 import org.estafette.algorithm.server.LocalSgdWorker;
 import org.estafette.algorithm.server.ParameterServer;
@@ -22,6 +23,7 @@ import org.estafette.memory.Float32Vector;
  * LocalSgdWorker}, which handles lost answers, epochs and incarnations, and change only its input
  * and output.
  */
+@API(status = API.Status.STABLE)
 public interface Strategy {
   /** The server. It owns {@code parts.parameters()} from then on. */
   default Server server(ServerParts parts) {

@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import org.apiguardian.api.API;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.model.Model;
 import org.estafette.device.Device;
@@ -32,6 +33,7 @@ import org.nd4j.linalg.api.ops.impl.shape.Gather;
  * copied. A step allocates: ND4J recreates its arrays. Random operations in the graph (dropout)
  * draw from ND4J's own generator, so that runs with them repeat only if the caller seeds it.
  */
+@API(status = API.Status.STABLE)
 public final class SameDiffModel implements Model {
   private final Device device;
   private final SameDiff graph;
