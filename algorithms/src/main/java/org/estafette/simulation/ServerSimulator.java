@@ -12,7 +12,6 @@ import org.estafette.algorithm.MergedPush;
 import org.estafette.algorithm.Participant;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Update;
-import org.estafette.algorithm.path.Modules;
 import org.estafette.algorithm.server.RegionServer;
 import org.estafette.algorithm.server.Server;
 import org.estafette.algorithm.server.ServerState;
@@ -187,11 +186,10 @@ public final class ServerSimulator extends Simulator<ServerWorker> {
             copy.copyFrom(v);
             copies.put(name, copy);
           });
-      if (saved != null && saved.modules() != null) {
-        saved.modules().close();
+      if (saved != null && saved.model() != null) {
+        saved.model().close();
       }
-      Modules modules = live.modules();
-      saved = live.with(copies).withModules(modules == null ? null : modules.hold(true));
+      saved = live.with(copies).holdingModel();
     }
     schedule(now + setup.saveEvery(), PeerId.SERVER, 0, new ScheduledEvent.Save());
   }

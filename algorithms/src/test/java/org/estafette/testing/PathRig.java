@@ -31,6 +31,7 @@ import org.estafette.algorithm.path.Modules;
 import org.estafette.algorithm.path.PathModel;
 import org.estafette.algorithm.path.PathPlan;
 import org.estafette.algorithm.path.PathShape;
+import org.estafette.algorithm.path.SharedModules;
 import org.estafette.algorithm.server.ParameterServer;
 import org.estafette.algorithm.server.RoundCoordinator;
 import org.estafette.algorithm.server.Server;
@@ -76,7 +77,9 @@ public final class PathRig implements AutoCloseable {
     public PathRig synchronous(int workers) {
       RoundCoordinator.Averaging equal = RoundCoordinator.Averaging.UNIFORM;
       return start(
-          new RoundCoordinator(serverPlan(), first(), model(), equal, workers, 30), workers);
+          new RoundCoordinator(
+              serverPlan(), new SharedModules(first(), model()), equal, workers, 30),
+          workers);
     }
 
     public PathRig asynchronous(int workers) {
@@ -85,7 +88,7 @@ public final class PathRig implements AutoCloseable {
 
     /** An asynchronous server that has not started. */
     public Server newServer() {
-      return new ParameterServer(serverPlan(), first(), model());
+      return new ParameterServer(serverPlan(), new SharedModules(first(), model()));
     }
 
     /** The synchronous server of a model without paths, with the same tensors and rule. */
@@ -192,7 +195,7 @@ public final class PathRig implements AutoCloseable {
 
   /** The parameter of each module. */
   public double[] modules() {
-    return values(server.state().modules(), ModuleStore.PARAMETERS);
+    return values(Modules.of(server.state()), ModuleStore.PARAMETERS);
   }
 
   /** One vector of each module. */

@@ -47,6 +47,8 @@ final class Rules {
     "org.estafette.device..",
     "org.estafette.channel.."
   };
+  private static final String SERVER = "org.estafette.algorithm.server..";
+  private static final String PATHS = "org.estafette.algorithm.path..";
   private static final Set<String> CLOCKS =
       Set.of("java.lang.System.nanoTime", "java.lang.System.currentTimeMillis");
   private static final Set<String> TIME_TYPES =
@@ -145,7 +147,18 @@ final class Rules {
         classes().that().resideInAPackage("org.estafette..").should(new OnlyModulesBelow()));
     rules.put(
         "packages have no cycles",
-        slices().matching("org.estafette.(**)").should().beFreeOfCycles());
+        slices()
+            .matching("org.estafette.(**)")
+            .should()
+            .beFreeOfCycles()
+            // The next rule allows only deprecated members there.
+            .ignoreDependency(resideInAPackage(SERVER), resideInAPackage(PATHS)));
+    rules.put(
+        "servers and trainers know nothing of paths",
+        classes()
+            .that()
+            .resideInAnyPackage(SERVER, "org.estafette.algorithm.train..")
+            .should(new WithoutPaths()));
     rules.put(
         "algorithms know no thread, socket, file or logger",
         noClasses()
@@ -357,6 +370,25 @@ final class Rules {
 
   private static String target(JavaAccess<?> call) {
     return call.getTargetOwner().getName() + "." + call.getName();
+  }
+
+  /** Released signatures name paths, and stay as deprecated members. */
+  private static final class WithoutPaths extends ArchCondition<JavaClass> {
+    WithoutPaths() {
+      super("name paths only in deprecated methods and constructors");
+    }
+
+    @Override
+    public void check(JavaClass item, ConditionEvents events) {
+      for (Dependency use : item.getDirectDependenciesFromSelf()) {
+        if (resideInAPackage(PATHS).test(use.getTargetClass().getBaseComponentType())
+            && item.getCodeUnits().stream()
+                .filter(unit -> unit.isAnnotatedWith(Deprecated.class))
+                .noneMatch(unit -> use.getDescription().startsWith(unit.getDescription()))) {
+          events.add(SimpleConditionEvent.violated(item, use.getDescription()));
+        }
+      }
+    }
   }
 
   /** The packages of {@link MavenModule}. */

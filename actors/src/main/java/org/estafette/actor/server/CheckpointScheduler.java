@@ -20,7 +20,7 @@ import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.monitor.SavedCounters;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.run.StateCheckpoints;
-import org.estafette.algorithm.path.Modules;
+import org.estafette.algorithm.server.ModelState;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
@@ -115,8 +115,8 @@ final class CheckpointScheduler {
           leases.add(lease);
           held.put(name, lease.vector());
         });
-    Modules modules = live.modules() == null ? null : live.modules().hold(true);
-    ServerState state = live.with(held).withModules(modules);
+    ServerState state = live.with(held).holdingModel();
+    ModelState model = state.model();
     SavedCounters counters = monitor.counters();
     CompletableFuture<Path> written =
         CompletableFuture.supplyAsync(
@@ -127,8 +127,8 @@ final class CheckpointScheduler {
                 throw new UncheckedIOException(e);
               } finally {
                 leases.forEach(Lease::close);
-                if (modules != null) {
-                  modules.close();
+                if (model != null) {
+                  model.close();
                 }
               }
             },

@@ -8,6 +8,7 @@ import org.estafette.actor.checkpoint.VectorDigests;
 import org.estafette.actor.control.EventLog;
 import org.estafette.actor.fault.CrashInjection;
 import org.estafette.actor.record.Metric;
+import org.estafette.algorithm.path.Modules;
 import org.estafette.algorithm.server.Server;
 import org.estafette.algorithm.server.ServerState;
 import org.jspecify.annotations.Nullable;
@@ -49,9 +50,9 @@ final class ResumeVerification {
             epoch,
             from.version(),
             from.counter(),
-            from.modules() == null
+            !(from.model() instanceof Modules modules)
                 ? VectorDigests.text(now)
-                : from.modules().plan().shape().modules() + " modules"));
+                : modules.plan().shape().modules() + " modules"));
     CrashInjection.reached(CrashInjection.RESTORED);
   }
 }

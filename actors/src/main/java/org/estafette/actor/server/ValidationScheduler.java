@@ -11,6 +11,7 @@ import org.estafette.actor.monitor.Validation;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.validation.Validator;
+import org.estafette.algorithm.path.Modules;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
@@ -118,9 +119,8 @@ final class ValidationScheduler implements AutoCloseable {
   }
 
   private CompletionStage<@Nullable Validation> validate(ServerState state, boolean last) {
-    if (state.modules() != null && evaluator instanceof Evaluator own) {
-      return own.validate(
-          state.modules().hold(false), state.version(), state.tokens(), config.now(), last);
+    if (state.model() instanceof Modules modules && evaluator instanceof Evaluator own) {
+      return own.validate(modules.hold(false), state.version(), state.tokens(), config.now(), last);
     }
     Lease parameters =
         model.hold(Objects.requireNonNull(state.vectors().get(ServerState.PARAMETERS)));

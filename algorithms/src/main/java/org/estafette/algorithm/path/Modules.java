@@ -1,14 +1,22 @@
 package org.estafette.algorithm.path;
 
 import java.util.List;
+import org.estafette.algorithm.server.ModelState;
+import org.estafette.algorithm.server.ServerState;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
+import org.jspecify.annotations.Nullable;
 
 /**
  * All modules of a model at one moment, to be read one by one: those of a running server, of a
  * snapshot or of a checkpoint.
  */
-public interface Modules extends AutoCloseable {
+public interface Modules extends ModelState {
+  /** The modules of a server's state; null if its model has no paths. */
+  static @Nullable Modules of(ServerState state) {
+    return state.model() instanceof Modules modules ? modules : null;
+  }
+
   /** How they make paths. */
   PathPlan plan();
 
@@ -27,6 +35,7 @@ public interface Modules extends AutoCloseable {
    *
    * @param withOptimizers whether more than the parameters will be read
    */
+  @Override
   default Modules hold(boolean withOptimizers) {
     return this;
   }

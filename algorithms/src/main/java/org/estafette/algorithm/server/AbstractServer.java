@@ -1,11 +1,11 @@
 package org.estafette.algorithm.server;
 
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.function.Function;
 import org.estafette.algorithm.Assignment;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Effects;
@@ -22,12 +22,7 @@ import org.estafette.algorithm.Pull;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.Update;
 import org.estafette.algorithm.View;
-import org.estafette.algorithm.outer.LinearOuter;
-import org.estafette.algorithm.outer.OuterOptimizer;
-import org.estafette.algorithm.outer.Rules;
 import org.estafette.algorithm.outer.StagedOuter;
-import org.estafette.algorithm.path.PathModel;
-import org.estafette.algorithm.robust.RobustBuffer;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
@@ -41,22 +36,14 @@ abstract class AbstractServer implements Server {
   private static final long ROUNDS_PER_SERVER = 1_000_000;
 
   final ServerPlan plan;
-  final GlobalParameters parameters;
-  final OuterOptimizer outer;
+  final SharedModel model;
   final KnownWorkers knownWorkers = new KnownWorkers();
   final RoundScheduler scheduler;
   final AdmissionGuard guard;
-  final ParameterSnapshots snapshots;
-  final CoverageParts parts;
+  final WeighedWorkers crew;
 
   /** The outer optimizer, if a round takes several exchanges. */
   final @Nullable StagedOuter staged;
-
-  /**
-   * The model, if it has paths. Then {@link #parameters} is only the path that the server began
-   * with, by which the guard judges pushes, and {@link #outer} is not used.
-   */
-  final @Nullable PathModel paths;
 
   long epoch;
   long version;
@@ -65,38 +52,21 @@ abstract class AbstractServer implements Server {
   private long sent;
 
   /**
-   * @param compensates whether pushes are compensated for delay, which requires keeping the
-   *     parameters that each worker pulled
+   * @param model makes the shared model for this server's workers
    */
   AbstractServer(
-      ServerPlan plan,
-      FlatVector parameters,
-      OuterOptimizer outer,
-      boolean compensates,
-      @Nullable PathModel paths) {
+      ServerPlan plan, Function<KnownWorkers, SharedModel> model, @Nullable StagedOuter staged) {
     this.plan = plan;
-    this.paths = paths;
-    this.parameters = new GlobalParameters(parameters);
-    this.outer = outer;
-    this.parts = new CoverageParts(parameters.length());
-    this.scheduler = new RoundScheduler(plan, knownWorkers);
-    scheduler.paths = paths == null ? null : new PathWorkers(paths, knownWorkers);
-    this.guard = new AdmissionGuard(plan, this.parameters, knownWorkers, bindsRounds());
-    this.staged = outer instanceof StagedOuter several ? several : null;
-    guard.takesParts = paths == null && staged == null && !(outer instanceof RobustBuffer);
-    this.snapshots =
-        new ParameterSnapshots(
-            this.parameters, x -> staged == null ? x : staged.question(x), compensates);
+    this.model = model.apply(knownWorkers);
+    this.staged = staged;
+    this.crew = new WeighedWorkers(plan, knownWorkers);
+    this.scheduler = new RoundScheduler(plan, crew, this.model);
+    this.guard = new AdmissionGuard(plan, this.model, knownWorkers, bindsRounds());
   }
 
-  /** For a server whose modules have their own outer optimizers. */
-  static OuterOptimizer noOuter(FlatVector parameters) {
-    return new LinearOuter(new Rules.Sgd(1), 0, parameters.precision());
-  }
-
-  /** Whether it matters which round a push comes from: for its steps, or for its path. */
+  /** Whether it matters which round a push comes from: for its steps, or for the model. */
   private boolean bindsRounds() {
-    return plan.sharesSteps() || paths != null;
+    return plan.sharesSteps() || model.needsRound();
   }
 
   @Override
@@ -147,9 +117,7 @@ abstract class AbstractServer implements Server {
 
   /** Starts a new epoch, which voids all rounds in progress; the workers will pull again. */
   private void started(long newEpoch, Effects effects) {
-    if (paths != null) {
-      paths.start(parameters.vector());
-    }
+    model.start();
     if (newEpoch != epoch) {
       for (KnownWorkers.Member m : knownWorkers.all()) {
         leave(m, effects);
@@ -227,7 +195,7 @@ abstract class AbstractServer implements Server {
   private void leave(KnownWorkers.Member member, Effects effects) {
     int lost = scheduler.reclaim(member);
     guard.left(member);
-    snapshots.forget(member.id);
+    model.forget(member.id);
     member.waiting = false;
     forget(member);
     if (member.live()) {
@@ -286,23 +254,8 @@ abstract class AbstractServer implements Server {
       effects.decided(new Decision.Assigned(member.id, assignment, version));
       scheduler.flagQuarantinedRound(member);
     }
-    effects.send(
-        member.id,
-        new GlobalModel(header, parametersFor(member, effects), answers, outcome, assignment));
-  }
-
-  private Lease parametersFor(KnownWorkers.Member member, Effects effects) {
-    if (paths == null) {
-      return snapshots.at(version, member.id, effects);
-    }
-    Lease lease = effects.lease();
-    try {
-      paths.readPath(member.busyShard, lease.vector());
-      return lease;
-    } catch (RuntimeException e) {
-      lease.close();
-      throw e;
-    }
+    Lease parameters = model.read(member.id, member.busyShard, version, effects);
+    effects.send(member.id, new GlobalModel(header, parameters, answers, outcome, assignment));
   }
 
   /** Ends the run if its budget is used up. */
@@ -315,18 +268,22 @@ abstract class AbstractServer implements Server {
 
   @Override
   public final FlatVector parameters() {
-    return parameters.vector();
+    return model.parameters();
   }
 
   @Override
   public final void shareParameters() {
-    parameters.share();
+    model.shareParameters();
   }
 
   @Override
   public final @Nullable Lease lend(FlatVector vector) {
-    Lease current = parameters.lend(vector);
-    return current != null ? current : snapshots.lend(vector);
+    return model.lend(vector);
+  }
+
+  @Override
+  public final boolean sameParameters(int shard, int other) {
+    return model.sameParameters(shard, other);
   }
 
   @Override
@@ -336,7 +293,7 @@ abstract class AbstractServer implements Server {
 
   @Override
   public final long counter() {
-    return paths == null ? outer.counter() : version;
+    return model.counter(version);
   }
 
   @Override
@@ -357,27 +314,12 @@ abstract class AbstractServer implements Server {
 
   @Override
   public void close() {
-    snapshots.clear();
-    parameters.close();
-    if (paths != null) {
-      paths.close();
-    }
-  }
-
-  /** The parameters and the outer optimizer's vectors, not copied. */
-  private SequencedMap<String, FlatVector> vectors() {
-    SequencedMap<String, FlatVector> vectors = new LinkedHashMap<>();
-    if (paths == null) {
-      vectors.put(ServerState.PARAMETERS, parameters.vector());
-      vectors.putAll(outer.vectors());
-    }
-    return vectors;
+    model.close();
   }
 
   /** The state to save, including answers held until the grace window ends. */
   final ServerState state(List<ServerState.HeldAnswer> held, double windowEnds) {
-    SequencedMap<String, FlatVector> vectors = vectors();
-    vectors.putAll(snapshots.kept());
+
     return new ServerState(
         ServerState.SCHEMA,
         epoch,
@@ -391,27 +333,23 @@ abstract class AbstractServer implements Server {
         knownWorkers.records(),
         held,
         windowEnds,
-        vectors,
+        model.vectors(),
         guard.state(),
         scheduler.openSteps(),
-        paths);
+        model.state());
   }
 
   @Override
   public void restore(ServerState saved) {
-    SequencedMap<String, FlatVector> present = vectors();
+    SequencedMap<String, FlatVector> present = model.vectors();
+    present.keySet().removeIf(ParameterSnapshots::isKept);
     check(saved, present);
-    if (paths != null) {
-      paths.restore(Objects.requireNonNull(saved.modules(), "the modules of a saved state"));
-      paths.readPath(0, parameters.vector());
-    }
-    present.forEach((name, here) -> here.copyFrom(vector(saved, name)));
-    outer.restoreCounter(saved.counter());
+    model.restore(saved);
     scheduler.restore(saved.localSteps(), saved.shardProgress(), saved.workers());
     knownWorkers.restore(saved.workers());
     scheduler.restoreOpenSteps(saved.open());
     guard.restore(saved.guard(), scheduler::rateBefore);
-    snapshots.restore(saved.vectors());
+
     epoch = saved.epoch();
     version = saved.version();
     tokens = saved.tokens();

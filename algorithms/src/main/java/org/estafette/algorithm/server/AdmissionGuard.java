@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class AdmissionGuard {
   private final long run;
-  private final GlobalParameters parameters;
+  private final SharedModel model;
   private final KnownWorkers knownWorkers;
   private final GuardPlan plan;
   private final boolean bindsRounds;
@@ -49,31 +49,25 @@ final class AdmissionGuard {
   /** Of the push whose values were checked last. */
   private PushSize size = new PushSize(0, 0, 1, Double.NaN);
 
-  /** Whether pushes may cover only some of the parameters. */
-  boolean takesParts;
-
   /**
    * @param bindsRounds whether a push counts only for the round that is assigned
    */
   AdmissionGuard(
-      ServerPlan server,
-      GlobalParameters parameters,
-      KnownWorkers knownWorkers,
-      boolean bindsRounds) {
+      ServerPlan server, SharedModel model, KnownWorkers knownWorkers, boolean bindsRounds) {
     this.knownWorkers = knownWorkers;
     this.run = server.run();
-    this.parameters = parameters;
+    this.model = model;
     this.plan = server.guard();
     this.bindsRounds = bindsRounds;
     this.normalized = server.stepScale() == StepScale.NORMALIZED;
     this.history =
         normalized
-            ? new NormHistory(plan, Math.sqrt(parameters.vector().length()), peakRate(server))
+            ? new NormHistory(plan, Math.sqrt(model.parameters().length()), peakRate(server))
             : new NormHistory(plan);
     // Otherwise a worker's own data may be fitted perfectly.
     this.expectsMovement = comparesNorms() && (normalized || server.sharesSteps());
     this.outliers =
-        plan.outliers() ? new Outliers(parameters.vector().length(), server.seed()) : null;
+        plan.outliers() ? new Outliers(model.parameters().length(), server.seed()) : null;
   }
 
   /** Samples the schedule, more densely at its start. */
@@ -148,17 +142,17 @@ final class AdmissionGuard {
           "base version=" + h.version() + " (expected 0 … " + version + ")");
     }
     FlatVector delta = push.delta().vector();
-    if (delta.length() != parameters.vector().length()
-        || delta.precision() != parameters.vector().precision()) {
+    if (delta.length() != model.parameters().length()
+        || delta.precision() != model.parameters().precision()) {
       return new Outcome.Refused(
           Refusal.WRONG_SHAPE,
           delta.precision()
               + "["
               + delta.length()
               + "] (expected "
-              + parameters.vector().precision()
+              + model.parameters().precision()
               + "["
-              + parameters.vector().length()
+              + model.parameters().length()
               + "])");
     }
     Coverage coverage = push.report().coverage();
@@ -167,7 +161,7 @@ final class AdmissionGuard {
           Refusal.WRONG_SHAPE,
           "the coverage ends at " + coverage.end() + " (expected 1 … " + delta.length() + ")");
     }
-    if (!coverage.isAll() && !takesParts) {
+    if (!coverage.isAll() && !model.takesParts()) {
       return new Outcome.Refused(
           Refusal.WRONG_SHAPE, "the push covers " + coverage + " (expected all in this run)");
     }
@@ -195,7 +189,7 @@ final class AdmissionGuard {
     }
     boolean assigned = member.busySteps > 0 || member.quarantinedRound;
     if (bindsRounds && (!assigned || h.round() != member.round)) {
-      // Its steps went back to the queue, so another worker may have them by now, or its path is
+      // Its steps went back to the queue, so another worker may have them by now, or its shard is
       // not known.
       return new Outcome.Refused(Refusal.ROUND_OVER, "round " + h.round() + " is not assigned");
     }
@@ -236,7 +230,7 @@ final class AdmissionGuard {
       return new Outcome.Refused(
           Refusal.ONLY_ZEROS, "round " + push.header().round() + " has changed no parameter");
     }
-    String tooLarge = history.tooLarge(size, parameters.vector());
+    String tooLarge = history.tooLarge(size, model.parameters());
     return tooLarge == null ? null : new Outcome.Refused(Refusal.NORM_TOO_LARGE, tooLarge);
   }
 

@@ -38,7 +38,7 @@ public final class EncodingServer extends ForwardingServer {
   private static final String KNOWN = "known-";
 
   private final Function<Encoding, Optional<PushEncoder>> encoders;
-  private final boolean shardsArePaths;
+
   private final Map<PeerId, Receiver> receivers = new HashMap<>();
 
   /** A worker that can receive differences. */
@@ -55,8 +55,8 @@ public final class EncodingServer extends ForwardingServer {
     /** Sequence number of the message that it answers. */
     private long request;
 
-    /** The path of the latest answer; 0 in a model without paths. */
-    private int path;
+    /** The shard of the latest answer that had a round. */
+    private int shard;
 
     void setKnown(@Nullable Lease parameters) {
       if (known != null) {
@@ -73,19 +73,7 @@ public final class EncodingServer extends ForwardingServer {
    *     encoding; empty if answers cannot be encoded like this
    */
   public EncodingServer(Server server, Function<Encoding, Optional<PushEncoder>> encoders) {
-    this(server, encoders, false);
-  }
-
-  /**
-   * Wraps a server whose answers may be different paths.
-   *
-   * @param shardsArePaths whether a worker gets whole parameters when its shard changes, because
-   *     the difference between two paths is too large to compress
-   */
-  public EncodingServer(
-      Server server, Function<Encoding, Optional<PushEncoder>> encoders, boolean shardsArePaths) {
     super(server);
-    this.shardsArePaths = shardsArePaths;
     this.encoders = encoders;
   }
 
@@ -150,10 +138,11 @@ public final class EncodingServer extends ForwardingServer {
 
     private GlobalModel encoded(GlobalModel model, Float32Vector x, PeerId to, Receiver receiver) {
       Assignment next = model.assignment();
-      int path = shardsArePaths && next != null ? next.order().shard() : receiver.path;
-      Lease known =
-          model.answers() == receiver.request || path != receiver.path ? null : receiver.known;
-      receiver.path = path;
+      int shard = next != null ? next.order().shard() : receiver.shard;
+      // The difference from other parameters would be too large to compress.
+      boolean whole = model.answers() == receiver.request || !sameParameters(shard, receiver.shard);
+      Lease known = whole ? null : receiver.known;
+      receiver.shard = shard;
       long base = receiver.answer;
       receiver.answer = model.header().sequence();
       receiver.request = model.answers();
@@ -220,8 +209,8 @@ public final class EncodingServer extends ForwardingServer {
     super.restore(state.with(others));
     for (WorkerRecord worker : state.workers()) {
       Receiver receiver = receivers.get(PeerId.worker(worker.slot()));
-      if (shardsArePaths && receiver != null) {
-        receiver.path = worker.busyShard();
+      if (receiver != null) {
+        receiver.shard = worker.busyShard();
       }
     }
   }

@@ -5,7 +5,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.SequencedMap;
-import org.estafette.algorithm.Assignment;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.Event;
@@ -35,7 +34,6 @@ import org.jspecify.annotations.Nullable;
 public final class EncodingWorker extends ForwardingWorker {
   private static final String UNANSWERED = "unanswered-";
   private static final String RECEIVED = "received-";
-  private static final String PATH = "path-";
 
   private final PushEncoder encoder;
   private final double stepAhead;
@@ -43,11 +41,7 @@ public final class EncodingWorker extends ForwardingWorker {
   /** The parameters that encoded answers build on; null if answers are not encoded. */
   private final @Nullable LastAnswer received;
 
-  private final boolean shardsArePaths;
   private int incarnation;
-
-  /** The path that the codec's unsent error belongs to; −1 if that is not known. */
-  private int path = -1;
 
   /** The parameters of the last answer received, from which the server may send differences. */
   private static final class LastAnswer {
@@ -119,19 +113,7 @@ public final class EncodingWorker extends ForwardingWorker {
    * @param stepAhead γ, from 0 to 1
    */
   public EncodingWorker(ServerWorker worker, PushEncoder encoder, double stepAhead) {
-    this(worker, encoder, stepAhead, false);
-  }
-
-  /**
-   * Wraps a worker whose rounds may train different paths.
-   *
-   * @param shardsArePaths whether to drop the unsent error when the shard changes, because it
-   *     belongs to other modules
-   */
-  public EncodingWorker(
-      ServerWorker worker, PushEncoder encoder, double stepAhead, boolean shardsArePaths) {
     super(worker);
-    this.shardsArePaths = shardsArePaths;
     this.stepAhead = stepAhead;
     this.encoder = encoder;
     this.received = encoder.readsAnswers() ? new LastAnswer() : null;
@@ -148,11 +130,6 @@ public final class EncodingWorker extends ForwardingWorker {
         return;
       }
       answered(model);
-      Assignment next = model.assignment();
-      if (shardsArePaths && next != null && next.order().shard() != path) {
-        path = next.order().shard();
-        encoder.forget();
-      }
     }
     super.on(
         event instanceof Event.RoundTrained e ? encodable(e) : event, new EncodingEffects(effects));
@@ -293,10 +270,9 @@ public final class EncodingWorker extends ForwardingWorker {
     if (received != null && received.parameters != null) {
       codec.put(RECEIVED + received.answer + "@" + received.epoch, received.parameters.vector());
     }
-    if (path >= 0) {
-      codec.put(PATH + path, Float32Vector.allocate(1));
-    }
-    return super.state().with(codec);
+    WorkerState wrapped = super.state();
+    codec.putAll(wrapped.codec());
+    return wrapped.with(codec);
   }
 
   @Override
@@ -318,8 +294,7 @@ public final class EncodingWorker extends ForwardingWorker {
                         Long.parseLong(parts[1]),
                         null,
                         copyOf(saved)));
-          } else if (name.startsWith(PATH)) {
-            path = Integer.parseInt(parts[1]);
+
           } else if (name.startsWith(RECEIVED) && received != null) {
             received.keep(true);
             received.set(

@@ -37,6 +37,11 @@ public class ForwardingServer implements Server {
   }
 
   @Override
+  public boolean sameParameters(int shard, int other) {
+    return to.sameParameters(shard, other);
+  }
+
+  @Override
   public long version() {
     return to.version();
   }

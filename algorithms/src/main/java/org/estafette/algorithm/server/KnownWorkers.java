@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /** The workers that a server knows, by slot. */
 final class KnownWorkers {
   /** One worker: the fields of {@link WorkerRecord}, and its quarantine status. */
-  static final class Member {
+  static final class Member implements Workers.Worker {
     final PeerId id;
     int incarnation;
     long lastSequence;
@@ -176,7 +176,23 @@ final class KnownWorkers {
       return 1 / secondsPerStep;
     }
 
-    boolean live() {
+    @Override
+    public PeerId id() {
+      return id;
+    }
+
+    @Override
+    public boolean hasShard() {
+      return hasShard;
+    }
+
+    @Override
+    public int shard() {
+      return busyShard;
+    }
+
+    @Override
+    public boolean live() {
       return live;
     }
 

@@ -2,8 +2,6 @@ package org.estafette.algorithm.server;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
-import java.util.stream.Stream;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.Header;
@@ -14,12 +12,10 @@ import org.estafette.algorithm.Pull;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.codec.EncodedVector;
 import org.estafette.algorithm.outer.OuterOptimizer;
-import org.estafette.algorithm.path.ModulesLostException;
+import org.estafette.algorithm.outer.StagedOuter;
 import org.estafette.algorithm.path.PathModel;
-import org.estafette.algorithm.path.PathShape;
-import org.estafette.memory.Coverage;
+import org.estafette.algorithm.path.SharedModules;
 import org.estafette.memory.FlatVector;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The server of asynchronous Local-SGD (arXiv 2401.09135): each push is applied on arrival, and its
@@ -32,7 +28,7 @@ public final class ParameterServer extends AbstractServer {
   private static final String LATE = "late";
 
   private final List<Reply> held = new ArrayList<>();
-  private FlatVector[] pushes = new FlatVector[1];
+
   private double[] weights = new double[1];
   private double windowEnds = Double.NaN;
 
@@ -41,9 +37,6 @@ public final class ParameterServer extends AbstractServer {
 
   /** Whether a worker was overtaken, and so has lost any round that it had for overlap. */
   private boolean stepsCameBack;
-
-  /** A push with the factors of its parts; null until one covers only some parameters. */
-  private @Nullable FlatVector weighed;
 
   /** Seconds of the longest round among the pushes that are held. */
   private double longestRound;
@@ -61,25 +54,34 @@ public final class ParameterServer extends AbstractServer {
    * @param outer for vectors of the same length and precision
    */
   public ParameterServer(ServerPlan plan, FlatVector parameters, OuterOptimizer outer) {
-    super(plan, parameters, outer, plan.compensation() != 0, null);
-    if (staged != null) {
+    super(plan, known -> WholeModel.asynchronous(plan, known, parameters, outer), null);
+    if (outer instanceof StagedOuter) {
       throw new IllegalArgumentException(
           "multi-exchange rounds (expected a RoundCoordinator: such rounds are synchronous)");
     }
   }
 
   /**
-   * A server for a model with paths, whose shards are the paths. Each module weighs a push as if
-   * the workers that train it were the whole run.
+   * A server for any shared model.
    *
-   * @param initial the parameters that every path of a new run begins with
-   * @param paths the server owns it from now on
+   * @param model the server owns it from now on
    */
-  public ParameterServer(ServerPlan plan, FlatVector initial, PathModel paths) {
-    super(plan, initial, noOuter(initial), false, paths);
+  public ParameterServer(ServerPlan plan, SharedModel model) {
+    super(plan, known -> model, null);
     if (plan.compensation() != 0) {
-      throw new IllegalArgumentException("delay compensation with paths (expected none)");
+      throw new IllegalArgumentException(
+          "delay compensation (expected none: it needs one vector of all parameters)");
     }
+  }
+
+  /**
+   * The released way to serve modules.
+   *
+   * @deprecated use {@link #ParameterServer(ServerPlan, SharedModel)}
+   */
+  @Deprecated
+  public ParameterServer(ServerPlan plan, FlatVector initial, PathModel paths) {
+    this(plan, new SharedModules(initial, paths));
   }
 
   @Override
@@ -202,9 +204,7 @@ public final class ParameterServer extends AbstractServer {
         senders.add(new RefusedPush(push.header(), refuse(push, refused, effects)));
         continue;
       }
-      if (paths != null) {
-        weight = 1; // Each module has its own.
-      } else if (plan.weighsBySteps()) {
+      if (plan.weighsBySteps()) {
         double steps = push.report().steps() * knownWorkers.stepsPerStepOf(member);
         boolean compressed = EncodedVector.encoding(push.delta()) != null;
         int delay = StepWeight.delay(knownWorkers.live(), member.overlaps, compressed);
@@ -213,12 +213,13 @@ public final class ParameterServer extends AbstractServer {
       member.lastSequence = push.header().sequence();
       stepsCameBack |= member.rival != null;
       scheduler.overtakeRival(member);
-      pushes[admitted.size()] = push.delta().vector();
-      weights[admitted.size()] = weight * factor * guard.recordAndWeigh(push, member, effects);
+
+      weights[admitted.size()] =
+          model.commonWeight(weight) * factor * guard.recordAndWeigh(push, member, effects);
       admitted.add(push);
       if (plan.compensation() != 0) {
         // Compensation depends on the parameters at the moment this push is applied.
-        snapshots.compensate(push, plan.compensation(), parameters.vector());
+
         apply(admitted, at, effects);
         admitted.clear();
       }
@@ -231,114 +232,33 @@ public final class ParameterServer extends AbstractServer {
   }
 
   private void apply(List<PseudoGradient> admitted, double at, Effects effects) {
-    int n = admitted.size();
-    if (n == 0) {
-      return;
-    }
-    if (knownWorkers.anyPartial() || !admitted.stream().allMatch(ParameterServer::isWhole)) {
-      for (int j = 0; j < n; j++) {
-        applyToParts(admitted.get(j), weights[j], effects);
-      }
-    } else if (paths == null) {
-      outer.apply(parameters.forWriting(effects), pushes, weights, n);
-    }
-    for (int j = 0; j < n; j++) {
-      PseudoGradient push = admitted.get(j);
-      KnownWorkers.Member member = knownWorkers.find(push.header().sender());
-      if (paths != null) {
-        try {
-          weights[j] = applyToModules(paths, push, Objects.requireNonNull(member), weights[j]);
-        } catch (ModulesLostException e) {
-          // The run goes on with another server, and needs these buffers to receive pushes.
-          admitted.subList(j, n).forEach(PseudoGradient::discard);
-          throw e;
-        }
-      }
-      long staleness = version - push.header().version();
-      version++;
-      tokens += push.report().tokens();
-      measured(Objects.requireNonNull(member), push, at);
-      member.applied(push.header());
-      knownWorkers.covers(member, push.report().coverage());
-      scheduler.recordPush(member, push.report().steps());
-      effects.decided(
-          new Decision.Applied(
-              push.header(), push.report(), staleness, weights[j], version, n > 1));
-      held.add(
-          new Reply(
-              member,
-              push.header().sequence(),
-              new Outcome.Applied(version, staleness, weights[j])));
-      push.discard();
+    if (!admitted.isEmpty()) {
+      model.apply(
+          admitted,
+          weights,
+          crew,
+          effects,
+          j -> applied(admitted.get(j), weights[j], admitted.size() > 1, at, effects));
     }
   }
 
-  private static boolean isWhole(PseudoGradient push) {
-    return push.report().coverage().isAll();
-  }
-
-  /**
-   * Applies a push in a run whose workers cover different parameters. Where fewer of them cover a
-   * parameter, a push weighs more, so that the gain is the same everywhere. What only other live
-   * workers cover takes the step with a push of 0: momentum and buffer must keep their rhythm
-   * there.
-   */
-  private void applyToParts(PseudoGradient push, double weight, Effects effects) {
-    KnownWorkers.Member member = Objects.requireNonNull(knownWorkers.find(push.header().sender()));
-    Coverage own = push.report().coverage();
-    knownWorkers.covers(member, own);
-    List<KnownWorkers.Member> live =
-        knownWorkers.all().stream().filter(KnownWorkers.Member::live).toList();
-    FlatVector[] delta = {push.delta().vector()};
-    if (weighed == null) {
-      weighed = delta[0].precision().zeros(delta[0].length());
-    }
-    weighed.fill(0);
-    for (Coverage part :
-        parts.of(live.stream().flatMap(m -> Stream.ofNullable(m.coverage())).toList())) {
-      if (CoverageParts.has(own, part)) {
-        List<KnownWorkers.Member> covering = live.stream().filter(m -> m.mayCover(part)).toList();
-        double factor =
-            plan.weighsBySpeed() || plan.weighsBySteps()
-                ? weightAmong(covering, push, member) / weightAmong(live, push, member)
-                : (double) live.size() / covering.size();
-        CoverageParts.weightedSum(part, weighed, delta, new double[] {factor});
-      }
-    }
-    parts.uncovered().step(outer, parameters.forWriting(effects), weighed, weight);
-  }
-
-  /**
-   * Applies a push to the modules of its path.
-   *
-   * @return the mean of its weights
-   */
-  private double applyToModules(
-      PathModel model, PseudoGradient push, KnownWorkers.Member member, double factor) {
-    PathShape shape = model.plan().shape();
-    double sum = 0;
-    for (int level = 0; level < shape.levels(); level++) {
-      List<KnownWorkers.Member> sharing =
-          Objects.requireNonNull(scheduler.paths).sharing(member, level);
-      int[] trained = sharing.stream().mapToInt(m -> m.busyShard).toArray();
-      double weight =
-          factor * weightAmong(sharing, push, member) * model.factor(member.busyShard, trained);
-      model.apply(shape.module(member.busyShard, level), push.delta().vector(), weight);
-      sum += weight;
-    }
-    return sum / shape.levels();
-  }
-
-  private double weightAmong(
-      List<KnownWorkers.Member> workers, PseudoGradient push, KnownWorkers.Member member) {
-    double mean = 1 / PathWorkers.together(workers, PathWorkers.fastest(workers));
-    if (!plan.weighsBySteps()) {
-      return plan.weighsBySpeed() ? mean : plan.weight();
-    }
-    boolean compressed = EncodedVector.encoding(push.delta()) != null;
-    double steps = push.report().steps() * PathWorkers.together(workers, member.speed());
-    return StepWeight.of(
-        steps * StepWeight.delay(workers.size(), member.overlaps, compressed), mean);
+  /** Publishes the version that a push has made, and holds the answer to it. */
+  private void applied(
+      PseudoGradient push, double weight, boolean merged, double at, Effects effects) {
+    KnownWorkers.Member member = crew.sender(push);
+    long staleness = version - push.header().version();
+    version++;
+    tokens += push.report().tokens();
+    measured(member, push, at);
+    member.applied(push.header());
+    knownWorkers.covers(member, push.report().coverage());
+    scheduler.recordPush(member, push.report().steps());
+    effects.decided(
+        new Decision.Applied(push.header(), push.report(), staleness, weight, version, merged));
+    held.add(
+        new Reply(
+            member, push.header().sequence(), new Outcome.Applied(version, staleness, weight)));
+    push.discard();
   }
 
   private void measured(KnownWorkers.Member member, PseudoGradient push, double at) {
@@ -466,8 +386,7 @@ public final class ParameterServer extends AbstractServer {
   }
 
   private void reserve(int n) {
-    if (pushes.length < n) {
-      pushes = new FlatVector[n];
+    if (weights.length < n) {
       weights = new double[n];
     }
   }

@@ -308,7 +308,7 @@ public final class RegionServer implements ServerWorker {
       x.copyFrom(global);
     }
     base.copyFrom(x);
-    region.snapshots.dropNewest();
+    region.model.dropCopies();
     pushes = 0;
   }
 

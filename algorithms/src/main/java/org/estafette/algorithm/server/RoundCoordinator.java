@@ -1,16 +1,14 @@
 package org.estafette.algorithm.server;
 
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.IntStream;
+import java.util.function.Function;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.Header;
@@ -20,13 +18,10 @@ import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.Pull;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.RoundReport;
-import org.estafette.algorithm.guard.Clipping;
 import org.estafette.algorithm.outer.OuterOptimizer;
-import org.estafette.algorithm.path.PathModel;
-import org.estafette.algorithm.path.PathShape;
+import org.estafette.algorithm.outer.StagedOuter;
 import org.estafette.algorithm.robust.Aggregation;
 import org.estafette.algorithm.robust.Mean;
-import org.estafette.memory.Coverage;
 import org.estafette.memory.FlatVector;
 import org.jspecify.annotations.Nullable;
 
@@ -57,8 +52,7 @@ public final class RoundCoordinator extends AbstractServer {
     }
   }
 
-  private final FlatVector mean;
-  private final Averaging averaging;
+  private final RoundWeights roundWeights;
   private final Aggregation aggregation;
   private final int workers;
   private final double quorumTimeout;
@@ -105,48 +99,46 @@ public final class RoundCoordinator extends AbstractServer {
       Aggregation aggregation,
       int workers,
       double quorumTimeout) {
-    this(plan, parameters, outer, averaging, aggregation, workers, quorumTimeout, null);
+    this(
+        plan,
+        known -> WholeModel.synchronous(plan, known, parameters, outer, aggregation),
+        outer instanceof StagedOuter several ? several : null,
+        averaging,
+        aggregation,
+        workers,
+        quorumTimeout);
   }
 
   /**
-   * A coordinator for a model with paths, whose shards are the paths (DiPaCo). Each module takes
-   * one outer step with the pushes of the paths through it, and none if there are none.
+   * A coordinator for any shared model.
    *
-   * @param initial the parameters that every path of a new run begins with
-   * @param paths the coordinator owns it from now on
+   * @param model the coordinator owns it from now on
    */
   public RoundCoordinator(
-      ServerPlan plan,
-      FlatVector initial,
-      PathModel paths,
-      Averaging averaging,
-      int workers,
-      double quorumTimeout) {
-    this(plan, initial, noOuter(initial), averaging, new Mean(), workers, quorumTimeout, paths);
+      ServerPlan plan, SharedModel model, Averaging averaging, int workers, double quorumTimeout) {
+    this(plan, known -> model, null, averaging, new Mean(), workers, quorumTimeout);
   }
 
   private RoundCoordinator(
       ServerPlan plan,
-      FlatVector parameters,
-      OuterOptimizer outer,
+      Function<KnownWorkers, SharedModel> model,
+      @Nullable StagedOuter staged,
       Averaging averaging,
       Aggregation aggregation,
       int workers,
-      double quorumTimeout,
-      @Nullable PathModel paths) {
-    super(plan, parameters, outer, false, paths);
+      double quorumTimeout) {
+    super(plan, model, staged);
     if (plan.overlaps()) {
       throw new IllegalArgumentException(
           "overlapped rounds (expected none: a synchronous round begins when all have"
               + " pushed)");
     }
     scheduler.synchronous = true;
-    guard.takesParts &= aggregation instanceof Mean;
+
     if (staged != null) {
       scheduler.stageSteps = staged::steps;
     }
-    this.mean = parameters.precision().zeros(paths == null ? parameters.length() : 0);
-    this.averaging = averaging;
+    this.roundWeights = new PlannedRoundWeights(plan, averaging);
     this.aggregation = aggregation;
     this.workers = workers;
     this.quorumTimeout = quorumTimeout;
@@ -309,7 +301,7 @@ public final class RoundCoordinator extends AbstractServer {
   private void restartStages() {
     if (staged != null) {
       staged.restart();
-      snapshots.dropNewest();
+      model.dropCopies();
     }
   }
 
@@ -379,7 +371,7 @@ public final class RoundCoordinator extends AbstractServer {
       return;
     }
     List<PseudoGradient> pushes = List.copyOf(arrived.values());
-    double[] weights = paths == null ? step(pushes, effects) : stepModules(paths, pushes);
+    double[] weights = model.step(pushes, roundWeights, crew, effects);
     version++;
     int j = 0;
     for (PseudoGradient push : arrived.values()) {
@@ -398,138 +390,6 @@ public final class RoundCoordinator extends AbstractServer {
     }
     arrived.clear();
     effects.decided(new Decision.RoundClosed(version, n, version));
-  }
-
-  /** Takes the outer step, and returns the weights of the pushes. */
-  private double[] step(List<PseudoGradient> pushes, Effects effects) {
-    FlatVector[] deltas = deltas(pushes);
-    double[] weights = new double[deltas.length];
-    weigh(pushes, weights);
-    if (!pushes.stream().allMatch(push -> push.report().coverage().isAll())) {
-      stepParts(pushes, weights, effects);
-      return weights;
-    }
-    clip(pushes, weights);
-    aggregation.aggregate(mean, deltas, weights, deltas.length);
-    outer.apply(parameters.forWriting(effects), new FlatVector[] {mean}, new double[] {1}, 1);
-    return weights;
-  }
-
-  /**
-   * The same with the mean of each parameter over the pushes that cover it.
-   *
-   * @param reported the weights where all pushes meet, which are clipped here
-   */
-  private void stepParts(List<PseudoGradient> pushes, double[] reported, Effects effects) {
-    double[] clipped = new double[pushes.size()];
-    Arrays.fill(clipped, 1);
-    clip(pushes, clipped);
-    Arrays.setAll(reported, j -> reported[j] * clipped[j]);
-    List<Coverage> coverages = pushes.stream().map(push -> push.report().coverage()).toList();
-    for (Coverage part : parts.of(coverages)) {
-      int[] own =
-          IntStream.range(0, clipped.length)
-              .filter(j -> CoverageParts.has(coverages.get(j), part))
-              .toArray();
-      List<PseudoGradient> covering = Arrays.stream(own).mapToObj(pushes::get).toList();
-      double[] weights = new double[own.length];
-      weigh(covering, weights);
-      Arrays.setAll(weights, i -> weights[i] * clipped[own[i]]);
-      CoverageParts.weightedSum(part, mean, deltas(covering), weights);
-    }
-    parts.uncovered().step(outer, parameters.forWriting(effects), mean, 1);
-  }
-
-  /** The same for each module; a push's weight is the mean over its modules. */
-  private double[] stepModules(PathModel model, List<PseudoGradient> pushes) {
-    PathShape shape = model.plan().shape();
-    int[] pathOf = pushes.stream().mapToInt(this::path).toArray();
-    double[] clipped = new double[pushes.size()];
-    Arrays.fill(clipped, 1);
-    clip(pushes, clipped);
-    double[] means = new double[pushes.size()];
-    for (int m = 0; m < shape.modules(); m++) {
-      int module = m;
-      int[] own =
-          IntStream.range(0, pathOf.length)
-              .filter(j -> shape.module(pathOf[j], shape.level(module)) == module)
-              .toArray();
-      if (own.length == 0) {
-        continue;
-      }
-      List<PseudoGradient> through = Arrays.stream(own).mapToObj(pushes::get).toList();
-      int[] trained = Arrays.stream(own).map(j -> pathOf[j]).toArray();
-      double[] weights = new double[own.length];
-      weigh(through, weights);
-      for (int i = 0; i < own.length; i++) {
-        weights[i] *= clipped[own[i]] * model.factor(trained[i], trained);
-        means[own[i]] += weights[i] / shape.levels();
-      }
-      model.apply(module, deltas(through), weights);
-    }
-    return means;
-  }
-
-  /** A worker gets no other round before this one is closed. */
-  private int path(PseudoGradient push) {
-    return Objects.requireNonNull(knownWorkers.find(push.header().sender())).busyShard;
-  }
-
-  private static FlatVector[] deltas(List<PseudoGradient> pushes) {
-    return pushes.stream().map(push -> push.delta().vector()).toArray(FlatVector[]::new);
-  }
-
-  /** Sets the weights of pushes that are averaged together. */
-  private void weigh(List<PseudoGradient> pushes, double[] weights) {
-    if (plan.weighsBySteps()) {
-      int steps = 0;
-      for (PseudoGradient push : pushes) {
-        steps += push.report().steps();
-      }
-      Arrays.fill(weights, StepWeight.of(steps, 1.0 / weights.length));
-      return;
-    }
-    int j = 0;
-    double total = 0;
-    double maxSteps = 0;
-    for (PseudoGradient push : pushes) {
-      RoundReport report = push.report();
-      maxSteps = Math.max(maxSteps, report.steps());
-      weights[j] =
-          plan.weighsBySpeed() || plan.localSteps().updates() > 0
-              ? report.steps()
-              : averaging.weight(report);
-      total += weights[j++];
-    }
-    for (j = 0; j < weights.length; j++) {
-      // A push grows with its steps, so equal factors weight all steps equally, unless all workers
-      // take the same number of optimizer steps. If no tokens were reported, all pushes count
-      // equally.
-      weights[j] =
-          plan.weighsBySpeed() && plan.localSteps().updates() == 0
-              ? maxSteps / total
-              : total > 0 ? weights[j] / total : 1.0 / weights.length;
-    }
-  }
-
-  /** Reduces the weight of pushes whose norm exceeds the limit relative to the round's median. */
-  private void clip(List<PseudoGradient> pushes, double[] weights) {
-    Clipping clip = plan.guard().clip();
-    if (!clip.active()) {
-      return;
-    }
-    int n = pushes.size();
-    double[] norms = new double[n];
-    for (int j = 0; j < n; j++) {
-      norms[j] =
-          AdmissionGuard.wholeNorm(pushes.get(j), pushes.get(j).delta().vector().squaredNorm());
-    }
-    double[] sorted = norms.clone();
-    Arrays.sort(sorted);
-    double median = (sorted[(n - 1) / 2] + sorted[n / 2]) / 2;
-    for (int j = 0; j < n; j++) {
-      weights[j] *= clip.factor(norms[j], median);
-    }
   }
 
   @Override

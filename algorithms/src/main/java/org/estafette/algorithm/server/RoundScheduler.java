@@ -21,6 +21,8 @@ final class RoundScheduler {
 
   private final ServerPlan plan;
   private final KnownWorkers knownWorkers;
+  private final Workers crew;
+  private final SharedModel model;
 
   /** Null unless all workers share one shard. */
   private final @Nullable StepQueue queue;
@@ -50,11 +52,10 @@ final class RoundScheduler {
   /** Whether a worker may take part in the current round. */
   Predicate<KnownWorkers.Member> selected = member -> true;
 
-  /** Chooses the shards if they are paths. */
-  @Nullable PathWorkers paths;
-
-  RoundScheduler(ServerPlan plan, KnownWorkers knownWorkers) {
-    this.knownWorkers = knownWorkers;
+  RoundScheduler(ServerPlan plan, WeighedWorkers crew, SharedModel model) {
+    this.crew = crew;
+    this.knownWorkers = crew.known();
+    this.model = model;
     this.plan = plan;
     this.budget = plan.budget();
     this.knowsRate = plan.stepScale() != StepScale.UNKNOWN;
@@ -257,8 +258,8 @@ final class RoundScheduler {
     TrainOrder first = firstStep(member, member.round + 1, member.busySteps);
     int steps = scheduledSteps(member, first);
     long left = unassignedFor(member);
-    if (paths != null && first.shard() != member.busyShard) {
-      return null; // Another path cannot start from this one's result.
+    if (!model.sameParameters(first.shard(), member.busyShard)) {
+      return null; // Other parameters cannot start from this one's result.
     }
     if (member.guardStatus.quarantined() || left < (long) steps * knownWorkers.live()) {
       return null;
@@ -272,11 +273,7 @@ final class RoundScheduler {
    * @param before steps that the member takes before this round
    */
   private TrainOrder firstStep(KnownWorkers.Member member, long round, int before) {
-    int shard =
-        paths != null
-            ? paths.choose(member, shardProgress)
-            : plan.shards()
-                .choose(member.id.slot(), plan.shardSizes(), shardProgress, uniform(member, round));
+    int shard = model.chooseShard(member, crew, shardProgress, uniform(member, round));
     if (shard < 0 || shard >= shardProgress.length) {
       throw new IllegalStateException(
           plan.shards().getClass().getName()

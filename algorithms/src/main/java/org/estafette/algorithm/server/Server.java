@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 /** A participant that owns the global model, asynchronous or synchronous. */
 public interface Server extends Participant {
   /**
-   * The global parameters x; read between events only. A model with paths has no single x: read the
-   * {@linkplain ServerState#modules modules} of its {@link #state}.
+   * The global parameters x; read between events only. If shards train different parameters, there
+   * is no single x: read the {@linkplain ServerState#model model} of its {@link #state}.
    */
   FlatVector parameters();
 
@@ -28,6 +28,11 @@ public interface Server extends Participant {
    */
   default @Nullable Lease lend(FlatVector vector) {
     return null;
+  }
+
+  /** Whether rounds on these two shards get and train the same parameters. */
+  default boolean sameParameters(int shard, int other) {
+    return true;
   }
 
   /** Number of versions published so far. */

@@ -30,9 +30,9 @@ import org.jspecify.annotations.Nullable;
  * @param guard the guard's statistics
  * @param open if all workers share one shard: its steps that were handed out and are not in the
  *     model
- * @param modules null unless the model has paths; then there are no {@code vectors}. Those of
- *     {@link Server#state} change with the server, unless the caller {@linkplain Modules#hold
- *     holds} them
+ * @param model null unless the shared model keeps its state in another form than {@code vectors}.
+ *     That of {@link Server#state} changes with the server, unless the caller {@linkplain
+ *     ModelState#hold holds} it
  */
 public record ServerState(
     int schema,
@@ -50,14 +50,56 @@ public record ServerState(
     SequencedMap<String, FlatVector> vectors,
     GuardState guard,
     List<OpenSteps> open,
-    @Nullable Modules modules) {
+    @Nullable ModelState model) {
   /** States saved by releases without guard statistics or open steps have none. */
   public ServerState {
     guard = guard == null ? GuardState.NONE : guard;
     open = open == null ? List.of() : List.copyOf(open);
   }
 
-  /** For a model without paths. */
+  /**
+   * The released form of the canonical constructor.
+   *
+   * @deprecated pass the modules as a {@link ModelState}
+   */
+  @Deprecated
+  public ServerState(
+      int schema,
+      long epoch,
+      long version,
+      long counter,
+      long localSteps,
+      long tokens,
+      long sent,
+      boolean finished,
+      long[] shardProgress,
+      List<WorkerRecord> workers,
+      List<HeldAnswer> held,
+      double windowEnds,
+      SequencedMap<String, FlatVector> vectors,
+      GuardState guard,
+      List<OpenSteps> open,
+      @Nullable Modules modules) {
+    this(
+        schema,
+        epoch,
+        version,
+        counter,
+        localSteps,
+        tokens,
+        sent,
+        finished,
+        shardProgress,
+        workers,
+        held,
+        windowEnds,
+        vectors,
+        guard,
+        open,
+        (ModelState) modules);
+  }
+
+  /** For a model that is all in the vectors. */
   public ServerState(
       int schema,
       long epoch,
@@ -90,7 +132,7 @@ public record ServerState(
         vectors,
         guard,
         open,
-        null);
+        (ModelState) null);
   }
 
   /** For a server without open steps. */
@@ -179,8 +221,33 @@ public record ServerState(
     return copy(finished, shardProgress.clone(), workers, copies);
   }
 
-  /** This state with other modules. */
+  /**
+   * The released name of {@link #model}.
+   *
+   * @deprecated use {@link Modules#of}
+   */
+  @Deprecated
+  public @Nullable Modules modules() {
+    return Modules.of(this);
+  }
+
+  /**
+   * The released name of {@link #withModel}.
+   *
+   * @deprecated use {@link #withModel}
+   */
+  @Deprecated
   public ServerState withModules(@Nullable Modules other) {
+    return withModel(other);
+  }
+
+  /** This state with its {@link #model} as it is now, which the caller closes if there is one. */
+  public ServerState holdingModel() {
+    return model == null ? this : withModel(model.hold(true));
+  }
+
+  /** This state with another {@link #model}. */
+  public ServerState withModel(@Nullable ModelState other) {
     return new ServerState(
         schema,
         epoch,
@@ -239,6 +306,6 @@ public record ServerState(
         other,
         guard,
         open,
-        modules);
+        model);
   }
 }

@@ -68,7 +68,7 @@ public record WorkerState(
   }
 
   /** This state with the state of a push codec. */
-  WorkerState with(SequencedMap<String, FlatVector> ofCodec) {
+  public WorkerState with(SequencedMap<String, FlatVector> ofCodec) {
     return new WorkerState(
         slot, incarnation, epoch, version, sequence, waiting, current, vectors, ofCodec);
   }

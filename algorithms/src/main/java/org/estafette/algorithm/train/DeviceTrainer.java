@@ -63,9 +63,6 @@ public final class DeviceTrainer implements LocalTrainer {
 
   private long shardStep;
 
-  /** Whether each shard trains other parameters, which the moments of another do not fit. */
-  private boolean shardsArePaths;
-
   /** Whether the gradient holds the answer to an exchange. */
   private boolean answered;
 
@@ -165,11 +162,6 @@ public final class DeviceTrainer implements LocalTrainer {
     });
   }
 
-  /** Resets the inner optimizer whenever a round has another shard, which is another path. */
-  public void trainPaths() {
-    shardsArePaths = true;
-  }
-
   @Override
   public long dimension() {
     return parameters.length();
@@ -238,8 +230,7 @@ public final class DeviceTrainer implements LocalTrainer {
 
   /** Returns the round if the optimizer has taken it on its own; otherwise steps must follow. */
   @Nullable TrainedRound beginRound(TrainOrder order, BooleanSupplier interrupted) {
-    if ((options.resetEachRound() && order.stage() == 0)
-        || (shardsArePaths && order.shard() != shard)) {
+    if (options.resetEachRound() && order.stage() == 0) {
       resetOptimizer();
     }
     shard = order.shard();
@@ -431,7 +422,8 @@ public final class DeviceTrainer implements LocalTrainer {
     }
   }
 
-  private void resetOptimizer() {
+  /** Sets the inner optimizer's moments and counters to zero, between two rounds. */
+  public void resetOptimizer() {
     optimizerStep = 0;
     for (DeviceVector moment : moments) {
       device.fill(moment, 0);
@@ -548,30 +540,19 @@ public final class DeviceTrainer implements LocalTrainer {
       device.download(moment, copy);
       copies.add(copy);
     }
-    return withPath(TrainerState.of(optimizerStep, copies, step));
+    return TrainerState.of(optimizerStep, copies, step);
   }
 
   @Override
   public TrainerState liveState() {
     return memory.onHost()
-        ? withPath(
-            TrainerState.of(
-                optimizerStep,
-                Arrays.stream(moments)
-                    .<FlatVector>map(m -> Objects.requireNonNull(device.onHost(m)))
-                    .toList(),
-                step))
+        ? TrainerState.of(
+            optimizerStep,
+            Arrays.stream(moments)
+                .<FlatVector>map(m -> Objects.requireNonNull(device.onHost(m)))
+                .toList(),
+            step)
         : state();
-  }
-
-  /** The path that the moments belong to follows the optimizer's numbers. */
-  private TrainerState withPath(TrainerState state) {
-    if (!shardsArePaths) {
-      return state;
-    }
-    List<Double> numbers = new ArrayList<>(state.numbers());
-    numbers.add((double) shard);
-    return new TrainerState(state.optimizerStep(), state.moments(), numbers);
   }
 
   @Override
@@ -592,9 +573,6 @@ public final class DeviceTrainer implements LocalTrainer {
       device.upload(inFloat32(state.moments().get(i)), moments[i]);
     }
     state.restoreNumbers(step);
-    if (shardsArePaths && !state.numbers().isEmpty()) {
-      shard = state.numbers().getLast().intValue();
-    }
     optimizerStep = state.optimizerStep();
   }
 

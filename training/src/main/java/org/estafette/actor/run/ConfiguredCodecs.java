@@ -80,7 +80,7 @@ public final class ConfiguredCodecs {
 
   /** A server that encodes its answers as its workers encode their pushes. */
   Server encoding(Server plain) {
-    return new EncodingServer(plain, this::answers, config.paths().enabled());
+    return new EncodingServer(plain, this::answers);
   }
 
   /** Bytes of an encoded answer at most; 0 if only the answers on slow links are encoded. */

@@ -9,6 +9,7 @@ import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.outer.OuterOptimizer;
 import org.estafette.algorithm.path.ModuleStore;
 import org.estafette.algorithm.path.PathModel;
+import org.estafette.algorithm.path.SharedModules;
 import org.estafette.algorithm.privacy.MaskingServer;
 import org.estafette.algorithm.privacy.PrivateMean;
 import org.estafette.algorithm.random.KeyedNoise;
@@ -16,6 +17,7 @@ import org.estafette.algorithm.server.ParameterServer;
 import org.estafette.algorithm.server.RoundCoordinator;
 import org.estafette.algorithm.server.Server;
 import org.estafette.algorithm.server.ServerPlan;
+import org.estafette.algorithm.server.SharedModel;
 import org.estafette.channel.ChannelConfig;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Footprint;
@@ -98,17 +100,17 @@ public final class ConfiguredServers {
     return Objects.requireNonNull(paths).newModel(store, dataset, budget.steps());
   }
 
-  private Server newServer(long run, Float32Vector initial, PathModel model) {
+  private Server newServer(long run, Float32Vector initial, PathModel modules) {
+    SharedModel model = new SharedModules(initial, modules);
     return codecs.encoding(
         config.synchronous()
             ? new RoundCoordinator(
                 plan(run),
-                initial,
                 model,
                 config.outer().averaging(),
                 config.workers().count(),
                 QUORUM_SECONDS)
-            : new ParameterServer(plan(run), initial, model));
+            : new ParameterServer(plan(run), model));
   }
 
   private ServerPlan plan(long run) {

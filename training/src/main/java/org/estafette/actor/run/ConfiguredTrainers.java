@@ -12,6 +12,7 @@ import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.model.Core;
 import org.estafette.algorithm.model.Model;
+import org.estafette.algorithm.path.PathTrainer;
 import org.estafette.algorithm.train.AlternatingTrainer;
 import org.estafette.algorithm.train.CoreTrainer;
 import org.estafette.algorithm.train.DeviceTrainer;
@@ -262,9 +263,7 @@ public final class ConfiguredTrainers {
       throw e;
     }
     batches.feed(trainer, index, budget.steps());
-    if (config.paths().enabled()) {
-      trainer.trainPaths();
-    }
+
     return trainer;
   }
 
@@ -272,7 +271,10 @@ public final class ConfiguredTrainers {
   public LocalTrainer newTrainer(int index, Training training, @Nullable PushEncoder encoder) {
     Device device = devices.of(index);
     return switch (training) {
-      case FULL -> newTrainer(index, encoder);
+      case FULL ->
+          config.paths().enabled()
+              ? new PathTrainer(newTrainer(index, encoder))
+              : newTrainer(index, encoder);
       case CORE ->
           new CoreTrainer(core().orElseThrow(), newCoreTrainer(index, copiesDuringSteps(device)));
       case ALTERNATE -> {

@@ -7,6 +7,7 @@ import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.config.UserClasses;
 import org.estafette.algorithm.codec.PersistentMemory;
 import org.estafette.algorithm.codec.PushEncoder;
+import org.estafette.algorithm.path.PathWorker;
 import org.estafette.algorithm.peer.Peer;
 import org.estafette.algorithm.privacy.MaskingWorker;
 import org.estafette.algorithm.random.KeyedNoise;
@@ -77,7 +78,9 @@ public final class ConfiguredWorkers {
     ServerWorker worker =
         encoder != null
             ? new EncodingWorker(
-                plain, encoder, config.exchange().stepAhead(), config.paths().enabled())
+                config.paths().enabled() ? new PathWorker(plain, encoder) : plain,
+                encoder,
+                config.exchange().stepAhead())
             : privacy.masked()
                 ? new MaskingWorker(
                     plain,

@@ -24,7 +24,7 @@ import org.estafette.algorithm.Outcome;
 import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.codec.EncodedVector;
 import org.estafette.algorithm.codec.Encoding;
-import org.estafette.algorithm.path.Modules;
+import org.estafette.algorithm.server.ModelState;
 import org.estafette.algorithm.server.OpenSteps;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.algorithm.server.WorkerRecord;
@@ -63,7 +63,7 @@ final class SimulationCodec {
 
     /** They have files of their own. */
     @JsonInclude(JsonInclude.Include.NON_NULL)
-    @Nullable Modules modules();
+    @Nullable ModelState model();
   }
 
   /** Leaves out the coverage of a round that trained all parameters, for the same reason. */

@@ -29,6 +29,7 @@ import org.estafette.actor.record.RunFolder;
 import org.estafette.algorithm.guard.GuardState;
 import org.estafette.algorithm.outer.AveragingOuter;
 import org.estafette.algorithm.path.Modules;
+import org.estafette.algorithm.server.ModelState;
 import org.estafette.algorithm.server.OpenSteps;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.algorithm.server.WorkerRecord;
@@ -273,7 +274,7 @@ public final class StateCheckpoints {
     boolean formerServer = epoch instanceof Number n && n.longValue() != state.epoch();
     boolean differs =
         formerServer
-            && (state.modules() != null
+            && (state.model() != null
                 ? !newest.path().equals(resumedFrom)
                 : digests != null && !digests.equals(VectorDigests.of(state.vectors())));
     if (differs) {
@@ -292,7 +293,7 @@ public final class StateCheckpoints {
       return existing;
     }
     SimulationCodec.Encoded encoded =
-        SimulationCodec.write(state.withServer(state.server().withModules(null)));
+        SimulationCodec.write(state.withServer(state.server().withModel(null)));
     Checkpoint.Builder b = builder(state.server());
     b.file(SIMULATION, encoded.json());
     b.attribute("simulation_vectors", encoded.vectors().size());
@@ -333,8 +334,8 @@ public final class StateCheckpoints {
             b.vector(name, layout, vector);
           }
         });
-    if (state.modules() != null) {
-      withModules(b, state.modules());
+    if (state.model() instanceof Modules modules) {
+      withModules(b, modules);
     }
     describeModel(b);
     scriptFiles.addTo(b);
@@ -391,7 +392,7 @@ public final class StateCheckpoints {
   public ServerState read(StoredCheckpoint checkpoint) throws IOException {
     Scalars s = JSON.readValue(checkpoint.file(STATE), Scalars.class);
     SequencedMap<String, FlatVector> vectors = new LinkedHashMap<>();
-    Modules modules = modules(checkpoint);
+    ModelState modules = modules(checkpoint);
     resumedFrom = checkpoint.path();
     for (Object name : vectorNames(checkpoint)) {
       FlatVector vector = Float32Vector.allocate(layout.length());
@@ -512,7 +513,7 @@ public final class StateCheckpoints {
     }
     Modules modules = modules(checkpoint);
     SimulationState state = SimulationCodec.read(checkpoint.file(SIMULATION), vectors, lease);
-    return state.withServer(state.server().withModules(modules));
+    return state.withServer(state.server().withModel(modules));
   }
 
   private static List<?> vectorNames(StoredCheckpoint checkpoint) throws IOException {

@@ -487,7 +487,7 @@ public final class SimulatedRun implements AutoCloseable {
     }
     long version = monitor.now().version();
     long tokens = monitor.now().tokens();
-    Modules live = config.paths().enabled() ? server().state().modules() : null;
+    Modules live = config.paths().enabled() ? Modules.of(server().state()) : null;
     try (Modules modules = live == null ? null : live.hold(false)) {
       ModelAt model =
           modules == null

@@ -1,0 +1,14 @@
+package org.estafette.algorithm.server;
+
+/** The state of a {@link SharedModel} that is not kept as vectors of a push's length. */
+public interface ModelState extends AutoCloseable {
+  /**
+   * The state as it is now, for reading later or on another thread; the caller closes it.
+   *
+   * @param withOptimizers whether more than the parameters will be read
+   */
+  ModelState hold(boolean withOptimizers);
+
+  @Override
+  void close();
+}

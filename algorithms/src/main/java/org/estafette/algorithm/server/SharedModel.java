@@ -1,0 +1,103 @@
+package org.estafette.algorithm.server;
+
+import java.util.List;
+import java.util.SequencedMap;
+import java.util.function.IntConsumer;
+import org.estafette.algorithm.Effects;
+import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.PseudoGradient;
+import org.estafette.memory.FlatVector;
+import org.estafette.memory.Lease;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a push changes: the model that a server's workers share, with its outer optimizer. The
+ * server decides which pushes count and who trains how many steps; this decides which parameters a
+ * worker gets, and what its push does to them. Used by the server's thread.
+ */
+public interface SharedModel extends AutoCloseable {
+  /** Parameters of a push's length, by which the server judges pushes. */
+  FlatVector parameters();
+
+  /** See {@link Server#shareParameters}. */
+  void shareParameters();
+
+  /** See {@link Server#lend}. */
+  default @Nullable Lease lend(FlatVector vector) {
+    return null;
+  }
+
+  /** Called when the server starts, after any {@link #restore}. */
+  default void start() {}
+
+  /** Whether a push may cover only some of the parameters. */
+  boolean takesParts();
+
+  /** Whether a push can only be applied if the server knows its round, and so its shard. */
+  boolean needsRound();
+
+  /** See {@link Server#sameParameters}. */
+  boolean sameParameters(int shard, int other);
+
+  /**
+   * The shard of a worker's next round.
+   *
+   * @param progress steps taken or assigned on each shard
+   * @param uniform the round's random number, from 0 to 1
+   */
+  int chooseShard(Workers.Worker worker, Workers workers, long[] progress, double uniform);
+
+  /** The parameters with which a worker trains that shard; the caller owns the lease. */
+  Lease read(PeerId worker, int shard, long version, Effects effects);
+
+  /** Drops what is kept for a worker that has left. */
+  default void forget(PeerId worker) {}
+
+  /** Drops the copies that {@link #read} shares, which the same version no longer describes. */
+  default void dropCopies() {}
+
+  /**
+   * The part of an asynchronous push's weight that is the same for all parameters.
+   *
+   * @param amongAll the weight that it has among all workers of the run
+   */
+  double commonWeight(double amongAll);
+
+  /**
+   * Applies asynchronous pushes in order.
+   *
+   * @param weights one for each push, or more; changed to those that the pushes really had
+   * @param applied is given the index of each push once that is in the model, and discards it
+   */
+  void apply(
+      List<PseudoGradient> pushes,
+      double[] weights,
+      Workers workers,
+      Effects effects,
+      IntConsumer applied);
+
+  /** Takes the outer step of a synchronous round, and returns the weights that the pushes had. */
+  double[] step(
+      List<PseudoGradient> pushes, RoundWeights weights, Workers workers, Effects effects);
+
+  /** See {@link Server#counter}. */
+  long counter(long version);
+
+  /** A new map for {@link ServerState#vectors}; the vectors are not copied. */
+  SequencedMap<String, FlatVector> vectors();
+
+  /** See {@link ServerState#model}. */
+  default @Nullable ModelState state() {
+    return null;
+  }
+
+  /**
+   * Continues from a saved state, whose vectors the server has compared with {@link #vectors}.
+   *
+   * @throws IllegalArgumentException if it does not fit
+   */
+  void restore(ServerState saved);
+
+  @Override
+  void close();
+}

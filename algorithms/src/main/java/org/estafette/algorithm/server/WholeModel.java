@@ -1,0 +1,273 @@
+package org.estafette.algorithm.server;
+
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Objects;
+import java.util.SequencedMap;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.estafette.algorithm.Effects;
+import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.PseudoGradient;
+import org.estafette.algorithm.outer.OuterOptimizer;
+import org.estafette.algorithm.outer.StagedOuter;
+import org.estafette.algorithm.robust.Aggregation;
+import org.estafette.algorithm.robust.Mean;
+import org.estafette.algorithm.robust.RobustBuffer;
+import org.estafette.memory.Coverage;
+import org.estafette.memory.FlatVector;
+import org.estafette.memory.Lease;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One vector x that every worker gets, and one outer optimizer. A push may cover only some of the
+ * parameters; each is then averaged over the workers that train it.
+ */
+final class WholeModel implements SharedModel {
+  private final ServerPlan plan;
+  private final WeighedWorkers crew;
+  private final GlobalParameters parameters;
+  private final OuterOptimizer outer;
+  private final Aggregation aggregation;
+  private final ParameterSnapshots snapshots;
+  private final CoverageParts parts;
+  private FlatVector[] deltas = new FlatVector[1];
+
+  /** A round's mean, or a push with the factors of its parts; null until one is needed. */
+  private @Nullable FlatVector sum;
+
+  private WholeModel(
+      ServerPlan plan,
+      KnownWorkers known,
+      FlatVector parameters,
+      OuterOptimizer outer,
+      Aggregation aggregation,
+      boolean compensates) {
+    this.plan = plan;
+    this.crew = new WeighedWorkers(plan, known);
+    this.parameters = new GlobalParameters(parameters);
+    this.outer = outer;
+    this.aggregation = aggregation;
+    this.parts = new CoverageParts(parameters.length());
+    this.snapshots =
+        new ParameterSnapshots(
+            this.parameters,
+            x -> outer instanceof StagedOuter staged ? staged.question(x) : x,
+            compensates);
+  }
+
+  /** For pushes that are applied on arrival, with the plan's delay compensation. */
+  static WholeModel asynchronous(
+      ServerPlan plan, KnownWorkers known, FlatVector parameters, OuterOptimizer outer) {
+    return new WholeModel(plan, known, parameters, outer, new Mean(), plan.compensation() != 0);
+  }
+
+  /** For rounds whose pushes are combined like this. */
+  static WholeModel synchronous(
+      ServerPlan plan,
+      KnownWorkers known,
+      FlatVector parameters,
+      OuterOptimizer outer,
+      Aggregation aggregation) {
+    WholeModel model = new WholeModel(plan, known, parameters, outer, aggregation, false);
+    model.sum(); // Memory that is missing should be missed at the start.
+    return model;
+  }
+
+  private FlatVector sum() {
+    if (sum == null) {
+      sum = parameters().precision().zeros(parameters().length());
+    }
+    return sum;
+  }
+
+  @Override
+  public FlatVector parameters() {
+    return parameters.vector();
+  }
+
+  @Override
+  public void shareParameters() {
+    parameters.share();
+  }
+
+  @Override
+  public @Nullable Lease lend(FlatVector vector) {
+    Lease current = parameters.lend(vector);
+    return current != null ? current : snapshots.lend(vector);
+  }
+
+  @Override
+  public boolean takesParts() {
+    return !(outer instanceof StagedOuter || outer instanceof RobustBuffer)
+        && aggregation instanceof Mean;
+  }
+
+  @Override
+  public boolean needsRound() {
+    return false;
+  }
+
+  @Override
+  public boolean sameParameters(int shard, int other) {
+    return true;
+  }
+
+  @Override
+  public int chooseShard(Workers.Worker worker, Workers workers, long[] progress, double uniform) {
+    return plan.shards().choose(worker.id().slot(), plan.shardSizes(), progress, uniform);
+  }
+
+  @Override
+  public Lease read(PeerId worker, int shard, long version, Effects effects) {
+    return snapshots.at(version, worker, effects);
+  }
+
+  @Override
+  public void forget(PeerId worker) {
+    snapshots.forget(worker);
+  }
+
+  @Override
+  public void dropCopies() {
+    snapshots.dropNewest();
+  }
+
+  @Override
+  public double commonWeight(double amongAll) {
+    return amongAll;
+  }
+
+  /** Whole pushes take a single pass over x together. */
+  @Override
+  public void apply(
+      List<PseudoGradient> pushes,
+      double[] weights,
+      Workers workers,
+      Effects effects,
+      IntConsumer applied) {
+    int n = pushes.size();
+    if (deltas.length < n) {
+      deltas = new FlatVector[n];
+    }
+    for (int j = 0; j < n; j++) {
+      deltas[j] = pushes.get(j).delta().vector();
+      if (plan.compensation() != 0) {
+        snapshots.compensate(pushes.get(j), plan.compensation(), parameters());
+      }
+    }
+    if (crew.known().anyPartial() || !areWhole(pushes)) {
+      for (int j = 0; j < n; j++) {
+        applyToParts(pushes.get(j), weights[j], effects);
+      }
+    } else {
+      outer.apply(parameters.forWriting(effects), deltas, weights, n);
+    }
+    for (int j = 0; j < n; j++) {
+      applied.accept(j);
+    }
+  }
+
+  private static boolean areWhole(List<PseudoGradient> pushes) {
+    return pushes.stream().allMatch(push -> push.report().coverage().isAll());
+  }
+
+  /**
+   * Applies a push in a run whose workers cover different parameters. Where fewer of them cover a
+   * parameter, a push weighs more, so that the gain is the same everywhere. What only other live
+   * workers cover takes the step with a push of 0: momentum and buffer must keep their rhythm
+   * there.
+   */
+  private void applyToParts(PseudoGradient push, double weight, Effects effects) {
+    Coverage own = push.report().coverage();
+    crew.known().covers(crew.sender(push), own);
+    List<KnownWorkers.Member> live = crew.all().stream().filter(KnownWorkers.Member::live).toList();
+    FlatVector[] delta = {push.delta().vector()};
+    FlatVector weighed = sum();
+    weighed.fill(0);
+    for (Coverage part :
+        parts.of(live.stream().flatMap(m -> Stream.ofNullable(m.coverage())).toList())) {
+      if (CoverageParts.has(own, part)) {
+        List<KnownWorkers.Member> covering = live.stream().filter(m -> m.mayCover(part)).toList();
+        double factor =
+            plan.weighsBySpeed() || plan.weighsBySteps()
+                ? crew.weightAmong(covering, push) / crew.weightAmong(live, push)
+                : (double) live.size() / covering.size();
+        CoverageParts.weightedSum(part, weighed, delta, new double[] {factor});
+      }
+    }
+    parts.uncovered().step(outer, parameters.forWriting(effects), weighed, weight);
+  }
+
+  @Override
+  public double[] step(
+      List<PseudoGradient> pushes, RoundWeights round, Workers workers, Effects effects) {
+    double[] weights = round.of(pushes);
+    double[] clipped = round.clipping(pushes);
+    Arrays.setAll(weights, j -> weights[j] * clipped[j]);
+    if (areWhole(pushes)) {
+      aggregation.aggregate(sum(), deltas(pushes), weights, weights.length);
+      outer.apply(parameters.forWriting(effects), new FlatVector[] {sum()}, new double[] {1}, 1);
+    } else {
+      stepParts(pushes, round, clipped, effects);
+    }
+    return weights;
+  }
+
+  /** Takes the step with the mean of each parameter over the pushes that cover it. */
+  private void stepParts(
+      List<PseudoGradient> pushes, RoundWeights round, double[] clipped, Effects effects) {
+    List<Coverage> coverages = pushes.stream().map(push -> push.report().coverage()).toList();
+    for (Coverage part : parts.of(coverages)) {
+      int[] own =
+          IntStream.range(0, clipped.length)
+              .filter(j -> CoverageParts.has(coverages.get(j), part))
+              .toArray();
+      List<PseudoGradient> covering = Arrays.stream(own).mapToObj(pushes::get).toList();
+      double[] weights = round.of(covering);
+      Arrays.setAll(weights, i -> weights[i] * clipped[own[i]]);
+      CoverageParts.weightedSum(part, sum(), deltas(covering), weights);
+    }
+    parts.uncovered().step(outer, parameters.forWriting(effects), sum(), 1);
+  }
+
+  private static FlatVector[] deltas(List<PseudoGradient> pushes) {
+    return pushes.stream().map(push -> push.delta().vector()).toArray(FlatVector[]::new);
+  }
+
+  @Override
+  public long counter(long version) {
+    return outer.counter();
+  }
+
+  @Override
+  public SequencedMap<String, FlatVector> vectors() {
+    SequencedMap<String, FlatVector> vectors = ownVectors();
+    vectors.putAll(snapshots.kept());
+    return vectors;
+  }
+
+  private SequencedMap<String, FlatVector> ownVectors() {
+    SequencedMap<String, FlatVector> vectors = new LinkedHashMap<>();
+    vectors.put(ServerState.PARAMETERS, parameters());
+    vectors.putAll(outer.vectors());
+    return vectors;
+  }
+
+  @Override
+  public void restore(ServerState saved) {
+    ownVectors()
+        .forEach(
+            (name, here) -> here.copyFrom(Objects.requireNonNull(saved.vectors().get(name), name)));
+    outer.restoreCounter(saved.counter());
+    snapshots.restore(saved.vectors());
+  }
+
+  @Override
+  public void close() {
+    snapshots.clear();
+    parameters.close();
+  }
+}
