@@ -268,7 +268,7 @@ final class PublicApi {
         && (!member.isSynthetic() || member instanceof Method m && m.isBridge());
   }
 
-  private static Stream<Class<?>> withSupertypes(Class<?> type) {
+  static Stream<Class<?>> withSupertypes(Class<?> type) {
     return Stream.concat(Stream.of(type), supertypes(type).stream().map(PublicApi::raw));
   }
 
