@@ -111,15 +111,10 @@ public final class Processes {
     descendants.forEach(ProcessHandle::destroyForcibly);
   }
 
-  /** Whether there are signals for other processes, and exit statuses above 128 stand for them. */
-  public boolean hasSignals() {
-    return !windows;
-  }
-
   /**
    * Sends a signal, by its number on this system.
    *
-   * @throws UnsupportedOperationException unless {@link #hasSignals}
+   * @throws UnsupportedOperationException on Windows
    */
   public void signal(long pid, int number) throws IOException, InterruptedException {
     send(pid, Integer.toString(number), "sending a signal");

@@ -33,13 +33,6 @@ public final class SliceAllocator {
     return new SliceAllocator(new DeviceVector(0, Long.MAX_VALUE));
   }
 
-  /** An allocator that hands out the same memory as this one will from now on. */
-  public SliceAllocator duplicate() {
-    SliceAllocator copy = new SliceAllocator(all);
-    copy.end = end;
-    return copy;
-  }
-
   /** The next slice. */
   public DeviceVector next(long elements) {
     DeviceVector piece = all.slice(end, elements);

@@ -27,16 +27,11 @@ public final class Template {
   }
 
   /**
-   * Renders the template.
+   * Renders the template, and notes the places of its {@code generation} blocks.
    *
    * @param variables strings, numbers, booleans, null, lists, maps and {@link Function}s
    * @throws IllegalArgumentException if the template rejects them, or an operation is invalid
    */
-  public String render(Map<String, ?> variables) {
-    return rendering(variables).text();
-  }
-
-  /** As {@link #render}, with the places of the {@code generation} blocks. */
   public Rendering rendering(Map<String, ?> variables) {
     StringBuilder out = new StringBuilder();
     GeneratedTexts generated = new GeneratedTexts(out);
