@@ -9,6 +9,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.estafette.cache.CacheLock;
 import org.estafette.platform.Flock;
 import org.estafette.platform.Platform;
 import org.estafette.platform.PlatformFiles;

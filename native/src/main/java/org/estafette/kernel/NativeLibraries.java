@@ -5,20 +5,19 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.URL;
 import java.net.URLConnection;
-import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.estafette.cache.CacheFiles;
+import org.estafette.cache.UserCache;
 import org.estafette.platform.Libraries;
 import org.estafette.platform.Platform;
 import org.slf4j.Logger;
@@ -32,7 +31,7 @@ import org.slf4j.LoggerFactory;
  */
 final class NativeLibraries {
   /** System property with another cache folder. */
-  static final String CACHE_PROPERTY = "estafette.cache";
+  static final String CACHE_PROPERTY = UserCache.PROGRAMS_PROPERTY;
 
   private static final String TEMPORARY = "estafette-libraries-";
 
@@ -92,17 +91,11 @@ final class NativeLibraries {
    * @param resources paths of the resources
    */
   static Folder extract(String library, String... resources) throws GemmUnavailableException {
-    String folder = folderName(Platform.current(), library);
-    String named = System.getProperty(CACHE_PROPERTY);
-    if (named != null) {
-      return into(Path.of(named).resolve(folder), false, resources);
-    }
-    String xdg = System.getenv("XDG_CACHE_HOME");
-    Path cache =
-        xdg != null && !xdg.isBlank()
-            ? Path.of(xdg)
-            : Platform.current().files().caches(Path.of(System.getProperty("user.home", ".")));
-    return extract(cache.resolve("estafette").resolve(folder), resources);
+    Path folder = UserCache.programs().resolve(folderName(Platform.current(), library));
+    UserCache.keepLibraries(folder);
+    return System.getProperty(CACHE_PROPERTY) != null
+        ? into(folder, false, resources)
+        : extract(folder, resources);
   }
 
   /** Extracts them into this folder or, if that cannot be written, into a new one. */
@@ -196,25 +189,8 @@ final class NativeLibraries {
       connection.getInputStream().close();
       return;
     }
-    Path temporary = Files.createTempFile(target.getParent(), "part-", ".tmp");
     try (InputStream in = connection.getInputStream()) {
-      Files.copy(in, temporary, StandardCopyOption.REPLACE_EXISTING);
-      install(temporary, target);
-    } finally {
-      Files.deleteIfExists(temporary);
-    }
-  }
-
-  /** Renames a complete library, unless another process was faster and Windows keeps its file. */
-  static void install(Path written, Path target) throws IOException {
-    try {
-      Platform.current().files().replace(written, target);
-    } catch (AtomicMoveNotSupportedException e) {
-      Files.move(written, target, StandardCopyOption.REPLACE_EXISTING);
-    } catch (FileSystemException e) {
-      if (!Files.isRegularFile(target) || Files.size(target) != Files.size(written)) {
-        throw e;
-      }
+      CacheFiles.write(target, part -> Files.copy(in, part));
     }
   }
 }

@@ -3,6 +3,7 @@ package org.estafette.platform;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileSystemException;
@@ -13,7 +14,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.HashSet;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -163,6 +166,32 @@ public final class PlatformFiles {
             || !file.getFileSystem().equals(FileSystems.getDefault())
         ? ChannelLock.tryLock(file)
         : UnixLock.tryLock(file.toString(), platform.os() == Platform.Os.MACOS);
+  }
+
+  /**
+   * The real paths of the files that this user's Java processes have mapped, libraries included.
+   * Only Linux tells; Windows refuses to delete them instead.
+   */
+  public Set<String> mappedByJava() {
+    Set<String> files = new HashSet<>();
+    if (platform.os() == Platform.Os.LINUX) {
+      ProcessHandle.allProcesses()
+          .filter(process -> process.info().command().orElse("").contains("/bin/java"))
+          .forEach(process -> addMapped(process.pid(), files));
+    }
+    return files;
+  }
+
+  private static void addMapped(long pid, Set<String> files) {
+    try {
+      byte[] maps = Files.readAllBytes(Path.of("/proc/" + pid + "/maps"));
+      new String(maps, StandardCharsets.UTF_8)
+          .lines()
+          .filter(line -> line.contains("/"))
+          .forEach(line -> files.add(line.substring(line.indexOf('/'))));
+    } catch (IOException e) {
+      // It has ended, or is another user's.
+    }
   }
 
   /**

@@ -9,8 +9,9 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.estafette.actor.session.SoftwareVersions;
+import org.estafette.cache.CacheFiles;
+import org.estafette.cache.UserCache;
 import org.estafette.format.model.KnownDigests;
-import org.estafette.format.model.UserCache;
 import org.estafette.kernel.KernelCheck.Finding;
 import org.estafette.kernel.KernelCheck.Verdict;
 
@@ -86,8 +87,7 @@ record LaterJdk(Path mark, Function<CheckFolder, List<Finding>> check) {
 
   private void remember() {
     try {
-      Files.createDirectories(mark.getParent());
-      Files.writeString(mark, Runtime.version() + "\n");
+      CacheFiles.write(mark, part -> Files.writeString(part, Runtime.version() + "\n"));
     } catch (IOException e) {
       System.err.println(
           "the kernels have passed, but "

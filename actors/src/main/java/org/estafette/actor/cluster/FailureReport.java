@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.protocol.ServerMessage;
-import org.estafette.format.model.UserCache;
+import org.estafette.cache.UserCache;
 
 /** What a node tells its run if it cannot take part. Its own screen has the whole reason. */
 final class FailureReport {

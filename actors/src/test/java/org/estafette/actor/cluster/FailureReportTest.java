@@ -14,8 +14,8 @@ import org.estafette.actor.invitation.Invitation;
 import org.estafette.actor.invitation.Invitations;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.run.TinyRuns;
+import org.estafette.cache.UserCache;
 import org.estafette.channel.Endpoint;
-import org.estafette.format.model.UserCache;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

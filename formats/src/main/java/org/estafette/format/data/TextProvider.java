@@ -29,6 +29,8 @@ import org.estafette.algorithm.method.Range;
 import org.estafette.algorithm.method.Scope;
 import org.estafette.algorithm.tokenizer.ByteTokenizer;
 import org.estafette.algorithm.tokenizer.Tokenizer;
+import org.estafette.cache.Cache;
+import org.estafette.cache.UserCache;
 import org.estafette.format.tokenizer.TokenizerFolder;
 import org.jspecify.annotations.Nullable;
 
@@ -354,9 +356,13 @@ public final class TextProvider implements DatasetProvider {
       content.add(file.getKey().getBytes(StandardCharsets.UTF_8));
       content.add(file.getValue());
     }
-    return new TokenCache(cache(request), request.notices())
+    // A folder that the user names is the user's to clean, and that of fetched text goes with it.
+    Cache bounding = request.get(CACHE).isEmpty() ? UserCache.get() : null;
+    String data = request.text("path", "");
+    return new TokenCache(cache(request), bounding, request.notices())
         .get(
             TokenCache.key(content),
+            data.isEmpty() ? "the JDK's sources" : absolute(Path.of(data)).toString(),
             into -> {
               try (TokenFolder tokens = new TokenFolder(into, tokenizer.vocabulary())) {
                 DocumentEncoder encoder = new DocumentEncoder(tokenizer, request.get(RULES) < 3);

@@ -2,126 +2,111 @@ package org.estafette.format.data;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.DirectoryNotEmptyException;
-import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.estafette.algorithm.data.TokenCorpus;
-import org.estafette.format.CacheLock;
-import org.estafette.platform.Platform;
+import org.estafette.cache.Cache;
+import org.estafette.cache.CacheEntry;
+import org.estafette.cache.CacheFiles;
+import org.estafette.cache.CacheKind;
+import org.estafette.cache.UserCache;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Folders of tokenized text, one for each combination of data, tokenizer and settings. A folder is
- * written under another name and renamed when it is complete, so a crash never leaves a partial
- * entry. If several processes need the same entry, one creates it while the others wait.
+ * Folders of tokenized text, one for each combination of data, tokenizer and settings. If several
+ * processes need the same one, one creates it while the others wait.
  */
 final class TokenCache {
   private final Path folder;
+  private final @Nullable Cache cache;
   private final Consumer<String> notices;
 
   /**
    * @param folder created if it does not exist
-   * @param notices notified when waiting for another process
+   * @param cache lists and bounds the entries; null if the folder is not its business
+   * @param notices receives lines for the user
    */
-  TokenCache(Path folder, Consumer<String> notices) {
+  TokenCache(Path folder, @Nullable Cache cache, Consumer<String> notices) {
     this.folder = folder;
+    this.cache = cache;
     this.notices = notices;
-  }
-
-  /** Writes tokenized text into an empty folder. */
-  @FunctionalInterface
-  interface Maker {
-    void make(Path folder) throws IOException;
   }
 
   /** The cache key for these contents. */
   static String key(List<byte[]> parts) {
-    try {
-      MessageDigest digest = MessageDigest.getInstance("SHA-256");
-      for (byte[] part : parts) {
-        digest.update((part.length + ":").getBytes(StandardCharsets.UTF_8));
-        digest.update(part);
-      }
-      return HexFormat.of().formatHex(digest.digest(), 0, 10);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has SHA-256", e);
+    MessageDigest digest = UserCache.sha256();
+    for (byte[] part : parts) {
+      digest.update((part.length + ":").getBytes(StandardCharsets.UTF_8));
+      digest.update(part);
     }
+    return HexFormat.of().formatHex(digest.digest(), 0, 10);
   }
 
   /**
    * Returns the entry with this key, creating it if necessary.
    *
+   * @param about what the text is, in a user's words
+   * @param maker writes the tokens into an empty folder
    * @throws IOException if it cannot be made
    */
-  TokenCorpus get(String name, Maker maker) throws IOException {
+  TokenCorpus get(String name, String about, CacheFiles.Writer maker) throws IOException {
     Path ready = folder.resolve(name);
-    if (!TokenFolder.isComplete(ready)) {
-      try {
-        Files.createDirectories(folder);
-      } catch (IOException e) {
-        throw new IOException(
-            "cannot cache tokenized text in "
-                + folder
-                + ": "
-                + UnreadableDataException.reason(e)
-                + "; set data.cache to another folder",
-            e);
-      }
-      makeLocked(ready, maker);
-    }
-    return TokenFolder.read(ready);
-  }
-
-  private void makeLocked(Path ready, Maker maker) throws IOException {
-    String waiting = "waiting for another process to finish tokenizing the same text";
-    try (CacheLock lock = CacheLock.take(ready, () -> notices.accept(waiting))) {
-      if (!TokenFolder.isComplete(ready)) {
-        if (lock.isExclusive()) {
-          removeParts(ready);
-        }
-        make(ready, maker);
-      }
-    }
-  }
-
-  private static void make(Path ready, Maker maker) throws IOException {
-    Path part = Files.createTempDirectory(ready.getParent(), ready.getFileName() + ".part-");
     try {
-      maker.make(part);
-      remove(ready); // It may have been partly deleted.
-      Platform.current().files().replace(part, ready);
-    } catch (DirectoryNotEmptyException | FileAlreadyExistsException e) {
-      remove(part);
+      Files.createDirectories(folder);
+    } catch (IOException e) {
+      throw new IOException(
+          "cannot cache tokenized text in "
+              + folder
+              + ": "
+              + UnreadableDataException.reason(e)
+              + "; set data.cache to another folder",
+          e);
+    }
+    Runnable release = reserve(ready, about);
+    try {
+      CacheFiles.makeOnce(
+          ready,
+          TokenFolder::isComplete,
+          () -> notices.accept("waiting for another process to finish tokenizing the same text"),
+          _ -> {
+            CacheFiles.writeFolder(ready, maker);
+            trim();
+          });
+      return TokenFolder.read(ready, Cache.arenaUntil(release));
     } catch (IOException | RuntimeException e) {
-      remove(part);
+      release.run();
       throw e;
     }
   }
 
-  /** Removes partial entries left by processes that died while writing. */
-  private static void removeParts(Path ready) throws IOException {
-    String begin = ready.getFileName() + ".part-";
-    try (Stream<Path> all = Files.list(ready.getParent())) {
-      for (Path path : all.filter(p -> p.getFileName().toString().startsWith(begin)).toList()) {
-        remove(path);
-      }
+  /** The tokens do not lie in the cache's folder, so they can do without it. */
+  private Runnable reserve(Path ready, String about) {
+    Cache.Claim claim = new Cache.Claim(new CacheEntry(CacheKind.TOKENS, ready), 0, about);
+    try {
+      return cache == null ? () -> {} : cache.reserve(List.of(claim), notices);
+    } catch (IOException e) {
+      return () -> {};
     }
   }
 
-  private static void remove(Path folder) throws IOException {
-    if (Files.exists(folder)) {
-      try (Stream<Path> all = Files.walk(folder)) {
-        for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
-          Platform.current().files().deleteIfExists(path);
-        }
-      }
+  private void trim() {
+    if (cache == null) {
+      return;
+    }
+    try {
+      cache.trim(notices);
+    } catch (IOException e) {
+      notices.accept(
+          "note      the tokens in "
+              + folder
+              + " stay until you delete them, because the cache "
+              + cache.folder()
+              + " cannot be written: "
+              + UserCache.reason(e));
     }
   }
 }

@@ -152,9 +152,9 @@ final class TokenFolder implements AutoCloseable {
   }
 
   /** Maps the files of a complete folder. */
-  static TokenCorpus read(Path folder) throws IOException {
+  static TokenCorpus read(Path folder, Arena arena) throws IOException {
     Info info = JSON.readValue(folder.resolve(INFO).toFile(), Info.class);
-    MemorySegment blocks = map(folder.resolve(BLOCKS));
+    MemorySegment blocks = map(folder.resolve(BLOCKS), arena);
     int count = (int) (blocks.byteSize() / (3 * Long.BYTES));
     long[] starts = new long[count];
     long[] keys = new long[count];
@@ -165,19 +165,23 @@ final class TokenFolder implements AutoCloseable {
       sources[i] = (int) blocks.getAtIndex(LONG, 3L * i + 2);
     }
     return new TokenCorpus(
-        new TokenArray(List.of(map(folder.resolve(TRAINING))), info.width()),
+        new TokenArray(List.of(map(folder.resolve(TRAINING), arena)), info.width()),
         starts,
         keys,
         sources,
         info.sources(),
-        new TokenArray(List.of(map(folder.resolve(VALIDATION))), info.width()),
+        new TokenArray(List.of(map(folder.resolve(VALIDATION), arena)), info.width()),
         info.validationBytes());
   }
 
   /** Maps a file for as long as the segment is reachable. */
   static MemorySegment map(Path file) throws IOException {
+    return map(file, Arena.ofAuto());
+  }
+
+  private static MemorySegment map(Path file, Arena arena) throws IOException {
     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
-      return channel.map(FileChannel.MapMode.READ_ONLY, 0, channel.size(), Arena.ofAuto());
+      return channel.map(FileChannel.MapMode.READ_ONLY, 0, channel.size(), arena);
     }
   }
 }

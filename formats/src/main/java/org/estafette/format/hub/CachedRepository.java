@@ -4,9 +4,8 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.util.UUID;
+import org.estafette.cache.CacheLock;
 import org.estafette.platform.Flock;
 import org.estafette.platform.Platform;
 import org.jspecify.annotations.Nullable;
@@ -58,19 +57,7 @@ final class CachedRepository {
    * @param waiting is called once if one does
    */
   Flock lock(RemoteFile file, Runnable waiting) throws IOException {
-    Path path = Files.createDirectories(locks).resolve(file.tag() + ".lock");
-    for (boolean first = true; ; first = false) {
-      // Its holder may delete it, so it is made anew each time.
-      Files.newOutputStream(path, StandardOpenOption.CREATE, StandardOpenOption.APPEND).close();
-      Flock lock = Platform.current().files().tryLock(path);
-      if (lock != null) {
-        return lock;
-      }
-      if (first) {
-        waiting.run();
-      }
-      Retries.sleep(Duration.ofMillis(100));
-    }
+    return CacheLock.await(Files.createDirectories(locks).resolve(file.tag() + ".lock"), waiting);
   }
 
   /** The commit that a name meant when it was last fetched; null if that has no files here. */

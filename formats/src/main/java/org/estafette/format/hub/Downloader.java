@@ -2,18 +2,19 @@ package org.estafette.format.hub;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
+import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import org.estafette.format.ModelFileException;
+import org.estafette.format.download.PartialFile;
+import org.estafette.format.download.Retries;
+import org.estafette.format.download.Transfer;
 import org.estafette.format.hub.HubHttp.Answer;
 import org.estafette.platform.Flock;
-import org.estafette.platform.Platform;
 
 /** Brings files of one commit into the cache. A file appears there only with the right hash. */
 final class Downloader {
@@ -111,77 +112,74 @@ final class Downloader {
   }
 
   private void store(RemoteFile file) throws IOException {
-    Path partial = cache.partial(file);
-    Files.createDirectories(partial.getParent());
-    for (boolean first = true; ; first = false) {
-      complete(file, partial);
-      String hash = file.hash(partial);
-      if (hash.equals(file.tag())) {
-        Platform.current().files().replace(partial, cache.blob(file));
-        return;
-      }
-      Platform.current().files().delete(partial);
-      if (!first) {
-        throw new ModelFileException(
-            String.format(
-                Locale.ROOT,
-                "%s: %s arrived damaged twice, with the hash %s (expected %s); check the proxy or"
-                    + " mirror, if you use one",
-                pinned.repository(),
-                file.name(),
-                hash,
-                file.tag()));
-      }
-      progress.notice("download  " + file.name() + " has the wrong hash; starting again");
+    String hash;
+    try {
+      Retries retries = HubPatience.retries(progress::notice);
+      hash = PartialFile.fetch(new FromHub(file), cache.partial(file), cache.blob(file), retries);
+    } catch (UncheckedIOException e) {
+      throw Objects.requireNonNull(e.getCause());
+    }
+    if (!hash.equals(file.tag())) {
+      throw new ModelFileException(
+          String.format(
+              Locale.ROOT,
+              "%s: %s arrived damaged twice, with the hash %s (expected %s); check the proxy or"
+                  + " mirror, if you use one",
+              pinned.repository(),
+              file.name(),
+              hash,
+              file.tag()));
     }
   }
 
-  /** Adds what is missing, over as many connections as it takes. */
-  private void complete(RemoteFile file, Path partial) throws IOException {
-    try (FileChannel out =
-        FileChannel.open(partial, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-      Retries retries = new Retries(progress::notice);
-      long furthest = out.size();
-      while (out.size() < file.size()) {
-        try {
-          append(file, out);
-        } catch (TransferException e) {
-          if (out.size() > furthest) {
-            furthest = out.size();
-            retries.reset();
-          }
-          retries.after(e);
-        }
-      }
-      out.force(false);
-    }
-  }
+  private final class FromHub implements Transfer {
+    private final RemoteFile file;
 
-  private void append(RemoteFile file, FileChannel out) throws IOException {
-    long from = out.size();
-    try (Answer answer = api.open(pinned, file.name(), from)) {
+    FromHub(RemoteFile file) {
+      this.file = file;
+    }
+
+    @Override
+    public long size() {
+      return file.size();
+    }
+
+    @Override
+    public String digest() {
+      return file.tag();
+    }
+
+    @Override
+    public MessageDigest newDigest() {
+      return file.newDigest();
+    }
+
+    @Override
+    public InputStream open(PartialFile partial) throws IOException {
+      Answer answer = api.open(pinned, file.name(), partial.length());
       if (answer.status() == 200) {
-        out.truncate(0); // The server sends the whole file.
-      } else if (!answer.header("Content-Range").startsWith("bytes " + from + "-")) {
-        out.truncate(0);
+        partial.clear(); // The server sends the whole file.
+      } else if (!answer.header("Content-Range").startsWith("bytes " + partial.length() + "-")) {
+        answer.close();
+        partial.clear();
         throw new TransferException("the server sent another part than was asked for", null);
       }
-      long done = out.size();
-      out.position(done);
-      InputStream body = answer.body();
-      byte[] buffer = new byte[1 << 16];
-      while (done < file.size()) {
-        int count = body.read(buffer, 0, (int) Math.min(buffer.length, file.size() - done));
-        if (count < 0) {
-          throw new TransferException("the transfer ended early", null);
-        }
-        ByteBuffer bytes = ByteBuffer.wrap(buffer, 0, count);
-        while (bytes.hasRemaining()) {
-          out.write(bytes);
-        }
-        done += count;
-        progress.on(file, count, done);
-      }
+      return answer.body();
+    }
+
+    @Override
+    public IOException endedEarly(long length) {
+      return new TransferException("the transfer ended early", null);
+    }
+
+    @Override
+    public void arrived(int bytes, long length) {
+      progress.on(file, bytes, length);
+    }
+
+    @Override
+    public void startsAgain() {
+      progress.notice("download  " + file.name() + " has the wrong hash; starting again");
     }
   }
 }

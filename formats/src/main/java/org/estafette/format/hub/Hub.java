@@ -69,6 +69,11 @@ public final class Hub {
     HubHttp.allowProxyPassword(HubSettings.ofProcess());
   }
 
+  /** The cache that the environment names. Other programs share it, so nothing is removed there. */
+  public static Path cache() {
+    return HubSettings.ofProcess().cache();
+  }
+
   /** The folder that the cache has for a name, without asking the Hub; null if it has none. */
   public static @Nullable Path cachedFolder(HubName name) throws IOException {
     CachedRepository cache = new CachedRepository(HubSettings.ofProcess().cache(), name);

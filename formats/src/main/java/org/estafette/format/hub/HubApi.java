@@ -14,6 +14,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.estafette.format.ModelFileException;
+import org.estafette.format.download.Retries;
 import org.estafette.format.hub.HubHttp.Answer;
 import org.jspecify.annotations.Nullable;
 
@@ -51,20 +52,15 @@ final class HubApi implements AutoCloseable {
   Listing list(HubName name, boolean patient) throws IOException {
     String revision = URLEncoder.encode(name.revision(), StandardCharsets.UTF_8);
     String path = "/api/models/" + name.qualified() + "/revision/" + revision;
-    Retries retries = new Retries(notices);
-    while (true) {
+    Retries retries = new Retries(new HubPatience(e -> patient && e.connected(), notices));
+    return retries.get(() -> {
       try (Answer answer = http().send("GET", path, 0, settings.answerTimeout())) {
         if (answer.status() != 200) {
           throw refusal(name, null, answer);
         }
         return listing(http().endpoint(), name, answer.body().readNBytes(MAX_LISTING_BYTES));
-      } catch (TransferException e) {
-        if (!patient || !e.connected()) {
-          throw e;
-        }
-        retries.after(e);
       }
-    }
+    });
   }
 
   static Listing listing(URI hub, HubName name, byte[] body) throws IOException {
@@ -89,8 +85,8 @@ final class HubApi implements AutoCloseable {
 
   /** Asks for the hash and size of a file. */
   RemoteFile describe(HubName pinned, String file) throws IOException {
-    Retries retries = new Retries(notices);
-    while (true) {
+    Retries retries = HubPatience.retries(notices);
+    return retries.get(() -> {
       try (Answer answer = http().send("HEAD", path(pinned, file), 0, settings.answerTimeout())) {
         if (answer.status() != 200) {
           throw refusal(pinned, file, answer);
@@ -109,10 +105,8 @@ final class HubApi implements AutoCloseable {
                   file));
         }
         return new RemoteFile(file, tag, Long.parseLong(size));
-      } catch (TransferException e) {
-        retries.after(e);
       }
-    }
+    });
   }
 
   /** A file's content from some byte on (status 206), or all of it (200). */

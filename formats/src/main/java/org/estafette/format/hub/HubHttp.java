@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.Set;
 import javax.net.ssl.SSLHandshakeException;
 import org.estafette.format.ModelFileException;
+import org.estafette.format.download.Retries;
 import org.jspecify.annotations.Nullable;
 
 /** Sends requests, and follows redirects itself so that only the Hub gets the token. */

@@ -1,15 +1,9 @@
 package org.estafette.format.hub;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
+import org.estafette.cache.UserCache;
 
 /**
  * A file as the Hub describes it.
@@ -22,18 +16,17 @@ record RemoteFile(String name, String tag, long size) {
     return text.matches("[0-9a-f]{40}|[0-9a-f]{64}");
   }
 
-  /** The hash of a local file, of the same kind as the tag. */
-  String hash(Path file) throws IOException {
-    boolean git = tag.length() == 40;
-    try (InputStream in = Files.newInputStream(file)) {
-      MessageDigest digest = MessageDigest.getInstance(git ? "SHA-1" : "SHA-256");
-      if (git) {
-        digest.update(("blob " + Files.size(file) + "\0").getBytes(StandardCharsets.US_ASCII));
-      }
-      in.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
-      return HexFormat.of().formatHex(digest.digest());
+  /** Computes a hash of the same kind as the tag from the file's bytes. */
+  MessageDigest newDigest() {
+    if (tag.length() != 40) {
+      return UserCache.sha256();
+    }
+    try {
+      MessageDigest git = MessageDigest.getInstance("SHA-1");
+      git.update(("blob " + size + "\0").getBytes(StandardCharsets.US_ASCII));
+      return git;
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has SHA-1 and SHA-256", e);
+      throw new IllegalStateException("every JDK has SHA-1", e);
     }
   }
 }

@@ -6,6 +6,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.estafette.format.download.Retries;
 
 /**
  * A response's body whose reads fail if no byte comes in time; Java's client would wait for ever.

@@ -1,35 +1,42 @@
 package org.estafette.format.model;
 
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLockInterruptionException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.UUID;
 import java.util.function.Consumer;
-import org.estafette.format.CacheLock;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.estafette.cache.Cache;
+import org.estafette.cache.CacheEntry;
+import org.estafette.cache.CacheFiles;
+import org.estafette.cache.CacheKind;
+import org.estafette.cache.UserCache;
 import org.estafette.format.ModelFileException;
-import org.estafette.platform.Platform;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Converted models, one file for each content and format, so that the processes of a machine share
- * their pages. A file is written under another name, and renamed when it is complete.
+ * their pages.
  */
 final class BaseCache {
   /** Increase it when the same plan yields other bytes. */
   private static final String VERSION = "1";
 
-  private final Path folder = UserCache.folder().resolve("bases");
+  /** A model's folder in the Hub's cache. */
+  private static final Pattern SNAPSHOT = Pattern.compile("models--([\\w.-]+)[/\\\\]snapshots");
+
+  private final Cache cache = UserCache.get();
+  private final Path folder = cache.bases();
   private final Consumer<String> notices;
 
   BaseCache(Consumer<String> notices) {
@@ -47,9 +54,11 @@ final class BaseCache {
     parts.add(VERSION);
     Path file = folder.resolve(UserCache.key(parts) + "." + conversion.format());
     try {
-      MemorySegment ready = map(file, conversion.bytes());
-      return ready != null ? ready : create(file, conversion);
-    } catch (ModelFileException | ClosedByInterruptException | FileLockInterruptionException e) {
+      return open(file, conversion);
+    } catch (ModelFileException
+        | ClosedByInterruptException
+        | FileLockInterruptionException
+        | InterruptedIOException e) {
       throw e;
     } catch (IOException e) {
       notices.accept(
@@ -68,73 +77,68 @@ final class BaseCache {
     }
   }
 
-  /** Null unless the file is there and complete. */
-  private static @Nullable MemorySegment map(Path file, long bytes) throws IOException {
-    if (!Files.isRegularFile(file)) {
-      return null;
-    }
-    try (FileChannel in = FileChannel.open(file)) {
-      return in.size() == bytes
-          ? in.map(FileChannel.MapMode.READ_ONLY, 0, bytes, Arena.ofAuto())
-          : null;
-    }
-  }
-
-  private MemorySegment create(Path file, BaseConversion conversion) throws IOException {
-    Files.createDirectories(folder);
-    Runnable waiting = () -> notices.accept("base      waiting for another process to convert it");
-    try (CacheLock lock = CacheLock.take(file, waiting)) {
-      MemorySegment ready = map(file, conversion.bytes());
-      if (ready != null) {
-        return ready;
-      }
-      if (lock.isExclusive()) {
-        removeParts(file);
-      }
-      if (Files.exists(file)) {
-        notices.accept("caution   " + file + " is incomplete, and is written again");
-      }
-      long free = Files.getFileStore(folder).getUsableSpace();
-      // Some file systems do not know, and say 0.
-      if (free > 0 && free < conversion.bytes()) {
-        throw new IOException("only " + size(free) + " are free");
-      }
-      notices.accept("base      converting it to " + conversion.format() + ", once, into " + file);
-      return write(file, conversion);
-    }
-  }
-
-  private static MemorySegment write(Path file, BaseConversion conversion) throws IOException {
-    Path part = file.resolveSibling(file.getFileName() + ".part-" + UUID.randomUUID());
-    part.toFile().deleteOnExit(); // Ctrl+C skips the end of this method.
+  private MemorySegment open(Path file, BaseConversion conversion) throws IOException {
+    CacheFiles.Check check = f -> Files.isRegularFile(f) && Files.size(f) == conversion.bytes();
+    Runnable release = reserve(file, conversion, check);
     try {
-      try (FileChannel out =
-          FileChannel.open(part, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-        conversion.writeTo((bytes, offset) -> {
-          ByteBuffer buffer = bytes.asByteBuffer();
-          while (buffer.hasRemaining()) {
-            out.write(buffer, offset + buffer.position());
+      CacheFiles.makeOnce(
+          file,
+          check,
+          () -> notices.accept("base      waiting for another process to convert it"),
+          _ -> convert(file, conversion));
+      try (FileChannel in = FileChannel.open(file)) {
+        return in.map(
+            FileChannel.MapMode.READ_ONLY, 0, conversion.bytes(), Cache.arenaUntil(release));
+      }
+    } catch (IOException | RuntimeException e) {
+      release.run();
+      throw e;
+    }
+  }
+
+  private Runnable reserve(Path file, BaseConversion conversion, CacheFiles.Check check)
+      throws IOException {
+    String about = nameOf(conversion.model()) + " in " + conversion.format();
+    CacheEntry entry = new CacheEntry(CacheKind.BASE, file);
+    try {
+      return cache.reserve(List.of(new Cache.Claim(entry, conversion.bytes(), about)), notices);
+    } catch (IOException e) {
+      if (check.isComplete(file)) {
+        return () -> {}; // A cache that may only be read.
+      }
+      throw e;
+    }
+  }
+
+  /** A model as its user would name it. */
+  private static String nameOf(Path model) {
+    Path path = model.toAbsolutePath().normalize();
+    if (path.startsWith(UserCache.fetched())) {
+      return "the fetched " + path.getFileName();
+    }
+    Matcher hub = SNAPSHOT.matcher(path.toString());
+    return hub.find() ? hub.group(1).replace("--", "/") : path.toString();
+  }
+
+  private void convert(Path file, BaseConversion conversion) throws IOException {
+    if (Files.exists(file)) {
+      notices.accept("caution   " + file + " is incomplete, and is written again");
+    }
+    notices.accept("base      converting it to " + conversion.format() + ", once, into " + file);
+    CacheFiles.write(
+        file,
+        part -> {
+          try (FileChannel out =
+              FileChannel.open(part, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+            conversion.writeTo((bytes, offset) -> {
+              ByteBuffer buffer = bytes.asByteBuffer();
+              while (buffer.hasRemaining()) {
+                out.write(buffer, offset + buffer.position());
+              }
+            });
+            out.force(true);
           }
         });
-        out.force(true);
-      }
-      Platform.current().files().replace(part, file);
-      try (FileChannel in = FileChannel.open(file)) {
-        return in.map(FileChannel.MapMode.READ_ONLY, 0, conversion.bytes(), Arena.ofAuto());
-      }
-    } finally {
-      Files.deleteIfExists(part);
-    }
-  }
-
-  /** Removes what processes left that died while writing. */
-  private void removeParts(Path file) throws IOException {
-    try (DirectoryStream<Path> parts =
-        Files.newDirectoryStream(folder, file.getFileName() + ".part-*")) {
-      for (Path part : parts) {
-        Files.deleteIfExists(part);
-      }
-    }
   }
 
   static String size(long bytes) {

@@ -57,6 +57,10 @@ final class BaseConversion {
     this.notices = notices;
   }
 
+  Path model() {
+    return model;
+  }
+
   void add(BaseTensor tensor, WeightFormat to) {
     Entry entry = new Entry(tensor, to, Math.ceilDiv(bytes, CACHE_LINE) * CACHE_LINE);
     entries.add(entry);

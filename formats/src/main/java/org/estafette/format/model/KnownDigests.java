@@ -15,6 +15,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
+import org.estafette.cache.CacheFiles;
+import org.estafette.cache.UserCache;
 import org.estafette.platform.FileVersion;
 
 /**
@@ -119,8 +121,7 @@ public final class KnownDigests {
    */
   public static void remember(String key, String digest) {
     try {
-      Files.createDirectories(note(key).resolveSibling(""));
-      Files.writeString(note(key), digest);
+      CacheFiles.write(note(key), part -> Files.writeString(part, digest));
     } catch (IOException e) {
       // The next process reads the file again.
     }

@@ -13,6 +13,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.estafette.algorithm.model.GptConfig;
 import org.estafette.algorithm.tokenizer.Tokenizer;
+import org.estafette.cache.UserCache;
 import org.estafette.format.GitLfs;
 import org.estafette.format.ModelFileException;
 import org.estafette.format.hub.HubName;

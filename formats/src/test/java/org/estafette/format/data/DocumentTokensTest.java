@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
+import java.lang.foreign.Arena;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -123,7 +124,8 @@ class DocumentTokensTest {
             true,
             folder.resolve("runs").toString()));
     try (Stream<Path> entries = Files.list(cache)) {
-      TokenArray stored = TokenFolder.read(entries.findFirst().orElseThrow()).validation();
+      Path entry = entries.filter(e -> !e.endsWith(".notes")).findFirst().orElseThrow();
+      TokenArray stored = TokenFolder.read(entry, Arena.ofAuto()).validation();
       int[] tokens = new int[(int) stored.length()];
       stored.copy(0, tokens.length, tokens, 0);
       return tokens;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.io.OutputStream;
+import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
@@ -177,8 +178,8 @@ class TextProviderTest {
   private int[] stored(TokenDataset dataset) throws IOException {
     int[] tokens = {};
     try (var folders = Files.list(folder.resolve("runs/tokens"))) {
-      for (Path one : folders.sorted().toList()) {
-        var corpus = TokenFolder.read(one);
+      for (Path one : folders.filter(f -> !f.endsWith(".notes")).sorted().toList()) {
+        var corpus = TokenFolder.read(one, Arena.ofAuto());
         int training = (int) corpus.training().length();
         int all = training + (int) corpus.validation().length();
         if (dataset.shardTokens(0) == training) {

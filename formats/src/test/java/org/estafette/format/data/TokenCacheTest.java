@@ -29,7 +29,7 @@ class TokenCacheTest {
   @Test
   void shouldBeCreatedOnceForConcurrentCallers() throws Exception {
     try (ExecutorService threads = Executors.newFixedThreadPool(4)) {
-      Callable<TokenCorpus> get = () -> cache().get("a", this::make);
+      Callable<TokenCorpus> get = () -> cache().get("a", "", this::make);
       for (Future<TokenCorpus> one : threads.invokeAll(List.of(get, get, get, get))) {
         assertThat(one.get().training().length()).isEqualTo(10_000);
       }
@@ -44,6 +44,7 @@ class TokenCacheTest {
             cache()
                 .get(
                     "a",
+                    "",
                     into -> {
                       Files.writeString(into.resolve("training.bin"), "half");
                       throw new IOException("No space left on device");
@@ -52,26 +53,26 @@ class TokenCacheTest {
     assertThat(names()).isEqualTo("a.lock");
     Files.createDirectories(folder.resolve("a.part-1/deep"));
     Files.createDirectories(folder.resolve("b.part-1"));
-    cache().get("a", this::make);
+    cache().get("a", "", this::make);
     assertThat(names()).isEqualTo("a b.part-1");
   }
 
   @Test
   void shouldRebuildAnIncompleteEntry() throws IOException {
-    cache().get("a", this::make);
-    cache().get("a", this::make);
+    cache().get("a", "", this::make);
+    cache().get("a", "", this::make);
     assertThat(made).hasValue(1);
     try (FileChannel file =
         FileChannel.open(folder.resolve("a/training.bin"), StandardOpenOption.WRITE)) {
       file.truncate(100);
     }
-    assertThat(cache().get("a", this::make).training().length()).isEqualTo(10_000);
+    assertThat(cache().get("a", "", this::make).training().length()).isEqualTo(10_000);
     assertThat(made).hasValue(2);
   }
 
   @Test
   void shouldStoreTokensAndTheirBlocks() throws IOException {
-    TokenCorpus corpus = cache().get("a", this::make);
+    TokenCorpus corpus = cache().get("a", "", this::make);
     int[] tokens = new int[10_000];
     corpus.training().copy(0, tokens.length, tokens, 0);
     assertThat(tokens).isEqualTo(IntStream.range(0, 10_000).toArray());
@@ -83,7 +84,7 @@ class TokenCacheTest {
   }
 
   private TokenCache cache() {
-    return new TokenCache(folder, notice -> {});
+    return new TokenCache(folder, null, notice -> {});
   }
 
   private void make(Path into) throws IOException {

@@ -22,6 +22,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.estafette.cache.UserCache;
 import org.estafette.format.ModelFileException;
 import org.estafette.format.safetensors.SafetensorsFile;
 import org.estafette.kernel.ComputeThreads;
@@ -72,7 +73,7 @@ final class BaseWeightsTest {
 
   private List<Path> cached() throws IOException {
     try (Stream<Path> files = Files.list(dir.resolve("cache/bases"))) {
-      return files.toList();
+      return files.filter(file -> !file.endsWith(".notes")).toList();
     }
   }
 

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.function.UnaryOperator;
 import org.estafette.algorithm.model.llama.LlamaConfig;
 import org.estafette.algorithm.model.llama.Rotary;
+import org.estafette.cache.UserCache;
 import org.estafette.format.ModelFileException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -1,15 +1,12 @@
 package org.estafette.device.cuda;
 
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
-import org.estafette.platform.Platform;
+import org.estafette.cache.CacheFiles;
+import org.estafette.cache.UserCache;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,16 +24,7 @@ final class CudaCache {
 
   /** {@code $XDG_CACHE_HOME/estafette/cuda}, or the folder set with {@code -Destafette.cache}. */
   static Path folder() {
-    String named = System.getProperty("estafette.cache");
-    if (named != null) {
-      return Path.of(named, "cuda");
-    }
-    String xdg = System.getenv("XDG_CACHE_HOME");
-    Path base =
-        xdg != null && !xdg.isBlank()
-            ? Path.of(xdg)
-            : Platform.current().files().caches(Path.of(System.getProperty("user.home", ".")));
-    return base.resolve("estafette").resolve("cuda");
+    return UserCache.cuda();
   }
 
   /** An entry's content; null if it does not exist or is damaged. */
@@ -50,6 +38,9 @@ final class CudaCache {
       if (all.length <= CHECKSUM) {
         return null;
       }
+      // The cache sees the last use of a driver's kernels in the folders of its compilers.
+      Path below = folder.relativize(file);
+      CacheFiles.touch(folder.resolve(below.subpath(0, Math.min(2, below.getNameCount()))));
       byte[] content = Arrays.copyOfRange(all, CHECKSUM, all.length);
       return Arrays.equals(checksum(content), 0, CHECKSUM, all, 0, CHECKSUM) ? content : null;
     } catch (IOException e) {
@@ -67,7 +58,7 @@ final class CudaCache {
     System.arraycopy(checksum(content), 0, all, 0, CHECKSUM);
     System.arraycopy(content, 0, all, CHECKSUM, content.length);
     try {
-      write(folder.resolve(entry), new ByteArrayInputStream(all));
+      CacheFiles.write(folder.resolve(entry), part -> Files.write(part, all));
       return true;
     } catch (IOException e) {
       return false;
@@ -83,22 +74,5 @@ final class CudaCache {
       bytes[i] = (byte) (mixed >>> 8 * i);
     }
     return bytes;
-  }
-
-  /** Writes a file atomically. */
-  static void write(Path target, InputStream in) throws IOException {
-    Path folder = target.toAbsolutePath().getParent();
-    Files.createDirectories(folder);
-    Path part = Files.createTempFile(folder, "part-", ".tmp");
-    try {
-      Files.copy(in, part, StandardCopyOption.REPLACE_EXISTING);
-      try {
-        Platform.current().files().replace(part, target);
-      } catch (AtomicMoveNotSupportedException e) {
-        Files.move(part, target, StandardCopyOption.REPLACE_EXISTING);
-      }
-    } finally {
-      Files.deleteIfExists(part);
-    }
   }
 }

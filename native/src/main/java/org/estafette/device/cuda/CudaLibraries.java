@@ -22,6 +22,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
+import org.estafette.cache.CacheFiles;
+import org.estafette.cache.UserCache;
 import org.estafette.platform.CudaFiles;
 import org.estafette.platform.CudaFiles.Library;
 import org.estafette.platform.Platform;
@@ -349,6 +351,7 @@ final class CudaLibraries {
   private Path unpack(Path jar, Library library, int max) throws IOException {
     String name = jar.getFileName().toString();
     Path folder = CudaCache.folder().resolve(name.substring(0, name.length() - ".jar".length()));
+    UserCache.keepLibraries(folder);
     try (ZipFile zip = new ZipFile(jar.toFile());
         Stream<? extends ZipEntry> entries = zip.stream()) {
       for (ZipEntry entry : (Iterable<ZipEntry>) entries.map(e -> (ZipEntry) e)::iterator) {
@@ -360,7 +363,7 @@ final class CudaLibraries {
           Path to = folder.resolve(last);
           if (!Files.exists(to) || Files.size(to) != entry.getSize()) {
             try (InputStream in = zip.getInputStream(entry)) {
-              CudaCache.write(to, in);
+              CacheFiles.write(to, part -> Files.copy(in, part));
             }
           }
         }

@@ -12,7 +12,9 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import org.estafette.cache.Sizes;
 import org.estafette.format.chat.VisibleText;
+import org.estafette.format.download.Retries;
 import org.estafette.format.model.KnownDigests;
 
 /** Compares a copy on this disk with a part of a manifest, reading as little as it can. */

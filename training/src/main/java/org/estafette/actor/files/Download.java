@@ -5,7 +5,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +21,11 @@ import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.format.chat.VisibleText;
+import org.estafette.format.download.PartialFile;
+import org.estafette.format.download.Retries;
+import org.estafette.format.download.Transfer;
 import org.estafette.format.hub.Hub;
+import org.estafette.format.model.KnownDigests;
 import org.estafette.platform.Flock;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +40,7 @@ final class Download {
   private final Part part;
   private final ListedPart listed;
   private final FileCache cache;
-  private final CacheEntry entry;
+  private final CachedPart entry;
   private final FileSource source;
   private final Retries retries;
   private final Consumer<String> notices;
@@ -144,14 +149,31 @@ final class Download {
     if (from == null) {
       return false;
     }
-    try (PartialFile partial = new PartialFile(entry.partial(index), file);
-        InputStream in = Files.newInputStream(from)) {
-      in.skipNBytes(partial.length());
-      partial.append(in, _ -> {});
-      return partial.finish(target(index));
+    Path copy = from;
+    try {
+      Transfer local = new ListedTransfer(file, at -> skipped(copy, at), _ -> {}, () -> {});
+      return isRight(
+          index, PartialFile.fetchOnce(local, entry.partial(index), target(index), Retries.none()));
     } catch (IOException unreadable) {
       Retries.checkInterrupt();
       return false;
+    }
+  }
+
+  private static InputStream skipped(Path file, long bytes) throws IOException {
+    return Channels.newInputStream(FileChannel.open(file).position(bytes));
+  }
+
+  /** Whether a file has arrived with its digest, which then need not be computed again. */
+  private boolean isRight(int index, String digest) {
+    if (!digest.equals(file(index).sha256())) {
+      return false;
+    }
+    try {
+      KnownDigests.set(target(index), digest);
+      return true;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 
@@ -188,40 +210,24 @@ final class Download {
   }
 
   private void fetchChecked(int index, FetchProgress progress) throws IOException {
-    if (fetchOnce(index, progress)) {
-      return;
-    }
-    // What an earlier process left may have been damaged.
-    String name = VisibleText.of(listed.nameOf(file(index)));
-    notices.accept("  fetching  " + name + " again, because its SHA-256 was wrong");
-    if (!fetchOnce(index, progress)) {
+    ListedFile file = file(index);
+    String name = VisibleText.of(listed.nameOf(file));
+    Transfer transfer =
+        new ListedTransfer(
+            file,
+            from -> source.open(file.sha256(), from),
+            progress::add,
+            () -> notices.accept("  fetching  " + name + " again, because its SHA-256 was wrong"));
+    if (!isRight(
+        index, PartialFile.fetch(transfer, entry.partial(index), target(index), retries))) {
       throw new ConfigException(
           name
               + " of the run's "
               + part.label
               + " arrived twice with another content (expected SHA-256 "
-              + file(index).sha256()
+              + file.sha256()
               + "); check that file on the coordinator, or give a copy with "
               + part.option);
-    }
-  }
-
-  private boolean fetchOnce(int index, FetchProgress progress) throws IOException {
-    ListedFile file = file(index);
-    try (PartialFile partial = new PartialFile(entry.partial(index), file)) {
-      while (!partial.isFull()) {
-        try (InputStream in = source.open(file.sha256(), partial.length())) {
-          partial.append(
-              in,
-              bytes -> {
-                retries.succeeded();
-                progress.add(bytes);
-              });
-        } catch (IOException e) {
-          retries.failed(e);
-        }
-      }
-      return partial.finish(target(index));
     }
   }
 }

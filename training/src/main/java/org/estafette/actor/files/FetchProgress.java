@@ -3,6 +3,7 @@ package org.estafette.actor.files;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.estafette.cache.Sizes;
 
 /** Tells in a few lines how the fetching of a part goes. Thread-safe. */
 final class FetchProgress {

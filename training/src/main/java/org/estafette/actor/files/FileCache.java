@@ -1,46 +1,41 @@
 package org.estafette.actor.files;
 
 import java.io.IOException;
-import java.nio.file.Files;
+import java.io.InterruptedIOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.cache.Cache;
+import org.estafette.cache.NoRoomException;
+import org.estafette.cache.Sizes;
+import org.estafette.cache.UserCache;
+import org.estafette.format.download.Retries;
 import org.estafette.format.model.KnownDigests;
-import org.estafette.format.model.UserCache;
-import org.estafette.platform.Flock;
 import org.estafette.platform.Platform;
 
-/**
- * What a machine has fetched from runs, with a {@link CacheEntry} for each content. It stays within
- * a bound by removing the entries that were used longest ago. Any number of nodes may share it.
- */
+/** What a machine has fetched from runs: a {@link CachedPart} of its cache for each content. */
 final class FileCache {
   private static final int ID_LENGTH = 32;
 
-  /** Says how many bytes can still be written in a folder; 0 if the file system does not know. */
-  @FunctionalInterface
-  interface Disk {
-    long free(Path folder) throws IOException;
-  }
-
+  private final Cache cache;
   private final Path folder;
   private final long bound;
-  private final Disk disk;
 
-  FileCache(Path folder, long bound, Disk disk) {
-    this.folder = folder;
+  /**
+   * @param root the folder of the whole cache
+   */
+  FileCache(Path root, long bound, Cache.Disk disk) {
+    this.cache = new Cache(root, OptionalLong.of(bound), disk);
+    this.folder = cache.fetched();
     this.bound = bound;
-    this.disk = disk;
   }
 
   /** The cache of this machine's user. */
   static FileCache ofUser(long bound) {
-    return new FileCache(UserCache.fetched(), bound, in -> Files.getFileStore(in).getUsableSpace());
+    return new FileCache(UserCache.folder(), bound, Cache.Disk.REAL);
   }
 
   Path folder() {
@@ -50,10 +45,10 @@ final class FileCache {
   /**
    * @throws ConfigException if this platform cannot keep files with the part's names
    */
-  CacheEntry entry(ListedPart part) {
+  CachedPart entry(ListedPart part) {
     part.checkNamesOn(Platform.current());
     String id = KnownDigests.ofLines(List.of(part.sha256(), part.name()));
-    return new CacheEntry(folder.resolve(id.substring(0, ID_LENGTH)));
+    return new CachedPart(folder.resolve(id.substring(0, ID_LENGTH)));
   }
 
   /**
@@ -62,96 +57,47 @@ final class FileCache {
    * @return ends that
    * @throws ConfigException if they do not fit; then nothing was removed
    */
-  Runnable reserve(List<ListedPart> parts) throws IOException {
-    List<Runnable> uses = new ArrayList<>();
-    Runnable release = () -> uses.forEach(Runnable::run);
-    try (Flock _ = lock()) {
-      for (CacheEntry old : toRemove(parts)) {
-        old.delete();
-      }
-      for (ListedPart part : parts) {
-        uses.add(entry(part).use(part.bytes()));
-      }
-      return release;
+  Runnable reserve(List<ListedPart> parts, Consumer<String> notices) throws IOException {
+    try {
+      return cache.reserve(claims(parts), line -> notices.accept("  " + line));
     } catch (IOException e) {
-      release.run();
-      Retries.checkInterrupt();
-      throw unusable(e);
+      throw refusal(e);
     }
   }
 
   /** Refuses what {@link #reserve} would refuse, but removes nothing. */
   void checkRoom(List<ListedPart> parts) throws IOException {
-    try (Flock _ = lock()) {
-      toRemove(parts);
+    try {
+      cache.checkRoom(claims(parts));
     } catch (IOException e) {
-      Retries.checkInterrupt();
-      throw unusable(e);
+      throw refusal(e);
     }
   }
 
-  private Flock lock() throws IOException {
-    return CacheEntry.lock(Files.createDirectories(folder).resolve("lock"), () -> {});
+  private List<Cache.Claim> claims(List<ListedPart> parts) {
+    return parts.stream()
+        .map(part -> new Cache.Claim(entry(part).entry(), part.bytes(), about(part)))
+        .toList();
   }
 
-  private List<CacheEntry> toRemove(List<ListedPart> parts) throws IOException {
-    Map<CacheEntry, Long> wanted = new LinkedHashMap<>();
-    parts.forEach(part -> wanted.put(entry(part), part.bytes()));
-    long needed = 0;
-    long toWrite = 0;
-    for (Map.Entry<CacheEntry, Long> own : wanted.entrySet()) {
-      needed += own.getValue();
-      toWrite += Math.max(0, own.getValue() - own.getKey().fetchedBytes());
+  private static String about(ListedPart listed) {
+    if (listed.name().equals(StageFiles.LAYER)) {
+      return "a stage's " + StageFiles.layerOf(listed.files().getFirst().name());
     }
-    if (toWrite == 0) {
-      return List.of();
-    }
-    long busy = 0;
-    long idle = 0;
-    Map<CacheEntry, Long> removable = new LinkedHashMap<>();
-    for (CacheEntry other : oldestFirst()) {
-      if (wanted.containsKey(other)) {
-        continue;
-      }
-      long fetched = other.fetchedBytes();
-      long bytes = fetched + other.tokenBytes();
-      if (other.isInUse()) {
-        long coming = Math.max(0, other.plannedBytes() - fetched);
-        busy += bytes + coming;
-        toWrite += coming;
-      } else {
-        removable.put(other, bytes);
-        idle += bytes;
-      }
-    }
-    if (needed + busy > bound) {
-      throw beyondBound(needed, busy);
-    }
-    long free = disk.free(folder);
-    if (free > 0 && toWrite > free + idle) {
-      throw beyondDisk(toWrite, free + idle);
-    }
-    long excess = Math.max(needed + busy + idle - bound, free > 0 ? toWrite - free : 0);
-    List<CacheEntry> removed = new ArrayList<>();
-    for (Map.Entry<CacheEntry, Long> old : removable.entrySet()) {
-      if (excess > 0) {
-        removed.add(old.getKey());
-        excess -= old.getValue();
-      }
-    }
-    return removed;
+    return Stream.of(Part.values())
+        .filter(part -> part.key.equals(listed.key()))
+        .map(part -> "the " + part.label + " " + listed.name())
+        .findAny()
+        .orElse("");
   }
 
-  private List<CacheEntry> oldestFirst() throws IOException {
-    try (Stream<Path> all = Files.list(folder)) {
-      // A node that ends marks its entries as used, also while they are being sorted.
-      return all.filter(path -> String.valueOf(path.getFileName()).matches("[0-9a-f]{32}"))
-          .map(CacheEntry::new)
-          .map(entry -> Map.entry(entry, entry.lastUsed()))
-          .sorted(Comparator.comparingLong(Map.Entry::getValue))
-          .map(Map.Entry::getKey)
-          .toList();
-    }
+  private ConfigException refusal(IOException cause) throws InterruptedIOException {
+    Retries.checkInterrupt();
+    return switch (cause) {
+      case NoRoomException.BeyondBound e -> beyondBound(e.needed, e.busy);
+      case NoRoomException.BeyondDisk e -> beyondDisk(e.needed, e.free);
+      default -> unusable(cause);
+    };
   }
 
   private ConfigException beyondBound(long needed, long busy) {

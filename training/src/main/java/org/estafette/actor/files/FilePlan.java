@@ -223,7 +223,7 @@ final class FilePlan {
   }
 
   private void moveToCache(Part part, ListedPart listed) {
-    CacheEntry entry = cache.entry(listed);
+    CachedPart entry = cache.entry(listed);
     if (part == Part.DATA && new ConfiguredFiles(config).isText()) {
       if (!given.typed("data.cache")) {
         set("data.cache", entry.tokens().toString());

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HexFormat;
@@ -13,9 +12,11 @@ import java.util.function.Consumer;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.files.FilePlan.Step;
+import org.estafette.cache.Sizes;
+import org.estafette.cache.UserCache;
 import org.estafette.format.chat.VisibleText;
+import org.estafette.format.download.Retries;
 import org.estafette.format.hub.HubName;
-import org.estafette.format.model.UserCache;
 import org.jspecify.annotations.Nullable;
 
 /** Says what a join would use, fetch or miss, and tries the fetching on a little of each part. */
@@ -81,7 +82,7 @@ public final class FileSurvey {
       RunConfig config, FileSource source, FileCache cache, Consumer<String> notices) {
     List<Finding> findings = new ArrayList<>();
     try {
-      Retries none = new Retries(Duration.ZERO, IOException.class, notices);
+      Retries none = Retries.none();
       FilePlan plan = new FilePlan(config, Manifests.await(source, none, notices), cache, notices);
       for (Step step : plan.steps()) {
         findings.add(finding(step, source, cache));

@@ -6,7 +6,7 @@ import java.util.Map;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.MethodKind;
 import org.estafette.actor.config.RunConfig;
-import org.estafette.format.model.UserCache;
+import org.estafette.cache.UserCache;
 
 /**
  * Keeps the paths of a coordinator from meaning anything on a node that it has invited. Such a node

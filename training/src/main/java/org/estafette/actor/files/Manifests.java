@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.cache.Sizes;
+import org.estafette.format.download.Retries;
 
 /** Asks a coordinator for its manifest until it has one. */
 final class Manifests {

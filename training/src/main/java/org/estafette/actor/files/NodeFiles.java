@@ -14,6 +14,7 @@ import org.estafette.actor.files.FilePlan.Action;
 import org.estafette.actor.files.FilePlan.Step;
 import org.estafette.actor.run.RunData;
 import org.estafette.format.chat.VisibleText;
+import org.estafette.format.download.Retries;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,7 +53,12 @@ public record NodeFiles(RunConfig config, @Nullable RunData run, Runnable releas
     FileCache cache = FileCache.ofUser(config.files().cacheSize());
     try {
       return obtain(
-          config, source, sameMachine, cache, new Retries(PATIENCE, refusal, notices), notices);
+          config,
+          source,
+          sameMachine,
+          cache,
+          CoordinatorPatience.retries(PATIENCE, refusal, notices),
+          notices);
     } catch (InvalidPathException e) {
       throw new ConfigException(
           "this system cannot name the run's file "
@@ -92,7 +98,7 @@ public record NodeFiles(RunConfig config, @Nullable RunData run, Runnable releas
             (step.action() == Action.COPY ? "  files     " : "  note      ") + step.message());
       }
     }
-    Runnable release = plan.toFetch().isEmpty() ? () -> {} : cache.reserve(plan.toFetch());
+    Runnable release = plan.toFetch().isEmpty() ? () -> {} : cache.reserve(plan.toFetch(), notices);
     try {
       for (Step step : plan.steps()) {
         if (step.action() == Action.FETCH && step.listed() != null) {

@@ -22,6 +22,8 @@ import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.files.ListedPart.Offer;
 import org.estafette.actor.run.StageFacts;
 import org.estafette.actor.run.StageSource;
+import org.estafette.cache.Sizes;
+import org.estafette.format.download.Retries;
 import org.estafette.memory.Layout;
 import org.estafette.memory.StoredMatrix;
 import org.estafette.memory.StoredWeights;
@@ -32,6 +34,9 @@ import org.estafette.memory.TensorSpec;
  * the cache, so a range that changes fetches only what is new.
  */
 public final class StageFiles implements StageSource {
+  /** The name of the part that a layer is. */
+  static final String LAYER = "tensors";
+
   private static final Duration POLL = Duration.ofMillis(200);
 
   private final RunConfig config;
@@ -73,7 +78,7 @@ public final class StageFiles implements StageSource {
         config,
         source,
         FileCache.ofUser(config.files().cacheSize()),
-        new Retries(NodeFiles.PATIENCE, refusal, notices),
+        CoordinatorPatience.retries(NodeFiles.PATIENCE, refusal, notices),
         notices);
   }
 
@@ -128,7 +133,7 @@ public final class StageFiles implements StageSource {
     Map<String, TensorList.Tensor> listed = listed(tensors);
     List<ListedPart> layers = byLayer(listed);
     Runnable before = release;
-    release = cache.reserve(layers);
+    release = cache.reserve(layers, notices);
     before.run();
     fetch(layers);
     Map<String, StoredMatrix> matrices = new HashMap<>();
@@ -191,19 +196,21 @@ public final class StageFiles implements StageSource {
   }
 
   /** The tensors of a block share their name up to its number; any other tensor is on its own. */
+  static String layerOf(String tensor) {
+    return tensor.replaceFirst("(\\.[0-9]+)\\..*", "$1");
+  }
+
   private static List<ListedPart> byLayer(Map<String, TensorList.Tensor> tensors) {
     Map<String, List<ListedFile>> layers = new LinkedHashMap<>();
     tensors.forEach((name, tensor) ->
-        layers
-            .computeIfAbsent(name.replaceFirst("(\\.[0-9]+)\\..*", "$1"), _ -> new ArrayList<>())
-            .add(tensor.file()));
+        layers.computeIfAbsent(layerOf(name), _ -> new ArrayList<>()).add(tensor.file()));
     return layers.values().stream()
         .map(files ->
             new ListedPart(
                 Part.MODEL.key,
                 Offer.SERVED,
                 "",
-                "tensors",
+                LAYER,
                 files.stream().mapToLong(ListedFile::size).sum(),
                 ListedPart.digest(files),
                 files))

@@ -14,6 +14,7 @@ import org.estafette.algorithm.stage.DeviceStageWork;
 import org.estafette.algorithm.stage.Schedule;
 import org.estafette.algorithm.stage.Stage;
 import org.estafette.algorithm.stage.StageNeeds;
+import org.estafette.cache.UserCache;
 import org.estafette.device.Device;
 import org.estafette.kernel.ComputeThreads;
 
@@ -78,6 +79,7 @@ public final class StageParts implements AutoCloseable {
    */
   public static StageParts open(
       RunConfig config, StageSource source, boolean ownDriver, Consumer<String> notices) {
+    UserCache.limit(config.files().cacheSize());
     WorkerDevices devices = null;
     try {
       devices = WorkerDevices.open(config.device(), line -> notices.accept("  " + line));

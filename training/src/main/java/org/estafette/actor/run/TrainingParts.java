@@ -25,6 +25,7 @@ import org.estafette.algorithm.data.DatasetProvider;
 import org.estafette.algorithm.data.DatasetRequest;
 import org.estafette.algorithm.data.ExampleDataset;
 import org.estafette.algorithm.data.ReadProgress;
+import org.estafette.cache.UserCache;
 import org.estafette.format.data.UnreadableDataException;
 import org.estafette.memory.Footprint;
 import org.jspecify.annotations.Nullable;
@@ -305,6 +306,7 @@ public final class TrainingParts implements AutoCloseable {
     ConfigReader.notes(config).forEach(hint -> notices.accept("note      " + hint));
     UnusedKeys.report(config, notices);
     ConfigAdvice.advise(config, notices);
+    UserCache.limit(config.files().cacheSize());
     WorkerDevices devices =
         WorkerDevices.open(config.model().external() ? Processors.CPU : config.device(), notices);
     try {

@@ -10,9 +10,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.OptionalLong;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.cache.Cache;
+import org.estafette.cache.UserCache;
 import org.estafette.format.ForeignDisk;
-import org.estafette.format.model.UserCache;
+import org.estafette.format.download.PartialFile;
+import org.estafette.format.download.Retries;
 import org.estafette.platform.Platform;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,21 +43,23 @@ final class ForeignCacheTest {
   @MethodSource("org.estafette.format.ForeignDisk#both")
   void anEntryShouldBeFilledUsedAndRemoved(ForeignDisk disk) throws IOException {
     ListedPart part = part("train/a.txt");
-    CacheEntry entry = new CacheEntry(disk.folder().resolve("entry"));
-    Runnable release = entry.use(part.bytes());
+    FileCache files = new FileCache(disk.folder(), 1000, _ -> 0);
+    Cache cache = new Cache(disk.folder(), OptionalLong.empty(), _ -> 0);
+    CachedPart entry = files.entry(part);
+    Runnable release = files.reserve(List.of(part), _ -> {});
     Path target = entry.root(part).resolve("train/a.txt");
-    try (PartialFile partial = new PartialFile(entry.partial(0), part.files().getFirst())) {
-      partial.append(new ByteArrayInputStream(TEXT), _ -> {});
-      assertThat(partial.finish(target)).isTrue();
-    }
+    ListedTransfer transfer =
+        new ListedTransfer(
+            part.files().getFirst(), _ -> new ByteArrayInputStream(TEXT), _ -> {}, () -> {});
+    assertThat(PartialFile.fetch(transfer, entry.partial(0), target, Retries.none()))
+        .isEqualTo(transfer.digest());
     entry.markComplete(part);
     assertThat(entry.isComplete(part)).isTrue();
-    assertThat(entry.isInUse()).isTrue();
+    assertThat(cache.list()).singleElement().matches(Cache.Listed::inUse);
 
     release.run();
     Files.createFile(entry.folder().resolve("users/killed"));
-    assertThat(entry.isInUse()).isFalse();
-    entry.delete();
+    assertThat(cache.clean(_ -> true)).singleElement().matches(Cache.Cleaned::removed);
     assertThat(Files.exists(entry.folder())).isFalse();
   }
 

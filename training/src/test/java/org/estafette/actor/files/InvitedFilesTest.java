@@ -16,6 +16,7 @@ import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.run.RunData;
 import org.estafette.actor.run.TinyRuns;
 import org.estafette.algorithm.method.MethodProvider;
+import org.estafette.format.download.Retries;
 import org.estafette.format.model.TinyFolders;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -57,7 +58,7 @@ final class InvitedFilesTest {
   }
 
   private RunConfig join(RunConfig node, FileSource source) throws IOException {
-    Retries retries = new Retries(disks.patience, IOException.class, _ -> {});
+    Retries retries = CoordinatorPatience.retries(disks.patience, IOException.class, _ -> {});
     return NodeFiles.obtain(
             InvitedFiles.confine(node), source, true, disks.cache(), retries, disks.notices::add)
         .config();

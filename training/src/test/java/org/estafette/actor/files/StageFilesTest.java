@@ -28,6 +28,7 @@ import org.estafette.algorithm.stage.ChainPlan;
 import org.estafette.algorithm.train.LocalTrainer;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.algorithm.train.TrainedRound;
+import org.estafette.format.download.Retries;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.StoredWeights;
 import org.estafette.simulation.VirtualChain;
@@ -81,7 +82,7 @@ class StageFilesTest {
   }
 
   private Optional<StageFiles> files(RunConfig config) throws IOException {
-    Retries retries = new Retries(disks.patience, ProtocolException.class, _ -> {});
+    Retries retries = CoordinatorPatience.retries(disks.patience, ProtocolException.class, _ -> {});
     return StageFiles.of(config, run, disks.cache(), retries, disks.notices::add);
   }
 

@@ -16,6 +16,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.run.RunData;
+import org.estafette.format.download.Retries;
 
 /** A coordinator's disk in the folder {@code a}, and a node's in {@code b}, with the same paths. */
 final class TwoDisks {
@@ -97,12 +98,14 @@ final class TwoDisks {
     }
 
     private NodeFiles obtain(RunConfig own, boolean sameMachine) throws IOException {
-      Retries retries = new Retries(patience, ProtocolException.class, notices::add);
+      Retries retries =
+          CoordinatorPatience.retries(patience, ProtocolException.class, notices::add);
       return NodeFiles.obtain(own, this, sameMachine, cache(), retries, notices::add);
     }
 
     FileManifest listed() throws IOException {
-      return Manifests.await(served, new Retries(patience, IOException.class, _ -> {}), _ -> {});
+      return Manifests.await(
+          served, CoordinatorPatience.retries(patience, IOException.class, _ -> {}), _ -> {});
     }
 
     @Override

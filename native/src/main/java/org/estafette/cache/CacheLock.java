@@ -1,17 +1,26 @@
-package org.estafette.format;
+package org.estafette.cache;
 
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
+import org.estafette.platform.Flock;
 import org.estafette.platform.Platform;
 
-/** Lets one thread of one process make an entry of a cache, while the others wait for it. */
+/**
+ * Lets one thread of one process make an entry of a cache, while the others wait for it. There are
+ * two kinds of lock, which do not see each other, and each file keeps the kind that earlier
+ * releases and Python take: Java's for {@link #take}, and a {@link Flock} for {@link #await}.
+ */
 public final class CacheLock implements AutoCloseable {
   private static final ConcurrentHashMap<Path, ReentrantLock> THREADS = new ConcurrentHashMap<>();
+
+  private static final Duration POLL = Duration.ofMillis(50);
 
   private final Path entry;
   private final ReentrantLock threads;
@@ -32,8 +41,7 @@ public final class CacheLock implements AutoCloseable {
    * @param waiting called before waiting for another process
    */
   public static CacheLock take(Path entry, Runnable waiting) throws IOException {
-    ReentrantLock threads =
-        THREADS.computeIfAbsent(entry.toAbsolutePath(), path -> new ReentrantLock());
+    ReentrantLock threads = threads(entry);
     threads.lock();
     try {
       FileChannel channel =
@@ -45,7 +53,55 @@ public final class CacheLock implements AutoCloseable {
     }
   }
 
-  private static Path file(Path entry) {
+  private static ReentrantLock threads(Path entry) throws IOException {
+    Path real = entry.toAbsolutePath().resolveSibling("").toRealPath().resolve(entry.getFileName());
+    return THREADS.computeIfAbsent(real, _ -> new ReentrantLock());
+  }
+
+  /** Whether somebody has {@linkplain #take taken} the lock of an entry. */
+  static boolean isTaken(Path entry) {
+    try {
+      ReentrantLock threads = threads(entry);
+      // Closing the file would end the lock that this process has on it.
+      if (threads.isHeldByCurrentThread() || !threads.tryLock()) {
+        return true;
+      }
+      try (FileChannel channel = FileChannel.open(file(entry), StandardOpenOption.READ)) {
+        return channel.tryLock(0, Long.MAX_VALUE, true) == null;
+      } finally {
+        threads.unlock();
+      }
+    } catch (IOException noLock) {
+      return false;
+    }
+  }
+
+  /**
+   * Waits for the lock of a file, and makes the file if need be.
+   *
+   * @param waiting is called once if somebody else has the lock
+   */
+  public static Flock await(Path file, Runnable waiting) throws IOException {
+    for (boolean first = true; ; first = false) {
+      // Its holder may delete it, so it is made anew each time.
+      Files.newOutputStream(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND).close();
+      Flock lock = Platform.current().files().tryLock(file);
+      if (lock != null) {
+        return lock;
+      }
+      if (first) {
+        waiting.run();
+      }
+      try {
+        Thread.sleep(POLL);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new InterruptedIOException("interrupted");
+      }
+    }
+  }
+
+  static Path file(Path entry) {
     return entry.resolveSibling(entry.getFileName() + ".lock");
   }
 

@@ -1,12 +1,13 @@
-package org.estafette.actor.files;
+package org.estafette.cache;
 
 import java.util.Locale;
 
 /** Writes sizes and times for messages. */
-final class Sizes {
+public final class Sizes {
   private Sizes() {}
 
-  static String bytes(long bytes) {
+  /** For example 300 kB, 2.5 MB or 9.0 GB. */
+  public static String bytes(long bytes) {
     if (bytes >= 1_000_000_000) {
       return String.format(Locale.ROOT, "%,.1f GB", bytes / 1e9);
     }
@@ -16,7 +17,8 @@ final class Sizes {
     return Math.ceilDiv(bytes, 1000) + " kB";
   }
 
-  static String seconds(double seconds) {
+  /** For example 2.5 s, 40 s or 60 min. */
+  public static String seconds(double seconds) {
     if (seconds >= 120) {
       return Math.round(seconds / 60) + " min";
     }

@@ -1,0 +1,294 @@
+package org.estafette.cache;
+
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.ref.Cleaner;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.estafette.platform.Flock;
+
+/**
+ * The entries of all kinds in one folder, which any number of processes may share. Whoever adds one
+ * keeps them within a bound, by removing those that were used longest ago. What is in use stays,
+ * even beyond the bound. Only files to fetch are refused there, since another machine chooses them.
+ */
+public final class Cache {
+  /** Says how many bytes can still be written in a folder; 0 if the file system does not know. */
+  @FunctionalInterface
+  public interface Disk {
+    /** Asks the file system. */
+    Disk REAL = folder -> Files.getFileStore(folder).getUsableSpace();
+
+    long free(Path folder) throws IOException;
+  }
+
+  /**
+   * An entry that is going to be used, and written if need be.
+   *
+   * @param bytes its size when it is complete; 0 if that is unknown
+   * @param about what it is, in a user's words; empty if its name tells
+   */
+  public record Claim(CacheEntry entry, long bytes, String about) {}
+
+  /**
+   * An entry as it was found.
+   *
+   * @param about may come from another machine
+   */
+  public record Listed(
+      CacheEntry entry, String about, long bytes, Instant lastUsed, boolean inUse) {}
+
+  /** Its thread starts only in processes that map an entry. */
+  private static final class Mappings {
+    static final Cleaner CLEANER = Cleaner.create();
+  }
+
+  private final Path folder;
+  private final OptionalLong bound;
+  private final Disk disk;
+  private final Inventory inventory;
+
+  /**
+   * @param bound in bytes; empty for that of the last run
+   */
+  public Cache(Path folder, OptionalLong bound, Disk disk) {
+    this.folder = folder;
+    this.bound = bound;
+    this.disk = disk;
+    this.inventory = new Inventory(folder);
+  }
+
+  /** It need not exist yet. */
+  public Path folder() {
+    return folder;
+  }
+
+  /** Where the entries of fetched files lie. */
+  public Path fetched() {
+    return folder.resolve(Inventory.FETCHED);
+  }
+
+  /** Where converted models lie. */
+  public Path bases() {
+    return folder.resolve(Inventory.BASES);
+  }
+
+  /** In bytes; empty if neither this process nor an earlier one has had a run to say it. */
+  public OptionalLong bound() {
+    return bound.isPresent() ? bound : CacheFiles.readNumber(boundNote());
+  }
+
+  private Path boundNote() {
+    return fetched().resolve("bound");
+  }
+
+  /** The lock that released nodes take too. */
+  private Flock lock() throws IOException {
+    return CacheLock.await(Files.createDirectories(fetched()).resolve("lock"), () -> {});
+  }
+
+  /**
+   * Makes room for entries, and keeps them from being removed.
+   *
+   * @param notices is told what was removed
+   * @return ends that
+   * @throws NoRoomException if they do not fit
+   */
+  public Runnable reserve(List<Claim> claims, Consumer<String> notices) throws IOException {
+    List<Runnable> uses = new ArrayList<>();
+    Runnable release = () -> uses.forEach(Runnable::run);
+    try (Flock _ = lock()) {
+      evict(toRemove(claims), fetches(claims), notices);
+      for (Claim claim : claims) {
+        uses.add(claim.entry().notes().use(claim.bytes(), claim.about()));
+        if (claim.entry().kind() == CacheKind.TOKENS) {
+          inventory.addTokenFolder(claim.entry().path().resolveSibling(""));
+        }
+      }
+      if (bound.isPresent() && !bound.equals(CacheFiles.readNumber(boundNote()))) {
+        CacheFiles.write(boundNote(), part -> Files.writeString(part, "" + bound.getAsLong()));
+      }
+      return release;
+    } catch (IOException e) {
+      release.run();
+      throw e;
+    }
+  }
+
+  /** An arena for the mappings of an entry, whose use ends when nothing refers to them. */
+  public static Arena arenaUntil(Runnable release) {
+    Arena arena = Arena.ofAuto();
+    Mappings.CLEANER.register(arena.scope(), release);
+    return arena;
+  }
+
+  /** Refuses what {@link #reserve} would refuse, but removes nothing. */
+  public void checkRoom(List<Claim> claims) throws IOException {
+    try (Flock _ = lock()) {
+      toRemove(claims);
+    }
+  }
+
+  /** Goes back within the bound, after something was added whose size was not known before. */
+  public void trim(Consumer<String> notices) throws IOException {
+    try (Flock _ = lock()) {
+      List<Listed> all = inventory.entries(false);
+      long total = all.stream().mapToLong(Listed::bytes).sum();
+      evict(oldest(all, total - bound().orElse(Long.MAX_VALUE), 0), false, notices);
+      inventory.pruneTokenFolders();
+    }
+  }
+
+  private static boolean fetches(List<Claim> claims) {
+    return claims.stream().anyMatch(claim -> claim.entry().kind() == CacheKind.FETCHED);
+  }
+
+  private List<Listed> toRemove(List<Claim> claims) throws IOException {
+    Map<CacheEntry, Long> wanted = new LinkedHashMap<>();
+    claims.forEach(claim -> wanted.put(claim.entry(), claim.bytes()));
+    long needed = 0;
+    long toWrite = 0;
+    for (Map.Entry<CacheEntry, Long> own : wanted.entrySet()) {
+      needed += own.getValue();
+      toWrite += Math.max(0, own.getValue() - own.getKey().writtenBytes());
+    }
+    if (toWrite == 0) {
+      return List.of();
+    }
+    long total = 0;
+    long fetchedByOthers = 0;
+    long idleOnDisk = 0;
+    List<Listed> others = new ArrayList<>();
+    for (Listed other : inventory.entries(fetches(claims))) {
+      CacheEntry entry = other.entry();
+      total += other.bytes();
+      if (wanted.containsKey(entry)) {
+        continue;
+      }
+      others.add(other);
+      if (other.inUse()) {
+        long coming = Math.max(0, entry.notes().plannedBytes() - entry.writtenBytes());
+        toWrite += coming;
+        fetchedByOthers += entry.kind() == CacheKind.FETCHED ? other.bytes() + coming : 0;
+      } else if (canMakeRoom(other) && isOnDisk(other)) {
+        idleOnDisk += other.bytes();
+      }
+    }
+    long limit = bound().orElse(Long.MAX_VALUE);
+    if (fetches(claims) && needed + fetchedByOthers > limit) {
+      throw new NoRoomException.BeyondBound(needed, fetchedByOthers);
+    }
+    Path place = claims.getFirst().entry().path().resolveSibling("");
+    long free = disk.free(Files.createDirectories(place));
+    if (free > 0 && toWrite > free + idleOnDisk) {
+      throw new NoRoomException.BeyondDisk(toWrite, free + idleOnDisk);
+    }
+    return oldest(others, total + toWrite - limit, free > 0 ? toWrite - free : 0);
+  }
+
+  private static boolean canMakeRoom(Listed listed) {
+    return !listed.inUse() && listed.entry().kind() != CacheKind.CHECKS;
+  }
+
+  /** Tokens lie beside the runs, which may be on another disk. */
+  private static boolean isOnDisk(Listed listed) {
+    return listed.entry().kind() != CacheKind.TOKENS;
+  }
+
+  /** The first entries that together free enough of the bound and of the disk. */
+  private static List<Listed> oldest(List<Listed> all, long ofBound, long ofDisk) {
+    List<Listed> chosen = new ArrayList<>();
+    long freed = 0;
+    long freedOnDisk = 0;
+    for (Listed old : all) {
+      if (canMakeRoom(old) && (freed < ofBound || (freedOnDisk < ofDisk && isOnDisk(old)))) {
+        chosen.add(old);
+        freed += old.bytes();
+        freedOnDisk += isOnDisk(old) ? old.bytes() : 0;
+      }
+    }
+    return chosen;
+  }
+
+  /**
+   * @param fetching whether fetched files that stay are an error, since they would pile up
+   */
+  private static void evict(List<Listed> chosen, boolean fetching, Consumer<String> notices)
+      throws IOException {
+    long freed = 0;
+    for (Listed old : chosen) {
+      try {
+        old.entry().delete();
+        freed += old.bytes();
+      } catch (IOException e) {
+        if (fetching && old.entry().kind() == CacheKind.FETCHED) {
+          throw e;
+        }
+        notices.accept(
+            "caution   cannot remove " + old.entry().path() + " (" + UserCache.reason(e) + ")");
+      }
+    }
+    if (freed > 0) {
+      notices.accept(
+          "cache     removed "
+              + Sizes.bytes(freed)
+              + " that no run uses, to make room; see `estafette cache`");
+    }
+  }
+
+  /** The entries, with those first that were used longest ago. It writes nothing. */
+  public List<Listed> list() {
+    return inventory.entries(false);
+  }
+
+  /** The folders in it that are links. Their entries are not listed, and so not cleaned. */
+  public List<Path> links() {
+    return inventory.links();
+  }
+
+  /**
+   * What became of an entry that was to be removed.
+   *
+   * @param failure why it is still there although it is not in use; otherwise empty
+   */
+  public record Cleaned(Listed listed, String failure) {
+    /** Whether it is gone. */
+    public boolean removed() {
+      return !listed.inUse() && failure.isEmpty();
+    }
+  }
+
+  /** Removes the chosen entries, unless they are in use. */
+  public List<Cleaned> clean(Predicate<CacheEntry> chosen) throws IOException {
+    List<Cleaned> results = new ArrayList<>();
+    if (list().isEmpty()) {
+      return results; // The lock would make a folder that is not there.
+    }
+    try (Flock _ = lock()) {
+      for (Listed listed : list()) {
+        if (chosen.test(listed.entry())) {
+          results.add(new Cleaned(listed, listed.inUse() ? "" : remove(listed.entry())));
+        }
+      }
+      inventory.pruneTokenFolders();
+    }
+    return results;
+  }
+
+  private static String remove(CacheEntry entry) {
+    try {
+      entry.delete();
+      return entry.exists() ? "a program has it open" : "";
+    } catch (IOException e) {
+      return UserCache.reason(e);
+    }
+  }
+}

@@ -1,0 +1,58 @@
+package org.estafette.cache;
+
+import java.util.Locale;
+import java.util.regex.Pattern;
+
+/** What an entry holds. Only what has the names given here is ours, and is ever deleted. */
+public enum CacheKind {
+  /** Files of a run, which a node has fetched from its coordinator. */
+  FETCHED("[0-9a-f]{32}", "content|partial|tokens"),
+  /** A model in another format. */
+  BASE("[0-9a-f]{32}\\.(float32|float16|bfloat16|q\\d\\w*)", ""),
+  /** Tokenized text. */
+  TOKENS("[0-9a-f]{20}", "(training|validation|blocks)\\.bin|info\\.json"),
+  /** Native libraries from a jar. */
+  LIBRARY(
+      "(onednn-\\d|openblas-bytedeco|tokenizers-\\d|cuda-(redist-)?\\d)[\\w.-]*",
+      ".+\\.(so[.\\d]*|dylib|dll)(\\.part-[0-9a-f-]+)?|part-\\d+\\.tmp"),
+  /** The kernels that were compiled for one GPU driver. */
+  KERNELS("driver-\\d+", "nvrtc-\\d+"),
+  /** A class archive, which the launcher writes. */
+  CLASSES("classes-.+\\.jsa", ""),
+  /** Results of checks. They are tiny and slow to get again, so they never make room. */
+  CHECKS("digests|jdks", "[0-9a-f]{32,64}");
+
+  private final Pattern entry;
+  private final Pattern content;
+
+  /**
+   * @param content the names in an entry's folder; empty if the entry is a file
+   */
+  CacheKind(String entry, String content) {
+    this.entry = Pattern.compile(entry);
+    this.content = Pattern.compile(content);
+  }
+
+  boolean isEntry(String name) {
+    return entry.matcher(name).matches();
+  }
+
+  boolean isFolder() {
+    return !content.pattern().isEmpty();
+  }
+
+  boolean isContent(String name) {
+    return content.matcher(name).matches();
+  }
+
+  /** Whether {@link CacheFiles#makeOnce} makes it, with a lock and a part beside it. */
+  boolean isMadeOnce() {
+    return this == BASE || this == TOKENS;
+  }
+
+  /** Its name for users. */
+  @Override
+  public String toString() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+}

@@ -1,0 +1,42 @@
+package org.estafette.cache;
+
+import java.io.IOException;
+
+/** Entries would not fit, even without all that is unused. Nothing was removed. */
+public abstract sealed class NoRoomException extends IOException {
+  private static final long serialVersionUID = 1;
+
+  /** The bytes that were asked for. */
+  public final long needed;
+
+  private NoRoomException(String message, long needed) {
+    super(message);
+    this.needed = needed;
+  }
+
+  /** Files to fetch exceed the bound. */
+  public static final class BeyondBound extends NoRoomException {
+    private static final long serialVersionUID = 1;
+
+    /** The bytes of the fetched files that other nodes use. */
+    public final long busy;
+
+    BeyondBound(long needed, long busy) {
+      super(Sizes.bytes(needed + busy) + " exceed the bound", needed);
+      this.busy = busy;
+    }
+  }
+
+  /** The disk is too small. */
+  public static final class BeyondDisk extends NoRoomException {
+    private static final long serialVersionUID = 1;
+
+    /** The bytes that are free, or could be. */
+    public final long free;
+
+    BeyondDisk(long needed, long free) {
+      super("only " + Sizes.bytes(free) + " are free", needed);
+      this.free = free;
+    }
+  }
+}

@@ -1,0 +1,121 @@
+package org.estafette.cache;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+import java.util.OptionalLong;
+import org.estafette.platform.Platform;
+import org.estafette.platform.PlatformFiles;
+
+/** The {@link Cache} of this machine's user, as the environment and the current run set it. */
+public final class UserCache {
+  /** The environment variable that names it; a system property of the same name wins. */
+  public static final String VARIABLE = "ESTAFETTE_CACHE";
+
+  /** The system property that names another folder for libraries and kernels. */
+  public static final String PROGRAMS_PROPERTY = "estafette.cache";
+
+  private static volatile OptionalLong bound = OptionalLong.empty();
+
+  private UserCache() {}
+
+  /** With the bound of this process, or else of the last run. */
+  public static Cache get() {
+    return new Cache(folder(), bound, Cache.Disk.REAL);
+  }
+
+  /**
+   * Sets the bound for what this process adds from now on. Like the folder it is the process's,
+   * because data sets and models add entries without knowing of a run.
+   */
+  public static void limit(long bytes) {
+    bound = OptionalLong.of(bytes);
+  }
+
+  /**
+   * The folder for libraries and kernels. It is {@link #folder} unless {@link #VARIABLE} names a
+   * place for data, from which the system may not load programs.
+   */
+  public static Path programs() {
+    String named = System.getProperty(PROGRAMS_PROPERTY);
+    if (named != null) {
+      return Path.of(named);
+    }
+    String xdg = System.getenv("XDG_CACHE_HOME");
+    PlatformFiles files = Platform.current().files();
+    Path home = files.home(Objects.requireNonNullElse(System.getenv("HOME"), "").strip());
+    return (xdg != null && !xdg.isBlank() ? Path.of(xdg) : files.caches(home)).resolve("estafette");
+  }
+
+  /** The folder for CUDA's libraries and kernels. */
+  public static Path cuda() {
+    return programs().resolve(Inventory.CUDA);
+  }
+
+  /**
+   * Keeps a folder of libraries in {@link #programs} from being removed while this process runs.
+   */
+  public static void keepLibraries(Path libraries) {
+    Cache.Claim claim = new Cache.Claim(new CacheEntry(CacheKind.LIBRARY, libraries), 0, "");
+    try {
+      var _ =
+          new Cache(programs(), OptionalLong.empty(), Cache.Disk.REAL)
+              .reserve(List.of(claim), _ -> {});
+    } catch (IOException e) {
+      // What cannot be written cannot be removed either.
+    }
+  }
+
+  /** It need not exist yet. */
+  public static Path folder() {
+    if (!variable(VARIABLE).isEmpty()) {
+      return Path.of(variable(VARIABLE)).toAbsolutePath();
+    }
+    if (!variable("XDG_CACHE_HOME").isEmpty()) {
+      return Path.of(variable("XDG_CACHE_HOME"), "estafette").toAbsolutePath();
+    }
+    PlatformFiles files = Platform.current().files();
+    return files.caches(files.home(variable("HOME"))).resolve("estafette").toAbsolutePath();
+  }
+
+  /** Where the files lie that were fetched from coordinators. */
+  public static Path fetched() {
+    return folder().resolve(Inventory.FETCHED);
+  }
+
+  private static String variable(String name) {
+    String value = System.getProperty(name, System.getenv(name));
+    return value == null ? "" : value.strip();
+  }
+
+  /** A file name that stands for these lines. */
+  public static String key(List<String> lines) {
+    byte[] text = String.join("\n", lines).getBytes(StandardCharsets.UTF_8);
+    return HexFormat.of().formatHex(sha256().digest(text), 0, 16);
+  }
+
+  /** A new digest of the kind that names the entries. */
+  public static MessageDigest sha256() {
+    try {
+      return MessageDigest.getInstance("SHA-256");
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every JDK has SHA-256", e);
+    }
+  }
+
+  /** Why it cannot be used, without a path. */
+  public static String reason(IOException e) {
+    return switch (e) {
+      case AccessDeniedException _ -> "permission denied";
+      case FileSystemException f -> f.getReason() == null ? "it is no folder" : f.getReason();
+      default -> String.valueOf(e.getMessage());
+    };
+  }
+}
