@@ -1,6 +1,7 @@
 package org.estafette.algorithm.path;
 
 import java.util.List;
+import org.apiguardian.api.API;
 import org.estafette.algorithm.server.ModelState;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.memory.FlatVector;
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * All modules of a model at one moment, to be read one by one: those of a running server, of a
  * snapshot or of a checkpoint.
  */
+@API(status = API.Status.STABLE)
 public interface Modules extends ModelState {
   /** The modules of a server's state; null if its model has no paths. */
   static @Nullable Modules of(ServerState state) {

@@ -2,6 +2,7 @@ package org.estafette.algorithm.server;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.apiguardian.api.API;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.Header;
@@ -23,6 +24,7 @@ import org.estafette.memory.FlatVector;
  * grace window is set. At the end of a run, idle workers repeat {@linkplain LateRounds late
  * rounds}.
  */
+@API(status = API.Status.STABLE)
 public final class ParameterServer extends AbstractServer {
   private static final String GRACE = "grace";
   private static final String LATE = "late";
@@ -62,11 +64,11 @@ public final class ParameterServer extends AbstractServer {
   }
 
   /**
-   * A server for any shared model.
+   * A server for any shared model. Not public, or {@link SharedModel} would become API.
    *
    * @param model the server owns it from now on
    */
-  public ParameterServer(ServerPlan plan, SharedModel model) {
+  ParameterServer(ServerPlan plan, SharedModel model) {
     super(plan, known -> model, null);
     if (plan.compensation() != 0) {
       throw new IllegalArgumentException(
@@ -77,7 +79,7 @@ public final class ParameterServer extends AbstractServer {
   /**
    * The released way to serve modules.
    *
-   * @deprecated use {@link #ParameterServer(ServerPlan, SharedModel)}
+   * @deprecated the configuration of paths makes this server
    */
   @Deprecated
   public ParameterServer(ServerPlan plan, FlatVector initial, PathModel paths) {

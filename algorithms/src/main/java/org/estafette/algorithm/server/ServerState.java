@@ -3,6 +3,7 @@ package org.estafette.algorithm.server;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SequencedMap;
+import org.apiguardian.api.API;
 import org.estafette.algorithm.Outcome;
 import org.estafette.algorithm.guard.GuardState;
 import org.estafette.algorithm.path.Modules;
@@ -34,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  *     That of {@link Server#state} changes with the server, unless the caller {@linkplain
  *     ModelState#hold holds} it
  */
+@API(status = API.Status.STABLE)
 public record ServerState(
     int schema,
     long epoch,

@@ -4,6 +4,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
+import org.apiguardian.api.API;
 import org.estafette.algorithm.Assignment;
 import org.estafette.memory.FlatVector;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param vectors further state, in the worker's own order; none for a {@link LocalSgdWorker}
  * @param codec state of its push codec, by name; see {@link EncodingWorker}
  */
+@API(status = API.Status.STABLE)
 public record WorkerState(
     int slot,
     int incarnation,

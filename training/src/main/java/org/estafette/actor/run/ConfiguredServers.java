@@ -110,7 +110,7 @@ public final class ConfiguredServers {
                 config.outer().averaging(),
                 config.workers().count(),
                 QUORUM_SECONDS)
-            : new ParameterServer(plan(run), model));
+            : SharedModel.asynchronousServer(plan(run), model));
   }
 
   private ServerPlan plan(long run) {
