@@ -5,7 +5,8 @@ import java.nio.file.Path;
 
 /**
  * Takes pictures of a dashboard: {@code Pictures FOLDER [URL [PREFIX]]}; without an address, of a
- * made-up run, else when almost half of the run is done. Run by {@code dev/screenshots}.
+ * made-up run, else when almost half of the run is done. The prefix {@code fine-tune} gives the one
+ * picture of the README instead. Run by {@code dev/screenshots}.
  */
 final class Pictures {
   private Pictures() {}
@@ -14,8 +15,18 @@ final class Pictures {
     Path folder = Files.createDirectories(Path.of(args[0]));
     Path profile = Files.createTempDirectory("estafette-browser");
     try (Browser browser = Browser.start(profile)) {
+      if (args.length > 2 && args[2].equals("fine-tune")) {
+        awaitProgress(browser, args[1], 0.8);
+        // It ends below the workers, above the cards that show this machine's paths.
+        Object end =
+            browser.evaluate(
+                "document.getElementById('workers').parentElement.getBoundingClientRect().bottom");
+        int height = ((Number) end).intValue() + 12;
+        shoot(browser, args[1], false, 1280, height, folder.resolve("fine-tune.png"), false);
+        return;
+      }
       if (args.length > 1) {
-        awaitProgress(browser, args[1]);
+        awaitProgress(browser, args[1], 0.45);
         take(browser, args[1], folder, args.length > 2 ? args[2] : "dashboard");
         return;
       }
@@ -35,16 +46,18 @@ final class Pictures {
   }
 
   /** A run that has just started has no curves worth showing. */
-  private static void awaitProgress(Browser browser, String url) throws InterruptedException {
+  private static void awaitProgress(Browser browser, String url, double share)
+      throws InterruptedException {
     browser.open(url, 1280, 900, false);
     for (int i = 0; i < 900; i++) {
       if (Boolean.TRUE.equals(
-          browser.evaluate("document.getElementById('progress').value > 0.45"))) {
+          browser.evaluate("document.getElementById('progress').value > " + share))) {
         return;
       }
       Thread.sleep(1000);
     }
-    throw new IllegalStateException("the run at " + url + " does not come to half its tokens");
+    throw new IllegalStateException(
+        "the run at " + url + " does not reach " + share + " of its tokens");
   }
 
   private static void take(Browser browser, String url, Path folder, String prefix)
