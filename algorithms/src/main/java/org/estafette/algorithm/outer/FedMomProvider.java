@@ -9,7 +9,7 @@ import org.estafette.algorithm.method.Option;
  * these are the iterates of {@link Rules.Nesterov}, which also needs one vector.
  */
 @AutoService(OuterProvider.class)
-public final class FedMomProvider extends LinearProvider {
+public final class FedMomProvider implements OuterProvider {
   private static final Option<Double> MOMENTUM = OuterOptions.MOMENTUM.withDefault(0.9);
 
   @Override
@@ -24,7 +24,8 @@ public final class FedMomProvider extends LinearProvider {
   }
 
   @Override
-  OuterRule rule(Request request) {
-    return new Rules.Nesterov(request.get(OuterOptions.RATE), request.get(MOMENTUM));
+  public OuterOptimizer create(Request request) {
+    OuterRule rule = new Rules.Nesterov(request.get(OuterOptions.RATE), request.get(MOMENTUM));
+    return new LinearOuter(rule, request.length(), request.precision());
   }
 }

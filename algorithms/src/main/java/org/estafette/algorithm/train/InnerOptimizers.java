@@ -4,8 +4,8 @@ import org.estafette.algorithm.method.Option;
 import org.estafette.memory.FlatVector;
 
 /** Code shared by the inner optimizers. */
-final class InnerOptimizers {
-  static final Option<Boolean> GLOBAL =
+public final class InnerOptimizers {
+  public static final Option<Boolean> GLOBAL =
       Option.flag(
           "global",
           false,
@@ -16,30 +16,30 @@ final class InnerOptimizers {
    * Root mean square of the perturbation in finite differences of gradients: small enough for the
    * curvature, large enough for float32.
    */
-  static final double DIFFERENCE = 1e-3;
+  public static final double DIFFERENCE = 1e-3;
 
   private InnerOptimizers() {}
 
-  static void atLeastZero(String name, double value) {
+  public static void atLeastZero(String name, double value) {
     if (!(value >= 0)) {
       throw new IllegalArgumentException(name + "=" + value + " (expected >= 0)");
     }
   }
 
-  static void aboveZero(String name, double value) {
+  public static void aboveZero(String name, double value) {
     if (!(value > 0 && value < Double.POSITIVE_INFINITY)) {
       throw new IllegalArgumentException(name + "=" + value + " (expected > 0 and finite)");
     }
   }
 
-  static void belowOne(String name, double value) {
+  public static void belowOne(String name, double value) {
     if (!(value >= 0 && value < 1)) {
       throw new IllegalArgumentException(name + "=" + value + " (expected in [0, 1))");
     }
   }
 
   /** g ← scale·g + weightDecay·x. */
-  static void scaleAndDecay(FlatVector x, FlatVector g, double weightDecay, double scale) {
+  public static void scaleAndDecay(FlatVector x, FlatVector g, double weightDecay, double scale) {
     if (scale != 1) {
       g.scale(scale);
     }

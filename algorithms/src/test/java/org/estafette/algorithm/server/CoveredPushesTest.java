@@ -17,7 +17,6 @@ import org.estafette.algorithm.outer.Rules;
 import org.estafette.algorithm.pace.GraceWindow;
 import org.estafette.algorithm.pace.LocalSteps;
 import org.estafette.algorithm.robust.Aggregation;
-import org.estafette.algorithm.robust.CoordinateMedian;
 import org.estafette.algorithm.robust.Mean;
 import org.estafette.memory.Coverage;
 import org.estafette.memory.Float64Vector;
@@ -163,12 +162,13 @@ class CoveredPushesTest {
   }
 
   @Test
-  void aCoveragePastTheEndOrForAMedianShouldBeRefused() {
+  void aCoveragePastTheEndOrForAnotherRuleThanTheMeanShouldBeRefused() {
+    Aggregation first = (into, deltas, _, _) -> into.copyFrom(deltas[0]);
     try (ServerRig mean = rounds(outer(new Rules.Sgd(1)), new Mean(), 0);
-        ServerRig median = rounds(outer(new Rules.Sgd(1)), new CoordinateMedian(), 0)) {
+        ServerRig other = rounds(outer(new Rules.Sgd(1)), first, 0)) {
       round(mean, 2, Coverage.builder().range(2, 4).build(), Coverage.NONE);
-      round(median, 2, LEFT, RIGHT);
-      for (ServerRig rig : List.of(mean, median)) {
+      round(other, 2, LEFT, RIGHT);
+      for (ServerRig rig : List.of(mean, other)) {
         assertThat(rig.effects.decisions(Decision.Refused.class))
             .extracting(Decision.Refused::reason)
             .containsExactly(Refusal.WRONG_SHAPE, Refusal.WRONG_SHAPE);

@@ -112,8 +112,12 @@ class ChainTrainerTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"muon", "lamb", "nadam", "rsgd", "nesterov"})
+  @ValueSource(strings = {"muon", "nadam", "nesterov"})
   void takesTheStepsOfOtherOptimizers(String name) {
+    followWith(run, name);
+  }
+
+  static void followWith(ChainFixture run, String name) {
     InnerOptimizerProvider provider = Methods.of(InnerOptimizerProvider.class).get(name);
     InnerOptimizer optimizer =
         provider.create(OptionValues.of(provider.methodInfo().options(), Map.of()));
@@ -307,16 +311,5 @@ class ChainTrainerTest {
 
     assertThat(loss).isCloseTo(machine.train(order(1, 0), NEVER).meanLoss(), within(1e-3));
     assertThat(distance(delta(chain), delta(machine))).isBetween(1e-4, 0.03);
-  }
-
-  @Test
-  void refusesAnOptimizerThatEvaluatesTheWholeModel() {
-    InnerOptimizerProvider provider = Methods.of(InnerOptimizerProvider.class).get("newton");
-
-    assertThat(
-            ChainCheck.refusal(
-                provider.create(OptionValues.of(provider.methodInfo().options(), Map.of()))))
-        .hasValueSatisfying(reason -> assertThat(reason).contains("whole model"));
-    assertThat(ChainCheck.refusal(run.options)).isEmpty();
   }
 }

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.Dataset;
@@ -29,8 +28,6 @@ import org.estafette.device.Device;
 import org.estafette.device.Devices;
 import org.estafette.memory.Float32Vector;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** Training and validation where only some targets count. */
 class CountedTokensTest {
@@ -118,13 +115,12 @@ class CountedTokensTest {
     return delta;
   }
 
-  static Stream<InnerOptimizer> optimizers() {
-    return Stream.of(new Sgd(0), new DeltaSgd(0.5, 0.1, 0.1, 0, false));
+  @Test
+  void stepsShouldNotDependOnHowTheirExamplesAreBatched() {
+    assertIndependentOfBatching(new Sgd(0));
   }
 
-  @ParameterizedTest
-  @MethodSource("optimizers")
-  void stepsShouldNotDependOnHowTheirExamplesAreBatched(InnerOptimizer optimizer) {
+  void assertIndependentOfBatching(InnerOptimizer optimizer) {
     // The second step ends with a batch of padding.
     List<Example> examples = examples(7);
     Dataset data = new OneEach(examples);

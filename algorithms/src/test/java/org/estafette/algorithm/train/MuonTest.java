@@ -18,6 +18,7 @@ import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.TensorSpec;
+import org.estafette.testing.NoisyLosses;
 import org.junit.jupiter.api.Test;
 
 class MuonTest {
@@ -77,7 +78,7 @@ class MuonTest {
               v.get(1),
               v.subList(2, vectors).toArray(DeviceVector[]::new),
               arena.all().slice(vectors * n, optimizer.workspace(layout)),
-              new OptimizerStepsTest.Noisy(1, 0, 0));
+              new NoisyLosses(1, 0, 0));
       Float32Vector host = Float32Vector.allocate(n);
       for (int i = 0; i < gradients.size(); i++) {
         host.copyFrom(Float64Vector.of(gradients.get(i)));

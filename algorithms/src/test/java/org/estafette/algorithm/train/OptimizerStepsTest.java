@@ -8,37 +8,11 @@ import java.util.stream.IntStream;
 import org.estafette.algorithm.method.OptionValues;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float64Vector;
+import org.estafette.testing.NoisyLosses;
 import org.junit.jupiter.api.Test;
 
 /** Optimizers where batches differ, gradients are clipped or a run diverges. */
 class OptimizerStepsTest {
-  /** Each batch's gradient is x plus an offset; the offsets of adjacent batches cancel. */
-  record Noisy(int batches, double own, double most) implements Losses {
-    @Override
-    public long batch() {
-      return 7;
-    }
-
-    @Override
-    public double gradient(long batch, FlatVector at, FlatVector gradient) {
-      gradient.copyFrom(at);
-      for (long i = 0; i < at.length(); i++) {
-        gradient.set(i, gradient.get(i) + (batch % 2 == 0 ? own : -own));
-      }
-      return at.squaredNorm() / 2;
-    }
-
-    @Override
-    public double loss(long batch, FlatVector at) {
-      return at.squaredNorm() / 2;
-    }
-
-    @Override
-    public double clipped(FlatVector gradient) {
-      return TrainerOptions.clipped(most, Math.sqrt(gradient.squaredNorm()));
-    }
-  }
-
   private static InnerOptimizer.Step step(
       PortableOptimizer optimizer, Losses losses, Float64Vector x, Float64Vector gradient) {
     return optimizer.inFloat64(
@@ -56,7 +30,7 @@ class OptimizerStepsTest {
     Float64Vector x = Float64Vector.of(1, -2);
     Float64Vector gradient = Float64Vector.of(1, -2);
     InnerOptimizer.Step step =
-        step(new DeltaSgd(0.2, 0.2, 0.1, 0, false), new Noisy(2, 100, 0), x, gradient);
+        step(new DeltaSgd(0.2, 0.2, 0.1, 0, false), new NoisyLosses(2, 100, 0), x, gradient);
     step.beginRound();
     step.apply(1, 1, 1);
     gradient.copyFrom(x);
@@ -70,7 +44,11 @@ class OptimizerStepsTest {
   void everyGradientOfAWalkShouldBeClipped() {
     Float64Vector x = Float64Vector.of(0);
     Float64Vector gradient = Float64Vector.of(100);
-    step(new EntropySgd(3, 0, 0, 1, 0, 1, (shard, n, i) -> 0), new Noisy(1, 100, 0.5), x, gradient)
+    step(
+            new EntropySgd(3, 0, 0, 1, 0, 1, (shard, n, i) -> 0),
+            new NoisyLosses(1, 100, 0.5),
+            x,
+            gradient)
         .apply(1, 1, 0.005);
     // Batches 22 and 23 have opposite offsets.
     assertThat(x.get(0)).isCloseTo(-0.5, within(1e-9));
@@ -98,7 +76,7 @@ class OptimizerStepsTest {
   void aDivergedGradientShouldNotBreakCoordinateClipping() {
     Float64Vector x = Float64Vector.of(1, 1, 1);
     Float64Vector gradient = Float64Vector.of(Double.NaN, Double.NaN, 1);
-    step(new CoordinateClipping(0.1, 0, 0), new Noisy(1, 0, 0), x, gradient).apply(0.5, 1, 1);
+    step(new CoordinateClipping(0.1, 0, 0), new NoisyLosses(1, 0, 0), x, gradient).apply(0.5, 1, 1);
     assertThat(x.get(0)).isNaN();
     assertThat(x.get(2)).isEqualTo(0.5);
   }
@@ -110,7 +88,7 @@ class OptimizerStepsTest {
     Float64Vector gradient = Float64Vector.zeros(2);
     LocalNewton newton =
         new LocalNewton(false, LocalNewton.Search.LOCAL, 3, 1, LocalNewton.defaultGrid());
-    step(newton, new Noisy(1, 0, 0), x, gradient).exchange(new TrainOrder(4, 0, 0, 0, 1));
+    step(newton, new NoisyLosses(1, 0, 0), x, gradient).exchange(new TrainOrder(4, 0, 0, 0, 1));
     assertThat(x.get(0)).isEqualTo(1 - gradient.get(0));
     assertThat(x.get(1)).isEqualTo(-2 - gradient.get(1));
     assertThat(gradient.squaredNorm()).isPositive();

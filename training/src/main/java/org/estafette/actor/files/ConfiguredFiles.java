@@ -17,7 +17,6 @@ import org.estafette.format.data.CorpusReader;
 import org.estafette.format.data.DataFiles;
 import org.estafette.format.data.TextProvider;
 import org.estafette.format.data.ZipExcerpt;
-import org.estafette.format.flow.LatentProvider;
 import org.estafette.format.hub.Hub;
 import org.estafette.format.hub.HubName;
 import org.estafette.format.model.ModelFolder;
@@ -53,12 +52,15 @@ final class ConfiguredFiles {
       case MODEL -> named && (lora || reference);
       case ADAPTER -> named && (reference || (lora && config.model().loraConfig().isEmpty()));
       case TOKENIZER -> named;
-      case FLOW ->
-          named
-              && MethodKind.TRANSFORM.provider(config.data().transform()) instanceof LatentProvider;
+      case FLOW -> named && transformHas(part.key);
       case VALIDATION -> DataFiles.validation(provider(), request()) != null;
       case DATA -> named ? !WITHOUT_FILES.contains(config.data().kind().name()) : isText();
     };
+  }
+
+  private boolean transformHas(String key) {
+    return MethodKind.TRANSFORM.provider(config.data().transform()).methodInfo().options().stream()
+        .anyMatch(option -> key.equals("data." + option.name()));
   }
 
   /** Whether the value is a path or a name, whether or not workers read it. */

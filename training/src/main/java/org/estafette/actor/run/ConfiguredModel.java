@@ -19,9 +19,9 @@ import org.estafette.algorithm.model.FrozenBase;
 import org.estafette.algorithm.model.LanguageModel;
 import org.estafette.algorithm.model.Model;
 import org.estafette.algorithm.model.ModelProvider;
+import org.estafette.algorithm.model.ModularModel;
 import org.estafette.algorithm.model.TextLimits;
 import org.estafette.algorithm.model.lora.FrozenModels;
-import org.estafette.algorithm.model.modular.ModularNetwork;
 import org.estafette.algorithm.tokenizer.ByteTokenizer;
 import org.estafette.algorithm.train.DeviceTrainer;
 import org.estafette.device.Device;
@@ -88,7 +88,7 @@ public final class ConfiguredModel {
     InitialModel.checkTokenizer(config);
     try (Model probe = createBase(device, recompute)) {
       DeviceTrainer.checkExamples(probe, dataset);
-      this.modular = probe instanceof ModularNetwork;
+      this.modular = probe instanceof ModularModel;
       this.languageModel = probe instanceof LanguageModel;
       this.vocabulary = probe instanceof LanguageModel text ? text.vocabulary() : 0;
       if (config.paths().enabled() && !(probe instanceof Decoder)) {

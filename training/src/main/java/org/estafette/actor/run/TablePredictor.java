@@ -11,7 +11,7 @@ import org.estafette.algorithm.data.RowTable;
 import org.estafette.algorithm.data.TableDataset;
 import org.estafette.algorithm.data.TableSchema;
 import org.estafette.algorithm.model.Model;
-import org.estafette.algorithm.model.modular.ModularNetwork;
+import org.estafette.algorithm.model.ModularModel;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceArena;
 import org.estafette.format.data.PredictionTable;
@@ -39,7 +39,7 @@ public final class TablePredictor {
               ConfiguredModel.architecture(
                   config, data, device, ConfiguredModel.limits(config, 1, false));
           DeviceArena memory = device.allocate("parameters", model.layout().length())) {
-        if (!(model instanceof ModularNetwork network)) {
+        if (!(model instanceof ModularModel network)) {
           throw new ConfigException(
               "predict with model.kind = "
                   + config.model().kind().name()

@@ -5,8 +5,8 @@ import java.util.Locale;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.TableDataset;
 import org.estafette.algorithm.model.InitialValues;
-import org.estafette.algorithm.model.Model;
 import org.estafette.algorithm.model.ModelProvider;
+import org.estafette.algorithm.model.ModularModel;
 import org.estafette.algorithm.model.Score;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.device.Device;
@@ -29,7 +29,7 @@ import org.estafette.memory.Layout;
  * <p>Each row takes its own way through small matrices, so the worker's thread computes it,
  * whatever the device is.
  */
-public final class ModularNetwork implements Model {
+public final class ModularNetwork implements ModularModel {
   private final Device device;
   private final ModularConfig config;
   private final TableDataset data;
@@ -149,11 +149,7 @@ public final class ModularNetwork implements Model {
     return new Score(sum / rows.size(), (double) correct / rows.size());
   }
 
-  /**
-   * The probability of each class for each row. The labels are not read.
-   *
-   * @param into rows × classes, row-major
-   */
+  @Override
   public void probabilities(Batch.Rows batch, DeviceVector parameters, float[] into) {
     Batch.Rows rows = begin(batch, parameters);
     int classes = config.schema().classes().size();
