@@ -19,6 +19,7 @@
     <module>native</module>
     <module>algorithms</module>
     <module>formats</module>
+    <module>methods</module>
     <module>training</module>
     <module>actors</module>
     <module>lab</module>
@@ -158,6 +159,11 @@
         <artifactId>estafette-formats</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>org.estafette</groupId>
+        <artifactId>estafette-methods</artifactId>
+        <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>org.estafette</groupId>

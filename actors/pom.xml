@@ -19,6 +19,19 @@
     </dependency>
     <dependency>
       <groupId>org.estafette</groupId>
+      <artifactId>estafette-algorithms</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.estafette</groupId>
+      <artifactId>estafette-formats</artifactId>
+    </dependency>
+    <!-- Found only as services, but programs for the first release compile against its gossip methods. -->
+    <dependency>
+      <groupId>org.estafette</groupId>
+      <artifactId>estafette-methods</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.estafette</groupId>
       <artifactId>estafette-training</artifactId>
     </dependency>
     <dependency>

@@ -18,6 +18,10 @@
       <artifactId>estafette-actors</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.estafette</groupId>
+      <artifactId>estafette-methods</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.google.auto.service</groupId>
       <artifactId>auto-service-annotations</artifactId>
     </dependency>

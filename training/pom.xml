@@ -13,6 +13,12 @@
       <groupId>org.estafette</groupId>
       <artifactId>estafette-formats</artifactId>
     </dependency>
+    <!-- Found only as services. -->
+    <dependency>
+      <groupId>org.estafette</groupId>
+      <artifactId>estafette-methods</artifactId>
+      <scope>runtime</scope>
+    </dependency>
     <dependency>
       <groupId>com.google.auto.service</groupId>
       <artifactId>auto-service-annotations</artifactId>

@@ -13,17 +13,18 @@ enum MavenModule {
   NATIVE(List.of("platform", "cache", "memory", "kernel", "device", "channel")),
   ALGORITHMS(List.of("algorithm", "simulation", "history", "fault"), TOPOLOGY, NATIVE),
   FORMATS(List.of("format"), ALGORITHMS),
+  METHODS(List.of("methods", "algorithm.peer.gossip"), FORMATS),
   TRAINING(List.of(), FORMATS),
   ACTORS(List.of("actor", ""), TRAINING),
-  LAB(List.of("lab"), ACTORS),
+  LAB(List.of("lab"), ACTORS, METHODS),
   BENCH(List.of("bench"), LAB);
 
   private final List<String> packages;
   private final List<MavenModule> uses;
 
   /**
-   * @param packages those directly below {@code org.estafette}; "" is that package itself. {@link
-   *     Rules#ACTORS} divides {@code actor} between two modules.
+   * @param packages below {@code org.estafette}, without those that a later module lists; "" is
+   *     that package itself. {@link Rules#ACTORS} divides {@code actor} between two modules.
    * @param uses it may also use what these use
    */
   MavenModule(List<String> packages, MavenModule... uses) {
@@ -38,7 +39,7 @@ enum MavenModule {
     if (rank >= 0 && rank < Rules.ACTORS.indexOf(Rules.FIRST_WITH_AKKA)) {
       return Optional.of(TRAINING);
     }
-    return Stream.of(values()).filter(m -> m.holds(name)).findFirst();
+    return Stream.of(values()).filter(m -> m.holds(name)).reduce((_, later) -> later);
   }
 
   private boolean holds(String name) {

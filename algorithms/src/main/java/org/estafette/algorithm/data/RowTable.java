@@ -44,7 +44,7 @@ public record RowTable(int width, float[] features, int[] labels, int[] sources)
    *
    * @throws IllegalArgumentException if it would not fit one array
    */
-  static RowTable empty(int rows, int width) {
+  public static RowTable empty(int rows, int width) {
     long size = (long) rows * width;
     if (size > Integer.MAX_VALUE - 8) {
       throw new IllegalArgumentException(

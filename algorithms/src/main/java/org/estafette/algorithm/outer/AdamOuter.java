@@ -88,7 +88,7 @@ public final class AdamOuter implements OuterOptimizer {
     /** Adam's step size is about the rate, regardless of the pushes' norm. */
     private static final Option<Double> RATE = OuterOptions.RATE.withDefault(0.01);
 
-    static final Option<Double> BETA2 =
+    public static final Option<Double> BETA2 =
         Option.number("beta2", 0.999, Range.below(0, 1), "Decay of the second moments.");
     private static final Option<Double> EPSILON =
         Option.number("epsilon", 1e-8, Range.above(0), "Added to the root of the second moments.");

@@ -1,7 +1,6 @@
 /**
- * Aggregation rules, including ones that tolerate faulty workers: coordinate-wise median and
- * trimmed mean (Yin et al., arXiv 1803.01498), Krum and multi-Krum (Blanchard et al., NeurIPS
- * 2017).
+ * Aggregation rules: how several pushes are combined. Those that tolerate faulty workers are in the
+ * module {@code methods}.
  *
  * <p>Allowed here: flat vectors and outer optimizers. Not allowed: messages, time, who sent what.
  */

@@ -181,11 +181,11 @@ public record AdamW(
   /** {@code inner.optimizer = "adamw"}. */
   @AutoService(InnerOptimizerProvider.class)
   public static final class Provider implements InnerOptimizerProvider {
-    static final Option<Double> BETA1 =
+    public static final Option<Double> BETA1 =
         Option.number("beta1", 0.9, Range.below(0, 1), "Decay of the first moments.");
-    static final Option<Double> BETA2 =
+    public static final Option<Double> BETA2 =
         Option.number("beta2", 0.99, Range.below(0, 1), "Decay of the second moments.");
-    static final Option<Double> EPSILON =
+    public static final Option<Double> EPSILON =
         Option.number("epsilon", 1e-8, Range.above(0), "Added to the root of the second moments.");
 
     @Override

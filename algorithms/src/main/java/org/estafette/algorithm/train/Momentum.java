@@ -93,7 +93,7 @@ public record Momentum(
     };
   }
 
-  static final Option<Double> DECAY =
+  public static final Option<Double> DECAY =
       Option.number("momentum", 0.9, Range.below(0, 1), "Decay of the momentum.");
 
   /** {@code inner.optimizer = "momentum"}. */

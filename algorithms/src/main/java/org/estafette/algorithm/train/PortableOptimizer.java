@@ -52,7 +52,7 @@ public interface PortableOptimizer extends InnerOptimizer {
     }
 
     /** Sets the padding between tensors back to 0, which random numbers must not change. */
-    void clearPadding(FlatVector vector) {
+    public void clearPadding(FlatVector vector) {
       List<TensorSpec> tensors = layout.tensors();
       for (int i = 0; i < tensors.size(); i++) {
         long end = i + 1 < tensors.size() ? tensors.get(i + 1).offset() : vector.length();

@@ -61,6 +61,7 @@ final class DocumentationTest {
             "native",
             "algorithms",
             "formats",
+            "methods",
             "training",
             "actors",
             "lab",

@@ -145,7 +145,8 @@ final class DocumentedCommandsTest {
     if (!call.matches()) {
       // Another program: only check that the files it names exist.
       for (String word : command.split("\\s+")) {
-        if (word.matches("(dev|conf|docs|actors|algorithms|formats|training|lab)/[\\w./-]+")) {
+        if (word.matches(
+            "(dev|conf|docs|actors|algorithms|formats|methods|training|lab)/[\\w./-]+")) {
           assertThat(InProcessCli.ROOT.resolve(word)).exists();
         }
       }

@@ -9,8 +9,6 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.estafette.algorithm.outer.AveragingOuter;
-import org.estafette.algorithm.outer.FedOpt;
-import org.estafette.algorithm.outer.FedOpt.SecondMoment;
 import org.estafette.algorithm.outer.LinearOuter;
 import org.estafette.algorithm.outer.OuterOptimizer;
 import org.estafette.algorithm.outer.OuterRule;
@@ -19,18 +17,20 @@ import org.estafette.algorithm.outer.StagedOuter;
 import org.estafette.algorithm.train.EstimatedGradients;
 import org.estafette.algorithm.train.GradientNoise;
 import org.estafette.algorithm.train.InnerOptimizer;
-import org.estafette.algorithm.train.Lars;
-import org.estafette.algorithm.train.LocalNewton;
 import org.estafette.algorithm.train.Losses;
-import org.estafette.algorithm.train.ProximalSgd;
 import org.estafette.algorithm.train.ReferenceTrainer;
 import org.estafette.algorithm.train.TrainOrder;
-import org.estafette.algorithm.train.ZerothOrder;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.Precision;
 import org.estafette.memory.TensorSpec;
+import org.estafette.methods.outer.FedOpt;
+import org.estafette.methods.outer.FedOpt.SecondMoment;
+import org.estafette.methods.train.Lars;
+import org.estafette.methods.train.LocalNewton;
+import org.estafette.methods.train.ProximalSgd;
+import org.estafette.methods.train.ZerothOrder;
 
 /** Traces of the servers of federated learning. */
 final class FederatedReplays {

@@ -9,12 +9,12 @@ import java.util.function.BiConsumer;
 import org.estafette.algorithm.outer.LinearOuter;
 import org.estafette.algorithm.outer.OuterRule;
 import org.estafette.algorithm.outer.Rules;
-import org.estafette.algorithm.robust.RadialMean;
 import org.estafette.algorithm.train.NewtonSchulz;
 import org.estafette.lab.experiment.compression.StreamingFragments;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Precision;
+import org.estafette.methods.robust.RadialMean;
 
 /**
  * Identities of Streaming and Decoupled DiLoCo, HALoS and Muon. A file only names them, so they are

@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.DoubleUnaryOperator;
-import org.estafette.algorithm.codec.OrqLevels;
 import org.estafette.lab.experiment.compression.Compressors;
+import org.estafette.methods.codec.OrqLevels;
 
 /** Levels to which one vector is rounded, and their errors. */
 final class LevelReplays {

@@ -8,18 +8,18 @@ import org.estafette.algorithm.outer.OuterOptimizer;
 import org.estafette.algorithm.outer.Rules;
 import org.estafette.algorithm.outer.StagedOuter;
 import org.estafette.algorithm.train.AdamW;
-import org.estafette.algorithm.train.CoordinateClipping;
-import org.estafette.algorithm.train.DeltaSgd;
 import org.estafette.algorithm.train.DirectionalSharpness;
-import org.estafette.algorithm.train.EntropySgd;
 import org.estafette.algorithm.train.InnerOptimizer;
 import org.estafette.algorithm.train.Losses;
 import org.estafette.algorithm.train.ReferenceTrainer;
-import org.estafette.algorithm.train.Savic;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Precision;
+import org.estafette.methods.train.CoordinateClipping;
+import org.estafette.methods.train.DeltaSgd;
+import org.estafette.methods.train.EntropySgd;
+import org.estafette.methods.train.Savic;
 
 /** Traces of inner optimizers on quadratics. */
 final class LocalMethodReplays {

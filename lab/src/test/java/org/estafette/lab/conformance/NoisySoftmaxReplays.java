@@ -3,7 +3,6 @@ package org.estafette.lab.conformance;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import org.estafette.algorithm.data.Batch;
-import org.estafette.algorithm.loss.NoisySoftmax;
 import org.estafette.algorithm.model.Mlp;
 import org.estafette.algorithm.model.MlpConfig;
 import org.estafette.algorithm.model.Model;
@@ -13,6 +12,7 @@ import org.estafette.device.DeviceVector;
 import org.estafette.device.Devices;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Float64Vector;
+import org.estafette.methods.loss.NoisySoftmax;
 
 /**
  * Noisy Softmax: its noise in float64, and the whole loss in float32, on a perceptron without

@@ -7,12 +7,12 @@ import org.estafette.algorithm.outer.Rules;
 import org.estafette.algorithm.outer.StalenessPolicy;
 import org.estafette.algorithm.pace.GraceWindow;
 import org.estafette.algorithm.pace.LocalSteps;
-import org.estafette.algorithm.pace.QuadraticSync;
 import org.estafette.algorithm.server.RoundCoordinator;
 import org.estafette.algorithm.train.LearningRate;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Precision;
+import org.estafette.methods.pace.QuadraticSync;
 import org.estafette.testing.ServerRig;
 
 /** Traces of the quadratic synchronization rule. */

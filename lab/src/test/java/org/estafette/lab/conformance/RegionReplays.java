@@ -28,7 +28,6 @@ import org.estafette.algorithm.pace.LocalSteps;
 import org.estafette.algorithm.pace.ShardChoice;
 import org.estafette.algorithm.robust.Aggregation;
 import org.estafette.algorithm.robust.Mean;
-import org.estafette.algorithm.robust.RadialMean;
 import org.estafette.algorithm.server.LocalSgdWorker;
 import org.estafette.algorithm.server.ParameterServer;
 import org.estafette.algorithm.server.RegionServer;
@@ -39,6 +38,7 @@ import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Lease;
 import org.estafette.memory.Precision;
 import org.estafette.memory.VectorPool;
+import org.estafette.methods.robust.RadialMean;
 import org.estafette.testing.PooledEffects;
 
 /** Traces of servers of regions, and of servers that wait for some of their workers. */

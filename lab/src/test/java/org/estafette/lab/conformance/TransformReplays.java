@@ -8,14 +8,14 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import org.estafette.algorithm.flow.Coupling;
-import org.estafette.algorithm.flow.Dense;
-import org.estafette.algorithm.flow.Flow;
-import org.estafette.algorithm.flow.FlowLayer;
-import org.estafette.algorithm.transform.Ball;
-import org.estafette.algorithm.transform.InputLoss;
-import org.estafette.algorithm.transform.LatentPerturbation;
-import org.estafette.algorithm.transform.Wafl;
+import org.estafette.methods.flow.Coupling;
+import org.estafette.methods.flow.Dense;
+import org.estafette.methods.flow.Flow;
+import org.estafette.methods.flow.FlowLayer;
+import org.estafette.methods.transform.Ball;
+import org.estafette.methods.transform.InputLoss;
+import org.estafette.methods.transform.LatentPerturbation;
+import org.estafette.methods.transform.Wafl;
 
 /** The searches of WAFL and of the latent perturbations, on the traces' losses in float64. */
 final class TransformReplays {

@@ -96,6 +96,22 @@ final class InvitedFilesTest {
   }
 
   @Test
+  void shouldKnowAMovedMethodByTheClassOfItsReleaseAndRefuseThatToo() {
+    Map.of(
+            "org.estafette.algorithm.transform.Wafl$Provider", "wafl",
+            "org.estafette.format.flow.LatentProvider$Noise", "latent-noise")
+        .forEach((former, name) -> {
+          RunConfig node =
+              ConfigReader.parse(
+                  "estafette.data.transform = \"" + former + "\"", Map.of(), _ -> {});
+          assertThat(MethodKind.TRANSFORM.provider(node.data().transform()).methodInfo().name())
+              .isEqualTo(name);
+          assertThatThrownBy(() -> InvitedFiles.confine(node))
+              .hasMessageContaining("(expected " + name + ":");
+        });
+  }
+
+  @Test
   void aShareOfItsOwnShouldNotBringBackTheCoordinatorsValidationFile() {
     String text = "estafette.data { path = run.txt, validation = private.txt }";
     Map<String, String> own = Map.of("data.path", "mine.txt", "data.validation", "0.2");

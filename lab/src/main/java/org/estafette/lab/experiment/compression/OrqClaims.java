@@ -4,12 +4,12 @@ import com.google.auto.service.AutoService;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.estafette.algorithm.codec.OrqProvider;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.lab.experiment.Experiment.Effort;
 import org.estafette.lab.experiment.ExperimentResult.Claim;
 import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Layout;
+import org.estafette.methods.codec.OrqProvider;
 
 /** Levels fitted to the data against evenly spaced ones, both with stochastic rounding. */
 @AutoService(CompressionClaims.class)

@@ -3,8 +3,8 @@ package org.estafette.lab.experiment.model;
 import java.util.stream.IntStream;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.RowTable;
-import org.estafette.algorithm.model.modular.ModularNetwork;
 import org.estafette.device.DeviceVector;
+import org.estafette.methods.model.modular.ModularNetwork;
 
 /** The area under the ROC curve: how often a row of class 1 scores above one of class 0. */
 final class Auc {

@@ -10,9 +10,6 @@ import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.MixtureTask;
 import org.estafette.algorithm.data.Partition;
 import org.estafette.algorithm.diagnostic.Diagnostic.Subject;
-import org.estafette.algorithm.diagnostic.DropoutStability;
-import org.estafette.algorithm.diagnostic.LineBarrier;
-import org.estafette.algorithm.diagnostic.PathBarrier;
 import org.estafette.algorithm.loss.LossModel;
 import org.estafette.algorithm.model.Mlp;
 import org.estafette.algorithm.model.MlpConfig;
@@ -29,6 +26,9 @@ import org.estafette.lab.experiment.Experiment.Effort;
 import org.estafette.lab.experiment.ExperimentResult.Claim;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.TensorSpec;
+import org.estafette.methods.diagnostic.DropoutStability;
+import org.estafette.methods.diagnostic.LineBarrier;
+import org.estafette.methods.diagnostic.PathBarrier;
 
 /**
  * Two solutions of a mean-field network f = (1/N)·Σ aᵢ·σ(wᵢ·x) on one mixture task, from different

@@ -4,9 +4,9 @@ import com.google.auto.service.AutoService;
 import java.util.List;
 import org.estafette.algorithm.data.Partition;
 import org.estafette.algorithm.data.RowDataset;
-import org.estafette.algorithm.loss.FedBr;
 import org.estafette.lab.experiment.Experiment.Effort;
 import org.estafette.lab.experiment.ExperimentResult.Claim;
+import org.estafette.methods.loss.FedBr;
 
 /** FedBR with both of its terms against FedAvg: 10 clients, 40 rounds of 20 steps. */
 @AutoService(ModelClaims.class)

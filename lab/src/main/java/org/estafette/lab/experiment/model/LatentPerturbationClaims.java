@@ -2,9 +2,7 @@ package org.estafette.lab.experiment.model;
 
 import com.google.auto.service.AutoService;
 import java.util.List;
-import org.estafette.algorithm.data.KnownFlow;
 import org.estafette.algorithm.data.Partition;
-import org.estafette.algorithm.data.WarpedTask;
 import org.estafette.algorithm.model.Mlp;
 import org.estafette.algorithm.model.MlpConfig;
 import org.estafette.algorithm.train.DataTransform;
@@ -13,14 +11,16 @@ import org.estafette.algorithm.train.LearningRate;
 import org.estafette.algorithm.train.Sgd;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.algorithm.train.TrainerOptions;
-import org.estafette.algorithm.transform.Ball;
-import org.estafette.algorithm.transform.LatentPerturbation;
-import org.estafette.algorithm.transform.LatentPerturbation.Plan;
 import org.estafette.device.Device;
 import org.estafette.device.Devices;
 import org.estafette.lab.experiment.Experiment.Effort;
 import org.estafette.lab.experiment.ExperimentResult.Claim;
 import org.estafette.memory.Float32Vector;
+import org.estafette.methods.data.KnownFlow;
+import org.estafette.methods.data.WarpedTask;
+import org.estafette.methods.transform.Ball;
+import org.estafette.methods.transform.LatentPerturbation;
+import org.estafette.methods.transform.LatentPerturbation.Plan;
 
 /** A perceptron on 40 rows of the warped task, whose flow is known. */
 @AutoService(ModelClaims.class)

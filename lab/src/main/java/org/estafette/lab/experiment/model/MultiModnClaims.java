@@ -12,8 +12,6 @@ import org.estafette.algorithm.data.TableSchema.Modality;
 import org.estafette.algorithm.model.Mlp;
 import org.estafette.algorithm.model.MlpConfig;
 import org.estafette.algorithm.model.Model;
-import org.estafette.algorithm.model.modular.ModularConfig;
-import org.estafette.algorithm.model.modular.ModularNetwork;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.random.RandomStream;
 import org.estafette.algorithm.train.AdamW;
@@ -26,6 +24,8 @@ import org.estafette.device.Devices;
 import org.estafette.lab.experiment.Experiment.Effort;
 import org.estafette.lab.experiment.ExperimentResult.Claim;
 import org.estafette.memory.Float32Vector;
+import org.estafette.methods.model.modular.ModularConfig;
+import org.estafette.methods.model.modular.ModularNetwork;
 
 /**
  * Two modalities of four columns, which tell equally much about a class. In training, the second is

@@ -4,9 +4,9 @@ import com.google.auto.service.AutoService;
 import java.util.List;
 import org.estafette.algorithm.data.Partition;
 import org.estafette.algorithm.data.RowDataset;
-import org.estafette.algorithm.loss.NoisySoftmax;
 import org.estafette.lab.experiment.Experiment.Effort;
 import org.estafette.lab.experiment.ExperimentResult.Claim;
+import org.estafette.methods.loss.NoisySoftmax;
 
 /** One worker takes 2,000 steps on 255 rows, which it learns by heart: 17 of each cluster. */
 @AutoService(ModelClaims.class)

@@ -7,7 +7,6 @@ import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.MixtureTask;
 import org.estafette.algorithm.data.Partition;
-import org.estafette.algorithm.data.WarpedTask;
 import org.estafette.algorithm.model.Mlp;
 import org.estafette.algorithm.model.MlpConfig;
 import org.estafette.algorithm.model.Score;
@@ -18,13 +17,14 @@ import org.estafette.algorithm.train.LearningRate;
 import org.estafette.algorithm.train.Sgd;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.algorithm.train.TrainerOptions;
-import org.estafette.algorithm.transform.Wafl;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceVector;
 import org.estafette.device.Devices;
 import org.estafette.lab.experiment.Experiment.Effort;
 import org.estafette.lab.experiment.ExperimentResult.Claim;
 import org.estafette.memory.Float32Vector;
+import org.estafette.methods.data.WarpedTask;
+import org.estafette.methods.transform.Wafl;
 
 /**
  * WAFL at γ = 2 against FedAvg: a logistic regression, and eight clients with different mixtures of

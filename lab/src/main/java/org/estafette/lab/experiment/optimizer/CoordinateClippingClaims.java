@@ -6,11 +6,11 @@ import com.google.auto.service.AutoService;
 import java.util.Arrays;
 import java.util.List;
 import org.estafette.algorithm.random.CounterRandom;
-import org.estafette.algorithm.train.CoordinateClipping;
 import org.estafette.lab.experiment.DiagonalQuadratics;
 import org.estafette.lab.experiment.Experiment.Effort;
 import org.estafette.lab.experiment.ExperimentResult.Claim;
 import org.estafette.memory.Float64Vector;
+import org.estafette.methods.train.CoordinateClipping;
 
 /** Clipping coordinates where four of 200 are much steeper than the rest. */
 @AutoService(OptimizerClaims.class)

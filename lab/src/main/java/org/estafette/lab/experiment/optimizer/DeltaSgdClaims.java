@@ -8,7 +8,6 @@ import java.util.Arrays;
 import java.util.List;
 import org.estafette.algorithm.outer.LinearOuter;
 import org.estafette.algorithm.outer.Rules;
-import org.estafette.algorithm.train.DeltaSgd;
 import org.estafette.algorithm.train.InnerOptimizer;
 import org.estafette.algorithm.train.Sgd;
 import org.estafette.lab.experiment.DiagonalQuadratics;
@@ -16,6 +15,7 @@ import org.estafette.lab.experiment.Experiment.Effort;
 import org.estafette.lab.experiment.ExperimentResult.Claim;
 import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Precision;
+import org.estafette.methods.train.DeltaSgd;
 
 /** Untuned Δ-SGD against SGD at the best rate of a grid, on clients of unequal curvature. */
 @AutoService(OptimizerClaims.class)

@@ -5,12 +5,12 @@ import static org.estafette.lab.experiment.optimizer.Rounds.text;
 import com.google.auto.service.AutoService;
 import java.util.List;
 import org.estafette.algorithm.random.CounterRandom;
-import org.estafette.algorithm.train.EntropySgd;
 import org.estafette.algorithm.train.InnerOptimizer;
 import org.estafette.algorithm.train.ReferenceTrainer;
 import org.estafette.lab.experiment.Experiment.Effort;
 import org.estafette.lab.experiment.ExperimentResult.Claim;
 import org.estafette.memory.Float64Vector;
+import org.estafette.methods.train.EntropySgd;
 
 /**
  * Which optimizer leaves a narrow, deep valley for a wide one? Each parameter is a separate run.

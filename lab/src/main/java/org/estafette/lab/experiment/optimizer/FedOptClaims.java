@@ -10,8 +10,6 @@ import java.util.Map;
 import java.util.function.DoubleFunction;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
-import org.estafette.algorithm.outer.FedOpt;
-import org.estafette.algorithm.outer.FedOpt.SecondMoment;
 import org.estafette.algorithm.outer.LinearOuter;
 import org.estafette.algorithm.outer.OuterOptimizer;
 import org.estafette.algorithm.outer.Rules;
@@ -21,6 +19,8 @@ import org.estafette.lab.experiment.Experiment.Effort;
 import org.estafette.lab.experiment.ExperimentResult.Claim;
 import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Precision;
+import org.estafette.methods.outer.FedOpt;
+import org.estafette.methods.outer.FedOpt.SecondMoment;
 
 /** FedAdagrad, FedAdam and FedYogi against FedAvg, on sparse features and a grid of both rates. */
 @AutoService(OptimizerClaims.class)

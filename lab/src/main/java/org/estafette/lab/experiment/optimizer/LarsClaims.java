@@ -4,11 +4,11 @@ import static org.estafette.lab.experiment.optimizer.Rounds.text;
 
 import com.google.auto.service.AutoService;
 import java.util.List;
-import org.estafette.algorithm.train.Lamb;
-import org.estafette.algorithm.train.Lars;
 import org.estafette.algorithm.train.Momentum;
 import org.estafette.lab.experiment.Experiment.Effort;
 import org.estafette.lab.experiment.ExperimentResult.Claim;
+import org.estafette.methods.train.Lamb;
+import org.estafette.methods.train.Lars;
 
 /**
  * Layer-wise learning rates against SGD with momentum: large batches, six layers, no warm-up, ten

@@ -10,13 +10,13 @@ import org.estafette.algorithm.outer.OuterOptimizer;
 import org.estafette.algorithm.outer.Rules;
 import org.estafette.algorithm.outer.StagedOuter;
 import org.estafette.algorithm.train.InnerOptimizer;
-import org.estafette.algorithm.train.LocalNewton;
-import org.estafette.algorithm.train.LocalNewton.Search;
 import org.estafette.algorithm.train.Sgd;
 import org.estafette.lab.experiment.Experiment.Effort;
 import org.estafette.lab.experiment.ExperimentResult.Claim;
 import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Precision;
+import org.estafette.methods.train.LocalNewton;
+import org.estafette.methods.train.LocalNewton.Search;
 
 /** Second-order clients against FedAvg, with 20 gradients per client and round. */
 @AutoService(OptimizerClaims.class)

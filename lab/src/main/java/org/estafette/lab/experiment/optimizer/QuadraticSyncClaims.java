@@ -7,7 +7,6 @@ import java.util.List;
 import org.estafette.algorithm.outer.LinearOuter;
 import org.estafette.algorithm.outer.Rules;
 import org.estafette.algorithm.pace.LocalSteps;
-import org.estafette.algorithm.pace.QuadraticSync;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.schedule.WarmupCosine;
 import org.estafette.algorithm.server.RoundCoordinator;
@@ -18,6 +17,7 @@ import org.estafette.lab.experiment.Experiment.Effort;
 import org.estafette.lab.experiment.ExperimentResult.Claim;
 import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Precision;
+import org.estafette.methods.pace.QuadraticSync;
 
 /**
  * A valley, ½(1 + s²)y², whose floor y = 0 gets flatter as s shrinks. Only noise moves the workers

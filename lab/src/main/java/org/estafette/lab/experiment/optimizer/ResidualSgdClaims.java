@@ -6,9 +6,9 @@ import com.google.auto.service.AutoService;
 import java.util.List;
 import org.estafette.algorithm.model.Score;
 import org.estafette.algorithm.train.Momentum;
-import org.estafette.algorithm.train.ResidualSgd;
 import org.estafette.lab.experiment.Experiment.Effort;
 import org.estafette.lab.experiment.ExperimentResult.Claim;
+import org.estafette.methods.train.ResidualSgd;
 
 /** RSGDM against SGD with momentum, after the same number of steps at the same rate. */
 @AutoService(OptimizerClaims.class)

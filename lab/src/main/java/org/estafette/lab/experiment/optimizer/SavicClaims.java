@@ -12,13 +12,13 @@ import org.estafette.algorithm.outer.Rules;
 import org.estafette.algorithm.outer.StagedOuter;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.train.InnerOptimizer;
-import org.estafette.algorithm.train.Savic;
 import org.estafette.algorithm.train.Sgd;
 import org.estafette.lab.experiment.DiagonalQuadratics;
 import org.estafette.lab.experiment.Experiment.Effort;
 import org.estafette.lab.experiment.ExperimentResult.Claim;
 import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Precision;
+import org.estafette.methods.train.Savic;
 
 /** Local SGD with a global scaling, a local one and none, each at its best rate. */
 @AutoService(OptimizerClaims.class)

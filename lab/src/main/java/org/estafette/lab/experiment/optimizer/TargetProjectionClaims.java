@@ -7,9 +7,9 @@ import java.util.List;
 import org.estafette.algorithm.model.Score;
 import org.estafette.algorithm.train.EstimatedGradients;
 import org.estafette.algorithm.train.Sgd;
-import org.estafette.algorithm.train.TargetProjection;
 import org.estafette.lab.experiment.Experiment.Effort;
 import org.estafette.lab.experiment.ExperimentResult.Claim;
+import org.estafette.methods.train.TargetProjection;
 
 /** tpSGD against backpropagation, each at its best rate, on a net with one hidden layer. */
 @AutoService(OptimizerClaims.class)

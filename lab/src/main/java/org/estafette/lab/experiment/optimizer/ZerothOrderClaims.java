@@ -7,13 +7,13 @@ import java.util.List;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.random.RandomStream;
 import org.estafette.algorithm.train.EstimatedGradients;
-import org.estafette.algorithm.train.ProximalSgd;
 import org.estafette.algorithm.train.ReferenceTrainer;
-import org.estafette.algorithm.train.ZerothOrder;
-import org.estafette.algorithm.train.ZerothOrder.Reduction;
 import org.estafette.lab.experiment.Experiment.Effort;
 import org.estafette.lab.experiment.ExperimentResult.Claim;
 import org.estafette.memory.Float64Vector;
+import org.estafette.methods.train.ProximalSgd;
+import org.estafette.methods.train.ZerothOrder;
+import org.estafette.methods.train.ZerothOrder.Reduction;
 
 /** Zeroth-order methods with equal numbers of evaluations, on a sigmoid loss with an L1 penalty. */
 @AutoService(OptimizerClaims.class)

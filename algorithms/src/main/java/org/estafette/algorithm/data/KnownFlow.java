@@ -1,9 +1,0 @@
-package org.estafette.algorithm.data;
-
-import org.estafette.algorithm.flow.Flow;
-
-/** A dataset that brings its own flow, so that latent perturbations need no file. */
-public interface KnownFlow extends Dataset {
-  /** The map from its rows to the latent vectors that they were made from. */
-  Flow flow();
-}

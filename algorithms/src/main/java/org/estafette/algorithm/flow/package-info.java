@@ -1,8 +1,0 @@
-/**
- * Normalizing flows with frozen weights: exactly invertible maps between rows and latent vectors.
- * They compute on the host, in float64.
- */
-@NullMarked
-package org.estafette.algorithm.flow;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The files of normalizing flows, and the data transforms that read one. */
-@NullMarked
-package org.estafette.format.flow;
-
-import org.jspecify.annotations.NullMarked;

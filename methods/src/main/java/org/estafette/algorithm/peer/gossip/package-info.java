@@ -1,0 +1,13 @@
+/**
+ * Gossip over any graph: each worker mixes its vector with its neighbours', using a published
+ * method. Each method is one file, with the {@link org.estafette.algorithm.peer.PeerProvider} that
+ * registers it. Unlike the others of its module, this package has kept its name: the manual of the
+ * first release offered its classes to programs.
+ *
+ * <p>Allowed here: mixing weights, what is sent, kept and averaged. Not allowed: rounds,
+ * membership, drivers; and no vector may be allocated after a method is constructed.
+ */
+@NullMarked
+package org.estafette.algorithm.peer.gossip;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,5 @@
+/** A synthetic task whose normalizing flow is known. */
+@NullMarked
+package org.estafette.methods.data;
+
+import org.jspecify.annotations.NullMarked;

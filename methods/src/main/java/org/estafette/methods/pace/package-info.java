@@ -1,0 +1,5 @@
+/** Schedules of local steps from papers. */
+@NullMarked
+package org.estafette.methods.pace;
+
+import org.jspecify.annotations.NullMarked;
