@@ -24,6 +24,7 @@
     <module>actors</module>
     <module>lab</module>
     <module>bench</module>
+    <module>system-tests</module>
   </modules>
 
   <!-- The one place for versions. -->

@@ -8,10 +8,6 @@
   </parent>
   <artifactId>estafette-actors</artifactId>
   <name>Estafette: actors</name>
-  <properties>
-    <!-- These tests wait much of their time: for timeouts, for processes, for each other. -->
-    <test.forks>3</test.forks>
-  </properties>
   <dependencies>
     <dependency>
       <groupId>com.google.auto.service</groupId>
@@ -132,21 +128,6 @@
       <artifactId>logback-classic</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.seleniumhq.selenium</groupId>
-      <artifactId>selenium-chrome-driver</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.swagger.parser.v3</groupId>
-      <artifactId>swagger-parser-v3</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.networknt</groupId>
-      <artifactId>json-schema-validator</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>io.fabric8</groupId>
       <artifactId>kubernetes-model-apps</artifactId>
       <scope>test</scope>
@@ -182,7 +163,7 @@
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>
-            <!-- The command line in process, for the tests of lab. Maven needs the jar even if it skips tests. -->
+            <!-- The command line in process, for the tests of later modules. Maven needs the jar even if it skips tests. -->
             <goals>
               <goal>test-jar</goal>
             </goals>

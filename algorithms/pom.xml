@@ -47,7 +47,7 @@
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>
-            <!-- The package testing, for the tests of lab. Maven needs the jar even if it skips tests. -->
+            <!-- The package testing, for the tests of later modules. Maven needs the jar even if it skips tests. -->
             <goals>
               <goal>test-jar</goal>
             </goals>

@@ -47,7 +47,7 @@ build_if_needed() {
 sources_of() {
   local module
   sources=(pom.xml conf/jvm.options)
-  for module in topology native algorithms formats methods training actors lab bench; do
+  for module in topology native algorithms formats methods training actors lab bench system-tests; do
     sources+=("$module/pom.xml" "$module/src/main")
     [ "$module" != "$1" ] || break
   done

@@ -14,16 +14,24 @@ with_peers() {
 }
 
 # junit TAG [MAVEN_ARGUMENT…]: runs the tests with that tag, except the long ones unless it is `nightly`.
+# It fails if there is none.
 junit() {
-  local tag=$1 excluded=nightly
+  local tag=$1 excluded=nightly began=target/junit.began
   shift
   case $tag in
     system) excluded=acceptance,nightly ;;
     nightly) excluded= ;;
   esac
+  mkdir -p target && touch "$began"
   # The linter, or incremental compilation, would compile again what `mvn verify` has compiled.
   mvn -B '-P!lint' -Dmaven.compiler.useIncrementalCompilation=false test -Dgroups="$tag" \
-    -Dtest.groups.excluded="$excluded" -Dsurefire.reportNameSuffix="$tag" -Dsurefire.failIfNoSpecifiedTests=false "$@"
+    -Dtest.groups.excluded="$excluded" -Dsurefire.reportNameSuffix="$tag" -Dsurefire.failIfNoSpecifiedTests=false "$@" ||
+    return
+  # Surefire can only demand a test of every module, not of one among them.
+  if [ -z "$(find . -maxdepth 4 -path '*/surefire-reports/TEST-*.xml' -newer "$began" -exec grep -l '<testcase' {} +)" ]; then
+    echo "no test has run (expected one with the tag $tag${*:+ that matches $*}); see its name and its @Tag" >&2
+    return 1
+  fi
 }
 
 # system_and_acceptance [MAVEN_ARGUMENT…]: runs both tiers of JUnit tests at once, which warms up fewer JVMs.

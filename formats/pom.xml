@@ -74,7 +74,7 @@
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>
-            <!-- The sample models, for the tests of actors. Maven needs the jar even if it skips tests. -->
+            <!-- The sample models, for the tests of later modules. Maven needs the jar even if it skips tests. -->
             <goals>
               <goal>test-jar</goal>
             </goals>

@@ -59,10 +59,10 @@ final class ArchitectureTest {
   @Test
   void buildLauncherAndPageShouldListTheModulesInOrder() throws IOException {
     List<String> modules = Stream.of(MavenModule.values()).map(MavenModule::folder).toList();
-    assertThat(found("<module>(\\w+)</module>", "pom.xml")).isEqualTo(modules);
-    assertThat(found("(?m)^\\| `(\\w+)/` \\|", "docs/architecture.md")).isEqualTo(modules);
+    assertThat(found("<module>([\\w-]+)</module>", "pom.xml")).isEqualTo(modules);
+    assertThat(found("(?m)^\\| `([\\w-]+)/` \\|", "docs/architecture.md")).isEqualTo(modules);
     // The launcher would not notice changes in a module that is missing there.
-    assertThat(found("for module in ([\\w ]+);", "dev/build.sh"))
+    assertThat(found("for module in ([\\w -]+);", "dev/build.sh"))
         .containsExactly(String.join(" ", modules));
   }
 

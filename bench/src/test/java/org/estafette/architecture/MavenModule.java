@@ -17,7 +17,8 @@ enum MavenModule {
   TRAINING(List.of(), FORMATS),
   ACTORS(List.of("actor", ""), TRAINING),
   LAB(List.of("lab"), ACTORS, METHODS),
-  BENCH(List.of("bench"), LAB);
+  BENCH(List.of("bench"), LAB),
+  SYSTEM_TESTS(List.of(), LAB);
 
   private final List<String> packages;
   private final List<MavenModule> uses;
@@ -51,7 +52,7 @@ enum MavenModule {
   }
 
   String folder() {
-    return name().toLowerCase(Locale.ROOT);
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
   boolean mayUse(MavenModule other) {

@@ -66,6 +66,7 @@ final class DocumentationTest {
             "actors",
             "lab",
             "bench",
+            "system-tests",
             "conf",
             "docs",
             "dev",

@@ -79,7 +79,7 @@ final class ExamplesTest {
     String here =
         Files.readString(
             InProcessCli.ROOT.resolve(
-                "actors/src/test/java/org/estafette/actor/cli/ExamplesTest.java"));
+                "system-tests/src/test/java/org/estafette/actor/cli/ExamplesTest.java"));
     try (Stream<Path> all = Files.list(EXAMPLES)) {
       List<String> names = all.map(p -> p.getFileName().toString()).toList();
       assertThat(names).hasSizeGreaterThanOrEqualTo(6);

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.estafette.actor.config.Releases;
 import org.estafette.actor.record.PrivacySpent;
 import org.estafette.actor.record.Summary;
 import org.junit.jupiter.api.Tag;
@@ -28,7 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @Tag("system")
 class PrivateResumeTest {
-  private static final Path RELEASED = Path.of("src/test/resources/released/1e0611e0");
+  private static final Path RELEASED = Releases.FOLDER.resolve("1e0611e0");
 
   @TempDir Path dir;
 

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.estafette.actor.config.Releases;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,8 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @Tag("system")
 final class ReleasedExamplesTest {
-  private static final Path EXAMPLES =
-      Path.of("src/test/resources/released/d8cf15c/examples").toAbsolutePath();
+  private static final Path EXAMPLES = Releases.FOLDER.resolve("d8cf15c/examples");
 
   @TempDir static Path dir;
 

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.estafette.actor.config.Releases;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Run folders written by commit d8cf15c can be opened and resumed. */
 @Tag("system")
 final class ReleasedRunsTest {
-  private static final Path RUNS = Path.of("src/test/resources/released/d8cf15c/run-folders");
+  private static final Path RUNS = Releases.FOLDER.resolve("d8cf15c/run-folders");
   private static final ObjectMapper JSON = new ObjectMapper();
 
   @TempDir static Path dir;

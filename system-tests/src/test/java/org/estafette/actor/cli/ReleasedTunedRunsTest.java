@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.Releases;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.format.model.PretrainedModelsTest;
 import org.junit.jupiter.api.Tag;
@@ -21,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Run folders of commit 1e0611e0, whose settings were chosen by tuning, go on as they began. */
 @Tag("system")
 final class ReleasedTunedRunsTest {
-  private static final Path RELEASED = Path.of("src/test/resources/released").toAbsolutePath();
+  private static final Path RELEASED = Releases.FOLDER;
 
   @TempDir Path dir;
 

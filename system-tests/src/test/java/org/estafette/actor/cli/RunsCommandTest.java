@@ -11,6 +11,7 @@ import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
 import org.estafette.actor.cli.client.ManagementFile;
+import org.estafette.actor.config.Releases;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -19,8 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The list of runs, over folders that the first release wrote and others that are broken. */
 @Tag("system")
 final class RunsCommandTest {
-  private static final Path RELEASED =
-      Path.of("src/test/resources/released/d8cf15c/run-folders").toAbsolutePath();
+  private static final Path RELEASED = Releases.FOLDER.resolve("d8cf15c/run-folders");
 
   @TempDir Path runs;
 

@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.estafette.actor.config.Releases;
 import org.estafette.actor.monitor.RunState;
 import org.estafette.actor.record.Metric;
 import org.junit.jupiter.api.AfterAll;
@@ -119,7 +120,7 @@ final class MetricsTest {
 
   /** Dashboards and alerts of commit d8cf15c name these, and select by these labels. */
   private static void assertHasWhatWasReleased(String served) throws Exception {
-    Path released = Path.of("src/test/resources/released/d8cf15c/metrics.list");
+    Path released = Releases.FOLDER.resolve("d8cf15c/metrics.list");
     for (String line : Files.readAllLines(released)) {
       String[] words = line.split(" ");
       StringBuilder sample = new StringBuilder("(?m)^" + words[0] + "[{ ]");
