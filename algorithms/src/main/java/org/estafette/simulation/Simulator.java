@@ -240,6 +240,7 @@ public abstract sealed class Simulator<P extends Participant> implements AutoClo
     }
     Lease delta = trainer.finishRound(leases);
     boolean continues = overlapped != null && node.continueFrom(overlapped, result);
+    listener.trained(now, node.id, result);
     tell(node, new Event.RoundTrained(t.round(), result, t.seconds(), delta, continues, now));
   }
 

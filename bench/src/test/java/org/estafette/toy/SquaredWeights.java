@@ -1,6 +1,7 @@
 package org.estafette.toy;
 
 import com.google.auto.service.AutoService;
+import java.util.function.ObjDoubleConsumer;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.loss.Loss;
 import org.estafette.algorithm.loss.LossModel;
@@ -26,11 +27,20 @@ public final class SquaredWeights implements LossProvider {
     double penalty = request.options().get(PENALTY);
     return (model, device) ->
         new LossModel(model) {
+          private double added;
+
           @Override
           public double lossAndGradient(Batch batch, DeviceVector x, DeviceVector gradient) {
             double loss = model.lossAndGradient(batch, x, gradient);
             device.axpy((float) penalty, x, gradient);
-            return loss + penalty / 2 * device.squaredNorm(x);
+            added = penalty / 2 * device.squaredNorm(x);
+            return loss + added;
+          }
+
+          @Override
+          public void reportFigures(ObjDoubleConsumer<String> figures) {
+            super.reportFigures(figures);
+            figures.accept("penalty", added);
           }
 
           @Override

@@ -41,6 +41,7 @@ final class TrainingMeters implements AutoCloseable {
   private final MeterRegistry registry;
   private final WorkerMeters workers;
   private final MultiGauge stages;
+  private final MultiGauge figures;
   private final DistributionSummary staleness;
   private final Timer rounds;
   private final Counter written;
@@ -58,6 +59,10 @@ final class TrainingMeters implements AutoCloseable {
     this.stages =
         MultiGauge.builder("estafette.stage.busy.ratio")
             .description("Share of its recent time in which a stage computed")
+            .register(registry);
+    this.figures =
+        MultiGauge.builder("estafette.figure")
+            .description("A figure that a loss or trainer reports; mean over the workers")
             .register(registry);
     this.staleness =
         DistributionSummary.builder("estafette.push.staleness")
@@ -260,6 +265,14 @@ final class TrainingMeters implements AutoCloseable {
       rows.add(MultiGauge.Row.of(tags, Objects.requireNonNullElse(s.busy(), Double.NaN)));
     }
     stages.register(rows, true);
+    List<MultiGauge.Row<?>> named = new ArrayList<>();
+    Telemetry telemetry = status.telemetry();
+    if (telemetry != null) {
+      telemetry
+          .figures()
+          .forEach((name, value) -> named.add(MultiGauge.Row.of(Tags.of("name", name), value)));
+    }
+    figures.register(named, true);
   }
 
   @Override

@@ -3,6 +3,7 @@ package org.estafette.actor.protocol;
 import akka.actor.Address;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.receptionist.ServiceKey;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -237,6 +238,7 @@ public sealed interface ServerMessage {
    * @param processors processor seconds per second of the process; NaN if unknown
    * @param gpus on which the process trains
    * @param open the round that is not pushed yet; null if there is none, and from older releases
+   * @param figures of the round, by name; null from older releases
    */
   record Telemetry(
       int slot,
@@ -246,7 +248,8 @@ public sealed interface ServerMessage {
       long memoryBytes,
       double processors,
       List<DeviceUse> gpus,
-      @Nullable OpenRound open)
+      @Nullable OpenRound open,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable Map<String, Double> figures)
       implements ServerMessage, ControlMessage {}
 
   /**

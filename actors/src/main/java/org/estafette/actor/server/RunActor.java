@@ -550,6 +550,9 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     if (worker != null && worker.incarnation() == m.incarnation()) {
       String node = nodes.node(worker);
       monitor.trained(worker.id(), node, m.learningRate(), m.gradientNorm());
+      if (m.figures() != null) {
+        monitor.figures(setup.clock().getAsDouble(), worker.id(), m.figures());
+      }
       ProcessUsage.Reading own = setup.trainers().usage().now();
       monitor.resourceUsage(nodes.self(), own.memoryBytes(), own.processors(), own.gpus());
       monitor.resourceUsage(node, m.memoryBytes(), m.processors(), m.gpus());

@@ -276,7 +276,8 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
               used.memoryBytes(),
               used.processors(),
               used.gpus(),
-              open));
+              open,
+              round.figures()));
     }
   }
 

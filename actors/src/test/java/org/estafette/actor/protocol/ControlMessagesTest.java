@@ -9,6 +9,7 @@ import akka.actor.typed.javadsl.Adapter;
 import akka.serialization.SerializationExtension;
 import com.typesafe.config.ConfigFactory;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
 import java.util.stream.IntStream;
@@ -117,7 +118,8 @@ final class ControlMessagesTest {
             1L << 40,
             1.5,
             List.of(new DeviceUse("GPU-1", 5, Double.NaN)),
-            new ServerMessage.OpenRound(7, 3, 1536, Double.NaN, 512)),
+            new ServerMessage.OpenRound(7, 3, 1536, Double.NaN, 512),
+            Map.of("reward/mean", -0.25)),
         new ServerMessage.NoParameters(1, 2, 3),
         new WorkerMessage.PeerRegistered(1, 2, both, 400, WorkerMessage.First.NEIGHBOUR, true),
         new WorkerMessage.LiveWorkers(

@@ -1,5 +1,6 @@
 package org.estafette.algorithm.loss;
 
+import java.util.function.ObjDoubleConsumer;
 import org.apiguardian.api.API;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.model.Model;
@@ -58,6 +59,11 @@ public abstract class LossModel implements Model {
   @Override
   public Score score(Batch batch, DeviceVector parameters) {
     return model.score(batch, parameters);
+  }
+
+  @Override
+  public void reportFigures(ObjDoubleConsumer<String> figures) {
+    model.reportFigures(figures);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package org.estafette.algorithm.model;
 
+import java.util.function.ObjDoubleConsumer;
 import org.apiguardian.api.API;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.device.DeviceVector;
@@ -28,6 +29,15 @@ public interface Model extends AutoCloseable {
    * @return the mean loss
    */
   double lossAndGradient(Batch batch, DeviceVector parameters, DeviceVector gradient);
+
+  /**
+   * Reports named figures of the training batch that was just computed, such as a reward or one
+   * part of the loss. A run shows the mean of each over a round, in which batches count by their
+   * {@link #terms}; NaN and infinity do not count. There may be 16 names, each a letter and at most
+   * 39 more letters, digits or {@code _ . / -}. This is called in every step, so it should not
+   * allocate.
+   */
+  default void reportFigures(ObjDoubleConsumer<String> figures) {}
 
   /** Whether the model supports {@link #forwardGradient}. */
   default boolean trainsWithoutBackwardPass() {

@@ -81,7 +81,12 @@ public final class AlternatingTrainer implements LocalTrainer {
     parameters.gather();
     ofCore.endRound(losses);
     ofFull.endRound(losses);
-    return done;
+    return withFigures(done);
+  }
+
+  /** The figures are those of the steps of the full model. */
+  private TrainedRound withFigures(TrainedRound round) {
+    return round.withFigures(ofFull.soFar().figures());
   }
 
   private TrainedRound step(TrainOrder order, int from, int to, BooleanSupplier interrupted) {
@@ -121,7 +126,7 @@ public final class AlternatingTrainer implements LocalTrainer {
   public TrainedRound soFar() {
     RoundTally tally = new RoundTally();
     tally.set(done.steps(), done.tokens(), done.counted(), done.meanLoss(), done.learningRate());
-    return tally.round(done.gradientNorm());
+    return withFigures(tally.round(done.gradientNorm()));
   }
 
   @Override

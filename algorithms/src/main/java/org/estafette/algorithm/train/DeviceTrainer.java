@@ -68,6 +68,7 @@ public final class DeviceTrainer implements LocalTrainer {
 
   private double gradientNorm;
   private final RoundTally tally = new RoundTally();
+  private final FigureTally figures = new FigureTally();
 
   /**
    * Allocates the arena; the parameters are zero until {@link #load}.
@@ -238,6 +239,7 @@ public final class DeviceTrainer implements LocalTrainer {
     shardStep = order.shardStep();
     gradientNorm = Double.NaN;
     tally.set(0, 0, Double.NaN, Double.NaN);
+    figures.clear();
     losses.begin(shard, shardStep);
     if (order.stage() == 0) {
       showStart(order, interrupted);
@@ -270,6 +272,7 @@ public final class DeviceTrainer implements LocalTrainer {
       losses.next(shardStep + taken);
       double loss = step.estimates() ? step.lossAndGradient(optimizerStep + 1) : losses.gradient();
       int terms = model.terms(losses.evaluated());
+      figures.add(model, terms);
       last = terms > 0 ? loss : last;
       sum += weight(terms) * loss;
       tokens += model.readsExamples() ? batch.unpadded() : batch.tokens();
@@ -306,7 +309,8 @@ public final class DeviceTrainer implements LocalTrainer {
         gradientNorm,
         noLoss,
         counted,
-        uncovered.coverage());
+        uncovered.coverage(),
+        figures.means());
   }
 
   /** Follows the last step of a round with that mean loss. */
@@ -340,7 +344,7 @@ public final class DeviceTrainer implements LocalTrainer {
 
   @Override
   public TrainedRound soFar() {
-    return tally.round(gradientNorm);
+    return tally.round(gradientNorm).withFigures(figures.means());
   }
 
   /** The weight of that many terms of the loss, where a batch in which all tokens count has 1. */

@@ -1,5 +1,6 @@
 package org.estafette.algorithm.train;
 
+import java.util.Map;
 import org.apiguardian.api.API;
 import org.estafette.memory.Coverage;
 
@@ -18,6 +19,8 @@ import org.estafette.memory.Coverage;
  *     because no target counted
  * @param counted terms of the loss: the tokens that count in it, or pairs of preferences
  * @param coverage the parameters that it trained
+ * @param figures further numbers for display, by {@linkplain
+ *     org.estafette.algorithm.model.Model#reportFigures name}
  */
 @API(status = API.Status.STABLE)
 public record TrainedRound(
@@ -30,7 +33,41 @@ public record TrainedRound(
     double gradientNorm,
     boolean lossUnknown,
     long counted,
-    Coverage coverage) {
+    Coverage coverage,
+    Map<String, Double> figures) {
+  /**
+   * @throws IllegalArgumentException if there are too many figures, or a name is not allowed
+   */
+  public TrainedRound {
+    figures = Figures.copyOf(figures);
+  }
+
+  /** A round without figures. */
+  public TrainedRound(
+      int steps,
+      long tokens,
+      double meanLoss,
+      double lastLoss,
+      double rate,
+      double learningRate,
+      double gradientNorm,
+      boolean lossUnknown,
+      long counted,
+      Coverage coverage) {
+    this(
+        steps,
+        tokens,
+        meanLoss,
+        lastLoss,
+        rate,
+        learningRate,
+        gradientNorm,
+        lossUnknown,
+        counted,
+        coverage,
+        Map.of());
+  }
+
   /** A round that trained all parameters. */
   public TrainedRound(
       int steps,
@@ -102,7 +139,26 @@ public record TrainedRound(
         gradientNorm,
         lossUnknown,
         counted,
-        trained);
+        trained,
+        figures);
+  }
+
+  /** This result with these figures. */
+  public TrainedRound withFigures(Map<String, Double> named) {
+    return named.equals(figures)
+        ? this
+        : new TrainedRound(
+            steps,
+            tokens,
+            meanLoss,
+            lastLoss,
+            rate,
+            learningRate,
+            gradientNorm,
+            lossUnknown,
+            counted,
+            coverage,
+            named);
   }
 
   /** This result with other numbers of tokens. */
@@ -117,6 +173,7 @@ public record TrainedRound(
         gradientNorm,
         lossUnknown,
         terms,
-        coverage);
+        coverage,
+        figures);
   }
 }

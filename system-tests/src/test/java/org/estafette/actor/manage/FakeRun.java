@@ -122,7 +122,7 @@ public final class FakeRun implements RunView, RunControl {
         withServer ? null : new Exchanges(4, 1, 0, 2, 1, 0.125),
         new RunStatus.CheckpointStatus("checkpoints/version-7", 7, 4),
         List.of("worker-1: 1 push refused (too-stale)"),
-        new Telemetry(0.003, 0.75, 1L << 30, 1.5, 40L << 30, 0.9),
+        new Telemetry(0.003, 0.75, 1L << 30, 1.5, 40L << 30, 0.9, Map.of("reward/mean", -0.25)),
         "/data/runs/run-20260101-120000",
         2.5,
         List.of(new StageStatus("chain-0", 0, "attic", 0, 14, 1L << 29, false, "8bit", 0.875)));

@@ -42,6 +42,7 @@ final class MetricsTest {
   void shouldReportTheRunsFigures() throws Exception {
     Map<String, Double> samples = samples(node);
     assertThat(samples)
+        .containsEntry("estafette_figure{name=\"reward/mean\"}", -0.25)
         .containsEntry("estafette_tokens_total", 7680.0)
         .containsEntry("estafette_workers_live", 2.0)
         .containsEntry("estafette_pushes_total{outcome=\"refused\",reason=\"too-stale\"}", 1.0)

@@ -21,6 +21,7 @@ import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.model.Score;
+import org.estafette.algorithm.train.Figures;
 import org.estafette.device.DeviceUse;
 import org.estafette.fault.FaultEvent;
 import org.estafette.fault.FaultKind;
@@ -81,6 +82,7 @@ public final class RunMonitor {
   private double beganAt = Double.NaN;
   private long tokensBefore;
   private boolean awaitsUntrained;
+  private boolean leftOutFigures;
   private volatile @Nullable FineTuneResult fineTune;
   private final Activity activity = new Activity();
   private volatile Snapshot snapshot;
@@ -534,6 +536,23 @@ public final class RunMonitor {
    */
   public void trained(PeerId worker, String node, double learningRate, double gradientNorm) {
     telemetry.trained(worker, node, learningRate, gradientNorm);
+  }
+
+  /** A worker reports the named figures of its newest round; the names may be anything. */
+  public void figures(double at, PeerId worker, Map<String, Double> figures) {
+    if (!telemetry.figures(worker, figures) && !leftOutFigures) {
+      leftOutFigures = true;
+      event(
+          at,
+          Metric.RunKind.NOTE,
+          "some figures of "
+              + worker
+              + " are not shown (expected at most "
+              + Figures.MOST
+              + " names in a run, each "
+              + Figures.NAMES
+              + ")");
+    }
   }
 
   /** A worker reports all steps so far of a round that it has not pushed yet. */

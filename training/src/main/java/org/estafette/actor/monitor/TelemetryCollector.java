@@ -7,6 +7,7 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.DoubleStream;
 import org.estafette.actor.record.Telemetry;
 import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.train.Figures;
 import org.estafette.device.DeviceUse;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +15,13 @@ import org.jspecify.annotations.Nullable;
 final class TelemetryCollector {
   private final Map<PeerId, Training> workers = new TreeMap<>();
   private final Map<String, Usage> nodes = new TreeMap<>();
+
+  /** The newest value of each figure, by name and worker. */
+  private final Map<String, Map<PeerId, Double>> figures = new TreeMap<>();
+
+  /** Their means, which outlast the workers. */
+  private final Map<String, Double> means = new TreeMap<>();
+
   private @Nullable Telemetry sum;
 
   /** Whether the sum is out of date: it is read on every push, but changes less often. */
@@ -35,11 +43,29 @@ final class TelemetryCollector {
     changed = true;
   }
 
+  /** Records a worker's figures, and returns whether all their names were accepted. */
+  boolean figures(PeerId worker, Map<String, Double> reported) {
+    boolean all = true;
+    for (Map.Entry<String, Double> figure : reported.entrySet()) {
+      String name = figure.getKey();
+      Double value = figure.getValue();
+      if (!figures.containsKey(name) && !(Figures.isName(name) && figures.size() < Figures.MOST)) {
+        all = false;
+      } else if (value != null && Double.isFinite(value)) {
+        figures.computeIfAbsent(name, n -> new TreeMap<>()).put(worker, value);
+        changed = true;
+      }
+    }
+    return all;
+  }
+
   /**
    * Forgets a worker that has left. The last worker's numbers are kept for the final progress
    * point, because workers leave before the final validation.
    */
   void left(PeerId worker) {
+    figures.values().forEach(values -> values.remove(worker));
+    changed |= !figures.isEmpty();
     if (workers.size() > 1) {
       Training last = workers.remove(worker);
       changed = true;
@@ -67,7 +93,12 @@ final class TelemetryCollector {
     // Processes that share a GPU each report its total usage, so count it once.
     Map<String, DeviceUse> gpus = new TreeMap<>();
     nodes.values().forEach(n -> n.gpus().forEach(gpu -> gpus.put(gpu.id(), gpu)));
-    return rate == null && norm == null && memory == 0 && processors == 0
+    figures.forEach((name, values) -> {
+      if (!values.isEmpty()) {
+        means.put(name, values.values().stream().mapToDouble(v -> v / values.size()).sum());
+      }
+    });
+    return rate == null && norm == null && memory == 0 && processors == 0 && means.isEmpty()
         ? null
         : new Telemetry(
             rate,
@@ -77,7 +108,8 @@ final class TelemetryCollector {
             gpus.isEmpty()
                 ? null
                 : (Long) gpus.values().stream().mapToLong(DeviceUse::memoryBytes).sum(),
-            mean(gpus.values().stream().mapToDouble(DeviceUse::busy)));
+            mean(gpus.values().stream().mapToDouble(DeviceUse::busy)),
+            means);
   }
 
   private @Nullable Double mean(ToDoubleFunction<Training> value) {

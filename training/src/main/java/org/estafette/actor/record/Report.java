@@ -238,6 +238,9 @@ public final class Report {
         "Gradient norm",
         "Before clipping, in the last step of a round.",
         Telemetry::gradientNorm);
+    for (String name : ReportData.figureNames(runs.stream().flatMap(FolderContents::progress))) {
+      chart(page, "figure:" + name, name, "Mean over the workers.", false);
+    }
     telemetryChart(
         page, "memory", "Memory", "GiB of main memory, all processes.", Telemetry::memoryBytes);
     telemetryChart(
@@ -268,7 +271,9 @@ public final class Report {
 
   private static void chart(Html page, String kind, String title, String text, boolean logarithm) {
     String size = kind.equals("timeline") ? "wide" : "";
-    page.raw("<section class='card " + size + "'><div class=head><div><h2>" + title + "</h2><p>");
+    page.raw("<section class='card " + size + "'><div class=head><div><h2>")
+        .text(title)
+        .raw("</h2><p>");
     page.text(text).raw("</p></div>");
     if (logarithm) {
       page.raw("<button type=button data-log=" + kind + " aria-pressed=false>log</button>");

@@ -1,5 +1,6 @@
 package org.estafette.actor.record;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.util.ArrayList;
@@ -8,10 +9,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.DoubleStream;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
+import org.estafette.algorithm.train.Figures;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,6 +65,7 @@ record ReportData(
    * @param processors cores in use by all processes
    * @param gpuMemory in GiB, in use on all GPUs
    * @param gpuBusy GPU utilization in percent
+   * @param figures a column for each named figure
    */
   record Curves(
       String name,
@@ -76,7 +80,8 @@ record ReportData(
       List<@Nullable Double> memory,
       List<@Nullable Double> processors,
       List<@Nullable Double> gpuMemory,
-      List<@Nullable Double> gpuBusy) {}
+      List<@Nullable Double> gpuBusy,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, List<@Nullable Double>> figures) {}
 
   /**
    * Number of pushes with a staleness of {@code from} to {@code to}.
@@ -140,6 +145,10 @@ record ReportData(
     int size = Math.max(1, Math.ceilDiv(points.size(), MAX_POINTS));
     List<List<Metric.ProgressPoint>> groups =
         points.stream().gather(Gatherers.windowFixed(size)).toList();
+    Map<String, List<@Nullable Double>> figures = new TreeMap<>();
+    for (String figure : figureNames(points.stream())) {
+      figures.put(figure, column(groups, g -> mean(g, t -> t.figures().get(figure))));
+    }
     return new Curves(
         name,
         groups.stream().map(g -> g.getLast().tokens()).toList(),
@@ -153,7 +162,20 @@ record ReportData(
         column(groups, g -> scaled(mean(g, Telemetry::memoryBytes), 1.0 / (1L << 30))),
         column(groups, g -> mean(g, Telemetry::processors)),
         column(groups, g -> scaled(mean(g, Telemetry::gpuMemoryBytes), 1.0 / (1L << 30))),
-        column(groups, g -> scaled(mean(g, Telemetry::gpuBusy), 100)));
+        column(groups, g -> scaled(mean(g, Telemetry::gpuBusy), 100)),
+        figures);
+  }
+
+  /** The names of the figures that these points have; a resumed run may have had more than fit. */
+  static List<String> figureNames(Stream<Metric.ProgressPoint> points) {
+    return points
+        .map(Metric.ProgressPoint::telemetry)
+        .filter(Objects::nonNull)
+        .flatMap(t -> t.figures().keySet().stream())
+        .distinct()
+        .limit(Figures.MOST)
+        .sorted()
+        .toList();
   }
 
   private static List<@Nullable Double> column(

@@ -1,6 +1,10 @@
 package org.estafette.actor.record;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import java.util.Collections;
+import java.util.Map;
+import java.util.TreeMap;
+import org.estafette.algorithm.train.Figures;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param processors processor seconds per second of all these processes; null if it is unknown
  * @param gpuMemoryBytes in use on all GPUs of the run, by any program; null without a GPU
  * @param gpuBusy mean utilization of these GPUs, 0 … 1; null if it is unknown
+ * @param figures that losses or trainers report, by name; each is the mean over the workers
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record Telemetry(
@@ -21,4 +26,29 @@ public record Telemetry(
     @Nullable Long memoryBytes,
     @Nullable Double processors,
     @Nullable Long gpuMemoryBytes,
-    @Nullable Double gpuBusy) {}
+    @Nullable Double gpuBusy,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, Double> figures) {
+  /** Sorts the figures, and drops those that no run can have, since a file may hold anything. */
+  public Telemetry {
+    Map<String, Double> kept = new TreeMap<>();
+    if (figures != null) {
+      figures.forEach((name, value) -> {
+        if (Figures.isName(name) && value != null && kept.size() < Figures.MOST) {
+          kept.put(name, value);
+        }
+      });
+    }
+    figures = Collections.unmodifiableMap(kept);
+  }
+
+  /** Without figures. */
+  public Telemetry(
+      @Nullable Double learningRate,
+      @Nullable Double gradientNorm,
+      @Nullable Long memoryBytes,
+      @Nullable Double processors,
+      @Nullable Long gpuMemoryBytes,
+      @Nullable Double gpuBusy) {
+    this(learningRate, gradientNorm, memoryBytes, processors, gpuMemoryBytes, gpuBusy, Map.of());
+  }
+}

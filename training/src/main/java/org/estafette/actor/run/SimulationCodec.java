@@ -17,6 +17,7 @@ import com.fasterxml.jackson.databind.module.SimpleModule;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 import org.estafette.algorithm.Assignment;
 import org.estafette.algorithm.Message;
@@ -70,6 +71,9 @@ final class SimulationCodec {
   interface SavedRound {
     @JsonInclude(value = JsonInclude.Include.CUSTOM, valueFilter = WholeCoverage.class)
     Coverage coverage();
+
+    @JsonInclude(JsonInclude.Include.NON_EMPTY)
+    Map<String, Double> figures();
   }
 
   /** The same for a worker. */

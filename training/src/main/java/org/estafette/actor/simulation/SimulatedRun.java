@@ -39,6 +39,7 @@ import org.estafette.algorithm.server.ServerState;
 import org.estafette.algorithm.server.ServerWorker;
 import org.estafette.algorithm.server.WorkerRecord;
 import org.estafette.algorithm.train.LocalTrainer;
+import org.estafette.algorithm.train.TrainedRound;
 import org.estafette.fault.FaultPlan;
 import org.estafette.history.HistoryListener;
 import org.estafette.memory.FlatVector;
@@ -52,6 +53,7 @@ import org.estafette.simulation.PeerSimulator;
 import org.estafette.simulation.ServerSimulator;
 import org.estafette.simulation.SimulatedServerParts;
 import org.estafette.simulation.SimulatedWorkerParts;
+import org.estafette.simulation.SimulationListener;
 import org.estafette.simulation.SimulationPlan;
 import org.estafette.simulation.SimulationState;
 import org.estafette.simulation.Simulator;
@@ -183,7 +185,7 @@ public final class SimulatedRun implements AutoCloseable {
                 : config.checkpoint().every().toNanos() / 1e9),
         this::participant,
         pool::lease,
-        (at, who, decision) -> {
+        withFigures((at, who, decision) -> {
           overlapped |=
               decision instanceof Decision.Assigned a && a.assignment().overlapped() != null;
           if (who.isServer() || decision instanceof Decision.Wasted) {
@@ -192,9 +194,23 @@ public final class SimulatedRun implements AutoCloseable {
             }
             monitor.decided(at, decision);
           }
-        },
+        }),
         history,
         monitor::fault);
+  }
+
+  private SimulationListener withFigures(SimulationListener decisions) {
+    return new SimulationListener() {
+      @Override
+      public void decided(double at, PeerId who, Decision decision) {
+        decisions.decided(at, who, decision);
+      }
+
+      @Override
+      public void trained(double at, PeerId who, TrainedRound round) {
+        monitor.figures(at, who, round.figures());
+      }
+    };
   }
 
   /** Secrets of server and workers are derived from the seed, so that runs are reproducible. */
@@ -213,7 +229,12 @@ public final class SimulatedRun implements AutoCloseable {
 
   private PeerSimulator peerSimulator() {
     return new PeerSimulator(
-        plan(), this::peer, pool::lease, this::decided, HistoryListener.NONE, monitor::fault);
+        plan(),
+        this::peer,
+        pool::lease,
+        withFigures(this::decided),
+        HistoryListener.NONE,
+        monitor::fault);
   }
 
   private SimulationPlan plan() {

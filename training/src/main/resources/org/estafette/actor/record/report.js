@@ -125,7 +125,8 @@
   const digits = (v, more = 0) => (v == null ? '–' : v !== 0 && Math.abs(v) < 0.001 ? (+v.toPrecision(3 + more)).toExponential() : (+v.toPrecision(3 + more)).toString());
 
   // One number of each run against time.
-  const curve = (name, label) => (host) => {
+  const fromZero = (u, lo, hi) => [0, hi > 0 ? hi * 1.08 : 1];
+  const curve = (name, label, y = { range: fromZero }) => (host) => {
     const many = data.runs.length > 1;
     make(host, 180, {
       series: [
@@ -133,7 +134,7 @@
         ...data.runs.map((run, i) => line(many ? run.name : label, colour(many ? i : 0), digits, many ? {} : { width: 1.75, fill: colour(0) + '14' })),
       ],
       axes: [xAxis('seconds'), yAxis(digits)],
-      scales: { x: { time: false }, y: { range: (u, lo, hi) => [0, hi > 0 ? hi * 1.08 : 1] } },
+      scales: { x: { time: false }, y },
     }, joined('seconds', [name]));
   };
 
@@ -274,6 +275,12 @@
     memory: curve('memory', 'GiB'), processors: curve('processors', 'busy'),
     'gpu-memory': curve('gpu_memory', 'GiB'), 'gpu-busy': curve('gpu_busy', '% busy'),
   };
+  // A named figure may be negative, and only some of the runs may have it.
+  for (const name of new Set(data.runs.flatMap((run) => Object.keys(run.figures ?? {})))) {
+    const kind = 'figure:' + name;
+    data.runs.forEach((run) => { run[kind] = Object.hasOwn(run.figures ?? {}, name) ? run.figures[name] : run.seconds.map(() => null); });
+    kinds[kind] = curve(kind, 'value', {});
+  }
   const logs = {};
   const draw = () => {
     alive.splice(0).forEach(([, chart]) => chart.destroy());

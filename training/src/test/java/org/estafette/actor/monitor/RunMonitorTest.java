@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.estafette.actor.record.DiscardedWork;
+import org.estafette.actor.record.Metric;
 import org.estafette.actor.record.Telemetry;
 import org.estafette.actor.record.WorkerDoubt;
 import org.estafette.actor.record.WorkerMachine;
@@ -72,6 +75,38 @@ final class RunMonitorTest {
     // At the end of a run the workers leave before the last validation.
     monitor.decided(4, new Decision.Left(PeerId.worker(2), 1, 0));
     assertThat(after(monitor)).isEqualTo(new Telemetry(null, 1.0, 200L, null, null, null));
+  }
+
+  @Test
+  void shouldAverageFiguresOverTheLiveWorkersAndKeepTheLast() {
+    RunMonitor monitor = monitor();
+    monitor.figures(1, PeerId.worker(0), Map.of("reward", 1.0, "rare", 5.0));
+    monitor.figures(1, PeerId.worker(0), Map.of("reward", 2.0));
+    monitor.figures(1, PeerId.worker(1), Map.of("reward", -4.0, "rare", Double.NaN));
+    assertThat(after(monitor).figures()).isEqualTo(Map.of("reward", -1.0, "rare", 5.0));
+    monitor.decided(2, new Decision.Left(PeerId.worker(0), 1, 0));
+    monitor.decided(3, new Decision.Left(PeerId.worker(1), 1, 0));
+    assertThat(after(monitor).figures()).isEqualTo(Map.of("reward", -4.0, "rare", 5.0));
+    monitor.figures(4, PeerId.worker(2), Map.of("reward", 3.0));
+    assertThat(after(monitor).figures()).containsEntry("reward", 3.0);
+  }
+
+  @Test
+  void shouldBoundTheFiguresOfOtherMachinesAndSaySoOnce() {
+    List<Metric> log = new ArrayList<>();
+    RunMonitor monitor = new RunMonitor(1000, log::add);
+    monitor.figures(1, PeerId.worker(0), Map.of("<img src=x>", 1.0, "x".repeat(41), 1.0));
+    assertThat(after(monitor)).isNull();
+    for (int i = 0; i < 100; i++) {
+      monitor.figures(1, PeerId.worker(i % 3), Map.of("f" + i, 1.0));
+    }
+    assertThat(after(monitor).figures()).hasSize(16).containsKeys("f0", "f15");
+    assertThat(log)
+        .filteredOn(Metric.RunEvent.class::isInstance)
+        .singleElement()
+        .asString()
+        .contains("some figures of worker-0 are not shown")
+        .doesNotContain("img");
   }
 
   @Test

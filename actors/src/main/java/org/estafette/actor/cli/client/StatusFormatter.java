@@ -3,6 +3,7 @@ package org.estafette.actor.cli.client;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
 import org.estafette.actor.monitor.RunStatus;
 import org.estafette.actor.monitor.StageStatus;
 import org.estafette.actor.record.Exchanges;
@@ -44,6 +45,14 @@ public final class StatusFormatter {
               + number(t.learningRate(), "")
               + ", gradient norm "
               + number(t.gradientNorm(), " before clipping"));
+      if (!t.figures().isEmpty()) {
+        fact(
+            lines,
+            "figures",
+            t.figures().entrySet().stream()
+                .map(figure -> figure.getKey() + " " + number(figure.getValue(), ""))
+                .collect(Collectors.joining(", ")));
+      }
       fact(
           lines,
           "use",

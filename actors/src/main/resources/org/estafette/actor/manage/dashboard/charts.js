@@ -1,7 +1,8 @@
 // Curves and the histogram, drawn by uPlot.
 
-import { $ } from './dom.js';
+import { $, el } from './dom.js';
 import { clock, count, duration, labels, loss, number, small, tick } from './format.js';
+import { FIGURE } from './store.js';
 
 const { uPlot } = window;
 
@@ -142,14 +143,16 @@ export function lossChart(store, view) {
   return new Chart('chart-loss', form, data, words, WAITING);
 }
 
-const curve = (store, view, name, label, format, ticks = tick) => new Chart(
-  'chart-' + name.replace(/[A-Z]/g, (c) => '-' + c.toLowerCase()),
+const chartId = (name) => 'chart-' + name.replace(/[A-Z]/g, (c) => '-' + c.toLowerCase());
+
+const curve = (store, view, name, label, format, ticks = tick, id = chartId(name), y = { range: positive }) => new Chart(
+  id,
   () => {
     const x = shared(store, view);
     return {
       series: [x.series, line(label, css('--s1'), format, { width: 1.75, fill: css('--s1') + '14' })],
       axes: [x.axis, valueAxis(ticks)],
-      scales: { x: { time: false }, y: { range: positive } },
+      scales: { x: { time: false }, y },
     };
   },
   () => {
@@ -174,6 +177,15 @@ export const curves = (store, view) => [
   curve(store, view, 'gpuBusy', '% busy', number),
   curve(store, view, 'consensus', 'Ξ', number),
 ];
+
+/** Adds the card of a named figure, which may be negative, and returns its chart. */
+export function figureChart(store, view, key) {
+  const name = key.slice(FIGURE.length);
+  $('card-rate').before(el('section', { class: 'card', 'aria-labelledby': 'h-' + key },
+    el('h2', { id: 'h-' + key }, name), el('p', { class: 'sub' }, 'Mean over the workers.'),
+    el('div', { class: 'chart', id: 'chart-' + key, role: 'img', 'aria-label': name })));
+  return curve(store, view, key, name, small, small, 'chart-' + key, {});
+}
 
 const MOST_BINS = 32;
 

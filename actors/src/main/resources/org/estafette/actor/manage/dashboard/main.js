@@ -1,7 +1,7 @@
 import * as api from './api.js';
 import { $, say, segments } from './dom.js';
 import { loss as lossText, number } from './format.js';
-import { curves, lossChart, stalenessChart } from './charts.js';
+import { curves, figureChart, lossChart, stalenessChart } from './charts.js';
 import { showFiles } from './files.js';
 import { Graph } from './graph.js';
 import { showControls } from './controls.js';
@@ -20,6 +20,7 @@ const store = new Store();
 const view = { curveX: 'tokens', lossLog: false, before: true, timeline: 'latest', oldest: 1, lanesLeftOut: 0 };
 const loss = lossChart(store, view);
 const others = curves(store, view);
+const figures = new Map();
 const staleness = stalenessChart(store);
 const timeline = timelineChart(store, view);
 const graph = new Graph();
@@ -37,7 +38,12 @@ function drawCurves() {
   const measured = store.points.filter((p) => p.validation != null).length <= 60;
   loss.draw([theme, view.curveX, view.lossLog, view.before && store.lossBefore(view.curveX).length > 1, measured].join());
   const key = [theme, view.curveX].join();
-  others.forEach((chart) => {
+  for (const name of store.figures) {
+    if (!figures.has(name)) figures.set(name, figureChart(store, view, name));
+  }
+  // The page may have moved on to another run.
+  figures.forEach((chart, name) => { chart.host.parentElement.hidden = !store.figures.has(name); });
+  [...others, ...figures.values()].forEach((chart) => {
     if (!chart.host.closest('[hidden]')) chart.draw(key);
   });
   if (!store.withoutServer) staleness.draw(theme);

@@ -8,6 +8,10 @@ const NEWEST = 0.1;
 
 const mean = (a, b) => (a == null ? b : b == null ? a : (a + b) / 2);
 
+// A named figure is a column like any other, under a prefix that keeps it from replacing one.
+export const FIGURE = 'figure:';
+const figuresOf = (p) => Object.keys(p).filter((key) => key.startsWith(FIGURE));
+
 /** Merges two adjacent points: the later position, mean values, the newest measurement. */
 const together = (a, b) => ({
   seconds: b.seconds,
@@ -24,6 +28,7 @@ const together = (a, b) => ({
   gpuMemory: mean(a.gpuMemory, b.gpuMemory),
   gpuBusy: mean(a.gpuBusy, b.gpuBusy),
   consensus: b.consensus ?? a.consensus,
+  ...Object.fromEntries([...figuresOf(a), ...figuresOf(b)].map((key) => [key, mean(a[key], b[key])])),
 });
 
 const gib = (bytes) => (bytes == null ? null : bytes / 2 ** 30);
@@ -43,6 +48,7 @@ const point = (p) => ({
   gpuMemory: gib(p.telemetry?.gpu_memory_bytes),
   gpuBusy: p.telemetry?.gpu_busy == null ? null : 100 * p.telemetry.gpu_busy,
   consensus: p.exchanges?.consensus ?? null,
+  ...Object.fromEntries(Object.entries(p.telemetry?.figures ?? {}).map(([name, value]) => [FIGURE + name, value])),
 });
 
 export class Store {
@@ -54,6 +60,7 @@ export class Store {
   clear() {
     this.status = null;
     this.points = [];
+    this.figures = new Set();
     this.pushes = [];
     this.events = [];
     this.workers = [];
@@ -166,6 +173,7 @@ export class Store {
       this.points.pop();
     }
     this.points.push(p);
+    figuresOf(p).forEach((key) => this.figures.add(key));
     if (this.points.length > MOST_POINTS) {
       const half = [];
       for (let i = 0; i < this.points.length; i += 2) {

@@ -112,6 +112,9 @@ class DashboardTest {
     assertThat(browser.text("#files"))
         .contains("checkpoints/version-" + run.status().version(), "logs/estafette.log");
     assertThat(browser.text("#tiles")).contains("Learning rate", "Gradient norm", " GiB");
+    assertThat(browser.evaluate("document.getElementById('chart-figure:reward/mean').ariaLabel"))
+        .asString()
+        .startsWith("reward/mean now ");
     assertThat(browser.complaints()).isEmpty();
     assertThat(browser.requests())
         .hasSizeGreaterThan(15)

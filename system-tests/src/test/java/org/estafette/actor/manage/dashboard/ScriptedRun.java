@@ -275,7 +275,8 @@ public final class ScriptedRun implements RunView {
         (long) (1.4e9 + 2e8 * Math.min(1, now / 10)),
         1.9 - 0.2 * CounterRandom.uniform(seed + 4, tokens),
         11L << 30,
-        0.9 - 0.1 * CounterRandom.uniform(seed + 6, tokens));
+        0.9 - 0.1 * CounterRandom.uniform(seed + 6, tokens),
+        Map.of("reward/mean", done - 0.5));
   }
 
   private String sample() {

@@ -112,6 +112,7 @@ public final class TensorBoard implements AutoCloseable {
           "run/gpu_memory_gib",
           t.gpuMemoryBytes() == null ? null : t.gpuMemoryBytes() / GIB);
       put(values, "run/gpu_busy", t.gpuBusy());
+      t.figures().forEach((name, value) -> put(values, "figures/" + name, value));
     }
     put(values, "run/tokens_per_second", p.tokensPerSecond());
     put(values, "run/version", (double) p.version());
