@@ -42,6 +42,7 @@ final class Rules {
   };
   private static final String[] NATIVE = {
     "org.estafette.platform..",
+    "org.estafette.cache..",
     "org.estafette.memory..",
     "org.estafette.kernel..",
     "org.estafette.device..",

@@ -70,7 +70,11 @@ public final class Main {
                   HistoryCommand.class)),
           new HelpGroup<>(
               "Set up and extend",
-              List.of(DoctorCommand.class, CompileCommand.class, ClasspathCommand.class)));
+              List.of(
+                  DoctorCommand.class,
+                  CacheCommand.class,
+                  CompileCommand.class,
+                  ClasspathCommand.class)));
 
   private static final List<Class<?>> BUILT_IN =
       GROUPS.stream().flatMap(group -> group.members().stream()).toList();

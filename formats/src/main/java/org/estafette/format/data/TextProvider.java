@@ -81,7 +81,10 @@ public final class TextProvider implements DatasetProvider {
                   + " byte is a token.")
           .in(Scope.FILE);
   private static final Option<String> CACHE =
-      Option.text("cache", "", "Folder for tokenized text; \"\": `tokens` in run.folder.")
+      Option.text(
+              "cache",
+              "",
+              "Folder for tokenized text; \"\": `tokens` in run.folder, within files.cache-size.")
           .in(Scope.MACHINE);
   private static final Option<Integer> RULES =
       Option.integer(

@@ -114,7 +114,7 @@ final class BaseCache {
   private static String nameOf(Path model) {
     Path path = model.toAbsolutePath().normalize();
     if (path.startsWith(UserCache.fetched())) {
-      return "the fetched " + path.getFileName();
+      return "a fetched model";
     }
     Matcher hub = SNAPSHOT.matcher(path.toString());
     return hub.find() ? hub.group(1).replace("--", "/") : path.toString();

@@ -9,7 +9,7 @@ import org.estafette.format.data.TableProvider;
  * {@code estafette.files}, with "auto" resolved.
  *
  * @param serveData whether nodes may fetch the run's data from its coordinator
- * @param cacheSize the most bytes that a node keeps of what it has fetched
+ * @param cacheSize the most bytes that a machine's cache keeps
  */
 public record FilesSection(boolean serveData, long cacheSize) {
   private static final Option<Optional<Boolean>> SERVE_DATA =
@@ -23,7 +23,8 @@ public record FilesSection(boolean serveData, long cacheSize) {
       Option.bytes(
               "files.cache-size",
               "50GB",
-              "Limit on the fetched files that this node keeps. [bytes]")
+              "Limit on this machine's cache: fetched files, converted bases, tokens and libraries."
+                  + " [bytes]")
           .in(Scope.MACHINE);
 
   static final Keys KEYS =

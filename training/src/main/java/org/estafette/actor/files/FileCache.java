@@ -86,7 +86,7 @@ final class FileCache {
     }
     return Stream.of(Part.values())
         .filter(part -> part.key.equals(listed.key()))
-        .map(part -> "the " + part.label + " " + listed.name())
+        .map(part -> "a run's " + part.label + (part.isData() ? ", " + listed.name() : ""))
         .findAny()
         .orElse("");
   }
