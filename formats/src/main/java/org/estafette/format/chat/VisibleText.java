@@ -33,6 +33,12 @@ public final class VisibleText {
     return out.toString();
   }
 
+  /** The message of a failure, which may come from another machine. */
+  public static String messageOf(Exception failure) {
+    String message = failure.getMessage();
+    return of(message == null ? failure.getClass().getSimpleName() : message);
+  }
+
   /** The beginning of a text, in quotes. */
   static String quoted(String text) {
     return '"'

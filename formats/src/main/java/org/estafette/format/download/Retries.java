@@ -3,7 +3,6 @@ package org.estafette.format.download;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
-import org.estafette.format.chat.VisibleText;
 
 /** Waits between attempts, and gives up when its {@link Patience} ends. Thread-safe. */
 public final class Retries {
@@ -71,12 +70,6 @@ public final class Retries {
       failingSince = now;
     }
     return patience.after(failure, failures, Duration.ofNanos(now - failingSince));
-  }
-
-  /** The message of a failure, which may come from another machine. */
-  public static String reason(IOException failure) {
-    String message = failure.getMessage();
-    return VisibleText.of(message == null ? failure.getClass().getSimpleName() : message);
   }
 
   /** Throws if the thread is interrupted. */

@@ -4,6 +4,7 @@ import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.function.Consumer;
+import org.estafette.format.chat.VisibleText;
 import org.estafette.format.download.Retries;
 
 /** Tries to reach the coordinator again and again, and gives up if nothing moves for some time. */
@@ -41,7 +42,8 @@ final class CoordinatorPatience implements Retries.Patience {
       throw failure;
     }
     if (pace.isDue() || !told) {
-      notices.accept("  fetching  was interrupted, and will go on: " + Retries.reason(failure));
+      notices.accept(
+          "  fetching  was interrupted, and will go on: " + VisibleText.messageOf(failure));
     }
     told = true;
     if (failures == 1) {

@@ -59,7 +59,7 @@ final class CopyCheck {
       return VisibleText.of(e.getFile() + " does not exist");
     } catch (IOException e) {
       Retries.checkInterrupt();
-      return Retries.reason(e);
+      return VisibleText.messageOf(e);
     }
   }
 

@@ -94,7 +94,7 @@ final class Download {
           "cannot fetch the run's "
               + part.label
               + ": "
-              + Retries.reason(e)
+              + VisibleText.messageOf(e)
               + "; restore it there, or give a copy of it as it was with "
               + part.option);
     }

@@ -91,7 +91,7 @@ public final class FileSurvey {
         cache.checkRoom(plan.toFetch());
       }
     } catch (IOException e) {
-      findings.add(new Finding(false, "cannot list the run's files: " + Retries.reason(e)));
+      findings.add(new Finding(false, "cannot list the run's files: " + VisibleText.messageOf(e)));
     } catch (ConfigException e) {
       findings.add(new Finding(false, String.valueOf(e.getMessage())));
     }
@@ -115,7 +115,7 @@ public final class FileSurvey {
       return new Finding(
           true, what + " can be fetched: " + Sizes.bytes(listed.bytes()) + passedOver);
     } catch (IOException e) {
-      return new Finding(false, what + " cannot be fetched: " + Retries.reason(e));
+      return new Finding(false, what + " cannot be fetched: " + VisibleText.messageOf(e));
     }
   }
 

@@ -23,6 +23,7 @@ import org.estafette.actor.files.ListedPart.Offer;
 import org.estafette.actor.run.StageFacts;
 import org.estafette.actor.run.StageSource;
 import org.estafette.cache.Sizes;
+import org.estafette.format.chat.VisibleText;
 import org.estafette.format.download.Retries;
 import org.estafette.memory.Layout;
 import org.estafette.memory.StoredMatrix;
@@ -191,7 +192,9 @@ public final class StageFiles implements StageSource {
       }
     } catch (FileNotFoundException e) {
       throw new ConfigException(
-          "cannot fetch the run's model: " + Retries.reason(e) + "; give a copy with --base");
+          "cannot fetch the run's model: "
+              + VisibleText.messageOf(e)
+              + "; give a copy with --base");
     }
   }
 
