@@ -29,17 +29,19 @@ import java.util.Set;
 
 /** The architecture rules, by name. */
 final class Rules {
-  private static final String[] PURE = {
-    "org.estafette.topology..",
-    "org.estafette.algorithm..",
-    "org.estafette.simulation..",
-    "org.estafette.history..",
-    "org.estafette.fault..",
-    "org.estafette.lab.quadratic..",
-    "org.estafette.lab.experiment..",
-    "org.estafette.lab.history..",
-    "org.estafette.lab.chaos.."
-  };
+  private static final DescribedPredicate<JavaClass> PURE =
+      resideInAnyPackage(
+              "org.estafette.topology..",
+              "org.estafette.algorithm..",
+              "org.estafette.methods..",
+              "org.estafette.simulation..",
+              "org.estafette.history..",
+              "org.estafette.fault..",
+              "org.estafette.lab.quadratic..",
+              "org.estafette.lab.experiment..",
+              "org.estafette.lab.history..",
+              "org.estafette.lab.chaos..")
+          .and(not(resideInAPackage("org.estafette.methods.format..")));
   private static final String[] NATIVE = {
     "org.estafette.platform..",
     "org.estafette.cache..",
@@ -147,6 +149,12 @@ final class Rules {
         "modules use only those below them",
         classes().that().resideInAPackage("org.estafette..").should(new OnlyModulesBelow()));
     rules.put(
+        "the product finds research methods only as services",
+        noClasses()
+            .that(not(in(MavenModule.METHODS, MavenModule.LAB, MavenModule.BENCH)))
+            .should()
+            .dependOnClassesThat(in(MavenModule.METHODS)));
+    rules.put(
         "packages have no cycles",
         slices()
             .matching("org.estafette.(**)")
@@ -163,8 +171,7 @@ final class Rules {
     rules.put(
         "algorithms know no thread, socket, file or logger",
         noClasses()
-            .that()
-            .resideInAnyPackage(PURE)
+            .that(PURE)
             .should()
             .dependOnClassesThat(
                 resideInAnyPackage(
@@ -175,14 +182,12 @@ final class Rules {
     rules.put(
         "algorithms read no clock",
         noClasses()
-            .that()
-            .resideInAnyPackage(PURE)
+            .that(PURE)
             .should(callMethodWhere(describe("reads a clock", Rules::readsClock))));
     rules.put(
         "algorithms use no unseeded randomness",
         noClasses()
-            .that()
-            .resideInAnyPackage(PURE)
+            .that(PURE)
             .should(callMethodWhere(describe("draws unseeded", Rules::drawsUnseeded)))
             .orShould(
                 ArchConditions.callConstructorWhere(
@@ -190,28 +195,23 @@ final class Rules {
     rules.put(
         "algorithms and native packages know nothing of actors",
         noClasses()
-            .that(resideInAnyPackage(PURE).or(resideInAnyPackage(NATIVE)))
+            .that(PURE.or(resideInAnyPackage(NATIVE)))
             .should()
             .dependOnClassesThat(resideInAPackage("org.estafette.actor..")));
     rules.put(
         "native packages know nothing of algorithms",
-        noClasses()
-            .that()
-            .resideInAnyPackage(NATIVE)
-            .should()
-            .dependOnClassesThat(resideInAnyPackage(PURE)));
+        noClasses().that().resideInAnyPackage(NATIVE).should().dependOnClassesThat(PURE));
     rules.put(
         "algorithms know nothing of the channel",
         noClasses()
-            .that()
-            .resideInAnyPackage(PURE)
+            .that(PURE)
             .should()
             .dependOnClassesThat(resideInAPackage("org.estafette.channel..")));
     rules.put(
         "formats know no run and no HOCON",
         noClasses()
             .that()
-            .resideInAPackage("org.estafette.format..")
+            .resideInAnyPackage("org.estafette.format..", "org.estafette.methods.format..")
             .should()
             .dependOnClassesThat(
                 resideInAnyPackage(
@@ -222,7 +222,7 @@ final class Rules {
     rules.put(
         "algorithms and native packages know nothing of formats",
         noClasses()
-            .that(resideInAnyPackage(PURE).or(resideInAnyPackage(NATIVE)))
+            .that(PURE.or(resideInAnyPackage(NATIVE)))
             .should()
             .dependOnClassesThat(resideInAPackage("org.estafette.format..")));
     rules.put(
