@@ -27,9 +27,9 @@ import org.jspecify.annotations.Nullable;
 final class SimulatedNode<P extends Participant> implements Effects {
   final PeerId id;
   final Map<String, Long> timers = new HashMap<>(2);
-  final StageFaults stageFaults = new StageFaults();
+  final SimulatedStageFaults stageFaults = new SimulatedStageFaults();
   private final Simulator<P> simulator;
-  private final Network network;
+  private final SimulatedNetwork network;
   int incarnation;
   boolean live;
 
@@ -55,7 +55,7 @@ final class SimulatedNode<P extends Participant> implements Effects {
   private int sentIncarnation;
   private long sentSequence;
 
-  SimulatedNode(PeerId id, Simulator<P> simulator, Network network) {
+  SimulatedNode(PeerId id, Simulator<P> simulator, SimulatedNetwork network) {
     this.id = id;
     this.simulator = simulator;
     this.network = network;
@@ -169,7 +169,7 @@ final class SimulatedNode<P extends Participant> implements Effects {
     if (!(setup().stepTime() instanceof ChainTime chain)) {
       return false;
     }
-    StageFaults.End end = stageFaults.changedEnd(chain, t.round());
+    SimulatedStageFaults.End end = stageFaults.changedEnd(chain, t.round());
     if (end == null || end.at() <= simulator.now) {
       return false;
     }

@@ -49,7 +49,7 @@ public abstract sealed class Simulator<P extends Participant> implements AutoClo
   final SimulatedNode<P> serverNode;
 
   final PriorityQueue<ScheduledEvent> queue = new PriorityQueue<>();
-  private final Network network;
+  private final SimulatedNetwork network;
   final WorkerFactory<P> factory;
   private final SimulationListener listener;
   double now;
@@ -71,7 +71,7 @@ public abstract sealed class Simulator<P extends Participant> implements AutoClo
     this.history = history;
     this.activeFaults = new ActiveFaults(plan.faults().seed());
     this.injector = new FaultInjector(this, plan.faults(), faultListener);
-    this.network = new Network(this);
+    this.network = new SimulatedNetwork(this);
     this.serverNode = new SimulatedNode<>(PeerId.SERVER, this, network);
     for (int slot = 0; slot < plan.workers(); slot++) {
       nodes.add(new SimulatedNode<>(PeerId.worker(slot), this, network));

@@ -50,7 +50,7 @@ final class ExchangeCases {
             (k, o) -> k.adamStep(o.floats(N), o.floats(N), o.positive(N), o.floats(N), adam, N)));
   }
 
-  private static long[] four(Operands o) {
+  private static long[] four(RandomOperands o) {
     return new long[] {o.floats(N), o.floats(N), o.floats(N), o.floats(N)};
   }
 
@@ -77,7 +77,7 @@ final class ExchangeCases {
                     o)));
   }
 
-  private static void blocks(BlockQuantizer codec, Operands o) {
+  private static void blocks(BlockQuantizer codec, RandomOperands o) {
     long x = o.floats(N);
     long packed = o.bytes(codec.packedBytes(N)).address();
     codec.quantize(x, N, 7);
@@ -86,14 +86,14 @@ final class ExchangeCases {
     codec.encode(o.floats(N), o.floats(N), N, o.bytes(codec.packedBytes(N)).address());
   }
 
-  private static void bins(BinQuantizer codec, Operands o) {
+  private static void bins(BinQuantizer codec, RandomOperands o) {
     int n = BinQuantizer.BLOCK + 19;
     MemorySegment encoded = o.bytes(codec.bytes(n));
     codec.encode(o.floats(n), o.floats(n), n, encoded.address());
     codec.decode(encoded, o.floats(n), n);
   }
 
-  private static void topK(TopK codec, Operands o) {
+  private static void topK(TopK codec, RandomOperands o) {
     MemorySegment encoded = o.bytes(codec.maxBytes(N));
     o.result((double) codec.encode(o.floats(N), o.floats(N), N, encoded.address()));
     o.result((double) TopK.decode(encoded, codec.chunk(), o.bytes(4L * N).address(), N));

@@ -6,24 +6,24 @@ import java.util.function.BiConsumer;
 /**
  * A call on which two implementations of a kernel must agree.
  *
- * @param tolerance see {@link Operands#difference}
+ * @param tolerance see {@link RandomOperands#difference}
  */
-record KernelCase<K>(String name, double tolerance, BiConsumer<K, Operands> call) {
-  static <K> KernelCase<K> exact(String name, BiConsumer<K, Operands> call) {
+record KernelCase<K>(String name, double tolerance, BiConsumer<K, RandomOperands> call) {
+  static <K> KernelCase<K> exact(String name, BiConsumer<K, RandomOperands> call) {
     return new KernelCase<>(name, 0, call);
   }
 
   /** For results that may differ by rounding. */
-  static <K> KernelCase<K> close(String name, BiConsumer<K, Operands> call) {
+  static <K> KernelCase<K> close(String name, BiConsumer<K, RandomOperands> call) {
     return new KernelCase<>(name, 1e-4, call);
   }
 
   /** The first difference in so many calls of the candidate. */
   Optional<String> difference(K candidate, K reference, int rounds) {
-    try (Operands expected = new Operands()) {
+    try (RandomOperands expected = new RandomOperands()) {
       call.accept(reference, expected);
       for (int round = 1; round <= rounds; round++) {
-        try (Operands seen = new Operands()) {
+        try (RandomOperands seen = new RandomOperands()) {
           call.accept(candidate, seen);
           Optional<String> difference = seen.difference(expected, tolerance);
           if (difference.isPresent()) {

@@ -176,15 +176,15 @@ final class LayerCases {
         close("relu", (k, o) -> k.relu(all(o), N)));
   }
 
-  private static long all(Operands o) {
+  private static long all(RandomOperands o) {
     return o.floats(N);
   }
 
-  private static long row(Operands o) {
+  private static long row(RandomOperands o) {
     return o.floats(WIDTH);
   }
 
-  private static long column(Operands o) {
+  private static long column(RandomOperands o) {
     return o.positive(ROWS);
   }
 }

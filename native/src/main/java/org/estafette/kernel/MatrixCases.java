@@ -10,7 +10,7 @@ import java.util.List;
 final class MatrixCases {
   /** A way to compute C += op(A)·op(B) for dense matrices. */
   interface Product {
-    void add(Shape shape, long a, long b, long c, Operands operands);
+    void add(Shape shape, long a, long b, long c, RandomOperands operands);
   }
 
   /** The sizes of a product, named as in {@link Gemm#sgemm}. */
@@ -101,7 +101,7 @@ final class MatrixCases {
     return cases;
   }
 
-  private static void weights(WeightFormat format, boolean best, Operands o) {
+  private static void weights(WeightFormat format, boolean best, RandomOperands o) {
     int rows = 3;
     int columns = 160;
     int n = rows * columns;

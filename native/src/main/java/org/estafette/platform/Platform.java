@@ -108,8 +108,8 @@ public record Platform(Os os, Cpu cpu) {
   }
 
   /** Starts, signals and ends other processes. */
-  public Processes processes() {
-    return new Processes(this);
+  public PlatformProcesses processes() {
+    return new PlatformProcesses(this);
   }
 
   /** What differs for a user's training script. */

@@ -24,7 +24,7 @@ import org.estafette.kernel.DecoderKernels;
 import org.estafette.kernel.ImageKernels;
 import org.estafette.kernel.KernelCall;
 import org.estafette.kernel.LinearStep;
-import org.estafette.kernel.LowRank;
+import org.estafette.kernel.PowerIteration;
 import org.estafette.kernel.OuterKernels;
 import org.estafette.kernel.RowKernels;
 import org.estafette.kernel.TopK;
@@ -670,8 +670,8 @@ final class CpuThreadsTest {
     }
     exact(
         "low rank",
-        () -> LowRank.product(a[1], a[2], 3, ROWS, WIDTH, a[0]),
-        () -> inOnePiece(() -> LowRank.product(a[1], a[2], 3, ROWS, WIDTH, a[0])));
+        () -> PowerIteration.product(a[1], a[2], 3, ROWS, WIDTH, a[0]),
+        () -> inOnePiece(() -> PowerIteration.product(a[1], a[2], 3, ROWS, WIDTH, a[0])));
     return tests();
   }
 

@@ -22,7 +22,7 @@ import org.estafette.topology.EdgeList;
 import org.estafette.topology.Graph;
 import org.estafette.topology.Topologies;
 import org.estafette.topology.TopologyOptions;
-import org.estafette.topology.draw.Placement;
+import org.estafette.topology.draw.NodePositions;
 import org.estafette.topology.draw.Positions;
 import org.estafette.topology.draw.SvgDrawing;
 import org.estafette.topology.draw.TerminalDrawing;
@@ -136,7 +136,7 @@ final class TopologyCommand implements Callable<Integer> {
     } catch (IllegalArgumentException e) {
       throw new ConfigException(String.valueOf(e.getMessage()));
     }
-    Positions layout = Placement.of(request.kind(), graph);
+    Positions layout = NodePositions.of(request.kind(), graph);
     PrintStream notes = json ? System.err : System.out;
     if (json) {
       System.out.println(report.toJson());

@@ -9,7 +9,7 @@ import java.util.Map;
 import javax.net.ssl.SSLContext;
 import org.estafette.actor.invitation.GatewayAddress;
 import org.estafette.actor.invitation.Invitation;
-import org.estafette.format.hub.Network;
+import org.estafette.format.hub.NetworkSettings;
 
 /**
  * The HTTP clients for one gateway, which the dialers of a JVM share. Thread-safe.
@@ -18,7 +18,7 @@ import org.estafette.format.hub.Network;
  * WebSockets never use the pool, so they share a client. Every other request has one of its own.
  */
 final class Clients {
-  private record Key(String fingerprint, Network network) {}
+  private record Key(String fingerprint, NetworkSettings network) {}
 
   private static final Map<Key, Clients> SHARED = new HashMap<>();
 
@@ -35,7 +35,7 @@ final class Clients {
   }
 
   /** Must be followed by one {@link #release}. */
-  static Clients acquire(Invitation invitation, Network network) {
+  static Clients acquire(Invitation invitation, NetworkSettings network) {
     Key key = new Key(HexFormat.of().formatHex(invitation.fingerprint()), network);
     synchronized (SHARED) {
       Clients clients = SHARED.computeIfAbsent(key, _ -> new Clients(key, invitation));

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import org.estafette.actor.invitation.GatewayAddress;
 import org.estafette.format.chat.VisibleText;
-import org.estafette.format.hub.Network;
+import org.estafette.format.hub.NetworkSettings;
 import org.jspecify.annotations.Nullable;
 
 /** One address of a gateway does not work. The message says why, and what to do. */
@@ -70,7 +70,7 @@ final class DialException extends IOException {
    * @param proxy the one that the environment names for this address
    */
   static DialException of(Throwable e, @Nullable URI proxy) {
-    String socks = proxy == null ? null : Network.socksProblem(proxy, said(e));
+    String socks = proxy == null ? null : NetworkSettings.socksProblem(proxy, said(e));
     DialException direct = socks == null ? of(e) : other(socks);
     return proxy == null
         ? direct

@@ -23,7 +23,7 @@ import org.estafette.actor.files.FileSource;
 import org.estafette.actor.https.DialException.Kind;
 import org.estafette.actor.invitation.GatewayAddress;
 import org.estafette.actor.invitation.Invitation;
-import org.estafette.format.hub.Network;
+import org.estafette.format.hub.NetworkSettings;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -56,22 +56,22 @@ public final class HttpsDialer implements Dialer {
 
   private final Invitation invitation;
   private final Timeouts timeouts;
-  private final Exchanges exchanges;
+  private final GatewayRequests exchanges;
   private final SequencedSet<GatewayAddress> standbys = new LinkedHashSet<>();
   private volatile @Nullable GatewayAddress answered;
   // By the wall clock, which goes on during sleep.
   private volatile long answeredAt;
   private volatile int extraThirds;
 
-  HttpsDialer(Invitation invitation, Network network, Timeouts timeouts) {
+  HttpsDialer(Invitation invitation, NetworkSettings network, Timeouts timeouts) {
     this.invitation = invitation;
     this.timeouts = timeouts;
-    this.exchanges = new Exchanges(invitation, network, timeouts.stall());
+    this.exchanges = new GatewayRequests(invitation, network, timeouts.stall());
   }
 
   /** Connects only when it is used. Closing it ends its sockets and downloads. */
   public static HttpsDialer of(Invitation invitation) {
-    return new HttpsDialer(invitation, Network.ofProcess(), Timeouts.DEFAULT);
+    return new HttpsDialer(invitation, NetworkSettings.ofProcess(), Timeouts.DEFAULT);
   }
 
   @Override

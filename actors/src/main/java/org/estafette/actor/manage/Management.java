@@ -46,14 +46,14 @@ public final class Management implements AutoCloseable {
 
   private final ServerBinding binding;
   private final PrometheusExport metrics;
-  private final Router router;
+  private final RequestRouter router;
   private final EventReaders readers;
   private final String url;
 
   private Management(
       ServerBinding binding,
       PrometheusExport metrics,
-      Router router,
+      RequestRouter router,
       EventReaders readers,
       String url) {
     this.readers = readers;
@@ -98,8 +98,8 @@ public final class Management implements AutoCloseable {
     PrometheusExport metrics = new PrometheusExport(managed);
     EventReaders readers = new EventReaders();
     DashboardFiles dashboard = new DashboardFiles();
-    Router router =
-        new Router(
+    RequestRouter router =
+        new RequestRouter(
             new RequestAuthorizer(access.loopback(), access.credentials()),
             endpoints(managed, config.writes(), metrics, readers, materializer),
             managed.run() != null
@@ -146,7 +146,7 @@ public final class Management implements AutoCloseable {
   }
 
   private static ServerBinding bind(
-      ActorSystem<?> system, ManagementSection config, AccessPolicy access, Router router) {
+      ActorSystem<?> system, ManagementSection config, AccessPolicy access, RequestRouter router) {
     if (config.port().isPresent()) {
       return bind(system, config.host(), config.port().getAsInt(), access, router);
     }
@@ -175,7 +175,7 @@ public final class Management implements AutoCloseable {
   }
 
   private static ServerBinding bind(
-      ActorSystem<?> system, String host, int port, AccessPolicy access, Router router) {
+      ActorSystem<?> system, String host, int port, AccessPolicy access, RequestRouter router) {
     ServerBuilder server = Http.get(system).newServerAt(host, port);
     if (access.tls() != null) {
       server = server.enableHttps(ConnectionContext.httpsServer(access.tls()));

@@ -20,7 +20,7 @@ import org.estafette.actor.files.FileSource;
 import org.estafette.actor.invitation.GatewayAddress;
 import org.estafette.actor.invitation.Invitation;
 import org.estafette.actor.invitation.Invitations;
-import org.estafette.format.hub.Network;
+import org.estafette.format.hub.NetworkSettings;
 
 /** A port on this machine, with services that tests can watch. */
 final class TestPort implements AutoCloseable, FileSource {
@@ -51,7 +51,7 @@ final class TestPort implements AutoCloseable, FileSource {
   /** The defaults, with time for a busy machine. */
   static final PortLimits UNHURRIED = limits(Duration.ofMinutes(2), Duration.ofMinutes(2));
 
-  private static final Network PLAIN = Network.of(Map.of());
+  private static final NetworkSettings PLAIN = NetworkSettings.of(Map.of());
 
   final Invitations invitations;
   final Invitation invitation;
@@ -133,7 +133,7 @@ final class TestPort implements AutoCloseable, FileSource {
 
   static HttpsDialer dialer(Invitation invitation, Map<String, String> environment) {
     return new HttpsDialer(
-        invitation, environment.isEmpty() ? PLAIN : Network.of(environment), PATIENT);
+        invitation, environment.isEmpty() ? PLAIN : NetworkSettings.of(environment), PATIENT);
   }
 
   Socket tcp() throws IOException {

@@ -16,7 +16,7 @@ final class Batches implements AutoCloseable {
   private final Deque<Packet> unread = new ArrayDeque<>();
 
   /** What the driver said with each batch whose passes or step are still to come. */
-  private final TreeMap<Long, Message.Tokens> messages = new TreeMap<>();
+  private final TreeMap<Long, ChainMessage.Tokens> messages = new TreeMap<>();
 
   private long received;
 
@@ -24,7 +24,7 @@ final class Batches implements AutoCloseable {
     this.plan = plan;
   }
 
-  static void send(Post post, int host, Message.Tokens message, Batch.Tokens batch) {
+  static void send(Post post, int host, ChainMessage.Tokens message, Batch.Tokens batch) {
     int tokens = batch.tokens();
     post.send(
         host,
@@ -42,7 +42,7 @@ final class Batches implements AutoCloseable {
   }
 
   /** Takes the packet over, unless it throws. */
-  void add(Message.Tokens message, Packet packet) {
+  void add(ChainMessage.Tokens message, Packet packet) {
     Float32Vector _ = payload(packet);
     unread.add(packet);
     messages.put(received++, message);
@@ -56,7 +56,7 @@ final class Batches implements AutoCloseable {
     return received;
   }
 
-  Message.Tokens message(long batch) {
+  ChainMessage.Tokens message(long batch) {
     return Objects.requireNonNull(messages.get(batch));
   }
 

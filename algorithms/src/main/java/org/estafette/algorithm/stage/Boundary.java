@@ -71,7 +71,7 @@ final class Boundary {
   }
 
   /** Sends the numbers that {@code compute} writes. */
-  void send(Post post, Message message, long count, Consumer<Float32Vector> compute) {
+  void send(Post post, ChainMessage message, long count, Consumer<Float32Vector> compute) {
     if (!eightBits) {
       post.send(host, message, count * Float.BYTES, compute);
       return;

@@ -142,6 +142,6 @@ public record ChainPlan(long id, List<Member> stages, int batchSize, int length,
 
   /** The id of the chain to which a packet belongs; empty if no driver or stage has made it. */
   public static OptionalLong idOf(Packet packet) {
-    return Envelope.chainOf(packet);
+    return ChainEnvelope.chainOf(packet);
   }
 }

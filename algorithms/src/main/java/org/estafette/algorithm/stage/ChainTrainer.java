@@ -131,7 +131,7 @@ public final class ChainTrainer implements LocalTrainer {
   /** As {@link DeviceTrainer#trainOn}, for transforms that do not evaluate the model. */
   public void trainOn(BatchSource batches, DataTransform transform, long seed) {
     long key = CounterRandom.key(CounterRandom.key("data transform"), seed);
-    Model model = new WholeModel(slices.whole());
+    Model model = new AbsentModel(slices.whole());
     DeviceVector none = new DeviceVector(0, 0);
     data =
         (into, ofShard, number) -> {
@@ -210,7 +210,7 @@ public final class ChainTrainer implements LocalTrainer {
     optimizerStep = current.optimizerStep();
     numbers =
         current.ends().stream()
-            .map(Message.Done::numbers)
+            .map(ChainMessage.Done::numbers)
             .reduce(List.of(), (earlier, later) -> later.isEmpty() ? earlier : later);
     if (current.diverged()) {
       resetOptimizer();
@@ -226,7 +226,7 @@ public final class ChainTrainer implements LocalTrainer {
   private void resetOptimizer() {
     optimizerStep = 0;
     numbers = List.of();
-    stages.restore(_ -> new Message.Restore(true, List.of()));
+    stages.restore(_ -> new ChainMessage.Restore(true, List.of()));
   }
 
   /** Whether the two copies of a tied table may differ. */
@@ -365,7 +365,7 @@ public final class ChainTrainer implements LocalTrainer {
           inFloat32(state.moments().get(i)),
           inFloat32(state.moments().get(twice ? moments + i : i)));
     }
-    stages.restore(_ -> new Message.Restore(false, state.numbers()));
+    stages.restore(_ -> new ChainMessage.Restore(false, state.numbers()));
     numbers = state.numbers();
     optimizerStep = state.optimizerStep();
   }

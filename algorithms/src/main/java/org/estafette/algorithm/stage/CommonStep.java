@@ -84,7 +84,7 @@ final class CommonStep implements AutoCloseable {
       if (first) {
         total = sum;
       } else {
-        post.send(plan.host(stage - 1), new Message.Norm(sum));
+        post.send(plan.host(stage - 1), new ChainMessage.Norm(sum));
       }
     }
     Double whole = total;
@@ -92,7 +92,7 @@ final class CommonStep implements AutoCloseable {
       return null;
     }
     if (!last) {
-      post.send(plan.host(stage + 1), new Message.Norm(whole));
+      post.send(plan.host(stage + 1), new ChainMessage.Norm(whole));
     }
     total = null;
     reported = false;
@@ -111,7 +111,7 @@ final class CommonStep implements AutoCloseable {
         if (first) {
           post.send(
               other,
-              new Message.Tied(),
+              new ChainMessage.Tied(),
               bytes,
               sum -> {
                 work.read(StageWork.GRADIENT, piece.offset(), sum);
@@ -127,7 +127,7 @@ final class CommonStep implements AutoCloseable {
       Span piece = tied.get(sent++);
       post.send(
           other,
-          new Message.Tied(),
+          new ChainMessage.Tied(),
           piece.count() * Float.BYTES,
           to -> work.read(StageWork.GRADIENT, piece.offset(), to));
     }

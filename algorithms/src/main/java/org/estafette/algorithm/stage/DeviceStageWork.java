@@ -112,7 +112,7 @@ public final class DeviceStageWork implements StageWork {
           layout.length() == 0
               ? (_, _, _) -> {}
               : optimizer.on(
-                  device, layout, parameters, gradient, moments, work, WholeModel.LOSSES);
+                  device, layout, parameters, gradient, moments, work, AbsentModel.LOSSES);
     } catch (RuntimeException | Error e) {
       model.close();
       arena.close();

@@ -26,7 +26,7 @@ final class DriverRound {
   private final int window;
 
   private final Deque<Sent> underWay = new ArrayDeque<>();
-  private final Message.@Nullable Done[] done;
+  private final ChainMessage.@Nullable Done[] done;
   private long optimizerStep;
 
   private int reported;
@@ -60,7 +60,7 @@ final class DriverRound {
             order.steps(),
             options.steps() == 0 ? order.steps() : Math.min(options.steps(), order.steps()));
     this.post = stages.nextRound();
-    this.done = new Message.Done[plan.size()];
+    this.done = new ChainMessage.Done[plan.size()];
     // Before a common step, the next batch travels while the last gradients do.
     this.window =
         schedule.commonStep() && shape.steps() == shape.batches()
@@ -73,19 +73,19 @@ final class DriverRound {
     for (int s = 0; s < plan.size(); s++) {
       post.send(
           plan.host(s),
-          new Message.Begin(shape, options.clipNorm(), slices.length(s), slices.tied(s)));
+          new ChainMessage.Begin(shape, options.clipNorm(), slices.length(s), slices.tied(s)));
     }
     int step = 0;
     while (step < shape.steps() && send(step, data, batch, interrupted)) {
       step++;
     }
     for (int s = 0; s < plan.size() && step < shape.steps(); s++) {
-      post.send(plan.host(s), new Message.Stop());
+      post.send(plan.host(s), new ChainMessage.Stop());
     }
     while (Arrays.asList(done).contains(null)) {
       receive();
     }
-    gradientNorm = Math.sqrt(ends().stream().mapToDouble(Message.Done::squaredNorm).sum());
+    gradientNorm = Math.sqrt(ends().stream().mapToDouble(ChainMessage.Done::squaredNorm).sum());
   }
 
   /** Sends the batches of a step, and returns whether it got to the end. */
@@ -101,8 +101,8 @@ final class DriverRound {
     }
     double stepRate =
         options.learningRate().at(order.scheduleStep() + (end - 1) * order.scheduleStride());
-    Message.Tokens message =
-        new Message.Tokens(1.0 / Math.max(1, terms), stepRate, terms == 0 ? 0 : optimizerStep + 1);
+    ChainMessage.Tokens message =
+        new ChainMessage.Tokens(1.0 / Math.max(1, terms), stepRate, terms == 0 ? 0 : optimizerStep + 1);
     for (int b = first; b < end; b++) {
       if (b > first) {
         data.fill(batch, order.shard(), order.shardStep() + b);
@@ -127,15 +127,15 @@ final class DriverRound {
     try (RemoteStages.Answer answer = stages.receive()) {
       boolean last = answer.stage() == plan.size() - 1;
       switch (answer.message()) {
-        case Message.Loss m when last && !underWay.isEmpty() -> count(underWay.remove(), m);
-        case Message.Done m when done[answer.stage()] == null && (!last || underWay.isEmpty()) ->
+        case ChainMessage.Loss m when last && !underWay.isEmpty() -> count(underWay.remove(), m);
+        case ChainMessage.Done m when done[answer.stage()] == null && (!last || underWay.isEmpty()) ->
             done[answer.stage()] = m;
         default -> throw stages.unexpected(answer);
       }
     }
   }
 
-  private void count(Sent batch, Message.Loss loss) {
+  private void count(Sent batch, ChainMessage.Loss loss) {
     reported++;
     tokens += batch.tokens();
     counted += batch.counted();
@@ -163,12 +163,12 @@ final class DriverRound {
   }
 
   /** What each stage said at the end. */
-  List<Message.Done> ends() {
+  List<ChainMessage.Done> ends() {
     return Arrays.stream(done).map(Objects::requireNonNull).toList();
   }
 
   boolean diverged() {
-    return !Double.isFinite(losses) || !ends().stream().allMatch(Message.Done::finite);
+    return !Double.isFinite(losses) || !ends().stream().allMatch(ChainMessage.Done::finite);
   }
 
   /** The optimizer's steps, with those of this round. */

@@ -145,7 +145,7 @@ final class InFlight {
     Float32Vector in = before == null ? null : before.peek(number, slot.boundary);
     to.send(
         post,
-        new Message.Forward(number),
+        new ChainMessage.Forward(number),
         slot.boundary,
         out -> work.forward(index(number), slot.tokens, in, out));
     if (before != null) {
@@ -162,7 +162,7 @@ final class InFlight {
     } else {
       before.send(
           post,
-          new Message.Backward(number),
+          new ChainMessage.Backward(number),
           slot.boundary,
           dIn -> backward(number, slot, arrived, dIn));
     }

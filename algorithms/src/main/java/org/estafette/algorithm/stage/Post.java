@@ -8,8 +8,8 @@ import org.estafette.memory.Lease;
 
 /** Sends the messages of one round of a chain. */
 record Post(PacketSender sender, long chain, long round) {
-  void send(int host, Message message) {
-    sender.send(host, Packet.of(new Envelope(chain, round, message).encode()));
+  void send(int host, ChainMessage message) {
+    sender.send(host, Packet.of(new ChainEnvelope(chain, round, message).encode()));
   }
 
   /**
@@ -17,8 +17,8 @@ record Post(PacketSender sender, long chain, long round) {
    *
    * @param fill writes it into a vector that is just long enough
    */
-  void send(int host, Message message, long bytes, Consumer<Float32Vector> fill) {
-    byte[] head = new Envelope(chain, round, message).encode();
+  void send(int host, ChainMessage message, long bytes, Consumer<Float32Vector> fill) {
+    byte[] head = new ChainEnvelope(chain, round, message).encode();
     Lease lease = sender.lease(Math.ceilDiv(bytes, Float.BYTES));
     try {
       fill.accept(start(lease, bytes));

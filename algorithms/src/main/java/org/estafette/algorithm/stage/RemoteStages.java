@@ -16,7 +16,7 @@ final class RemoteStages {
   private Post post;
 
   /** A stage's message of the current round; the packet must be closed. */
-  record Answer(int stage, Message message, Packet packet) implements AutoCloseable {
+  record Answer(int stage, ChainMessage message, Packet packet) implements AutoCloseable {
     @Override
     public void close() {
       packet.close();
@@ -48,9 +48,9 @@ final class RemoteStages {
       ChainLink.Received received = link.receive();
       Packet packet = received.packet();
       int stage = plan.stageOn(received.host());
-      Envelope envelope;
+      ChainEnvelope envelope;
       try {
-        envelope = stage < 0 ? null : Envelope.decode(packet.head());
+        envelope = stage < 0 ? null : ChainEnvelope.decode(packet.head());
       } catch (IllegalArgumentException e) {
         packet.close();
         throw broken(stage, e.getMessage());
@@ -86,10 +86,10 @@ final class RemoteStages {
         (stage, piece) ->
             post.send(
                 plan.host(stage),
-                new Message.Put(vector, piece.own()),
+                new ChainMessage.Put(vector, piece.own()),
                 piece.own().count() * Float.BYTES,
                 to -> to.copyFrom(piece.whole().of(piece.copy() ? copies : from))),
-        Message.Taken.class,
+        ChainMessage.Taken.class,
         (_, _) -> {});
   }
 
@@ -101,8 +101,8 @@ final class RemoteStages {
   void gather(int vector, boolean copies, Receiver receiver) {
     transfer(
         stage -> slices.pieces(stage).stream().filter(piece -> piece.copy() == copies).toList(),
-        (stage, piece) -> post.send(plan.host(stage), new Message.Get(vector, piece.own())),
-        Message.Got.class,
+        (stage, piece) -> post.send(plan.host(stage), new ChainMessage.Get(vector, piece.own())),
+        ChainMessage.Got.class,
         (answer, piece) -> receiver.accept(piece, payload(answer, piece)));
   }
 
@@ -115,11 +115,11 @@ final class RemoteStages {
   }
 
   /** Sends a message to each stage, and waits until all have taken it. */
-  void restore(IntFunction<Message.Restore> messages) {
+  void restore(IntFunction<ChainMessage.Restore> messages) {
     transfer(
         stage -> List.of(messages.apply(stage)),
         (stage, message) -> post.send(plan.host(stage), message),
-        Message.Taken.class,
+        ChainMessage.Taken.class,
         (_, _) -> {});
   }
 
@@ -127,7 +127,7 @@ final class RemoteStages {
   private <T> void transfer(
       IntFunction<List<T>> ofStage,
       BiConsumer<Integer, T> request,
-      Class<? extends Message> expected,
+      Class<? extends ChainMessage> expected,
       BiConsumer<Answer, T> answered) {
     Post _ = nextRound();
     List<List<T>> items = IntStream.range(0, plan.size()).mapToObj(ofStage).toList();

@@ -62,7 +62,7 @@ public final class Stage implements AutoCloseable {
   public void receive(int host, Packet packet) {
     boolean kept = false;
     try {
-      Envelope envelope = Envelope.decode(packet.head());
+      ChainEnvelope envelope = ChainEnvelope.decode(packet.head());
       if (envelope.chain() != plan.id() || envelope.round() < post.round()) {
         return;
       }
@@ -94,23 +94,23 @@ public final class Stage implements AutoCloseable {
     return round.advance();
   }
 
-  private void checkSender(int host, Message message) {
+  private void checkSender(int host, ChainMessage message) {
     int from = plan.stageOn(host);
     int last = plan.size() - 1;
     boolean allowed =
         switch (message) {
-          case Message.Put _,
-              Message.Get _,
-              Message.Restore _,
-              Message.Begin _,
-              Message.Tokens _,
-              Message.Stop _ ->
+          case ChainMessage.Put _,
+              ChainMessage.Get _,
+              ChainMessage.Restore _,
+              ChainMessage.Begin _,
+              ChainMessage.Tokens _,
+              ChainMessage.Stop _ ->
               host == PacketSender.COORDINATOR;
-          case Message.Forward _ -> from >= 0 && from == index - 1;
-          case Message.Backward _ -> from == index + 1;
-          case Message.Norm _ -> from >= 0 && Math.abs(from - index) == 1;
-          case Message.Tied _ -> from >= 0 && last > 0 && Math.abs(from - index) == last;
-          case Message.Taken _, Message.Got _, Message.Loss _, Message.Done _ -> false;
+          case ChainMessage.Forward _ -> from >= 0 && from == index - 1;
+          case ChainMessage.Backward _ -> from == index + 1;
+          case ChainMessage.Norm _ -> from >= 0 && Math.abs(from - index) == 1;
+          case ChainMessage.Tied _ -> from >= 0 && last > 0 && Math.abs(from - index) == last;
+          case ChainMessage.Taken _, ChainMessage.Got _, ChainMessage.Loss _, ChainMessage.Done _ -> false;
         };
     if (!allowed) {
       throw new IllegalArgumentException(
@@ -119,21 +119,21 @@ public final class Stage implements AutoCloseable {
   }
 
   /** Returns whether the packet is kept. */
-  private boolean handle(int host, Message message, Packet packet) {
+  private boolean handle(int host, ChainMessage message, Packet packet) {
     switch (message) {
-      case Message.Put(int vector, Span span) -> {
+      case ChainMessage.Put(int vector, Span span) -> {
         work.write(vector, span.offset(), Post.payload(packet, bytes(vector, span)));
-        post.send(host, new Message.Taken());
+        post.send(host, new ChainMessage.Taken());
       }
-      case Message.Get(int vector, Span span) ->
+      case ChainMessage.Get(int vector, Span span) ->
           post.send(
               host,
-              new Message.Got(),
+              new ChainMessage.Got(),
               bytes(vector, span),
               to -> work.read(vector, span.offset(), to));
-      case Message.Restore m -> {
+      case ChainMessage.Restore m -> {
         restore(m);
-        post.send(host, new Message.Taken());
+        post.send(host, new ChainMessage.Taken());
       }
       default -> {
         return round.receive(host, message, packet);
@@ -163,7 +163,7 @@ public final class Stage implements AutoCloseable {
     return span.count() * Float.BYTES;
   }
 
-  private void restore(Message.Restore message) {
+  private void restore(ChainMessage.Restore message) {
     if (message.reset()) {
       work.resetMoments();
     }

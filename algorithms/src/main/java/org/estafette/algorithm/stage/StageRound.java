@@ -25,7 +25,7 @@ final class StageRound implements AutoCloseable {
   private final Batches batches;
   private final CommonStep common;
 
-  private Message.@Nullable Begin begin;
+  private ChainMessage.@Nullable Begin begin;
   private List<Span> tied = List.of();
   private boolean stopped;
   private boolean ended;
@@ -59,28 +59,28 @@ final class StageRound implements AutoCloseable {
   }
 
   /** Handles a message from a host that may send it, and returns whether the packet is kept. */
-  boolean receive(int host, Message message, Packet packet) {
+  boolean receive(int host, ChainMessage message, Packet packet) {
     Boundary after = inFlight.after;
     switch (message) {
-      case Message.Begin m -> begin(m);
-      case Message.Stop _ -> stopped = true;
-      case Message.Norm m -> common.addNorm(after != null && host == after.host(), m.squared());
-      case Message.Tokens m -> {
+      case ChainMessage.Begin m -> begin(m);
+      case ChainMessage.Stop _ -> stopped = true;
+      case ChainMessage.Norm m -> common.addNorm(after != null && host == after.host(), m.squared());
+      case ChainMessage.Tokens m -> {
         if (begin == null || stopped || batches.received() == begin.shape().batches()) {
           throw new IllegalArgumentException("a batch outside a round (expected none)");
         }
         batches.add(m, packet);
         return true;
       }
-      case Message.Forward m -> {
+      case ChainMessage.Forward m -> {
         Objects.requireNonNull(inFlight.before).add(m.microBatch(), packet);
         return true;
       }
-      case Message.Backward m -> {
+      case ChainMessage.Backward m -> {
         Objects.requireNonNull(after).add(m.microBatch(), packet);
         return true;
       }
-      case Message.Tied _ -> {
+      case ChainMessage.Tied _ -> {
         common.addTied(packet);
         return true;
       }
@@ -89,7 +89,7 @@ final class StageRound implements AutoCloseable {
     return false;
   }
 
-  private void begin(Message.Begin message) {
+  private void begin(ChainMessage.Begin message) {
     if (begin != null) {
       throw new IllegalArgumentException("a second beginning of a round (expected one)");
     }
@@ -112,7 +112,7 @@ final class StageRound implements AutoCloseable {
   }
 
   @Nullable Operation advance() {
-    Message.Begin round = begin;
+    ChainMessage.Begin round = begin;
     while (round != null && !ended) {
       RoundShape shape = round.shape();
       if (step == shape.steps()
@@ -173,7 +173,7 @@ final class StageRound implements AutoCloseable {
     if (!pass.forward()
         && position.later() == 0
         && inFlight.returned() % plan.microBatches() == 0) {
-      post.send(PacketSender.COORDINATOR, new Message.Loss(inFlight.takeLoss(), commonNorm));
+      post.send(PacketSender.COORDINATOR, new ChainMessage.Loss(inFlight.takeLoss(), commonNorm));
     }
     return done;
   }
@@ -184,12 +184,12 @@ final class StageRound implements AutoCloseable {
     TAKEN
   }
 
-  private Update update(Message.Begin round) {
+  private Update update(ChainMessage.Begin round) {
     int lastBatch = round.shape().before(step + 1) - 1;
     if (lastBatch >= batches.received()) {
       return stopped ? Update.SKIPPED : Update.WAITS;
     }
-    Message.Tokens order = batches.message(lastBatch);
+    ChainMessage.Tokens order = batches.message(lastBatch);
     if (order.step() == 0) {
       return Update.SKIPPED; // Late gradients of earlier steps stay for the next.
     }
@@ -231,7 +231,7 @@ final class StageRound implements AutoCloseable {
     ended = true;
     boolean finite = work.endRound();
     List<Double> numbers = Arrays.stream(work.numbers()).boxed().toList();
-    post.send(PacketSender.COORDINATOR, new Message.Done(share, finite, numbers));
+    post.send(PacketSender.COORDINATOR, new ChainMessage.Done(share, finite, numbers));
     return new Operation(Operation.Kind.END, 0, 0, 0);
   }
 

@@ -27,14 +27,14 @@ class StageMessagesTest {
     run.close();
   }
 
-  private Packet packet(long chainId, long round, Message message, int elements) {
+  private Packet packet(long chainId, long round, ChainMessage message, int elements) {
     return new Packet(
-        new Envelope(chainId, round, message).encode(),
+        new ChainEnvelope(chainId, round, message).encode(),
         link.lease(elements),
         (long) Float.BYTES * elements);
   }
 
-  private void assertRefused(int host, Message message, int elements, String reason) {
+  private void assertRefused(int host, ChainMessage message, int elements, String reason) {
     assertThatThrownBy(() -> middle.receive(host, packet(plan.id(), 9, message, elements)))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageStartingWith("stage 1 got from host " + host)
@@ -43,7 +43,7 @@ class StageMessagesTest {
 
   @Test
   void dropsPacketsOfAnotherChainOrAnEarlierRound() {
-    Message nans = new Message.Put(StageWork.PARAMETERS, new Span(0, 4));
+    ChainMessage nans = new ChainMessage.Put(StageWork.PARAMETERS, new Span(0, 4));
 
     middle.receive(DRIVER, packet(plan.id() - 1, 1, nans, 4));
     middle.receive(DRIVER, packet(plan.id(), 0, nans, 4));
@@ -53,48 +53,48 @@ class StageMessagesTest {
 
   @Test
   void refusesWhatIsOutOfRangeOrFromTheWrongHost() {
-    assertRefused(DRIVER, new Message.Put(0, new Span(Long.MAX_VALUE, 4)), 4, "4 elements at");
-    assertRefused(DRIVER, new Message.Put(3, new Span(0, 4)), 4, "of vector 3");
-    assertRefused(DRIVER, new Message.Put(0, new Span(0, 8)), 4, "16 bytes (expected 32)");
-    assertRefused(DRIVER, new Message.Get(0, new Span(0, -1)), 1, "-1 elements");
-    assertRefused(DRIVER, new Message.Tokens(1, 1, 1), 4, "outside a round");
+    assertRefused(DRIVER, new ChainMessage.Put(0, new Span(Long.MAX_VALUE, 4)), 4, "4 elements at");
+    assertRefused(DRIVER, new ChainMessage.Put(3, new Span(0, 4)), 4, "of vector 3");
+    assertRefused(DRIVER, new ChainMessage.Put(0, new Span(0, 8)), 4, "16 bytes (expected 32)");
+    assertRefused(DRIVER, new ChainMessage.Get(0, new Span(0, -1)), 1, "-1 elements");
+    assertRefused(DRIVER, new ChainMessage.Tokens(1, 1, 1), 4, "outside a round");
     assertRefused(
-        DRIVER, new Message.Begin(new RoundShape(1, 1), 0, 5, List.of()), 1, "the same model");
-    assertRefused(plan.host(0), new Message.Get(0, new Span(0, 4)), 1, "Get");
-    assertRefused(plan.host(2), new Message.Forward(0), 4, "Forward");
-    assertRefused(plan.host(0), new Message.Tied(), 4, "Tied");
-    assertRefused(99, new Message.Norm(1), 1, "Norm");
+        DRIVER, new ChainMessage.Begin(new RoundShape(1, 1), 0, 5, List.of()), 1, "the same model");
+    assertRefused(plan.host(0), new ChainMessage.Get(0, new Span(0, 4)), 1, "Get");
+    assertRefused(plan.host(2), new ChainMessage.Forward(0), 4, "Forward");
+    assertRefused(plan.host(0), new ChainMessage.Tied(), 4, "Tied");
+    assertRefused(99, new ChainMessage.Norm(1), 1, "Norm");
   }
 
   @Test
   void holdsNoMoreActivationsThanTheScheduleAllows() {
     for (int m = 0; m < 3; m++) {
-      middle.receive(plan.host(0), packet(plan.id(), 9, new Message.Forward(m), 4));
+      middle.receive(plan.host(0), packet(plan.id(), 9, new ChainMessage.Forward(m), 4));
     }
 
-    assertRefused(plan.host(0), new Message.Forward(3), 4, "more than 3 micro-batches");
+    assertRefused(plan.host(0), new ChainMessage.Forward(3), 4, "more than 3 micro-batches");
   }
 
   @Test
   void aDamagedHeadIsReadOrRefused() {
     Random random = new Random(35);
-    List<Message> messages =
+    List<ChainMessage> messages =
         List.of(
-            new Message.Begin(new RoundShape(5, 2), 1, 64, List.of(new Span(0, 16))),
-            new Message.Done(2, true, List.of(0.5, 3.0)),
-            new Message.Restore(true, List.of(1.0)),
-            new Message.Tokens(0.25, 0.1, 8));
+            new ChainMessage.Begin(new RoundShape(5, 2), 1, 64, List.of(new Span(0, 16))),
+            new ChainMessage.Done(2, true, List.of(0.5, 3.0)),
+            new ChainMessage.Restore(true, List.of(1.0)),
+            new ChainMessage.Tokens(0.25, 0.1, 8));
     int refused = 0;
-    for (Message message : messages) {
-      Envelope envelope = new Envelope(7, 3, message);
+    for (ChainMessage message : messages) {
+      ChainEnvelope envelope = new ChainEnvelope(7, 3, message);
       byte[] head = envelope.encode();
-      assertThat(Envelope.decode(head)).isEqualTo(envelope);
+      assertThat(ChainEnvelope.decode(head)).isEqualTo(envelope);
       for (int i = 0; i < 500; i++) {
         byte[] damaged =
             Arrays.copyOf(head, i % 2 == 0 ? head.length : 1 + random.nextInt(2 * head.length));
         damaged[random.nextInt(damaged.length)] = (byte) random.nextInt();
         try {
-          assertThat(Envelope.decode(damaged).encode()).hasSameSizeAs(damaged);
+          assertThat(ChainEnvelope.decode(damaged).encode()).hasSameSizeAs(damaged);
         } catch (IllegalArgumentException _) {
           refused++;
         }

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import org.estafette.kernel.LowRank;
+import org.estafette.kernel.PowerIteration;
 import org.estafette.lab.experiment.compression.NoisyChannel;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Float64Vector;
@@ -72,15 +72,15 @@ final class PowerSgdReplays {
       for (int w = 0; w < base.size(); w++) {
         memory.get(w).axpy(1, gradient(base.get(w), step));
         Float32Vector own = zeros(rows * rank);
-        LowRank.times(memory.get(w).address(), rows, columns, q.address(), rank, own.address());
+        PowerIteration.times(memory.get(w).address(), rows, columns, q.address(), rank, own.address());
         p.axpy(1.0 / base.size(), own);
       }
-      LowRank.orthonormalize(p.address(), rows, rank);
+      PowerIteration.orthonormalize(p.address(), rows, rank);
       q.fill(0);
       List<Float32Vector> factors = new ArrayList<>();
       for (Float32Vector delta : memory) {
         Float32Vector own = zeros(columns * rank);
-        LowRank.transposedTimes(delta.address(), rows, columns, p.address(), rank, own.address());
+        PowerIteration.transposedTimes(delta.address(), rows, columns, p.address(), rank, own.address());
         q.axpy(1.0 / base.size(), own);
         factors.add(own);
       }
@@ -119,15 +119,15 @@ final class PowerSgdReplays {
         boolean left = iteration++ % 2 == 0;
         Float32Vector known = left ? p : q;
         Float32Vector sum = left ? q : p;
-        LowRank.orthonormalize(known.address(), left ? rows : columns, rank);
+        PowerIteration.orthonormalize(known.address(), left ? rows : columns, rank);
         sum.fill(0);
         for (Float32Vector rest : memory) {
           Float32Vector own = zeros((int) sum.length());
           if (left) {
-            LowRank.transposedTimes(
+            PowerIteration.transposedTimes(
                 rest.address(), rows, columns, known.address(), rank, own.address());
           } else {
-            LowRank.times(rest.address(), rows, columns, known.address(), rank, own.address());
+            PowerIteration.times(rest.address(), rows, columns, known.address(), rank, own.address());
           }
           sum.axpy(1, own);
           rest.axpy(-1, product(left ? p : own, left ? own : q, rank, rows, columns));
@@ -151,7 +151,7 @@ final class PowerSgdReplays {
   private static Float32Vector product(
       Float32Vector p, Float32Vector q, int rank, int rows, int columns) {
     Float32Vector x = zeros(rows * columns);
-    LowRank.product(p.address(), q.address(), rank, rows, columns, x.address());
+    PowerIteration.product(p.address(), q.address(), rank, rows, columns, x.address());
     return x;
   }
 
@@ -168,9 +168,9 @@ final class PowerSgdReplays {
       Float32Vector q = zeros(columns);
       q.copyFrom(Trace.vector(t.inputs().get("q0")));
       Float32Vector p = zeros(rows);
-      LowRank.times(delta.address(), rows, columns, q.address(), 1, p.address());
-      LowRank.orthonormalize(p.address(), rows, 1);
-      LowRank.transposedTimes(delta.address(), rows, columns, p.address(), 1, q.address());
+      PowerIteration.times(delta.address(), rows, columns, q.address(), 1, p.address());
+      PowerIteration.orthonormalize(p.address(), rows, 1);
+      PowerIteration.transposedTimes(delta.address(), rows, columns, p.address(), 1, q.address());
       c.vector("q", expected.get("q"), q);
       Float32Vector left = received(channel, p, t.inputs().get("z_p"));
       Float32Vector right = received(channel, q, t.inputs().get("z_q"));

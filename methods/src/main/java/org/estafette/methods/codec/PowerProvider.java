@@ -17,7 +17,7 @@ import org.estafette.algorithm.method.Range;
 import org.estafette.algorithm.method.StrategyKind;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.kernel.BlockQuantizer;
-import org.estafette.kernel.LowRank;
+import org.estafette.kernel.PowerIteration;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * PowerSGD (arXiv 1905.13727) for pushes to a server: sends a low-rank approximation of each
  * matrix, P·Qᵀ, found by one power iteration that starts from the last push's Q. Factors, and
- * tensors that are not matrices, are rounded to 8 bits. See {@link LowRank}.
+ * tensors that are not matrices, are rounded to 8 bits. See {@link PowerIteration}.
  *
  * <p>Answers have no memory of their own, so each starts from a random Q and takes two iterations.
  */
@@ -174,15 +174,15 @@ public final class PowerProvider implements CodecProvider {
       int columns = part.columns();
       seedZeroColumns(part, q, key);
       for (int more = warm ? 0 : 1; more >= 0; more--) {
-        LowRank.times(x, rows, columns, q, rank, p);
-        LowRank.orthonormalize(p, rows, rank);
+        PowerIteration.times(x, rows, columns, q, rank, p);
+        PowerIteration.orthonormalize(p, rows, rank);
         if (more == 0) {
           round(p, rows, to); // First, so that Q compensates for the rounding.
         }
-        LowRank.transposedTimes(x, rows, columns, p, rank, q);
+        PowerIteration.transposedTimes(x, rows, columns, p, rank, q);
       }
       round(q, columns, to + rank * GRID.packedBytes(rows));
-      LowRank.product(p, q, rank, rows, columns, x);
+      PowerIteration.product(p, q, rank, rows, columns, x);
     }
 
     /** Columns of zeros, as at the start or after a push of zeros, would stay zero forever. */
@@ -270,7 +270,7 @@ public final class PowerProvider implements CodecProvider {
       }
     }
     long q = factors + (long) Float.BYTES * part.rank() * part.rows();
-    LowRank.product(factors, q, part.rank(), part.rows(), part.columns(), x);
+    PowerIteration.product(factors, q, part.rank(), part.rows(), part.columns(), x);
   }
 
   private Lease leaseScratch(Part[] parts) {

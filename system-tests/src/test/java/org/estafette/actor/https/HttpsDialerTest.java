@@ -28,7 +28,7 @@ import org.estafette.actor.invitation.Invitations;
 import org.estafette.actor.security.KeyFolder;
 import org.estafette.actor.security.KeyFolderGenerator;
 import org.estafette.format.hub.LocalSocks;
-import org.estafette.format.hub.Network;
+import org.estafette.format.hub.NetworkSettings;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -95,7 +95,7 @@ class HttpsDialerTest {
     var quick =
         new HttpsDialer.Timeouts(Duration.ofMillis(100), Duration.ofHours(1), Duration.ofHours(1));
     Dialer dialer =
-        kept(new HttpsDialer(port.invitation.at(List.of(silent())), Network.of(Map.of()), quick));
+        kept(new HttpsDialer(port.invitation.at(List.of(silent())), NetworkSettings.of(Map.of()), quick));
     assertThatThrownBy(dialer::connect).hasMessageContaining(" in time");
     assertThatThrownBy(dialer.files()::manifest).hasMessageContaining("no connection in time");
   }
@@ -218,7 +218,7 @@ class HttpsDialerTest {
     Invitation invitation = port.invitation.at(List.of(impostor(OK + "{")));
     var quick =
         new HttpsDialer.Timeouts(Duration.ofHours(1), Duration.ofHours(1), Duration.ofMillis(100));
-    Dialer dialer = kept(new HttpsDialer(invitation, Network.of(Map.of()), quick));
+    Dialer dialer = kept(new HttpsDialer(invitation, NetworkSettings.of(Map.of()), quick));
     InputStream in = kept(dialer.files().open(TestPort.FILE, 0));
     assertThatThrownBy(in::readAllBytes).hasMessageContaining("stalled");
   }

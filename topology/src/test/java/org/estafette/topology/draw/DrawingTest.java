@@ -26,7 +26,7 @@ final class DrawingTest {
   @MethodSource("kinds")
   void shouldDrawEveryNodeAndEdgeWithoutCoveringAnother(String kind) throws Exception {
     Graph graph = graph(kind);
-    Positions layout = Placement.of(kind, graph);
+    Positions layout = NodePositions.of(kind, graph);
     String svg = SvgDrawing.of(graph, layout, "a <b> & c");
     Document page =
         DocumentBuilderFactory.newInstance()
@@ -50,14 +50,14 @@ final class DrawingTest {
   @Test
   void shouldDrawAChainAsALine() {
     Graph chain = Topologies.named("chain", 5, TopologyOptions.defaults());
-    assertThat(TerminalDrawing.of(chain, Placement.of("chain", chain), 22).orElseThrow())
+    assertThat(TerminalDrawing.of(chain, NodePositions.of("chain", chain), 22).orElseThrow())
         .matches("0⠤+1⠤+2⠤+3⠤+4\n");
   }
 
   @Test
   void shouldShowEveryNumberInTheTerminal() {
     Graph tree = graph("binary-tree");
-    String drawn = TerminalDrawing.of(tree, Placement.of("binary-tree", tree), 60).orElseThrow();
+    String drawn = TerminalDrawing.of(tree, NodePositions.of("binary-tree", tree), 60).orElseThrow();
     for (int i = 0; i < 16; i++) {
       assertThat(drawn).containsPattern("(?<![0-9])" + i + "(?![0-9])");
     }
@@ -67,6 +67,6 @@ final class DrawingTest {
   @Test
   void shouldNotDrawLargeGraphsAsText() {
     Graph dense = graph("complete");
-    assertThat(TerminalDrawing.of(dense, Placement.of("complete", dense), 60)).isEmpty();
+    assertThat(TerminalDrawing.of(dense, NodePositions.of("complete", dense), 60)).isEmpty();
   }
 }

@@ -28,11 +28,11 @@ final class ExpressionParser {
    * @param named each evaluates to a map of keyword arguments
    */
   private record Call(List<Expression> positional, List<Expression> named) {
-    List<@Nullable Object> evaluatePositional(Scope scope) {
+    List<@Nullable Object> evaluatePositional(VariableScope scope) {
       return evaluate(positional, scope);
     }
 
-    Map<String, @Nullable Object> evaluateNamed(Scope scope) {
+    Map<String, @Nullable Object> evaluateNamed(VariableScope scope) {
       Map<String, @Nullable Object> values = new LinkedHashMap<>();
       for (Expression some : named) {
         Values.map(some.evaluate(scope))
@@ -64,7 +64,7 @@ final class ExpressionParser {
     return scope -> new Tuple(evaluate(elements, scope));
   }
 
-  private static List<@Nullable Object> evaluate(List<Expression> elements, Scope scope) {
+  private static List<@Nullable Object> evaluate(List<Expression> elements, VariableScope scope) {
     List<@Nullable Object> values = new ArrayList<>();
     elements.forEach(element -> values.add(element.evaluate(scope)));
     return values;
@@ -269,7 +269,7 @@ final class ExpressionParser {
   }
 
   private static @Nullable Object call(
-      @Nullable Object function, Call arguments, Scope scope, int line) {
+      @Nullable Object function, Call arguments, VariableScope scope, int line) {
     if (function instanceof Function f) {
       return f.call(arguments.evaluatePositional(scope), arguments.evaluateNamed(scope));
     }

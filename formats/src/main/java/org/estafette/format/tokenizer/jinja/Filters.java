@@ -35,9 +35,9 @@ final class Filters {
       List<@Nullable Object> arguments,
       Map<String, @Nullable Object> named) {
     return switch (name) {
-      case "map" -> new Generator(mapped(value, arguments, named));
+      case "map" -> new LazyItems(mapped(value, arguments, named));
       case "select", "reject", "selectattr", "rejectattr" ->
-          new Generator(selected(name, value, arguments, named));
+          new LazyItems(selected(name, value, arguments, named));
       case "format" -> {
         if (!named.isEmpty()) {
           throw Values.unsupported("format with named arguments");
@@ -109,12 +109,12 @@ final class Filters {
           builtin((v, a) ->
               v instanceof String s
                   ? Strings.reversed(s)
-                  : v instanceof Generator
+                  : v instanceof LazyItems
                       ? Values.elements(v).reversed()
-                      : new Generator(Values.elements(v).reversed()));
+                      : new LazyItems(Values.elements(v).reversed()));
       case "items" ->
           builtin((v, a) ->
-              new Generator(Members.pairs(v instanceof Undefined ? Map.of() : Values.map(v))));
+              new LazyItems(Members.pairs(v instanceof Undefined ? Map.of() : Values.map(v))));
       case "join" ->
           builtin(
               (v, a) -> joined(attributes(v, a), Values.text(a.get("d", ""))), "d", "attribute");
@@ -198,7 +198,7 @@ final class Filters {
 
   private static @Nullable Object first(@Nullable Object value) {
     Iterator<?> all =
-        value instanceof Generator g ? g.iterator() : Values.elements(value).iterator();
+        value instanceof LazyItems g ? g.iterator() : Values.elements(value).iterator();
     return all.hasNext() ? all.next() : new Undefined("the first element");
   }
 
@@ -239,7 +239,7 @@ final class Filters {
     return all;
   }
 
-  private static Generator unique(@Nullable Object value, Arguments arguments) {
+  private static LazyItems unique(@Nullable Object value, Arguments arguments) {
     Set<@Nullable Object> seen = new HashSet<>();
     List<@Nullable Object> all = new ArrayList<>();
     for (Object element : Values.elements(value)) {
@@ -247,7 +247,7 @@ final class Filters {
         all.add(element);
       }
     }
-    return new Generator(all);
+    return new LazyItems(all);
   }
 
   /** These filters take none and other false values for empty lists. */

@@ -19,7 +19,7 @@ final class GeneratedTexts {
   }
 
   /** Runs the body of a block. */
-  Statement.Flow run(Statement body, Scope scope, StringBuilder out) {
+  Statement.Flow run(Statement body, VariableScope scope, StringBuilder out) {
     int earliest = output.length();
     int start = out.length();
     Statement.Flow flow = body.run(scope, out);

@@ -14,8 +14,8 @@ final class Globals {
 
   private Globals() {}
 
-  static Scope scope() {
-    Scope scope = new Scope(null);
+  static VariableScope scope() {
+    VariableScope scope = new VariableScope(null);
     scope.set("range", (Function) Globals::range);
     scope.set("dict", (Function) Globals::dict);
     scope.set("namespace", (Function) Globals::namespace);
@@ -25,7 +25,7 @@ final class Globals {
     return scope;
   }
 
-  private static View range(List<@Nullable Object> arguments, Map<String, @Nullable Object> named) {
+  private static CollectionView range(List<@Nullable Object> arguments, Map<String, @Nullable Object> named) {
     Arguments given =
         new Arguments(
             "range",
@@ -46,7 +46,7 @@ final class Globals {
       }
       all.add(i);
     }
-    return new View("range", all);
+    return new CollectionView("range", all);
   }
 
   private static Map<@Nullable Object, @Nullable Object> dict(

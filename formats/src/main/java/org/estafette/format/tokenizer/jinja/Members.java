@@ -63,7 +63,7 @@ final class Members {
   static boolean isSequence(@Nullable Object value) {
     return Values.plain(value) instanceof String
         || value instanceof List
-        || (value instanceof View view && view.isRange());
+        || (value instanceof CollectionView view && view.isRange());
   }
 
   /** {@code value[from:to:step]}. */
@@ -88,7 +88,7 @@ final class Members {
       case String s -> Filters.joined(slice, "");
       case Markup m -> new Markup(Filters.joined(slice, ""));
       case Tuple t -> new Tuple(slice);
-      case View v -> new View(v.name(), slice);
+      case CollectionView v -> new CollectionView(v.name(), slice);
       case null, default -> slice;
     };
   }
@@ -120,9 +120,9 @@ final class Members {
 
   private static @Nullable Builtin<Map<?, ?>> mapMethod(String name) {
     return switch (name) {
-      case "items" -> builtin((m, a) -> new View("dict_items", pairs(m)));
-      case "keys" -> builtin((m, a) -> new View("dict_keys", Values.elements(m)));
-      case "values" -> builtin((m, a) -> new View("dict_values", new ArrayList<>(m.values())));
+      case "items" -> builtin((m, a) -> new CollectionView("dict_items", pairs(m)));
+      case "keys" -> builtin((m, a) -> new CollectionView("dict_keys", Values.elements(m)));
+      case "values" -> builtin((m, a) -> new CollectionView("dict_values", new ArrayList<>(m.values())));
       case "copy" -> builtin((m, a) -> m);
       case "get" ->
           builtin(

@@ -22,7 +22,7 @@ final class PythonText {
       case Undefined u -> "Undefined";
       case Tuple t -> "(" + joined(t) + (t.size() == 1 ? ",)" : ")");
       case List<?> l -> "[" + joined(l) + "]";
-      case View v when !v.isRange() -> v.name() + "(" + of(v.elements()) + ")";
+      case CollectionView v when !v.isRange() -> v.name() + "(" + of(v.elements()) + ")";
       case Map<?, ?> m ->
           m.entrySet().stream()
               .map(e -> of(e.getKey()) + ": " + of(e.getValue()))

@@ -10,5 +10,5 @@ interface Statement {
     BREAK
   }
 
-  Flow run(Scope scope, StringBuilder out);
+  Flow run(VariableScope scope, StringBuilder out);
 }

@@ -93,7 +93,7 @@ final class StatementParser {
         Statement body = body("endgeneration");
         yield (scope, out) ->
             ((GeneratedTexts) Objects.requireNonNull(scope.get(GeneratedTexts.NAME)))
-                .run(body, new Scope(scope), out);
+                .run(body, new VariableScope(scope), out);
       }
       default -> throw tokens.error("unknown tag: " + word);
     };
@@ -112,7 +112,7 @@ final class StatementParser {
   private Expression filteredBody(Expression filters, String closing) {
     Statement body = body(closing);
     return scope -> {
-      Scope inner = new Scope(scope);
+      VariableScope inner = new VariableScope(scope);
       StringBuilder text = new StringBuilder();
       if (body.run(inner, text) != Flow.NEXT) {
         throw Values.unsupported("break or continue before " + closing);
@@ -174,21 +174,21 @@ final class StatementParser {
     return (scope, out) -> {
       List<@Nullable Object> all = new ArrayList<>();
       for (Object value : Values.elements(values.evaluate(scope))) {
-        Scope inner = new Scope(scope);
+        VariableScope inner = new VariableScope(scope);
         assign(names, value, inner);
         if (Values.isTrue(wanted.evaluate(inner))) {
           all.add(value);
         }
       }
       for (int i = 0; i < all.size(); i++) {
-        Scope inner = new Scope(scope);
+        VariableScope inner = new VariableScope(scope);
         assign(names, all.get(i), inner);
         inner.set("loop", position(all, i));
         if (body.run(inner, out) == Flow.BREAK) {
           break;
         }
       }
-      return all.isEmpty() ? otherwise.run(new Scope(scope), out) : Flow.NEXT;
+      return all.isEmpty() ? otherwise.run(new VariableScope(scope), out) : Flow.NEXT;
     };
   }
 
@@ -226,7 +226,7 @@ final class StatementParser {
     return names;
   }
 
-  private static void assign(List<String> names, @Nullable Object value, Scope scope) {
+  private static void assign(List<String> names, @Nullable Object value, VariableScope scope) {
     if (names.size() == 1) {
       scope.set(names.getFirst(), value);
       return;
@@ -257,7 +257,7 @@ final class StatementParser {
   }
 
   private static void set(
-      List<String> names, String attribute, @Nullable Object value, Scope scope) {
+      List<String> names, String attribute, @Nullable Object value, VariableScope scope) {
     if (attribute.isEmpty()) {
       assign(names, value, scope);
     } else if (scope.get(names.getFirst()) instanceof Namespace namespace) {
@@ -284,7 +284,7 @@ final class StatementParser {
     return (scope, out) -> {
       Function call =
           (arguments, named) -> {
-            Scope inner = new Scope(scope);
+            VariableScope inner = new VariableScope(scope);
             Arguments given = new Arguments(name, arguments, named, names);
             parameters.forEach((key, otherwise) ->
                 inner.set(key, given.has(key) ? given.get(key) : otherwise.evaluate(inner)));

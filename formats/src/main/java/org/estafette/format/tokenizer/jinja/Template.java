@@ -35,7 +35,7 @@ public final class Template {
   public Rendering rendering(Map<String, ?> variables) {
     StringBuilder out = new StringBuilder();
     GeneratedTexts generated = new GeneratedTexts(out);
-    Scope scope = Globals.scope();
+    VariableScope scope = Globals.scope();
     scope.set(GeneratedTexts.NAME, generated);
     variables.forEach((name, value) -> scope.set(name, value(value)));
     try {

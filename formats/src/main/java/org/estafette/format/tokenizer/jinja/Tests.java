@@ -33,7 +33,7 @@ final class Tests {
       case "mapping" -> builtin((v, a) -> v instanceof Map);
       case "sequence" -> builtin((v, a) -> hasItems(v));
       case "iterable" ->
-          builtin((v, a) -> hasItems(v) || v instanceof View || v instanceof Generator);
+          builtin((v, a) -> hasItems(v) || v instanceof CollectionView || v instanceof LazyItems);
       case "callable" -> builtin((v, a) -> v instanceof Function || v instanceof Undefined);
       case "odd" -> builtin((v, a) -> Values.equal(Arithmetic.remainder(v, 2L), 1L));
       case "even" -> builtin((v, a) -> Values.equal(Arithmetic.remainder(v, 2L), 0L));

@@ -24,7 +24,7 @@ final class Values {
       case String s -> !s.isEmpty();
       case Number n -> n.doubleValue() != 0;
       case List<?> l -> !l.isEmpty();
-      case View v -> !v.elements().isEmpty();
+      case CollectionView v -> !v.elements().isEmpty();
       case Map<?, ?> m -> !m.isEmpty();
       default -> true;
     };
@@ -150,8 +150,8 @@ final class Values {
     List<@Nullable Object> all = new ArrayList<>();
     switch (plain(value)) {
       case List<?> l -> all.addAll(l);
-      case View v -> all.addAll(v.elements());
-      case Generator g -> g.iterator().forEachRemaining(all::add);
+      case CollectionView v -> all.addAll(v.elements());
+      case LazyItems g -> g.iterator().forEachRemaining(all::add);
       case Map<?, ?> m -> all.addAll(m.keySet());
       case String s -> s.codePoints().mapToObj(Character::toString).forEach(all::add);
       case Undefined u -> {}
@@ -164,7 +164,7 @@ final class Values {
     return switch (plain(value)) {
       case String s -> s.codePointCount(0, s.length());
       case List<?> l -> l.size();
-      case Generator g -> throw typeError("a list", value);
+      case LazyItems g -> throw typeError("a list", value);
       case null, default -> elements(value).size();
     };
   }
@@ -173,10 +173,10 @@ final class Values {
     String seen =
         switch (value) {
           case Undefined u -> u.name() + " is undefined";
-          case Generator g -> "a filter's result without | list";
+          case LazyItems g -> "a filter's result without | list";
           case Function f -> "a function";
           case Namespace n -> "a namespace";
-          case View v -> v.name();
+          case CollectionView v -> v.name();
           case null, default -> text(value);
         };
     return new IllegalArgumentException(seen + " (the template expects " + expected + ")");

@@ -67,10 +67,10 @@ public record ModularConfig(
   /** The initial state, the decoder, and then the encoders, whose tensors lie together. */
   Layout layout() {
     Layout.Builder layout = Layout.builder().add(STATE, state);
-    Dense.declare(layout, DECODER, state, schema.classes().size());
+    RowLayer.declare(layout, DECODER, state, schema.classes().size());
     for (int e = 0; e < encoders.size(); e++) {
-      Dense.declare(layout, first(e), state + features(e).length, hidden);
-      Dense.declare(layout, second(e), hidden, state);
+      RowLayer.declare(layout, first(e), state + features(e).length, hidden);
+      RowLayer.declare(layout, second(e), hidden, state);
     }
     return layout.build();
   }

@@ -9,7 +9,7 @@ import org.estafette.memory.Layout;
 final class RowPass {
   private final ModularConfig config;
   private final int initial;
-  private final Dense decoder;
+  private final RowLayer decoder;
   private final Encoder[] encoders;
 
   /** The encoders of the row, in the order in which they are applied. */
@@ -26,13 +26,13 @@ final class RowPass {
 
   /** s ← s + W₂·relu(W₁·[s; x]), with what the backward pass needs. */
   private static final class Encoder {
-    final Dense first;
-    final Dense second;
+    final RowLayer first;
+    final RowLayer second;
     final int[] features;
     final float[] input;
     final float[] hidden;
 
-    Encoder(Dense first, Dense second, int[] features) {
+    Encoder(RowLayer first, RowLayer second, int[] features) {
       this.first = first;
       this.second = second;
       this.features = features;
@@ -55,14 +55,14 @@ final class RowPass {
   RowPass(ModularConfig config, Layout layout) {
     this.config = config;
     this.initial = (int) layout.get(ModularConfig.STATE).offset();
-    this.decoder = Dense.in(layout, ModularConfig.DECODER);
+    this.decoder = RowLayer.in(layout, ModularConfig.DECODER);
     this.encoders = new Encoder[config.encoders().size()];
     Arrays.setAll(
         encoders,
         e ->
             new Encoder(
-                Dense.in(layout, ModularConfig.first(e)),
-                Dense.in(layout, ModularConfig.second(e)),
+                RowLayer.in(layout, ModularConfig.first(e)),
+                RowLayer.in(layout, ModularConfig.second(e)),
                 config.features(e)));
     this.order = new Encoder[encoders.length];
     this.states = new float[encoders.length + 1][config.state()];

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(120)
-final class ProcessesTest {
-  private static final Processes WINDOWS = Platform.WINDOWS_X86_64.processes();
+final class PlatformProcessesTest {
+  private static final PlatformProcesses WINDOWS = Platform.WINDOWS_X86_64.processes();
 
   /** Ends with status 5 when it is asked to. */
   static final class Child {
@@ -29,7 +29,7 @@ final class ProcessesTest {
     }
   }
 
-  private static int statusAfterAsking(Processes processes, String classPath) throws Exception {
+  private static int statusAfterAsking(PlatformProcesses processes, String classPath) throws Exception {
     List<String> command = new ArrayList<>(List.of(processes.java(), "-Xmx32m"));
     command.addAll(processes.classPath(classPath));
     command.add(Child.class.getName());

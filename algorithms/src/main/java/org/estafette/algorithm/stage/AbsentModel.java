@@ -12,7 +12,7 @@ import org.estafette.memory.Layout;
  * What optimizers and data transforms get in place of the whole model, which no part of a chain
  * has. Most never use it; the others are told why they cannot.
  */
-final class WholeModel implements Model {
+final class AbsentModel implements Model {
   static final Losses LOSSES =
       new Losses() {
         @Override
@@ -33,7 +33,7 @@ final class WholeModel implements Model {
 
   private final Layout layout;
 
-  WholeModel(Layout layout) {
+  AbsentModel(Layout layout) {
     this.layout = layout;
   }
 

@@ -7,7 +7,7 @@ import java.util.Random;
 import org.estafette.memory.Float32Vector;
 import org.junit.jupiter.api.Test;
 
-class LowRankTest {
+class PowerIterationTest {
   private static final int ROWS = 37;
   private static final int COLUMNS = 21;
   private static final int RANK = 3;
@@ -26,16 +26,16 @@ class LowRankTest {
   }
 
   private void iterate() {
-    LowRank.times(x.address(), ROWS, COLUMNS, q.address(), RANK, p.address());
-    LowRank.orthonormalize(p.address(), ROWS, RANK);
-    LowRank.transposedTimes(x.address(), ROWS, COLUMNS, p.address(), RANK, q.address());
+    PowerIteration.times(x.address(), ROWS, COLUMNS, q.address(), RANK, p.address());
+    PowerIteration.orthonormalize(p.address(), ROWS, RANK);
+    PowerIteration.transposedTimes(x.address(), ROWS, COLUMNS, p.address(), RANK, q.address());
   }
 
   @Test
   void oneIterationShouldFindAMatrixOfThatRank() {
     Float32Vector left = random(ROWS * RANK, 1);
     Float32Vector right = random(COLUMNS * RANK, 2);
-    LowRank.product(left.address(), right.address(), RANK, ROWS, COLUMNS, x.address());
+    PowerIteration.product(left.address(), right.address(), RANK, ROWS, COLUMNS, x.address());
     assertThat(x.get(5 * COLUMNS + 7))
         .isCloseTo(
             left.get(5) * right.get(7)
@@ -45,7 +45,7 @@ class LowRankTest {
     q.copyFrom(random(COLUMNS * RANK, 3));
     iterate();
     Float32Vector found = Float32Vector.allocate(x.length());
-    LowRank.product(p.address(), q.address(), RANK, ROWS, COLUMNS, found.address());
+    PowerIteration.product(p.address(), q.address(), RANK, ROWS, COLUMNS, found.address());
     found.axpy(-1, x);
     assertThat(found.squaredNorm()).isLessThan(1e-9 * x.squaredNorm());
   }
@@ -56,7 +56,7 @@ class LowRankTest {
     for (int i = 0; i < ROWS; i++) {
       columns.set(ROWS + i, -3 * columns.get(i));
     }
-    LowRank.orthonormalize(columns.address(), ROWS, RANK);
+    PowerIteration.orthonormalize(columns.address(), ROWS, RANK);
     for (int a = 0; a < RANK; a++) {
       for (int b = 0; b < RANK; b++) {
         double dot = 0;

@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
  * Passes requests on to the management's endpoints, the dashboard's files or Akka Management's
  * routes, after authorization.
  */
-final class Router {
-  private static final Logger LOG = LoggerFactory.getLogger(Router.class);
+final class RequestRouter {
+  private static final Logger LOG = LoggerFactory.getLogger(RequestRouter.class);
   private static final List<HttpHeader> SECURITY_HEADERS =
       List.of(
           RawHeader.create("X-Content-Type-Options", "nosniff"),
@@ -45,7 +45,7 @@ final class Router {
    * @param files answers GET requests that match no endpoint; returns null if there is no such file
    * @param akka Akka Management's routes
    */
-  Router(
+  RequestRouter(
       RequestAuthorizer authorizer,
       List<Operation> endpoints,
       Function<AuthorizedRequest, @Nullable HttpResponse> files,

@@ -9,14 +9,14 @@ import org.estafette.memory.TensorSpec;
  * @param weight where W begins, shape (inputs, outputs)
  * @param bias where b begins
  */
-record Dense(int inputs, int outputs, int weight, int bias) {
+record RowLayer(int inputs, int outputs, int weight, int bias) {
   static void declare(Layout.Builder layout, String name, int inputs, int outputs) {
     layout.add(name + ".weight", inputs, outputs).add(name + ".bias", outputs);
   }
 
-  static Dense in(Layout layout, String name) {
+  static RowLayer in(Layout layout, String name) {
     TensorSpec weight = layout.get(name + ".weight");
-    return new Dense(
+    return new RowLayer(
         weight.shape().get(0),
         weight.shape().get(1),
         (int) weight.offset(),

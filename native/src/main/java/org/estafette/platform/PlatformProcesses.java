@@ -9,14 +9,14 @@ import java.util.List;
 import java.util.Optional;
 
 /** Starts, signals and ends other processes. */
-public final class Processes {
+public final class PlatformProcesses {
   /** Half of the 32,767 characters to which Windows limits a command line. */
   private static final int LONG_CLASS_PATH = 16_000;
 
   private final Platform platform;
   private final boolean windows;
 
-  Processes(Platform platform) {
+  PlatformProcesses(Platform platform) {
     this.platform = platform;
     this.windows = platform.os() == Platform.Os.WINDOWS;
   }
@@ -75,7 +75,7 @@ public final class Processes {
    * not protect quotes, nor the wildcards that {@code java.exe} expands.
    */
   List<String> arguments(List<String> command) {
-    return windows ? command.stream().map(Processes::quoted).toList() : command;
+    return windows ? command.stream().map(PlatformProcesses::quoted).toList() : command;
   }
 
   private static String quoted(String argument) {

@@ -6,7 +6,7 @@ import org.estafette.algorithm.train.TrainOrder;
 import org.jspecify.annotations.Nullable;
 
 /** The slow and frozen stages of one worker's chain, and what they do to its current round. */
-final class StageFaults {
+final class SimulatedStageFaults {
   /**
    * The end of a round.
    *

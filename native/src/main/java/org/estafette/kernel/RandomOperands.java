@@ -16,7 +16,7 @@ import java.util.SplittableRandom;
  * The operands of a kernel under {@link KernelCheck}. The same requests give the same random
  * numbers, so two implementations get equal inputs, and all that they wrote can be compared.
  */
-final class Operands implements AutoCloseable {
+final class RandomOperands implements AutoCloseable {
   /** Bytes after each operand, so that writing past its end shows as a difference. */
   private static final int MARGIN = 64;
 
@@ -80,7 +80,7 @@ final class Operands implements AutoCloseable {
   }
 
   /** The first element that is further than tolerance·(1 + |expected|) from the expected one. */
-  Optional<String> difference(Operands expected, double tolerance) {
+  Optional<String> difference(RandomOperands expected, double tolerance) {
     for (int o = 0; o < all.size(); o++) {
       MemorySegment seen = all.get(o).memory();
       MemorySegment wanted = expected.all.get(o).memory();

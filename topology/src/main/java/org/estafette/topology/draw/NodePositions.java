@@ -4,10 +4,10 @@ import org.estafette.topology.Graph;
 import org.estafette.topology.RelayTree;
 
 /** Positions nodes: lines for chains, layers for trees, a grid for the torus, else circles. */
-public final class Placement {
+public final class NodePositions {
   private static final int CHAIN_ROW = 12;
 
-  private Placement() {}
+  private NodePositions() {}
 
   /**
    * The layout that suits a kind.

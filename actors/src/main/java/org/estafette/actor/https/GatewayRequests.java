@@ -23,18 +23,18 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.estafette.actor.invitation.GatewayAddress;
 import org.estafette.actor.invitation.Invitation;
-import org.estafette.format.hub.Network;
+import org.estafette.format.hub.NetworkSettings;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Sends requests to single addresses of a gateway, each on a new connection. A {@link
  * DialException} means that the address does not work; any other is the gateway's own answer.
  */
-final class Exchanges implements AutoCloseable {
+final class GatewayRequests implements AutoCloseable {
   private static final int MAX_REASON_BYTES = 4096;
 
   private final Invitation invitation;
-  private final Network network;
+  private final NetworkSettings network;
   private final Duration stall;
   private final Clients clients;
   private final Map<Object, Runnable> open = new ConcurrentHashMap<>();
@@ -43,7 +43,7 @@ final class Exchanges implements AutoCloseable {
   /**
    * @param stall how long the body of an answer may pause
    */
-  Exchanges(Invitation invitation, Network network, Duration stall) {
+  GatewayRequests(Invitation invitation, NetworkSettings network, Duration stall) {
     this.invitation = invitation;
     this.network = network;
     this.stall = stall;
@@ -84,7 +84,7 @@ final class Exchanges implements AutoCloseable {
       throw DialException.of(e, proxy);
     }
     InputStream in =
-        new FilterInputStream(Network.timed(response.body(), stall, address.toString())) {
+        new FilterInputStream(NetworkSettings.timed(response.body(), stall, address.toString())) {
           @Override
           public void close() throws IOException {
             end(client);
@@ -164,7 +164,7 @@ final class Exchanges implements AutoCloseable {
   private Map<String, String> headers(@Nullable URI proxy) {
     Map<String, String> headers = new HashMap<>();
     headers.put("Authorization", "Bearer " + invitation.secret());
-    String password = proxy == null ? null : Network.authorization(proxy);
+    String password = proxy == null ? null : NetworkSettings.authorization(proxy);
     if (password != null) {
       headers.put("Proxy-Authorization", password);
     }

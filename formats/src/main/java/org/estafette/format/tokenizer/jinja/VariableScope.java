@@ -5,11 +5,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** A variable scope. Variables set in a loop are local to it. */
-final class Scope {
-  private final @Nullable Scope outer;
+final class VariableScope {
+  private final @Nullable VariableScope outer;
   private final Map<String, @Nullable Object> variables = new HashMap<>();
 
-  Scope(@Nullable Scope outer) {
+  VariableScope(@Nullable VariableScope outer) {
     this.outer = outer;
   }
 
@@ -19,7 +19,7 @@ final class Scope {
 
   /** The value, or {@link Undefined}. */
   @Nullable Object get(String name) {
-    for (Scope scope = this; scope != null; scope = scope.outer) {
+    for (VariableScope scope = this; scope != null; scope = scope.outer) {
       if (scope.variables.containsKey(name)) {
         return scope.variables.get(name);
       }

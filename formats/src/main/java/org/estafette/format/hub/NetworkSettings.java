@@ -10,24 +10,24 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /** The proxies and authorities that the environment names, for other clients than the Hub's. */
-public final class Network {
-  private static final Network OF_PROCESS = new Network(HubSettings.ofProcess());
+public final class NetworkSettings {
+  private static final NetworkSettings OF_PROCESS = new NetworkSettings(HubSettings.ofProcess());
 
   private final HubSettings settings;
   private final Proxies proxies;
 
-  private Network(HubSettings settings) {
+  private NetworkSettings(HubSettings settings) {
     this.settings = settings;
     this.proxies = new Proxies(settings);
   }
 
-  public static Network ofProcess() {
+  public static NetworkSettings ofProcess() {
     return OF_PROCESS;
   }
 
   /** With these variables in place of the environment. */
-  public static Network of(Map<String, String> variables) {
-    return new Network(new HubSettings(variables::get));
+  public static NetworkSettings of(Map<String, String> variables) {
+    return new NetworkSettings(new HubSettings(variables::get));
   }
 
   /** For an HTTP client. Call {@link #proxy} before each request, which reports a bad variable. */

@@ -10,12 +10,12 @@ import org.estafette.algorithm.Update;
 import org.estafette.fault.ActiveFaults;
 
 /** Delivers, delays, loses and duplicates messages according to the plan and the active faults. */
-final class Network {
+final class SimulatedNetwork {
   private final Simulator<?> simulator;
   private long pushBytes;
   private long answerBytes;
 
-  Network(Simulator<?> simulator) {
+  SimulatedNetwork(Simulator<?> simulator) {
     this.simulator = simulator;
   }
 

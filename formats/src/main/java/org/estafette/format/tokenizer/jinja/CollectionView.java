@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param name of its type in Python
  */
-record View(String name, List<@Nullable Object> elements) {
+record CollectionView(String name, List<@Nullable Object> elements) {
   boolean isRange() {
     return name.equals("range");
   }

@@ -14,11 +14,11 @@ package org.estafette.kernel;
  * gives the same bits on every machine. Addresses point to float32 elements owned by the caller.
  * Thread-safe; nothing is allocated.
  */
-public final class LowRank {
+public final class PowerIteration {
   /** A column whose norm falls below this fraction during orthogonalisation is rounding noise. */
   private static final double DEPENDENT = 1e-5;
 
-  private LowRank() {}
+  private PowerIteration() {}
 
   /** P ← X·Q. */
   public static void times(long x, int rows, int columns, long q, int rank, long p) {
@@ -66,7 +66,7 @@ public final class LowRank {
         .with(rank)
         .with(rows)
         .split(x)
-        .run(OuterKernels.best(), LowRank::product);
+        .run(OuterKernels.best(), PowerIteration::product);
   }
 
   private static void product(OuterKernels kernels, Piece piece) {

@@ -15,7 +15,7 @@ import org.estafette.algorithm.Packet;
  * @param round rises with everything that the driver asks of its stages: training, and each
  *     transfer of a vector
  */
-record Envelope(long chain, long round, Message message) {
+record ChainEnvelope(long chain, long round, ChainMessage message) {
   /** The most scalars of an optimizer in a message. */
   static final int MAX_NUMBERS = 240;
 
@@ -36,27 +36,27 @@ record Envelope(long chain, long round, Message message) {
     ByteBuffer out = ByteBuffer.allocate(Packet.MAX_HEAD);
     out.putInt(MAGIC).putLong(chain).putLong(round);
     switch (message) {
-      case Message.Put m -> put(out.put((byte) 1).putInt(m.vector()), m.span());
-      case Message.Restore m -> put(out.put((byte) 2).put(flag(m.reset())), m.numbers());
-      case Message.Taken _ -> out.put((byte) 3);
-      case Message.Get m -> put(out.put((byte) 4).putInt(m.vector()), m.span());
-      case Message.Got _ -> out.put((byte) 5);
-      case Message.Begin m -> {
+      case ChainMessage.Put m -> put(out.put((byte) 1).putInt(m.vector()), m.span());
+      case ChainMessage.Restore m -> put(out.put((byte) 2).put(flag(m.reset())), m.numbers());
+      case ChainMessage.Taken _ -> out.put((byte) 3);
+      case ChainMessage.Get m -> put(out.put((byte) 4).putInt(m.vector()), m.span());
+      case ChainMessage.Got _ -> out.put((byte) 5);
+      case ChainMessage.Begin m -> {
         out.put((byte) 6).putInt(m.shape().batches()).putInt(m.shape().steps());
         out.putDouble(m.clipNorm())
             .putLong(m.length())
             .putInt(limited(m.tied().size(), MAX_TIED, "tied tensors"));
         m.tied().forEach(span -> put(out, span));
       }
-      case Message.Tokens m ->
+      case ChainMessage.Tokens m ->
           out.put((byte) 7).putDouble(m.scale()).putDouble(m.rate()).putLong(m.step());
-      case Message.Stop _ -> out.put((byte) 8);
-      case Message.Forward m -> out.put((byte) 9).putLong(m.microBatch());
-      case Message.Backward m -> out.put((byte) 10).putLong(m.microBatch());
-      case Message.Tied _ -> out.put((byte) 11);
-      case Message.Norm m -> out.put((byte) 12).putDouble(m.squared());
-      case Message.Loss m -> out.put((byte) 13).putDouble(m.sum()).putDouble(m.gradientNorm());
-      case Message.Done m ->
+      case ChainMessage.Stop _ -> out.put((byte) 8);
+      case ChainMessage.Forward m -> out.put((byte) 9).putLong(m.microBatch());
+      case ChainMessage.Backward m -> out.put((byte) 10).putLong(m.microBatch());
+      case ChainMessage.Tied _ -> out.put((byte) 11);
+      case ChainMessage.Norm m -> out.put((byte) 12).putDouble(m.squared());
+      case ChainMessage.Loss m -> out.put((byte) 13).putDouble(m.sum()).putDouble(m.gradientNorm());
+      case ChainMessage.Done m ->
           put(out.put((byte) 14).putDouble(m.squaredNorm()).put(flag(m.finite())), m.numbers());
     }
     return Arrays.copyOf(out.array(), out.position());
@@ -67,13 +67,13 @@ record Envelope(long chain, long round, Message message) {
    *
    * @throws IllegalArgumentException if it is malformed
    */
-  static Envelope decode(byte[] head) {
+  static ChainEnvelope decode(byte[] head) {
     ByteBuffer in = ByteBuffer.wrap(head);
     try {
       if (in.getInt() != MAGIC) {
         throw new IllegalArgumentException("a packet of an unknown kind (expected one of a chain)");
       }
-      Envelope envelope = new Envelope(in.getLong(), in.getLong(), message(in));
+      ChainEnvelope envelope = new ChainEnvelope(in.getLong(), in.getLong(), message(in));
       if (in.hasRemaining()) {
         throw new IllegalArgumentException(
             "a head of " + head.length + " bytes (expected " + in.position() + ")");
@@ -85,28 +85,28 @@ record Envelope(long chain, long round, Message message) {
     }
   }
 
-  private static Message message(ByteBuffer in) {
+  private static ChainMessage message(ByteBuffer in) {
     int kind = in.get();
     return switch (kind) {
-      case 1 -> new Message.Put(in.getInt(), span(in));
-      case 2 -> new Message.Restore(in.get() != 0, numbers(in));
-      case 3 -> new Message.Taken();
-      case 4 -> new Message.Get(in.getInt(), span(in));
-      case 5 -> new Message.Got();
+      case 1 -> new ChainMessage.Put(in.getInt(), span(in));
+      case 2 -> new ChainMessage.Restore(in.get() != 0, numbers(in));
+      case 3 -> new ChainMessage.Taken();
+      case 4 -> new ChainMessage.Get(in.getInt(), span(in));
+      case 5 -> new ChainMessage.Got();
       case 6 ->
-          new Message.Begin(
+          new ChainMessage.Begin(
               new RoundShape(in.getInt(), in.getInt()),
               in.getDouble(),
               in.getLong(),
               list(limited(in.getInt(), MAX_TIED, "tied tensors"), () -> span(in)));
-      case 7 -> new Message.Tokens(in.getDouble(), in.getDouble(), in.getLong());
-      case 8 -> new Message.Stop();
-      case 9 -> new Message.Forward(in.getLong());
-      case 10 -> new Message.Backward(in.getLong());
-      case 11 -> new Message.Tied();
-      case 12 -> new Message.Norm(in.getDouble());
-      case 13 -> new Message.Loss(in.getDouble(), in.getDouble());
-      case 14 -> new Message.Done(in.getDouble(), in.get() != 0, numbers(in));
+      case 7 -> new ChainMessage.Tokens(in.getDouble(), in.getDouble(), in.getLong());
+      case 8 -> new ChainMessage.Stop();
+      case 9 -> new ChainMessage.Forward(in.getLong());
+      case 10 -> new ChainMessage.Backward(in.getLong());
+      case 11 -> new ChainMessage.Tied();
+      case 12 -> new ChainMessage.Norm(in.getDouble());
+      case 13 -> new ChainMessage.Loss(in.getDouble(), in.getDouble());
+      case 14 -> new ChainMessage.Done(in.getDouble(), in.get() != 0, numbers(in));
       default ->
           throw new IllegalArgumentException("a message of kind " + kind + " (expected 1 to 14)");
     };

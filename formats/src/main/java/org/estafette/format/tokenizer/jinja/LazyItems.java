@@ -8,10 +8,10 @@ import org.jspecify.annotations.Nullable;
  * What filters such as {@code map} and {@code select} return. As in Python, it is true even if it
  * is empty, has no length, and yields each element once.
  */
-final class Generator {
+final class LazyItems {
   private final Iterator<@Nullable Object> elements;
 
-  Generator(List<@Nullable Object> elements) {
+  LazyItems(List<@Nullable Object> elements) {
     this.elements = elements.iterator();
   }
 
