@@ -129,7 +129,7 @@ public record CacheEntry(CacheKind kind, Path path) {
       Platform.current().files().deleteUnlessInUse(path.resolve("lock"));
     }
     for (Path own : content()) {
-      CacheFiles.deleteTree(own);
+      Platform.current().files().deleteTreeUnlessInUse(own);
     }
     if (kind.isMadeOnce()) {
       Platform.current().files().deleteUnlessInUse(CacheLock.file(path));

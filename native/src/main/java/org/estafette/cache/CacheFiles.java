@@ -60,7 +60,7 @@ public final class CacheFiles {
       if (!check.isComplete(entry)) {
         if (lock.isExclusive()) {
           for (Path leftByTheDead : parts(entry)) {
-            deleteTree(leftByTheDead);
+            Platform.current().files().deleteTreeUnlessInUse(leftByTheDead);
           }
         }
         maker.write(entry);
@@ -101,12 +101,12 @@ public final class CacheFiles {
     Path part = Files.createTempDirectory(folder.resolveSibling(""), name(folder) + PART);
     try {
       writer.write(part);
-      deleteTree(folder);
+      Platform.current().files().deleteTreeUnlessInUse(folder);
       Platform.current().files().replace(part, folder);
     } catch (DirectoryNotEmptyException | FileAlreadyExistsException e) {
       // Where files cannot be locked, another process may have been faster.
     } finally {
-      deleteTree(part);
+      Platform.current().files().deleteTreeUnlessInUse(part);
     }
   }
 
@@ -134,14 +134,6 @@ public final class CacheFiles {
     return seen.isRegularFile()
         ? seen.size()
         : children(path).stream().mapToLong(CacheFiles::bytesBelow).sum();
-  }
-
-  /** Deletes a file, a link, or a folder with all in it. Windows keeps what is open. */
-  static void deleteTree(Path path) throws IOException {
-    for (Path child : children(path)) {
-      deleteTree(child);
-    }
-    Platform.current().files().deleteUnlessInUse(path);
   }
 
   static void deleteIfEmpty(Path folder) throws IOException {

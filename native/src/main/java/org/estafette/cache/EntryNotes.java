@@ -130,7 +130,7 @@ record EntryNotes(Path folder) {
 
   void delete() throws IOException {
     if (!isLinked()) {
-      CacheFiles.deleteTree(users());
+      Platform.current().files().deleteTreeUnlessInUse(users());
       Platform.current().files().deleteUnlessInUse(folder.resolve("about"));
       Platform.current().files().deleteUnlessInUse(size());
       CacheFiles.deleteIfEmpty(folder);

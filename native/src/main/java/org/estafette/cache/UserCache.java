@@ -5,14 +5,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
 import org.estafette.platform.Platform;
 import org.estafette.platform.PlatformFiles;
+import org.estafette.platform.Sha256;
 
 /** The {@link Cache} of this machine's user, as the environment and the current run set it. */
 public final class UserCache {
@@ -98,16 +97,7 @@ public final class UserCache {
   /** A file name that stands for these lines. */
   public static String key(List<String> lines) {
     byte[] text = String.join("\n", lines).getBytes(StandardCharsets.UTF_8);
-    return HexFormat.of().formatHex(sha256().digest(text), 0, 16);
-  }
-
-  /** A new digest of the kind that names the entries. */
-  public static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has SHA-256", e);
-    }
+    return HexFormat.of().formatHex(Sha256.of(text), 0, 16);
   }
 
   /** Why it cannot be used, without a path. */

@@ -15,8 +15,10 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,6 +78,34 @@ public final class PlatformFiles {
       if (!isInUse(path, e)) {
         throw e;
       }
+    }
+  }
+
+  /** Deletes a file, a link, or a folder with all in it, if it exists. No link is followed. */
+  public void deleteTree(Path path) throws IOException {
+    for (Path child : children(path)) {
+      deleteTree(child);
+    }
+    deleteIfExists(path);
+  }
+
+  /** As {@link #deleteTree}, but leaves what is {@link #isInUse in use}, and its folders. */
+  public void deleteTreeUnlessInUse(Path path) throws IOException {
+    for (Path child : children(path)) {
+      deleteTreeUnlessInUse(child);
+    }
+    deleteUnlessInUse(path);
+  }
+
+  private static List<Path> children(Path path) throws IOException {
+    // A junction of Windows is both a directory and "other".
+    if (!Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)
+        || Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS)
+            .isOther()) {
+      return List.of();
+    }
+    try (Stream<Path> all = Files.list(path)) {
+      return all.toList();
     }
   }
 

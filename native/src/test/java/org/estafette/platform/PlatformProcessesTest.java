@@ -29,7 +29,8 @@ final class PlatformProcessesTest {
     }
   }
 
-  private static int statusAfterAsking(PlatformProcesses processes, String classPath) throws Exception {
+  private static int statusAfterAsking(PlatformProcesses processes, String classPath)
+      throws Exception {
     List<String> command = new ArrayList<>(List.of(processes.java(), "-Xmx32m"));
     command.addAll(processes.classPath(classPath));
     command.add(Child.class.getName());

@@ -4,10 +4,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.estafette.actor.invitation.GivenInvitation;
 import org.estafette.platform.Platform;
 
@@ -63,10 +61,6 @@ record CheckFolder(Path path) {
 
   /** What Windows still holds stays: that says nothing about the check. */
   void delete() throws IOException {
-    try (Stream<Path> all = Files.walk(path)) {
-      for (Path file : all.sorted(Comparator.reverseOrder()).toList()) {
-        Platform.current().files().deleteUnlessInUse(file);
-      }
-    }
+    Platform.current().files().deleteTreeUnlessInUse(path);
   }
 }

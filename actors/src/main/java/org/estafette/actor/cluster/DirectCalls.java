@@ -7,7 +7,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -19,6 +18,7 @@ import org.estafette.actor.invitation.NodeKeys;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.channel.Endpoint;
 import org.estafette.channel.PacketProbe;
+import org.estafette.platform.Sha256;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -167,11 +167,7 @@ final class DirectCalls {
 
   /** A digest, so that a caller cannot name what another program sends first. */
   static byte[] proof(byte[] token) {
-    try {
-      return MessageDigest.getInstance("SHA-256").digest(token);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("SHA-256 is not usable in this JDK", e);
-    }
+    return Sha256.of(token);
   }
 
   static byte[] write(Object message) throws IOException {

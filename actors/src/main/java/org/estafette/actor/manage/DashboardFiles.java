@@ -10,12 +10,11 @@ import akka.http.javadsl.model.headers.RawHeader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.estafette.actor.record.Json;
+import org.estafette.platform.Sha256;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -99,11 +98,7 @@ final class DashboardFiles {
   }
 
   private static String tag(byte[] bytes) {
-    try {
-      byte[] digest = MessageDigest.getInstance("SHA-256").digest(bytes);
-      return '"' + HexFormat.of().formatHex(digest, 0, 12) + '"';
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException(e);
-    }
+    byte[] digest = Sha256.of(bytes);
+    return '"' + HexFormat.of().formatHex(digest, 0, 12) + '"';
   }
 }

@@ -288,15 +288,6 @@ public final class ExampleDataset implements CountedValidation, CountedEpochs, R
   }
 
   private Batch.Tokens check(Batch batch) {
-    if (batch instanceof Batch.Tokens tokens && tokens.length() == length) {
-      return tokens;
-    }
-    throw new IllegalArgumentException(
-        "batch="
-            + batch.getClass().getSimpleName()
-            + (batch instanceof Batch.Tokens tokens ? " of length " + tokens.length() : "")
-            + " (expected Tokens of length "
-            + length
-            + ", as created by newBatch)");
+    return WindowDataset.tokensOf(batch, length);
   }
 }

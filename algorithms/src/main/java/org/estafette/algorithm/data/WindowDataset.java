@@ -133,6 +133,11 @@ abstract class WindowDataset implements CountedValidation, IndexedDataset {
   }
 
   private Batch.Tokens check(Batch batch) {
+    return tokensOf(batch, length);
+  }
+
+  /** A batch that is to be filled with sequences of that length. */
+  static Batch.Tokens tokensOf(Batch batch, int length) {
     if (batch instanceof Batch.Tokens tokens && tokens.length() == length) {
       return tokens;
     }

@@ -102,7 +102,8 @@ final class DriverRound {
     double stepRate =
         options.learningRate().at(order.scheduleStep() + (end - 1) * order.scheduleStride());
     ChainMessage.Tokens message =
-        new ChainMessage.Tokens(1.0 / Math.max(1, terms), stepRate, terms == 0 ? 0 : optimizerStep + 1);
+        new ChainMessage.Tokens(
+            1.0 / Math.max(1, terms), stepRate, terms == 0 ? 0 : optimizerStep + 1);
     for (int b = first; b < end; b++) {
       if (b > first) {
         data.fill(batch, order.shard(), order.shardStep() + b);
@@ -128,7 +129,8 @@ final class DriverRound {
       boolean last = answer.stage() == plan.size() - 1;
       switch (answer.message()) {
         case ChainMessage.Loss m when last && !underWay.isEmpty() -> count(underWay.remove(), m);
-        case ChainMessage.Done m when done[answer.stage()] == null && (!last || underWay.isEmpty()) ->
+        case ChainMessage.Done m
+            when done[answer.stage()] == null && (!last || underWay.isEmpty()) ->
             done[answer.stage()] = m;
         default -> throw stages.unexpected(answer);
       }

@@ -110,7 +110,8 @@ public final class Stage implements AutoCloseable {
           case ChainMessage.Backward _ -> from == index + 1;
           case ChainMessage.Norm _ -> from >= 0 && Math.abs(from - index) == 1;
           case ChainMessage.Tied _ -> from >= 0 && last > 0 && Math.abs(from - index) == last;
-          case ChainMessage.Taken _, ChainMessage.Got _, ChainMessage.Loss _, ChainMessage.Done _ -> false;
+          case ChainMessage.Taken _, ChainMessage.Got _, ChainMessage.Loss _, ChainMessage.Done _ ->
+              false;
         };
     if (!allowed) {
       throw new IllegalArgumentException(

@@ -64,7 +64,8 @@ final class StageRound implements AutoCloseable {
     switch (message) {
       case ChainMessage.Begin m -> begin(m);
       case ChainMessage.Stop _ -> stopped = true;
-      case ChainMessage.Norm m -> common.addNorm(after != null && host == after.host(), m.squared());
+      case ChainMessage.Norm m ->
+          common.addNorm(after != null && host == after.host(), m.squared());
       case ChainMessage.Tokens m -> {
         if (begin == null || stopped || batches.received() == begin.shape().batches()) {
           throw new IllegalArgumentException("a batch outside a round (expected none)");

@@ -14,6 +14,7 @@ import org.estafette.cache.CacheEntry;
 import org.estafette.cache.CacheFiles;
 import org.estafette.cache.CacheKind;
 import org.estafette.cache.UserCache;
+import org.estafette.platform.Sha256;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,7 +39,7 @@ final class TokenCache {
 
   /** The cache key for these contents. */
   static String key(List<byte[]> parts) {
-    MessageDigest digest = UserCache.sha256();
+    MessageDigest digest = Sha256.start();
     for (byte[] part : parts) {
       digest.update((part.length + ":").getBytes(StandardCharsets.UTF_8));
       digest.update(part);

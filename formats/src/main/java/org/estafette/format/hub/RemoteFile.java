@@ -3,7 +3,7 @@ package org.estafette.format.hub;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import org.estafette.cache.UserCache;
+import org.estafette.platform.Sha256;
 
 /**
  * A file as the Hub describes it.
@@ -19,7 +19,7 @@ record RemoteFile(String name, String tag, long size) {
   /** Computes a hash of the same kind as the tag from the file's bytes. */
   MessageDigest newDigest() {
     if (tag.length() != 40) {
-      return UserCache.sha256();
+      return Sha256.start();
     }
     try {
       MessageDigest git = MessageDigest.getInstance("SHA-1");

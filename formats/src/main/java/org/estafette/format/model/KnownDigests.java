@@ -18,6 +18,7 @@ import java.util.function.LongSupplier;
 import org.estafette.cache.CacheFiles;
 import org.estafette.cache.UserCache;
 import org.estafette.platform.FileVersion;
+import org.estafette.platform.Sha256;
 
 /**
  * Computes the SHA-256 of files, and remembers it until they change: several processes and commands
@@ -99,7 +100,7 @@ public final class KnownDigests {
 
   /** The digest of a text. */
   public static String ofLines(List<String> lines) {
-    MessageDigest sha = UserCache.sha256();
+    MessageDigest sha = Sha256.start();
     lines.forEach(line -> sha.update((line + "\n").getBytes(StandardCharsets.UTF_8)));
     return HexFormat.of().formatHex(sha.digest());
   }
@@ -149,7 +150,7 @@ public final class KnownDigests {
   }
 
   private static String read(Path file, LongConsumer progress) throws IOException {
-    MessageDigest sha = UserCache.sha256();
+    MessageDigest sha = Sha256.start();
     byte[] buffer = new byte[1 << 16];
     try (InputStream in = Files.newInputStream(file)) {
       for (int n = in.read(buffer); n >= 0; n = in.read(buffer)) {

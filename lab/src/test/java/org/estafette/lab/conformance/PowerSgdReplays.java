@@ -72,7 +72,8 @@ final class PowerSgdReplays {
       for (int w = 0; w < base.size(); w++) {
         memory.get(w).axpy(1, gradient(base.get(w), step));
         Float32Vector own = zeros(rows * rank);
-        PowerIteration.times(memory.get(w).address(), rows, columns, q.address(), rank, own.address());
+        PowerIteration.times(
+            memory.get(w).address(), rows, columns, q.address(), rank, own.address());
         p.axpy(1.0 / base.size(), own);
       }
       PowerIteration.orthonormalize(p.address(), rows, rank);
@@ -80,7 +81,8 @@ final class PowerSgdReplays {
       List<Float32Vector> factors = new ArrayList<>();
       for (Float32Vector delta : memory) {
         Float32Vector own = zeros(columns * rank);
-        PowerIteration.transposedTimes(delta.address(), rows, columns, p.address(), rank, own.address());
+        PowerIteration.transposedTimes(
+            delta.address(), rows, columns, p.address(), rank, own.address());
         q.axpy(1.0 / base.size(), own);
         factors.add(own);
       }
@@ -127,7 +129,8 @@ final class PowerSgdReplays {
             PowerIteration.transposedTimes(
                 rest.address(), rows, columns, known.address(), rank, own.address());
           } else {
-            PowerIteration.times(rest.address(), rows, columns, known.address(), rank, own.address());
+            PowerIteration.times(
+                rest.address(), rows, columns, known.address(), rank, own.address());
           }
           sum.axpy(1, own);
           rest.axpy(-1, product(left ? p : own, left ? own : q, rank, rows, columns));

@@ -5,12 +5,12 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.estafette.platform.Sha256;
 
 /** The sources of the kernels, which are resources of this package. */
 final class KernelSources {
@@ -75,14 +75,10 @@ final class KernelSources {
    * options.
    */
   static String hash(String file, List<String> options) {
-    try {
-      MessageDigest sha = MessageDigest.getInstance("SHA-256");
-      sha.update(text(COMMON).getBytes(StandardCharsets.UTF_8));
-      sha.update(text(file).getBytes(StandardCharsets.UTF_8));
-      sha.update(String.join(" ", options).getBytes(StandardCharsets.UTF_8));
-      return HexFormat.of().formatHex(sha.digest(), 0, 12);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has SHA-256", e);
-    }
+    MessageDigest sha = Sha256.start();
+    sha.update(text(COMMON).getBytes(StandardCharsets.UTF_8));
+    sha.update(text(file).getBytes(StandardCharsets.UTF_8));
+    sha.update(String.join(" ", options).getBytes(StandardCharsets.UTF_8));
+    return HexFormat.of().formatHex(sha.digest(), 0, 12);
   }
 }

@@ -95,7 +95,9 @@ class HttpsDialerTest {
     var quick =
         new HttpsDialer.Timeouts(Duration.ofMillis(100), Duration.ofHours(1), Duration.ofHours(1));
     Dialer dialer =
-        kept(new HttpsDialer(port.invitation.at(List.of(silent())), NetworkSettings.of(Map.of()), quick));
+        kept(
+            new HttpsDialer(
+                port.invitation.at(List.of(silent())), NetworkSettings.of(Map.of()), quick));
     assertThatThrownBy(dialer::connect).hasMessageContaining(" in time");
     assertThatThrownBy(dialer.files()::manifest).hasMessageContaining("no connection in time");
   }

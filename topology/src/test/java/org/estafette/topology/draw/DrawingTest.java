@@ -57,7 +57,8 @@ final class DrawingTest {
   @Test
   void shouldShowEveryNumberInTheTerminal() {
     Graph tree = graph("binary-tree");
-    String drawn = TerminalDrawing.of(tree, NodePositions.of("binary-tree", tree), 60).orElseThrow();
+    String drawn =
+        TerminalDrawing.of(tree, NodePositions.of("binary-tree", tree), 60).orElseThrow();
     for (int i = 0; i < 16; i++) {
       assertThat(drawn).containsPattern("(?<![0-9])" + i + "(?![0-9])");
     }

@@ -13,10 +13,10 @@ import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.files.FilePlan.Step;
 import org.estafette.cache.Sizes;
-import org.estafette.cache.UserCache;
 import org.estafette.format.chat.VisibleText;
 import org.estafette.format.download.Retries;
 import org.estafette.format.hub.HubName;
+import org.estafette.platform.Sha256;
 import org.jspecify.annotations.Nullable;
 
 /** Says what a join would use, fetch or miss, and tries the fetching on a little of each part. */
@@ -126,7 +126,7 @@ public final class FileSurvey {
     int wanted = (int) Math.min(SAMPLE_BYTES, file.size());
     try (InputStream in = source.open(file.sha256(), 0)) {
       byte[] bytes = in.readNBytes(wanted);
-      String digest = HexFormat.of().formatHex(UserCache.sha256().digest(bytes));
+      String digest = HexFormat.of().formatHex(Sha256.of(bytes));
       if (bytes.length < wanted || (wanted == file.size() && !digest.equals(file.sha256()))) {
         throw new IOException(VisibleText.of(listed.nameOf(file)) + " did not arrive as listed");
       }

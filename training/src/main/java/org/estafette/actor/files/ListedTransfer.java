@@ -4,9 +4,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.security.MessageDigest;
 import java.util.function.IntConsumer;
-import org.estafette.cache.UserCache;
 import org.estafette.format.download.PartialFile;
 import org.estafette.format.download.Transfer;
+import org.estafette.platform.Sha256;
 
 /**
  * A file of the manifest on its way from the coordinator, or from a copy on this disk.
@@ -33,7 +33,7 @@ record ListedTransfer(ListedFile file, Bytes bytes, IntConsumer progress, Runnab
 
   @Override
   public MessageDigest newDigest() {
-    return UserCache.sha256();
+    return Sha256.start();
   }
 
   @Override

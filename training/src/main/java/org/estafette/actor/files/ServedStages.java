@@ -22,12 +22,12 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.estafette.actor.run.StageFacts;
-import org.estafette.cache.UserCache;
 import org.estafette.format.download.Retries;
 import org.estafette.format.model.KnownDigests;
 import org.estafette.memory.StoredMatrix;
 import org.estafette.memory.StoredWeights;
 import org.estafette.memory.TensorSpec;
+import org.estafette.platform.Sha256;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -151,7 +151,7 @@ final class ServedStages implements AutoCloseable {
   }
 
   private static String digest(MemorySegment tensor) throws IOException {
-    MessageDigest sha = UserCache.sha256();
+    MessageDigest sha = Sha256.start();
     try (InputStream in = new DigestInputStream(new TensorStream(tensor, 0), sha)) {
       in.transferTo(OutputStream.nullOutputStream());
     }

@@ -2,7 +2,6 @@ package org.estafette.actor.invitation;
 
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateEncodingException;
@@ -11,6 +10,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.platform.Sha256;
 
 /**
  * All that a node needs to join a run: where its gateway is, how to recognise it, and a secret.
@@ -87,7 +87,7 @@ public final class Invitation {
   /** Whether this is the certificate of the gateway. */
   public boolean pins(Certificate certificate) {
     try {
-      return MessageDigest.isEqual(fingerprint, sha256(certificate.getEncoded()));
+      return MessageDigest.isEqual(fingerprint, Sha256.of(certificate.getEncoded()));
     } catch (CertificateEncodingException e) {
       return false;
     }
@@ -110,19 +110,11 @@ public final class Invitation {
 
   /** The secret is random and long, so its hash needs neither salt nor stretching. */
   static String hash(String secret) {
-    return HexFormat.of().formatHex(sha256(secret.getBytes(StandardCharsets.UTF_8)));
+    return HexFormat.of().formatHex(Sha256.of(secret.getBytes(StandardCharsets.UTF_8)));
   }
 
   static String idOf(String hash) {
     return hash.substring(0, 2 * ID_BYTES);
-  }
-
-  private static byte[] sha256(byte[] bytes) {
-    try {
-      return MessageDigest.getInstance("SHA-256").digest(bytes);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("SHA-256 is not usable in this JDK", e);
-    }
   }
 
   @Override

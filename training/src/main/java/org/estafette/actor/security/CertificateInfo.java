@@ -1,7 +1,6 @@
 package org.estafette.actor.security;
 
 import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -11,6 +10,7 @@ import java.util.HexFormat;
 import java.util.List;
 import javax.security.auth.x500.X500Principal;
 import org.estafette.actor.record.PlainText;
+import org.estafette.platform.Sha256;
 
 /**
  * A certificate's data for display.
@@ -32,7 +32,7 @@ public record CertificateInfo(
 
   static CertificateInfo of(String file, X509Certificate c) {
     try {
-      byte[] digest = MessageDigest.getInstance("SHA-256").digest(c.getEncoded());
+      byte[] digest = Sha256.of(c.getEncoded());
       return new CertificateInfo(
           file,
           printable(c.getSubjectX500Principal()),

@@ -3,9 +3,7 @@ package org.estafette.actor.security;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.UUID;
-import java.util.stream.Stream;
 import org.estafette.platform.Platform;
 
 /** Writes and deletes files that only their owner may read. */
@@ -25,13 +23,6 @@ public final class SecretFiles {
 
   /** Deletes a folder with all that is in it, if it exists. */
   public static void delete(Path folder) throws IOException {
-    if (!Files.exists(folder)) {
-      return;
-    }
-    try (Stream<Path> all = Files.walk(folder)) {
-      for (Path p : all.sorted(Comparator.reverseOrder()).toList()) {
-        Platform.current().files().delete(p);
-      }
-    }
+    Platform.current().files().deleteTree(folder);
   }
 }

@@ -3,13 +3,13 @@ package org.estafette.actor.security;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import javax.net.ssl.SSLContext;
+import org.estafette.platform.Sha256;
 
 /** A self-signed certificate with its key, for a server that clients know by its fingerprint. */
 public final class ServerCertificate {
@@ -59,7 +59,7 @@ public final class ServerCertificate {
   /** The SHA-256 of the certificate. */
   public byte[] fingerprint() {
     try {
-      return MessageDigest.getInstance("SHA-256").digest(certificate.getEncoded());
+      return Sha256.of(certificate.getEncoded());
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("a parsed certificate cannot be encoded", e);
     }

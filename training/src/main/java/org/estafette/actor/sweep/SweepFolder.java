@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.LocalDateTime;
@@ -197,27 +196,27 @@ public final class SweepFolder implements AutoCloseable {
   public void shrink(int trial) throws IOException {
     for (Path file : content(run(trial).path())) {
       if (!KEPT.contains(name(file))) {
-        delete(file);
+        Platform.current().files().deleteTree(file);
       }
     }
   }
 
   /** Deletes all that a trial has left. */
   public void discard(int trial) throws IOException {
-    delete(run(trial).path());
-    delete(output(trial));
+    Platform.current().files().deleteTree(run(trial).path());
+    Platform.current().files().deleteTree(output(trial));
   }
 
   /**
    * Undoes {@link #create} for a sweep that could not begin. A folder that the user named stays.
    */
   public void abandon() throws IOException {
-    delete(runs());
+    Platform.current().files().deleteTree(runs());
     for (String name : List.of(PLAN, BASE, LOCK)) {
-      delete(path.resolve(name));
+      Platform.current().files().deleteTree(path.resolve(name));
     }
     if (name(path).startsWith(PREFIX) && content(path).isEmpty()) {
-      delete(path);
+      Platform.current().files().deleteTree(path);
     }
   }
 
@@ -246,15 +245,6 @@ public final class SweepFolder implements AutoCloseable {
       written.force(true);
     }
     Platform.current().files().replace(part, file);
-  }
-
-  private static void delete(Path path) throws IOException {
-    if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
-      for (Path file : content(path)) {
-        delete(file);
-      }
-    }
-    Platform.current().files().deleteIfExists(path);
   }
 
   private static List<Path> content(Path folder) throws IOException {

@@ -13,11 +13,11 @@ import java.util.List;
 import java.util.OptionalLong;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.cache.Cache;
-import org.estafette.cache.UserCache;
 import org.estafette.format.ForeignDisk;
 import org.estafette.format.download.PartialFile;
 import org.estafette.format.download.Retries;
 import org.estafette.platform.Platform;
+import org.estafette.platform.Sha256;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -27,7 +27,7 @@ final class ForeignCacheTest {
   private static final byte[] TEXT = "some text".getBytes(UTF_8);
 
   private static ListedPart part(String file) {
-    String digest = HexFormat.of().formatHex(UserCache.sha256().digest(TEXT));
+    String digest = HexFormat.of().formatHex(Sha256.of(TEXT));
     List<ListedFile> files = List.of(new ListedFile(file, TEXT.length, digest));
     return new ListedPart(
         "data.path",

@@ -25,7 +25,8 @@ final class Globals {
     return scope;
   }
 
-  private static CollectionView range(List<@Nullable Object> arguments, Map<String, @Nullable Object> named) {
+  private static CollectionView range(
+      List<@Nullable Object> arguments, Map<String, @Nullable Object> named) {
     Arguments given =
         new Arguments(
             "range",

@@ -122,7 +122,8 @@ final class Members {
     return switch (name) {
       case "items" -> builtin((m, a) -> new CollectionView("dict_items", pairs(m)));
       case "keys" -> builtin((m, a) -> new CollectionView("dict_keys", Values.elements(m)));
-      case "values" -> builtin((m, a) -> new CollectionView("dict_values", new ArrayList<>(m.values())));
+      case "values" ->
+          builtin((m, a) -> new CollectionView("dict_values", new ArrayList<>(m.values())));
       case "copy" -> builtin((m, a) -> m);
       case "get" ->
           builtin(
