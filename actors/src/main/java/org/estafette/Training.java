@@ -3,6 +3,7 @@ package org.estafette;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -14,15 +15,18 @@ import java.util.concurrent.TimeUnit;
 import org.apiguardian.api.API;
 import org.estafette.actor.cluster.Coordinator;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.machine.WorkerChoice;
+import org.estafette.actor.memory.Placement;
+import org.estafette.actor.memory.Saving;
 import org.estafette.actor.monitor.RunControl;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.record.Summary;
-import org.estafette.actor.run.Placement;
-import org.estafette.actor.run.Saving;
+import org.estafette.actor.run.MachinePlanner;
+import org.estafette.actor.run.RunBuilder;
+import org.estafette.actor.run.RunInputs;
+import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.StateCheckpoints;
-import org.estafette.actor.run.TrainingParts;
-import org.estafette.actor.run.WorkerChoice;
 import org.estafette.actor.server.RunResult;
 import org.estafette.actor.session.InvitedRun;
 import org.estafette.actor.session.JvmFlags;
@@ -38,7 +42,7 @@ public final class Training implements AutoCloseable {
   private static final String CALLER = "the program that started it";
 
   private final TrainingConfig config;
-  private final TrainingParts parts;
+  private final RunParts parts;
   private final RunFolder folder;
   private final RecordedRun record;
   private final Coordinator coordinator;
@@ -48,7 +52,7 @@ public final class Training implements AutoCloseable {
   private volatile @Nullable RuntimeException listenerFailure;
 
   private Training(
-      TrainingConfig config, TrainingParts parts, RunFolder folder, @Nullable Resumption resumed)
+      TrainingConfig config, RunParts parts, RunFolder folder, @Nullable Resumption resumed)
       throws IOException {
     this.config = config;
     this.parts = parts;
@@ -72,15 +76,19 @@ public final class Training implements AutoCloseable {
           "this JVM lacks some of the flags that make training fast; see docs/library.md");
     }
     OpenedRun run = config.open();
-    TrainingParts parts =
-        run.openParts(ReadProgress.NONE, config::report).placed(placement(config, run.config()));
+    RunParts parts;
+    try (RunInputs inputs = run.openInputs(ReadProgress.NONE, config::report)) {
+      parts =
+          RunBuilder.build(
+              inputs, MachinePlanner.fit(inputs, placement(config, run.config()), false), Map.of());
+    }
     try {
-      parts.model().openBase();
+      parts.engine().prepare();
       RunFolder folder = run.with(parts).begin();
       try {
         InvitedRun invited = InvitedRun.prepare(parts.config(), folder).orElse(null);
         if (invited != null) {
-          parts.listenAs(invited.config());
+          parts = parts.listeningAs(invited.config());
           invited.plan().notes().forEach(config::report);
         }
         Resumption resumed =

@@ -11,9 +11,9 @@ import java.util.function.Consumer;
 import org.apiguardian.api.API;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.model.BaseSettings;
+import org.estafette.actor.model.ChatSettings;
 import org.estafette.actor.record.RunFolder;
-import org.estafette.actor.run.BaseSettings;
-import org.estafette.actor.run.ChatSettings;
 import org.estafette.actor.session.OpenedRun;
 import org.jspecify.annotations.Nullable;
 

@@ -13,10 +13,11 @@ import java.util.function.Consumer;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.run.RunBuilder;
+import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.Tally;
 import org.estafette.actor.run.TinyRuns;
-import org.estafette.actor.run.TrainingParts;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.server.ServerState;
 import org.junit.jupiter.api.BeforeEach;
@@ -135,7 +136,7 @@ final class EstafetteTest {
       assertThat(training.await().finished()).isTrue();
     }
     RunConfig config = ConfigReader.recorded(folder.resolve("config.conf"), Map.of());
-    try (TrainingParts parts = TrainingParts.open(config, ReadProgress.NONE, notice -> {})) {
+    try (RunParts parts = RunBuilder.open(config, ReadProgress.NONE, notice -> {})) {
       StateCheckpoints checkpoints = parts.checkpoints(folder.resolve("checkpoints"), 2, "tally");
       ServerState last = checkpoints.read(checkpoints.latest().checkpoint());
       assertThat(Tally.counts(last.vectors().get(ServerState.PARAMETERS), 1)).containsOnly(41);

@@ -4,7 +4,8 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import org.estafette.actor.config.ConfigReader;
-import org.estafette.actor.run.TrainingParts;
+import org.estafette.actor.run.RunBuilder;
+import org.estafette.actor.run.RunParts;
 import org.estafette.algorithm.data.ReadProgress;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -21,8 +22,8 @@ final class ParametersCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    try (TrainingParts parts =
-        TrainingParts.open(ConfigReader.read(file, Map.of()), ReadProgress.NONE, notice -> {})) {
+    try (RunParts parts =
+        RunBuilder.open(ConfigReader.read(file, Map.of()), ReadProgress.NONE, notice -> {})) {
       command.commandLine().getOut().println(parts.model().layout().length());
     }
     return 0;

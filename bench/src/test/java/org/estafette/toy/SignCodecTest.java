@@ -14,8 +14,9 @@ import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.control.Origin;
 import org.estafette.actor.history.CombinedHistory;
 import org.estafette.actor.monitor.RunMonitor;
+import org.estafette.actor.run.RunBuilder;
+import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.StateCheckpoints;
-import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.simulation.SimulatedRun;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.memory.Float32Vector;
@@ -33,7 +34,7 @@ final class SignCodecTest {
 
   @TempDir Path dir;
 
-  private TrainingParts parts(String... more) throws Exception {
+  private RunParts parts(String... more) throws Exception {
     Path text = Files.writeString(dir.resolve("text"), "the quick brown fox\n".repeat(3000));
     Map<String, String> settings =
         new HashMap<>(
@@ -64,14 +65,14 @@ final class SignCodecTest {
     for (int i = 0; i < more.length; i += 2) {
       settings.put(more[i], more[i + 1]);
     }
-    return TrainingParts.open(ConfigReader.read(null, settings), ReadProgress.NONE, notice -> {});
+    return RunBuilder.open(ConfigReader.read(null, settings), ReadProgress.NONE, notice -> {});
   }
 
   @Tag("system")
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void shouldTrainInACluster(boolean answers) throws Exception {
-    try (TrainingParts parts =
+    try (RunParts parts =
         parts("history.record", "true", "exchange.answers", Boolean.toString(answers))) {
       RunMonitor monitor = new RunMonitor(TOKENS, m -> {});
       Path folder = Files.createDirectories(dir.resolve("run"));
@@ -97,7 +98,7 @@ final class SignCodecTest {
 
   @Test
   void shouldTrainInVirtualTimeAndResumeBitForBit() throws Exception {
-    try (TrainingParts parts =
+    try (RunParts parts =
         parts(
             "simulation.bandwidth", "50000", "staleness.max", "0", "workers.speeds", "[1, 0.4]")) {
       Float32Vector whole = Float32Vector.allocate(parts.model().layout().length());
@@ -128,7 +129,7 @@ final class SignCodecTest {
     double[] ended = new double[2];
     for (int i = 0; i < 2; i++) {
       // So slow that little else counts.
-      try (TrainingParts parts =
+      try (RunParts parts =
               parts(
                   "exchange.codec",
                   i == 0 ? "none" : "sign",

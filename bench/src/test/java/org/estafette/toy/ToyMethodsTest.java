@@ -11,10 +11,11 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.exchange.PortPlan;
+import org.estafette.actor.method.ConfiguredMailbox;
 import org.estafette.actor.monitor.RunMonitor;
-import org.estafette.actor.run.ConfiguredMailbox;
-import org.estafette.actor.run.PortPlan;
-import org.estafette.actor.run.TrainingParts;
+import org.estafette.actor.run.RunBuilder;
+import org.estafette.actor.run.RunParts;
 import org.estafette.actor.simulation.SimulatedRun;
 import org.estafette.algorithm.data.Partition;
 import org.estafette.algorithm.data.ReadProgress;
@@ -33,17 +34,17 @@ final class ToyMethodsTest {
           + " inner.rate=0.02 evaluation.every=1 tuning=off";
 
   /** Opens a run with settings of the form "key=value key=value". */
-  private static TrainingParts open(String settings) throws Exception {
+  private static RunParts open(String settings) throws Exception {
     Map<String, String> values = new LinkedHashMap<>();
     for (String setting : (TASK + " " + settings).strip().split(" ")) {
       String[] pair = setting.split("=", 2);
       values.put(pair[0], pair[1]);
     }
-    return TrainingParts.open(ConfigReader.read(null, values), ReadProgress.NONE, notice -> {});
+    return RunBuilder.open(ConfigReader.read(null, values), ReadProgress.NONE, notice -> {});
   }
 
   private static double finalLoss(String settings) throws Exception {
-    try (TrainingParts parts = open(settings)) {
+    try (RunParts parts = open(settings)) {
       ConfiguredMailbox.check(parts.config());
       RunMonitor monitor = new RunMonitor(parts.config().tokens(), metric -> {});
       try (SimulatedRun run = new SimulatedRun(parts, monitor)) {
@@ -61,8 +62,8 @@ final class ToyMethodsTest {
       String mailbox, boolean takeTurns, @TempDir Path dir) throws Exception {
     Path text = Files.writeString(dir.resolve("text.txt"), "the quick brown fox\n".repeat(500));
     String large = "data.kind=text model.kind=gpt model.context=16 model.gpt.width=432";
-    try (TrainingParts parts = open(large + " mailbox=" + mailbox + " data.path=" + text)) {
-      assertThat(parts.servers().port(0, 4).takesTurns()).isEqualTo(takeTurns);
+    try (RunParts parts = open(large + " mailbox=" + mailbox + " data.path=" + text)) {
+      assertThat(parts.exchange().port(0, 4).takesTurns()).isEqualTo(takeTurns);
     }
   }
 
@@ -70,7 +71,7 @@ final class ToyMethodsTest {
   @ParameterizedTest
   @CsvSource({"damped, false", "sgd, true", "fedadam, true"})
   void parametersShouldNotMoveUnderAUsersOuterRule(String rule, boolean mayMove) throws Exception {
-    try (TrainingParts parts = open("outer.rule=" + rule)) {
+    try (RunParts parts = open("outer.rule=" + rule)) {
       assertThat(PortPlan.builtIn(parts.config())).isEqualTo(mayMove);
     }
   }

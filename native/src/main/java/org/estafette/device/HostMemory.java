@@ -9,6 +9,9 @@ import org.estafette.platform.Platform;
  * the system takes them back when it needs to.
  */
 public final class HostMemory {
+  /** The pages of the JDK and of native libraries that a run touches. */
+  public static final long LIBRARIES = 75_000_000;
+
   private static final MainMemory MEMORY = Platform.current().memory();
 
   private HostMemory() {}

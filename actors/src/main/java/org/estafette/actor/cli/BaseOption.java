@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.run.BaseSettings;
+import org.estafette.actor.model.BaseSettings;
 import org.estafette.format.hub.HubName;
 import org.estafette.format.model.ModelFolder;
 import org.jspecify.annotations.Nullable;

@@ -17,8 +17,8 @@ import java.util.function.Consumer;
 import org.estafette.actor.cli.progress.ProgressDisplay;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.run.ChatSettings;
-import org.estafette.actor.run.TrainingParts;
+import org.estafette.actor.feed.Datasets;
+import org.estafette.actor.model.ChatSettings;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.format.chat.ChatTally;
@@ -116,7 +116,7 @@ final class DataCommand {
         if (found != null) {
           showChats(found, config.model().context());
         } else {
-          showText(TrainingParts.dataset(config, progress, once));
+          showText(Datasets.open(config, progress, once));
         }
       } catch (IllegalArgumentException e) {
         throw new ConfigException(String.valueOf(e.getMessage()), e);

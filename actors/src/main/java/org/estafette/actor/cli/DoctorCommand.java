@@ -17,7 +17,7 @@ import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.invitation.GivenInvitation;
-import org.estafette.actor.run.BaseSettings;
+import org.estafette.actor.model.BaseSettings;
 import org.estafette.actor.security.KeyFolder;
 import org.estafette.actor.security.KeyInspection;
 import org.estafette.channel.ShmCheck;

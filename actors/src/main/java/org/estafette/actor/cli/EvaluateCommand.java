@@ -15,20 +15,23 @@ import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.LossSection;
 import org.estafette.actor.config.ModelSection;
 import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.run.ChatSettings;
-import org.estafette.actor.run.ConfiguredLoss;
-import org.estafette.actor.run.ConfiguredTrainers;
-import org.estafette.actor.run.MappedModel;
+import org.estafette.actor.engine.JavaEngine;
+import org.estafette.actor.engine.MappedModel;
+import org.estafette.actor.feature.core.CoreEngine;
+import org.estafette.actor.feed.DataUse;
+import org.estafette.actor.feed.Feed;
+import org.estafette.actor.feed.TableSettings;
+import org.estafette.actor.model.ChatSettings;
+import org.estafette.actor.plan.EngineKind;
+import org.estafette.actor.run.RunBuilder;
+import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.StateCheckpoints;
-import org.estafette.actor.run.TableSettings;
-import org.estafette.actor.run.TrainingParts;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.CountedValidation;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.RoutedValidation;
 import org.estafette.algorithm.loss.CrossEntropy;
 import org.estafette.algorithm.loss.Dpo;
-import org.estafette.algorithm.model.Core;
 import org.estafette.algorithm.path.Modules;
 import org.estafette.algorithm.path.PathScores;
 import org.estafette.algorithm.train.DeviceValidator;
@@ -140,10 +143,10 @@ final class EvaluateCommand implements Callable<Integer> {
     Path conf = configOf(checkpoint);
     RunConfig config =
         ConfigReader.recorded(conf, settingsOfRun(ConfigReader.recorded(conf, Map.of())));
-    if (core && !config.core().enabled()) {
+    if (core && !EngineKind.of(config).hasCore()) {
       throw StoredCore.none(path);
     }
-    if (config.model().external()) {
+    if (EngineKind.of(config) == EngineKind.SCRIPT) {
       return evaluateScriptsModel(checkpoint.path());
     }
     String trained = ConfigReader.recorded(conf, Map.of()).data().path();
@@ -154,8 +157,8 @@ final class EvaluateCommand implements Callable<Integer> {
     if (other && !config.model().init().isEmpty()) {
       config = withChats(config);
     }
-    try (TrainingParts parts = open(config, other)) {
-      Modules modules = StateCheckpoints.modules(checkpoint, parts.model());
+    try (RunParts parts = open(config, other)) {
+      Modules modules = StateCheckpoints.modules(checkpoint, parts);
       if (modules != null) {
         measurePaths(parts, limit(other), modules, checkpoint.path());
         return ExitStatus.OK.code();
@@ -183,7 +186,7 @@ final class EvaluateCommand implements Callable<Integer> {
   }
 
   private void measureCore(
-      TrainingParts parts, long limit, StoredCheckpoint checkpoint, @Nullable Float32Vector average)
+      RunParts parts, long limit, StoredCheckpoint checkpoint, @Nullable Float32Vector average)
       throws IOException {
     if (gradients || (inference.given().isPresent() && parts.config().model().lora().isEmpty())) {
       throw new ConfigException(
@@ -191,18 +194,18 @@ final class EvaluateCommand implements Callable<Integer> {
               + (gradients ? "--gradients" : "--base-format")
               + ", which is for the full model (expected only one of the two)");
     }
-    Core slices = parts.trainers().core().orElseThrow();
+    CoreEngine engine = (CoreEngine) parts.engine();
     measure(
-        parts.trainers()::newCoreValidator,
+        engine::newCoreScorer,
         parts.dataset(),
         limit,
-        slices.cutFrom(StateCheckpoints.parameters(checkpoint, parts.model())),
-        average == null ? null : slices.cutFrom(average),
+        engine.slices().cutFrom(StateCheckpoints.parameters(checkpoint, parts.model())),
+        average == null ? null : engine.slices().cutFrom(average),
         checkpoint.path());
   }
 
   /** Has each document scored by its own path. */
-  private void measurePaths(TrainingParts parts, long limit, Modules modules, Path of) {
+  private void measurePaths(RunParts parts, long limit, Modules modules, Path of) {
     if (gradients) {
       throw new ConfigException(
           "--gradients with "
@@ -221,7 +224,7 @@ final class EvaluateCommand implements Callable<Integer> {
     RoutedValidation routed = (RoutedValidation) parts.dataset();
     Batch.Tokens batch = (Batch.Tokens) routed.newBatch(parts.config().model().stepBatch());
     Float32Vector parameters = Float32Vector.allocate(parts.model().layout().length());
-    try (DeviceValidator validator = parts.trainers().newValidator()) {
+    try (DeviceValidator validator = parts.javaEngine().newScorer()) {
       long count = Math.min(limit, routed.coveringBatches(batch.size()));
       IntConsumer load =
           number -> {
@@ -263,18 +266,18 @@ final class EvaluateCommand implements Callable<Integer> {
     Solution other = null;
     if (diagnostics.other != null) {
       StoredCheckpoint checkpoint = ofOwnModel(diagnostics.other);
-      try (TrainingParts parts = partsOf(checkpoint)) {
+      try (RunParts parts = partsOf(checkpoint)) {
         other = Solution.of(checkpoint, parts);
       }
     }
     StoredCheckpoint checkpoint = ofOwnModel(path);
-    try (TrainingParts parts = partsOf(checkpoint)) {
+    try (RunParts parts = partsOf(checkpoint)) {
       if (parts.config().model().lora().isEmpty()) {
         refuseFormat();
       }
       Solution own = Solution.of(checkpoint, parts);
       List<Float32Vector> solutions = other == null ? List.of(own.parameters()) : own.and(other);
-      try (DeviceValidator validator = parts.trainers().newValidator()) {
+      try (DeviceValidator validator = parts.javaEngine().newScorer()) {
         var findings = diagnostics.measure(validator, solutions, limit(data != null));
         System.out.println(
             json
@@ -289,7 +292,8 @@ final class EvaluateCommand implements Callable<Integer> {
   private static StoredCheckpoint ofOwnModel(Path run) throws IOException {
     StoredCheckpoint checkpoint = StoredModel.isExternal(run) ? null : CheckpointLocator.open(run);
     if (checkpoint == null
-        || ConfigReader.recorded(configOf(checkpoint), Map.of()).model().external()) {
+        || EngineKind.of(ConfigReader.recorded(configOf(checkpoint), Map.of()))
+            == EngineKind.SCRIPT) {
       throw new ConfigException(
           "--diagnostic with "
               + run
@@ -300,7 +304,7 @@ final class EvaluateCommand implements Callable<Integer> {
     return checkpoint;
   }
 
-  private TrainingParts partsOf(StoredCheckpoint checkpoint) throws IOException {
+  private RunParts partsOf(StoredCheckpoint checkpoint) throws IOException {
     Path conf = configOf(checkpoint);
     RunConfig trained = ConfigReader.recorded(conf, Map.of());
     RunConfig config = ConfigReader.recorded(conf, settingsOfRun(trained));
@@ -309,13 +313,13 @@ final class EvaluateCommand implements Callable<Integer> {
   }
 
   /** A checkpoint as a folder whose weights can be mapped; null if it is none. */
-  private static @Nullable ModelFolder folder(TrainingParts parts, StoredCheckpoint checkpoint)
+  private static @Nullable ModelFolder folder(RunParts parts, StoredCheckpoint checkpoint)
       throws IOException {
-    if (!parts.model().isMappable() || !ModelFolder.is(checkpoint.path())) {
+    if (!parts.javaEngine().isMappable() || !ModelFolder.is(checkpoint.path())) {
       return null;
     }
     ModelFolder folder = ModelFolder.open(checkpoint.path());
-    return parts.model().canMap(folder) ? folder : null;
+    return parts.javaEngine().canMap(folder) ? folder : null;
   }
 
   private void refuseFormat() {
@@ -330,7 +334,7 @@ final class EvaluateCommand implements Callable<Integer> {
     }
   }
 
-  private GradientReport gradients(TrainingParts parts, Float32Vector parameters) {
+  private GradientReport gradients(RunParts parts, Float32Vector parameters) {
     Dataset dataset = parts.dataset();
     if (dataset instanceof CountedValidation c && c.validationSamples() == 0) {
       throw new ConfigException(
@@ -339,7 +343,7 @@ final class EvaluateCommand implements Callable<Integer> {
     int size = dataset.newBatch(parts.config().model().stepBatch()).size();
     long used = Math.min(limit(false), dataset.validationBatches(size));
     try {
-      return parts.trainers().gradients(parameters, Math.max(2, used));
+      return parts.javaEngine().gradients(parameters, Math.max(2, used));
     } catch (IllegalArgumentException tooLittleData) {
       throw new ConfigException("--gradients: " + tooLittleData.getMessage(), tooLittleData);
     }
@@ -389,8 +393,8 @@ final class EvaluateCommand implements Callable<Integer> {
     RunConfig config = ConfigReader.read(null, settings(settings));
     model.checkTokenizer(config);
     config = withChats(config);
-    try (TrainingParts parts = open(config, true)) {
-      if (ConfiguredLoss.isPreferences(parts.dataset())) {
+    try (RunParts parts = open(config, true)) {
+      if (Feed.isPreferences(parts.dataset())) {
         throw new ConfigException(
             "evaluate "
                 + path
@@ -398,7 +402,7 @@ final class EvaluateCommand implements Callable<Integer> {
                 + " began with (expected a run's folder or one of its checkpoints, or other data)");
       }
       boolean replaced = given.containsKey("model.init") || given.containsKey("model.adapter");
-      if (!replaced && parts.model().canMap(model.folder())) {
+      if (!replaced && parts.javaEngine().canMap(model.folder())) {
         measureMapped(parts, limit(true), model.folder(), path);
       } else {
         refuseFormat();
@@ -450,10 +454,13 @@ final class EvaluateCommand implements Callable<Integer> {
     return settings;
   }
 
-  private static TrainingParts open(RunConfig config, boolean validationOnly)
+  private static RunParts open(RunConfig config, boolean validationOnly)
       throws UnreadableDataException {
-    return TrainingParts.open(
-        config, validationOnly, new ReadProgressPrinter(System.err, false), EvaluateCommand::tell);
+    return RunBuilder.open(
+        config,
+        new DataUse.Measured(validationOnly),
+        new ReadProgressPrinter(System.err, false),
+        EvaluateCommand::tell);
   }
 
   /** The options of the run's transform have no effect only because this command leaves it out. */
@@ -463,22 +470,22 @@ final class EvaluateCommand implements Callable<Integer> {
     }
   }
 
-  private void measureMapped(TrainingParts parts, long limit, ModelFolder folder, Path of)
+  private void measureMapped(RunParts parts, long limit, ModelFolder folder, Path of)
       throws IOException {
     try (MappedModel weights = inference.map(folder)) {
-      ConfiguredTrainers trainers = parts.trainers();
-      Supplier<DeviceValidator> validator = () -> trainers.newValidator(weights);
+      JavaEngine engine = parts.javaEngine();
+      Supplier<DeviceValidator> validator = () -> engine.newScorer(weights);
       measure(validator, parts.dataset(), limit, weights.parameters(), null, of);
     }
   }
 
   private void measure(
-      TrainingParts parts,
+      RunParts parts,
       long limit,
       Float32Vector parameters,
       @Nullable Float32Vector average,
       Path of) {
-    measure(parts.trainers()::newValidator, parts.dataset(), limit, parameters, average, of);
+    measure(parts.javaEngine()::newScorer, parts.dataset(), limit, parameters, average, of);
   }
 
   /**

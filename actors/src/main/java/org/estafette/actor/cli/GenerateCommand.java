@@ -14,7 +14,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.run.MappedModel;
+import org.estafette.actor.engine.MappedModel;
 import org.estafette.algorithm.model.Generator;
 import org.estafette.algorithm.model.Sampling;
 import org.estafette.algorithm.model.TextLimits;

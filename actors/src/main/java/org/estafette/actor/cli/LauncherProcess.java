@@ -14,8 +14,8 @@ import org.estafette.actor.cluster.LauncherRole;
 import org.estafette.actor.cluster.Node;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.memory.LocalStages;
 import org.estafette.actor.record.RunFolder;
-import org.estafette.actor.run.LocalStages;
 import org.estafette.actor.session.InvitedRun;
 import org.estafette.actor.session.OpenedRun;
 import org.estafette.actor.transport.ChannelSettings;
@@ -117,12 +117,6 @@ final class LauncherProcess {
     }
     if (!processes) {
       throw new ConfigException("--standby needs --processes: failover works between processes");
-    }
-    if (config.withoutServer()) {
-      throw new ConfigException(
-          "--standby with strategy = "
-              + config.strategy()
-              + " (expected one with a server: otherwise there is nothing to take over)");
     }
     if (!config.cluster().join().isEmpty() || config.cluster().bindPort().isPresent()) {
       throw new ConfigException(

@@ -9,7 +9,7 @@ import java.util.Map;
 import org.estafette.actor.config.MethodChoice;
 import org.estafette.actor.config.MethodKind;
 import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.run.ConfiguredLoss;
+import org.estafette.actor.feed.Feed;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.loss.CrossEntropy;
 import org.estafette.format.model.FileDigests;
@@ -23,7 +23,7 @@ final class LossSettings {
    * @param usualRate whether {@code inner.rate} is the default for fine-tuning, and not the user's
    */
   static Map<String, String> of(RunConfig config, Dataset data, boolean usualRate) {
-    MethodChoice loss = config.loss().kind(ConfiguredLoss.isPreferences(data));
+    MethodChoice loss = config.loss().kind(Feed.isPreferences(data));
     Map<String, String> settings = new LinkedHashMap<>();
     if (loss.name().equals(CrossEntropy.NAME)) {
       return settings;

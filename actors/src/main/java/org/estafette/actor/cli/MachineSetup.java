@@ -4,17 +4,26 @@ import com.typesafe.config.Config;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.Notices;
 import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.run.LocalStages;
-import org.estafette.actor.run.Placement;
-import org.estafette.actor.run.Saving;
-import org.estafette.actor.run.StageRules;
-import org.estafette.actor.run.TableSettings;
-import org.estafette.actor.run.TrainingParts;
-import org.estafette.actor.run.WorkerChoice;
+import org.estafette.actor.feed.TableSettings;
+import org.estafette.actor.machine.WorkerChoice;
+import org.estafette.actor.memory.LocalStages;
+import org.estafette.actor.memory.MachinePlan;
+import org.estafette.actor.memory.Placement;
+import org.estafette.actor.memory.Saving;
+import org.estafette.actor.model.BaseSettings;
+import org.estafette.actor.plan.EngineKind;
+import org.estafette.actor.plan.Facts;
+import org.estafette.actor.plan.Planner;
+import org.estafette.actor.run.MachinePlanner;
+import org.estafette.actor.run.RunBuilder;
+import org.estafette.actor.run.RunInputs;
+import org.estafette.actor.run.RunParts;
 import org.estafette.actor.session.OpenedRun;
 import org.estafette.algorithm.data.ReadProgress;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +52,7 @@ final class MachineSetup {
   private final boolean local;
   private final boolean processes;
   private final int moreJvms;
+  private final Facts facts;
 
   /** Whether the number of workers is ours to choose. */
   private boolean open;
@@ -57,20 +67,23 @@ final class MachineSetup {
    * @param local whether the workers train on this machine
    * @param processes whether each has a JVM of its own
    * @param moreJvms for the server and its standbys
+   * @param facts what the planner is to know before anything is opened
    */
-  MachineSetup(TrainingOptions options, boolean local, boolean processes, int moreJvms)
+  MachineSetup(TrainingOptions options, boolean local, boolean processes, int moreJvms, Facts facts)
       throws IOException {
     this.options = options;
     this.typed = options.set;
     this.local = local;
     this.processes = processes;
     this.moreJvms = moreJvms;
+    this.facts = facts;
     options.digestLater = true;
     this.run = FolderChoice.open(options, this::choose);
     if (options.resume && run.config().gateway().enabled() && beganAlone(run.config())) {
       options.set = Stream.concat(typed.stream(), REOPENED.stream()).toList();
       this.run = FolderChoice.open(options);
     }
+    Planner.plan(run.config(), facts);
   }
 
   /** Whether a resumed run has the settings of {@link #ALONE} from its start. */
@@ -102,8 +115,10 @@ final class MachineSetup {
   private void choose() {
     options.set = typed;
     RunConfig first = options.read(null);
-    StageRules.check(first);
-    open = (local || first.stages().fixed()) && ConfigReader.isUnset(first, "workers.count");
+
+    open =
+        (local || EngineKind.of(first) == EngineKind.CHAIN)
+            && ConfigReader.isUnset(first, "workers.count");
     List<String> set = new ArrayList<>(typed);
     int workers = first.workers().count();
     int sites = TableSettings.apply(first) ? TableDefaults.sites(first).size() : 0;
@@ -144,38 +159,49 @@ final class MachineSetup {
   }
 
   /** As {@link #fit}, for a run that is going to train. */
-  TrainingParts openParts(ReadProgress progress, Consumer<String> notices) throws IOException {
-    TrainingParts fitted = fit(progress, notices);
-    TrainingParts parts = options.resume ? fitted : fitted.withDigest();
-    run = run.with(parts);
-    return parts;
+  RunParts openParts(ReadProgress progress, Consumer<String> notices) throws IOException {
+    return open(progress, notices, !options.resume);
   }
 
   /** Opens the data and the devices, and fits the run into memory. {@link #run} may change. */
-  TrainingParts fit(ReadProgress progress, Consumer<String> notices) throws IOException {
-    Consumer<String> once = TrainingParts.once(notices);
+  RunParts fit(ReadProgress progress, Consumer<String> notices) throws IOException {
+    return open(progress, notices, false);
+  }
+
+  /**
+   * @param digest whether to record the digests of the stored model. That reads all its weights, so
+   *     it comes after all that may refuse the run.
+   */
+  private RunParts open(ReadProgress progress, Consumer<String> notices, boolean digest)
+      throws IOException {
+    Consumer<String> once = Notices.once(notices);
     while (true) {
-      RunConfig config = run.config();
-      int workers = local ? config.workers().count() : 0;
-      boolean fresh = !options.resume;
-      TrainingParts parts =
-          run.openParts(progress, once)
-              .placed(
-                  new Placement(
-                      new WorkerChoice(workers, choice == null ? "" : choice.reason()),
-                      true,
-                      processes,
-                      moreJvms,
-                      Saving.allowed(config, open, fresh, options::userSets),
-                      Placement.possible(config, fresh)));
-      if (parts.localStages().isPresent() || parts.threads().workers() == workers) {
-        stages = parts.localStages().orElse(null);
-        run = run.with(parts);
-        return parts;
+      Placement placement = placement(run.config());
+      try (RunInputs inputs = run.openInputs(progress, once)) {
+        MachinePlan machine = MachinePlanner.fit(inputs, placement, false);
+        if (machine.workers().count() == placement.workers().count()) {
+          RunParts parts =
+              RunBuilder.build(
+                  inputs, machine, digest ? BaseSettings.digest(inputs.plan().config()) : Map.of());
+          stages = machine.stages().orElse(null);
+          run = run.with(parts);
+          return parts;
+        }
+        choice = machine.workers();
       }
-      parts.close();
-      choice = WorkerChoice.byMemory(parts.threads().workers());
       run = FolderChoice.open(options, this::choose);
     }
+  }
+
+  private Placement placement(RunConfig config) {
+    boolean fresh = !options.resume;
+    return new Placement(
+        new WorkerChoice(
+            local ? config.workers().count() : 0, choice == null ? "" : choice.reason()),
+        true,
+        processes,
+        moreJvms,
+        Saving.allowed(config, open, fresh, options::userSets),
+        Placement.possible(config, fresh));
   }
 }

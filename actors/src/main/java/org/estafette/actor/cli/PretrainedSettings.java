@@ -9,7 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.run.BaseSettings;
+import org.estafette.actor.model.BaseSettings;
 import org.estafette.format.model.ModelArchitecture;
 import org.estafette.format.model.ModelFolder;
 import org.estafette.format.model.PretrainedProvider;

@@ -8,6 +8,7 @@ import org.estafette.actor.checkpoint.StoredCheckpoint;
 import org.estafette.actor.cli.client.ManagementFile;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.monitor.RunView;
+import org.estafette.actor.plan.Privacy;
 import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.record.Summary;
 import org.estafette.actor.run.StateCheckpoints;
@@ -88,7 +89,7 @@ final class ServerOutput {
   int end(RunResult ended, Summary summary, List<String> program) throws IOException {
     SummaryPrinter.print(out, folder, config, summary, ended.checkpoint(), ended.finished());
     // Steps of examples may fall a few tokens short of the budget; only privacy ends a run early.
-    boolean complete = ended.finished() && !config.privacy().differentiallyPrivate();
+    boolean complete = ended.finished() && !Privacy.of(config).contains(Privacy.NOISE);
     if (ended.checkpoint() != null && !complete) {
       SummaryPrinter.resumption(out, folder, config, summary, program);
     }

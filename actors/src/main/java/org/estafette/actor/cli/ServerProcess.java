@@ -16,10 +16,12 @@ import org.estafette.actor.cluster.StandbyRole;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.discovery.HostPort;
+import org.estafette.actor.plan.EngineKind;
 import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.record.Summary;
+import org.estafette.actor.run.RunBuilder;
+import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.StateCheckpoints;
-import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.server.RunResult;
 import org.estafette.actor.session.InvitedRun;
 import org.estafette.actor.session.RecordedRun;
@@ -72,11 +74,9 @@ record ServerProcess(
     String host = HostPort.parse(join).map(HostPort::host).orElse(recorded.cluster().host());
     RunConfig config = InvitedRun.at(recorded, folder, host);
     List<String> notices = new CopyOnWriteArrayList<>();
-    try (TrainingParts parts = TrainingParts.open(config, ReadProgress.NONE, notices::add)) {
+    try (RunParts parts = RunBuilder.open(config, ReadProgress.NONE, notices::add)) {
       parts.threads().divide(0);
-      if (config.stages().fixed()) {
-        parts.model().stream();
-      }
+
       StateCheckpoints checkpoints = RecordedRun.checkpoints(folder, parts);
       Takeover takeover = new Takeover(folder, parts, hocon, checkpoints, plain, out);
       ServerOutput output = new ServerOutput(folder, config, out, json);
@@ -101,7 +101,10 @@ record ServerProcess(
         summary = takeover.record().finish(ended.checkpoint());
       }
       // Only the launcher knows the command of a user's program.
-      return output.end(ended, summary, config.model().external() ? List.of("PROGRAM") : List.of());
+      return output.end(
+          ended,
+          summary,
+          EngineKind.of(config) == EngineKind.SCRIPT ? List.of("PROGRAM") : List.of());
     }
   }
 
@@ -129,7 +132,7 @@ record ServerProcess(
   private RunResult serve(
       Node node,
       RunFolder folder,
-      TrainingParts parts,
+      RunParts parts,
       Takeover takeover,
       ServerOutput output,
       List<String> notices)

@@ -6,7 +6,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.run.BaseSettings;
+import org.estafette.actor.model.BaseSettings;
 import org.estafette.format.model.ModelArchitecture;
 
 /** Says where a setting of a new run does not do what users take it to do. */

@@ -10,12 +10,16 @@ import org.estafette.actor.checkpoint.StoredCheckpoint;
 import org.estafette.actor.cli.progress.ProgressDisplay;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.feature.paths.PathExchange;
+import org.estafette.actor.method.ConfiguredMailbox;
 import org.estafette.actor.monitor.RunMonitor;
+import org.estafette.actor.plan.EngineKind;
 import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.record.Summary;
-import org.estafette.actor.run.ConfiguredMailbox;
+import org.estafette.actor.run.RunBuilder;
+import org.estafette.actor.run.RunInputs;
+import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.StateCheckpoints;
-import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.session.OpenedRun;
 import org.estafette.actor.session.RecordedRun;
 import org.estafette.actor.session.Resumption;
@@ -51,17 +55,18 @@ final class SimulateCommand implements Callable<Integer> {
     PrintStream out = options.json ? System.err : System.out;
     OpenedRun run = FolderChoice.open(options);
     SettingNotes.of(options, run.config()).forEach(out::println);
-    try (TrainingParts parts =
-        run.openParts(
-            new ReadProgressPrinter(out, options.plain), line -> out.println("  " + line))) {
+    try (RunInputs inputs =
+            run.openInputs(
+                new ReadProgressPrinter(out, options.plain), line -> out.println("  " + line));
+        RunParts parts = RunBuilder.build(inputs)) {
       ConfiguredMailbox.check(parts.config());
       if (parts.config().gateway().enabled()) {
         out.println("  caution   no effect in this run: gateway.* (needs `estafette train`)");
       }
-      if (parts.config().paths().servers() > 0) {
+      if (parts.exchange() instanceof PathExchange paths && paths.servers() > 0) {
         out.println("  caution   no effect in this run: paths.servers (needs `estafette train`)");
       }
-      if (parts.config().stages().fixed()) {
+      if (parts.plan().engine() == EngineKind.CHAIN) {
         parts.stages().orElseThrow().caution().ifPresent(line -> out.println("  " + line));
       }
       parts.threads().divide(0); // The workers take turns.
@@ -75,7 +80,7 @@ final class SimulateCommand implements Callable<Integer> {
     }
   }
 
-  private int simulate(RunFolder folder, RunConfig config, TrainingParts parts, PrintStream out)
+  private int simulate(RunFolder folder, RunConfig config, RunParts parts, PrintStream out)
       throws Exception {
     StateCheckpoints checkpoints = RecordedRun.checkpoints(folder, parts);
     AtomicBoolean interrupted = new AtomicBoolean();

@@ -11,8 +11,8 @@ import org.estafette.actor.checkpoint.ModuleFiles;
 import org.estafette.actor.checkpoint.StoredCheckpoint;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ModelSection;
+import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.StateCheckpoints;
-import org.estafette.actor.run.TrainingParts;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.CountedValidation;
 import org.estafette.algorithm.data.Dataset;
@@ -35,14 +35,14 @@ record Solution(
   /**
    * @throws ConfigException if the checkpoint is not one model
    */
-  static Solution of(StoredCheckpoint checkpoint, TrainingParts parts) throws IOException {
+  static Solution of(StoredCheckpoint checkpoint, RunParts parts) throws IOException {
     if (ModuleFiles.areIn(checkpoint)) {
       throw new ConfigException(
           "--diagnostic with "
               + checkpoint.path()
               + ", whose paths are several models (expected a run without --paths)");
     }
-    Map<String, Object> architecture = new TreeMap<>(parts.model().transformersConfig());
+    Map<String, Object> architecture = new TreeMap<>(parts.model().spec().transformersConfig());
     ModelSection model = parts.config().model();
     // Adapters mean nothing without the very weights below them.
     model

@@ -12,8 +12,12 @@ import org.estafette.actor.checkpoint.StoredCheckpoint;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.feature.core.CoreEngine;
+import org.estafette.actor.feed.DataUse;
+import org.estafette.actor.plan.EngineKind;
+import org.estafette.actor.run.RunBuilder;
+import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.StateCheckpoints;
-import org.estafette.actor.run.TrainingParts;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.model.Core;
 import org.estafette.format.model.GenerationConfig;
@@ -47,7 +51,7 @@ final class StoredCore implements AutoCloseable {
       throw none(checkpoint);
     }
     RunConfig run = ConfigReader.recorded(conf, Map.of());
-    if (!run.core().enabled()) {
+    if (!EngineKind.of(run).hasCore()) {
       throw none(checkpoint);
     }
     return run;
@@ -55,9 +59,10 @@ final class StoredCore implements AutoCloseable {
 
   /** The core of a model that transformers does not know. Its shape may depend on the data. */
   static ModelExport weightsOf(StoredCheckpoint checkpoint) throws IOException {
-    try (TrainingParts parts =
-        TrainingParts.open(runOf(checkpoint.path()), false, ReadProgress.NONE, _ -> {})) {
-      Core core = parts.trainers().core().orElseThrow();
+    try (RunParts parts =
+        RunBuilder.open(
+            runOf(checkpoint.path()), new DataUse.Measured(false), ReadProgress.NONE, _ -> {})) {
+      Core core = ((CoreEngine) parts.engine()).slices();
       Float32Vector values = core.cutFrom(StateCheckpoints.parameters(checkpoint, parts.model()));
       return new ModelExport(
           core.layout(), values::view, UnaryOperator.identity(), Map.of(), Map.of());
@@ -66,7 +71,7 @@ final class StoredCore implements AutoCloseable {
 
   /** The core of a checkpoint, with adapters merged. It can be read until this object is closed. */
   ModelFolder of(ModelFolder full) throws IOException {
-    ModelArchitecture form = full.form().core(runOf(full.path()).core().size().orElseThrow());
+    ModelArchitecture form = full.form().core(CoreEngine.sizeOf(runOf(full.path())));
     temporary = Files.createTempDirectory("estafette-core-");
     Path folder = temporary.resolve("core");
     Map<String, byte[]> tokenizer = full.hasTokenizer() ? full.tokenizer().files() : Map.of();

@@ -5,6 +5,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.plan.EngineKind;
+import org.estafette.actor.plan.Privacy;
+import org.estafette.actor.plan.SharedModelKind;
 import org.estafette.actor.record.BytesPerToken;
 import org.estafette.actor.record.Exchanges;
 import org.estafette.actor.record.FineTuneResult;
@@ -127,10 +130,10 @@ final class SummaryPrinter {
   }
 
   private static String whyShorter(RunConfig config) {
-    if (config.privacy().differentiallyPrivate()) {
+    if (Privacy.of(config).contains(Privacy.NOISE)) {
       return ": the privacy budget does not cover another round";
     }
-    if (config.model().external()) {
+    if (EngineKind.of(config) == EngineKind.SCRIPT) {
       return ": your program ended, or ran out of data";
     }
     return config.epochs().off() ? "" : ", so a part of the data was left out";
@@ -146,7 +149,7 @@ final class SummaryPrinter {
               + " checkpoint export "
               + path
               + " my-model.gguf --dtype q8_0"
-              + (config.paths().enabled() ? " --path 0" : ""));
+              + (SharedModelKind.of(config) == SharedModelKind.MODULES ? " --path 0" : ""));
     } else {
       out.println(
           "  sample    "

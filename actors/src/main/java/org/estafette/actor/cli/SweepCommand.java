@@ -15,6 +15,7 @@ import java.util.concurrent.Callable;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.plan.Privacy;
 import org.estafette.actor.sweep.Budget;
 import org.estafette.actor.sweep.Goal;
 import org.estafette.actor.sweep.KeyRange;
@@ -164,7 +165,7 @@ final class SweepCommand implements Callable<Integer>, TrainingProgram.Owner {
             metric == null ? Goal.LOSS : metric,
             budget == null ? Budget.DEFAULT : budget);
     check(plan.space());
-    if (config.privacy().differentiallyPrivate()) {
+    if (Privacy.of(config).contains(Privacy.NOISE)) {
       out.println("  caution   each trial spends the privacy budget anew; the sweep has no bound");
     }
     Path path =

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.run.TableSettings;
+import org.estafette.actor.feed.TableSettings;
 import org.estafette.format.data.TableProvider;
 
 /** The defaults of a new run on a table, whose models are far smaller than those for text. */

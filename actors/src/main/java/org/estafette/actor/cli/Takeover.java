@@ -12,8 +12,8 @@ import org.estafette.actor.checkpoint.StoredCheckpoint;
 import org.estafette.actor.cli.progress.ProgressDisplay;
 import org.estafette.actor.cluster.StandbyRole;
 import org.estafette.actor.record.RunFolder;
+import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.StateCheckpoints;
-import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.server.ResumePosition;
 import org.estafette.actor.session.RecordedRun;
 import org.estafette.actor.session.Resumption;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Takeover implements StandbyRole.Successor, AutoCloseable {
   private final RunFolder folder;
-  private final TrainingParts parts;
+  private final RunParts parts;
   private final String hocon;
   private final StateCheckpoints checkpoints;
   private final boolean plain;
@@ -40,7 +40,7 @@ final class Takeover implements StandbyRole.Successor, AutoCloseable {
    */
   Takeover(
       RunFolder folder,
-      TrainingParts parts,
+      RunParts parts,
       String hocon,
       StateCheckpoints checkpoints,
       boolean plain,

@@ -17,15 +17,20 @@ import org.estafette.actor.cluster.Coordinator;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.GatewaySection;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.feed.DataUse;
+import org.estafette.actor.feed.ResumedEpochs;
+import org.estafette.actor.feed.StepBudget;
 import org.estafette.actor.invitation.Invitation;
 import org.estafette.actor.monitor.WorkerStatus;
+import org.estafette.actor.plan.Circumstance;
+import org.estafette.actor.plan.Facts;
 import org.estafette.actor.process.ProcessShare;
 import org.estafette.actor.process.Processes;
 import org.estafette.actor.record.RunFolder;
-import org.estafette.actor.run.EpochRules;
+import org.estafette.actor.run.RunBuilder;
+import org.estafette.actor.run.RunInputs;
+import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.StateCheckpoints;
-import org.estafette.actor.run.StepBudget;
-import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.server.RunActor;
 import org.estafette.actor.server.RunResult;
 import org.estafette.actor.session.GatewayPlan;
@@ -184,7 +189,12 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
       set.add("data.table.sites=" + TableFlags.list(files));
     }
     options.set = set;
-    return new MachineSetup(options, !nodesOnly, processes, standby == null ? 0 : standby + 1);
+    Facts facts =
+        Facts.of(Circumstance.OPEN_LENGTH)
+            .with(Circumstance.PROGRAM, program.given())
+            .with(Circumstance.STANDBY, standby != null);
+    return new MachineSetup(
+        options, !nodesOnly, processes, standby == null ? 0 : standby + 1, facts);
   }
 
   @Override
@@ -217,9 +227,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
     }
     OpenedRun run = setup.run();
     RunConfig config = run.config();
-    if (program.given()) {
-      EpochRules.checkProgram(config);
-    }
+
     if (config.workers().count() > 1024) {
       throw new ConfigException(
           "estafette.workers.count = "
@@ -258,10 +266,10 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
           verbose,
           out);
     }
-    try (TrainingParts parts =
+    try (RunParts parts =
         setup.openParts(
             new ReadProgressPrinter(out, options.plain), line -> out.println("  " + line))) {
-      parts.model().openBase();
+      parts.engine().prepare();
       RunFolder folder = setup.run().begin();
       try {
         return train(folder, parts, out);
@@ -281,7 +289,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
               ? "--dry-run with a program of your own (expected none: only it knows its model)"
               : "--dry-run with --json (expected only one of them: there is no summary)");
     }
-    try (TrainingParts parts =
+    try (RunParts parts =
             setup.fit(
                 new ReadProgressPrinter(out, options.plain), line -> out.println("  " + line));
         ProgressDisplay display = ProgressDisplay.of(out, true, parts.config().tokens())) {
@@ -299,12 +307,11 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
   private OpenedRun settled(MachineSetup setup, PrintStream out) throws IOException {
     Consumer<String> notices =
         line -> {
-          if (line.startsWith(EpochRules.RESUME_CAUTION) || line.startsWith("memory ")) {
+          if (line.startsWith(ResumedEpochs.CAUTION) || line.startsWith("memory ")) {
             out.println("  " + line);
           }
         };
-    try (TrainingParts parts =
-        setup.openParts(new ReadProgressPrinter(out, options.plain), notices)) {
+    try (RunParts parts = setup.openParts(new ReadProgressPrinter(out, options.plain), notices)) {
       out.println("  compute   " + parts.threads().describe());
       out.println("  memory    " + parts.memory().orElseThrow().describe());
       return setup.run();
@@ -323,12 +330,14 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
       if (here) {
         config = model(trainers, config, folder, out);
       }
-      try (TrainingParts parts =
-          TrainingParts.open(
-              config,
-              new ReadProgressPrinter(out, options.plain),
-              line -> out.println("  " + line),
-              here ? trainers : null)) {
+      try (RunInputs inputs =
+              RunInputs.open(
+                  config,
+                  DataUse.of(config),
+                  new ReadProgressPrinter(out, options.plain),
+                  line -> out.println("  " + line),
+                  here ? trainers : null);
+          RunParts parts = RunBuilder.build(inputs)) {
         parts.threads().divide(nodesOnly ? 0 : workers);
         return train(folder, parts, out);
       }
@@ -360,9 +369,9 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
     return TrainingProgram.fetchModel(trainers, config, folder);
   }
 
-  private int train(RunFolder folder, TrainingParts parts, PrintStream out) throws Exception {
-    Optional<InvitedRun> invited = InvitedRun.prepare(parts.config(), folder);
-    invited.map(InvitedRun::config).ifPresent(parts::listenAs);
+  private int train(RunFolder folder, RunParts built, PrintStream out) throws Exception {
+    Optional<InvitedRun> invited = InvitedRun.prepare(built.config(), folder);
+    RunParts parts = invited.map(InvitedRun::config).map(built::listeningAs).orElse(built);
     RunConfig config = parts.config();
     StateCheckpoints checkpoints = RecordedRun.checkpoints(folder, parts);
     Resumption resumed = options.resume ? resume(folder, checkpoints, parts.budget(), out) : null;
@@ -395,7 +404,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
         coordinator.processes(children::kill);
         InterruptHandler.onFirst(() -> {
           children.stopRestarting(); // Ctrl+C in a terminal reaches the child processes, too.
-          parts.stopLaunching();
+          parts.engine().stopLaunching();
           coordinator.stop("interrupted");
         });
         CompletableFuture.anyOf(coordinator.begun(), coordinator.result()).get();

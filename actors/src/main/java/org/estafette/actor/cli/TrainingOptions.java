@@ -13,10 +13,11 @@ import org.estafette.actor.config.BundledFaultPlans;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.run.BaseSettings;
-import org.estafette.actor.run.ChatSettings;
-import org.estafette.actor.run.ConfigSource;
-import org.estafette.actor.run.TableSettings;
+import org.estafette.actor.feature.stages.ChainSettings;
+import org.estafette.actor.feed.ConfigSource;
+import org.estafette.actor.feed.TableSettings;
+import org.estafette.actor.model.BaseSettings;
+import org.estafette.actor.model.ChatSettings;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.model.lora.LoraConfig;
 import org.estafette.format.hub.HubName;
@@ -354,7 +355,7 @@ final class TrainingOptions {
       config = readWithDefaults(null);
     }
     String usual = defaults.get("inner.optimizer");
-    String ofSchedule = config.stages().optimizer().orElse(usual);
+    String ofSchedule = ChainSettings.usualOptimizer(config).orElse(usual);
     if (usual == null || usual.equals(ofSchedule)) {
       return config;
     }

@@ -11,11 +11,12 @@ import java.util.Stack;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.model.InitialModel;
+import org.estafette.actor.model.ScriptFiles;
+import org.estafette.actor.plan.EngineKind;
 import org.estafette.actor.process.ProcessShare;
 import org.estafette.actor.process.Processes;
 import org.estafette.actor.record.RunFolder;
-import org.estafette.actor.run.InitialModel;
-import org.estafette.actor.run.ScriptFiles;
 import org.estafette.actor.session.OpenedRun;
 import org.estafette.algorithm.model.LayoutText;
 import org.estafette.memory.Layout;
@@ -75,7 +76,7 @@ final class TrainingProgram {
 
   /** Whether the run's model is unknown until a process has joined. */
   static boolean needsModel(RunConfig config) {
-    return config.model().external()
+    return EngineKind.of(config) == EngineKind.SCRIPT
         && config.source().getString("estafette.model.process.tensors").isEmpty();
   }
 
@@ -87,7 +88,7 @@ final class TrainingProgram {
    */
   static OpenedRun withoutProgram(OpenedRun run, boolean nodesOnly) throws IOException {
     RunConfig config = run.config();
-    if (!config.model().external()) {
+    if (EngineKind.of(config) != EngineKind.SCRIPT) {
       return run;
     }
     if (!nodesOnly) {

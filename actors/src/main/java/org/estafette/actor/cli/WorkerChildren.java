@@ -12,10 +12,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
 import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.run.ConfiguredModules;
-import org.estafette.actor.run.ConfiguredThreads;
-import org.estafette.actor.run.LocalStages;
-import org.estafette.actor.run.RegionRules;
+import org.estafette.actor.feature.paths.ConfiguredModules;
+import org.estafette.actor.feature.regions.RegionPlacement;
+import org.estafette.actor.machine.ConfiguredThreads;
+import org.estafette.actor.memory.LocalStages;
 import org.estafette.device.Devices;
 import org.jspecify.annotations.Nullable;
 
@@ -81,7 +81,7 @@ final class WorkerChildren implements AutoCloseable {
    * @param local the stages that take the place of the run's workers; null if there are none
    */
   void start(@Nullable LocalStages local) throws IOException {
-    RegionRules.checkLocal(config);
+    RegionPlacement.checkLocal(config);
     stages = local;
     firstServer = local == null ? config.workers().count() : local.hosts();
     for (int i = 0; i < firstServer + ConfiguredModules.local(config); i++) {
@@ -217,9 +217,9 @@ final class WorkerChildren implements AutoCloseable {
         config.device().threadsOfEach(config.workers().count(), ConfiguredThreads.cores());
     command.addAll(
         List.of("--workers", "1", "--stages", "1", "--threads", Integer.toString(threads)));
-    String region = RegionRules.ofLocal(config, index);
+    String region = RegionPlacement.ofLocal(config, index);
     if (!region.isEmpty()) {
-      boolean first = index == 0 || !region.equals(RegionRules.ofLocal(config, index - 1));
+      boolean first = index == 0 || !region.equals(RegionPlacement.ofLocal(config, index - 1));
       command.addAll(List.of(first ? "--region-server" : "--region", region));
     }
     if (config.device().memory() > 0) {

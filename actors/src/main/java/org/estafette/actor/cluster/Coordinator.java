@@ -17,6 +17,10 @@ import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.control.Origin;
 import org.estafette.actor.discovery.PortInUseException;
+import org.estafette.actor.exchange.PortPlan;
+import org.estafette.actor.feature.paths.ConfiguredModules;
+import org.estafette.actor.feature.regions.RegionPlacement;
+import org.estafette.actor.memory.LocalStages;
 import org.estafette.actor.module.ModuleHost;
 import org.estafette.actor.monitor.RunControl;
 import org.estafette.actor.monitor.RunMonitor;
@@ -24,12 +28,8 @@ import org.estafette.actor.monitor.RunView;
 import org.estafette.actor.protocol.NodeFacts;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
-import org.estafette.actor.run.ConfiguredModules;
-import org.estafette.actor.run.LocalStages;
-import org.estafette.actor.run.PortPlan;
-import org.estafette.actor.run.RegionRules;
+import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.StateCheckpoints;
-import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.server.ResumePosition;
 import org.estafette.actor.server.RunActor;
 import org.estafette.actor.server.RunResult;
@@ -73,13 +73,13 @@ public final class Coordinator extends Role implements AutoCloseable {
    * @param checkpoints of the run
    * @param resume state to resume from, whose vectors the run takes over; null for a new run
    * @param localWorkers workers in this JVM; unless it is 0, the parts' {@linkplain
-   *     TrainingParts#localStages stages} take their place
+   *     RunParts#localStages stages} take their place
    * @param moreWorkers workers expected from other JVMs
    * @param origin name and folder of the run
    */
   public record Plan(
       long run,
-      TrainingParts parts,
+      RunParts parts,
       RunMonitor monitor,
       StateCheckpoints checkpoints,
       @Nullable ServerState resume,
@@ -89,7 +89,7 @@ public final class Coordinator extends Role implements AutoCloseable {
     /** A run that writes no configuration. */
     public Plan(
         long run,
-        TrainingParts parts,
+        RunParts parts,
         RunMonitor monitor,
         StateCheckpoints checkpoints,
         @Nullable ServerState resume,
@@ -161,10 +161,10 @@ public final class Coordinator extends Role implements AutoCloseable {
               + " because each worker must know all others; a simulated run may have more)");
     }
     if (plan.localWorkers() > 0) {
-      RegionRules.checkLocal(config);
+      RegionPlacement.checkLocal(config);
     }
     PortPlan port =
-        plan.parts().servers().port(plan.localWorkers(), plan.localWorkers() + plan.moreWorkers());
+        plan.parts().exchange().port(plan.localWorkers(), plan.localWorkers() + plan.moreWorkers());
     String name = "run-" + Long.toHexString(plan.run());
     return new Coordinator(
         plan, new ServerRole(plan.run(), plan.parts(), plan.checkpoints(), name, null, port));
@@ -228,10 +228,10 @@ public final class Coordinator extends Role implements AutoCloseable {
                   threads,
                   facts,
                   WorkerListener.NONE)
-              .in(RegionRules.ofLocal(plan.parts().config(), i)));
+              .in(RegionPlacement.ofLocal(plan.parts().config(), i)));
     }
     if (plan.localWorkers() > 0) {
-      for (String region : RegionRules.local(plan.parts().config())) {
+      for (String region : RegionPlacement.local(plan.parts().config())) {
         RegionSetup setup =
             RegionSetup.of("local", region, plan.run(), plan.parts(), server.port, facts, _ -> {});
         var actor = WorkerSpawner.start(guardian, setup);
@@ -251,8 +251,7 @@ public final class Coordinator extends Role implements AutoCloseable {
     int servers = ConfiguredModules.local(config);
     for (int i = 0; i < servers; i++) {
       long share =
-          ConfiguredModules.largestShare(
-              plan.parts().model().paths().orElseThrow().placement(), servers);
+          ConfiguredModules.largestShare(plan.parts().paths().orElseThrow().placement(), servers);
       long room = Math.max(share, ConfiguredModules.room(config) / servers);
       var _ =
           ModuleHost.start(
@@ -285,7 +284,7 @@ public final class Coordinator extends Role implements AutoCloseable {
     } else if (endedWorkers == plan.localWorkers() && plan.moreWorkers() == 0) {
       // A user's training process may simply have run out of data.
       stop(
-          plan.parts().trainers().trainsInProcesses() && !anyFailed
+          plan.parts().engine().trainsInProcesses() && !anyFailed
               ? RunActor.FINISHED
               : "all workers have ended; see the log for why");
     }

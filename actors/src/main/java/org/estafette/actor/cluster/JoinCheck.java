@@ -27,6 +27,7 @@ import org.estafette.actor.files.FileSurvey;
 import org.estafette.actor.gateway.GuestLink;
 import org.estafette.actor.https.Dialer;
 import org.estafette.actor.https.PortLimits;
+import org.estafette.actor.plan.EngineKind;
 import org.estafette.actor.protocol.ProtocolVersions;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.record.PlainText;
@@ -161,7 +162,8 @@ public final class JoinCheck {
       return;
     }
     step = "model";
-    if (ConfigReader.parse(run.config(), plan.overrides(), key -> {}).model().external()) {
+    if (EngineKind.of(ConfigReader.parse(run.config(), plan.overrides(), key -> {}))
+        == EngineKind.SCRIPT) {
       report(
           true,
           "not checked: this run's workers are your own program, which `node` needs after --");

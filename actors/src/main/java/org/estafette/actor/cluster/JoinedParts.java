@@ -9,23 +9,32 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.Notices;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.discovery.JoinException;
+import org.estafette.actor.feature.regions.RegionPlacement;
+import org.estafette.actor.feed.DataUse;
+import org.estafette.actor.feed.RunData;
+import org.estafette.actor.feed.TableSettings;
 import org.estafette.actor.files.FileSource;
 import org.estafette.actor.files.FileSurvey;
 import org.estafette.actor.files.InvitedFiles;
 import org.estafette.actor.files.NodeFiles;
 import org.estafette.actor.https.NotAdmittedException;
+import org.estafette.actor.machine.WorkerChoice;
+import org.estafette.actor.memory.MachinePlan;
+import org.estafette.actor.memory.Placement;
+import org.estafette.actor.memory.Saving;
+import org.estafette.actor.plan.Circumstance;
+import org.estafette.actor.plan.EngineKind;
+import org.estafette.actor.plan.Facts;
+import org.estafette.actor.plan.Planner;
 import org.estafette.actor.process.Processes;
 import org.estafette.actor.protocol.RunDescription;
-import org.estafette.actor.run.Placement;
-import org.estafette.actor.run.ProgramRules;
-import org.estafette.actor.run.RegionRules;
-import org.estafette.actor.run.RunData;
-import org.estafette.actor.run.Saving;
-import org.estafette.actor.run.TableSettings;
-import org.estafette.actor.run.TrainingParts;
-import org.estafette.actor.run.WorkerChoice;
+import org.estafette.actor.run.MachinePlanner;
+import org.estafette.actor.run.RunBuilder;
+import org.estafette.actor.run.RunInputs;
+import org.estafette.actor.run.RunParts;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.format.chat.VisibleText;
 import org.estafette.format.data.UnreadableDataException;
@@ -42,13 +51,13 @@ final class JoinedParts {
   static NodeWork work(
       RunDescription run, WorkerRole.Plan plan, @Nullable FileSource source, boolean ownDriver) {
     RunConfig config = config(run, plan, plan.notices());
-    RegionRules.checkNode(config, false);
+    RegionPlacement.checkNode(config);
     if (plan.modules()) {
       return plan.joined().host(run, () -> new NodeModules(config));
     }
     if (hasProgram(run, plan)) {
       // Before anything is fetched. As a stage, the node would never start its program.
-      ProgramRules.check(config);
+      Planner.plan(config, Facts.of(Circumstance.PROGRAM));
       return new NodeWorkers(open(run, plan, source, ownDriver));
     }
     JoinedStage stage = new JoinedStage(run, plan, config, source, ownDriver);
@@ -73,7 +82,9 @@ final class JoinedParts {
    * @throws ConfigException if the run has no place for a guest with these settings
    */
   static void checkGuest(RunDescription run, WorkerRole.Plan plan) {
-    RegionRules.checkNode(config(run, plan, _ -> {}), true);
+    RunConfig config = config(run, plan, _ -> {});
+    Planner.plan(config, Facts.of(Circumstance.GUEST, Circumstance.OPEN_LENGTH));
+    RegionPlacement.checkNode(config);
   }
 
   /**
@@ -82,7 +93,7 @@ final class JoinedParts {
    * @param source the run's files; null if its coordinator is of a release that serves none
    * @param ownDriver whether the node runs a media driver, which takes memory
    */
-  static TrainingParts open(
+  static RunParts open(
       RunDescription run, WorkerRole.Plan plan, @Nullable FileSource source, boolean ownDriver) {
     return plan.joined().parts(run, source, () -> load(run, plan, source, ownDriver));
   }
@@ -121,11 +132,11 @@ final class JoinedParts {
     return caution -> notices.accept("  caution   " + caution);
   }
 
-  private static TrainingParts load(
+  private static RunParts load(
       RunDescription run, WorkerRole.Plan plan, @Nullable FileSource source, boolean ownDriver) {
     RunConfig config = config(run, plan, _ -> {});
     Processes processes = plan.processes().apply(run.run());
-    if (processes == null && config.model().external()) {
+    if (processes == null && EngineKind.of(config) == EngineKind.SCRIPT) {
       throw new ConfigException(
           "the workers of this run are external training processes (expected the command that"
               + " starts one: estafette node --join "
@@ -133,7 +144,7 @@ final class JoinedParts {
               + " -- python3 train.py)");
     }
     NodeFiles files;
-    TrainingParts parts;
+    RunParts parts;
     try {
       files = obtain(run, config, source, plan);
     } catch (RuntimeException e) {
@@ -144,21 +155,18 @@ final class JoinedParts {
     }
     try {
       parts = read(files, plan, processes, ownDriver);
-      parts.afterClose(files.release());
     } catch (RuntimeException e) {
       files.release().run();
       throw e;
     }
     try {
       if (processes == null) {
-        parts
-            .model()
-            .core()
-            .ifPresent(core -> plan.notices().accept("  core      " + core.describe()));
+        Optional.ofNullable(parts.engine().facts().get("core"))
+            .ifPresent(core -> plan.notices().accept("  core      " + core));
         plan.notices().accept("  compute   " + parts.threads().describe());
         plan.notices().accept("  memory    " + parts.memory().orElseThrow().describe());
       }
-      parts.model().openBase();
+      parts.engine().prepare();
       return parts;
     } catch (RuntimeException e) {
       parts.close();
@@ -212,27 +220,26 @@ final class JoinedParts {
                 + "; the next join goes on where this one stopped");
   }
 
-  private static TrainingParts read(
+  private static RunParts read(
       NodeFiles files, WorkerRole.Plan plan, @Nullable Processes processes, boolean ownDriver) {
     RunConfig config = files.config();
     Placement placement = placement(config, plan);
-    Consumer<String> notices = TrainingParts.once(line -> plan.notices().accept("  " + line));
+    Consumer<String> notices = Notices.once(line -> plan.notices().accept("  " + line));
     try {
       RunData run = files.run();
-      if (run == null) {
-        return TrainingParts.open(config, ReadProgress.NONE, notices, processes)
-            .placed(placement, ownDriver);
-      }
-      // Each worker has a share of the data, and only the opened parts tell how many fit in memory.
+      // With its own data, each worker has a share, and only the open data tells how many fit.
       for (int workers = placement.workers().count(); ; ) {
-        TrainingParts parts =
-            TrainingParts.openOwnData(config, workers, run, notices, processes)
-                .placed(placement, ownDriver);
-        if (parts.threads().workers() >= workers || processes != null) {
-          return parts;
+        DataUse use = run == null ? DataUse.of(config) : new DataUse.Own(workers, run);
+        try (RunInputs inputs =
+            RunInputs.open(config, use, ReadProgress.NONE, notices, processes)) {
+          MachinePlan machine = MachinePlanner.fit(inputs, placement, ownDriver);
+          if (run == null || processes != null || machine.workers().count() >= workers) {
+            RunParts parts = RunBuilder.build(inputs, machine, Map.of());
+            inputs.afterClose(files.release());
+            return parts;
+          }
+          workers = machine.workers().count();
         }
-        workers = parts.threads().workers();
-        parts.close();
       }
     } catch (UnreadableDataException e) {
       throw new ConfigException(

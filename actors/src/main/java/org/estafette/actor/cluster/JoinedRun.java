@@ -9,7 +9,7 @@ import org.estafette.actor.discovery.HostPort;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.files.FileSource;
 import org.estafette.actor.protocol.RunDescription;
-import org.estafette.actor.run.TrainingParts;
+import org.estafette.actor.run.RunParts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +25,7 @@ public final class JoinedRun implements AutoCloseable {
   /** On the scale of {@link System#nanoTime}; null while the node takes part. */
   private volatile @Nullable Long lostAt;
 
-  private @Nullable TrainingParts kept;
+  private @Nullable RunParts kept;
 
   /** Of the coordinator's files, which may have been changed before a resume; null if unknown. */
   private @Nullable String stamps;
@@ -56,8 +56,8 @@ public final class JoinedRun implements AutoCloseable {
    * @param files the run's; null if its coordinator serves none
    * @throws JoinException if it is not this node's run
    */
-  synchronized TrainingParts parts(
-      RunDescription found, @Nullable FileSource files, Supplier<TrainingParts> open) {
+  synchronized RunParts parts(
+      RunDescription found, @Nullable FileSource files, Supplier<RunParts> open) {
     RunDescription before = run;
     boolean same = isSame(found);
     boolean reusable = before != null && same && before.config().equals(found.config());
@@ -70,9 +70,9 @@ public final class JoinedRun implements AutoCloseable {
       close(); // First, because there may not be memory for both.
     }
     run = found;
-    TrainingParts parts = kept != null ? kept.retain() : open.get();
+    RunParts parts = kept != null ? kept.retain() : open.get();
     // Training processes end with their workers, and hold the data and the model themselves.
-    if (keeps && kept == null && !parts.trainers().trainsInProcesses()) {
+    if (keeps && kept == null && !parts.engine().trainsInProcesses()) {
       kept = parts.retain();
     }
     back();

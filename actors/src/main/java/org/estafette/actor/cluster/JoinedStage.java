@@ -6,11 +6,13 @@ import java.util.Optional;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.feature.stages.ChainSettings;
+import org.estafette.actor.feature.stages.StageParts;
 import org.estafette.actor.files.FileSource;
 import org.estafette.actor.files.StageFiles;
 import org.estafette.actor.https.NotAdmittedException;
+import org.estafette.actor.plan.EngineKind;
 import org.estafette.actor.protocol.RunDescription;
-import org.estafette.actor.run.StageParts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,11 +29,11 @@ record JoinedStage(
     boolean ownDriver) {
   /** Empty if the node is to try whole-model workers. It has then fetched nothing. */
   Optional<NodeWork> ifNeeded() {
-    if (config.stages().fixed()) {
+    if (EngineKind.of(config) == EngineKind.CHAIN) {
       checkCount();
-      return Optional.of(open(files().orElseThrow(this::undivided)));
+      return Optional.of(open(files().orElseThrow(() -> ChainSettings.undivided(config))));
     }
-    if (!config.stages().automatic() || plan.workers() > 1 || plan.joined().keepsParts(run)) {
+    if (!ChainSettings.automatic(config) || plan.workers() > 1 || plan.joined().keepsParts(run)) {
       return Optional.empty();
     }
     Optional<StageFiles> files = files();
@@ -63,19 +65,10 @@ record JoinedStage(
               + " on a node that is one stage (expected none); start a node for each stage, or add"
               + " --stages 1 for workers with the whole model");
     }
-    int ofRun = ConfigReader.parse(run.config(), Map.of(), _ -> {}).stages().count();
-    if (ofRun != config.stages().count() && ofRun != 1) {
+    if (ChainSettings.overruled(config, ConfigReader.parse(run.config(), Map.of(), _ -> {}))) {
       plan.notices()
           .accept("  note      this node is a stage, and the run decides how many a chain has");
     }
-  }
-
-  private ConfigException undivided() {
-    return new ConfigException(
-        "--stages "
-            + config.stages().count()
-            + " in a run that does not divide its model (expected 1 or auto); only `train` chooses"
-            + " the stages");
   }
 
   private Optional<StageFiles> files() {

@@ -4,11 +4,11 @@ import java.util.concurrent.CompletableFuture;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.control.Origin;
+import org.estafette.actor.method.ConfiguredMethods;
 import org.estafette.actor.monitor.LiveRun;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.record.PreviousRun;
 import org.estafette.actor.record.RunFolder;
-import org.estafette.actor.run.ConfiguredServers;
 import org.estafette.actor.run.PausableClock;
 import org.estafette.actor.server.RunResult;
 
@@ -67,7 +67,7 @@ public final class LiveRunFactory {
         star ? "server" : config.topology().kind(),
         config.ownGraph().isPresent(),
         workers,
-        ConfiguredServers.gain(config),
+        ConfiguredMethods.gain(config),
         origin.folder() == null ? null : origin.folder().toAbsolutePath().normalize().toString());
   }
 }

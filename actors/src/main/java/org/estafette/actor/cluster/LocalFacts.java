@@ -3,10 +3,10 @@ package org.estafette.actor.cluster;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import org.estafette.actor.feature.stages.StageParts;
 import org.estafette.actor.protocol.NodeFacts;
 import org.estafette.actor.record.MachineInfo;
-import org.estafette.actor.run.StageParts;
-import org.estafette.actor.run.TrainingParts;
+import org.estafette.actor.run.RunParts;
 import org.estafette.channel.Endpoint;
 import org.estafette.platform.Platform;
 
@@ -20,8 +20,9 @@ public final class LocalFacts {
    * @param route how its tensors travel, for example "TLS"
    * @param ownData whether it trains on data of its own
    */
-  static NodeFacts of(TrainingParts parts, String route, boolean ownData) {
-    return new NodeFacts(hostName(), hardware(parts.trainers().gpus()), route, ownData);
+  static NodeFacts of(RunParts parts, String route, boolean ownData) {
+    return new NodeFacts(
+        hostName(), hardware(parts.engine().gpus(parts.threads().workers())), route, ownData);
   }
 
   /** The same for a stage host. */

@@ -4,12 +4,12 @@ import akka.actor.typed.javadsl.ActorContext;
 import java.util.List;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.exchange.PortPlan;
+import org.estafette.actor.feature.paths.ConfiguredModules;
 import org.estafette.actor.module.ModuleActor;
 import org.estafette.actor.module.ModuleHost;
 import org.estafette.actor.monitor.NodeHealth.Check;
 import org.estafette.actor.protocol.NodeFacts;
-import org.estafette.actor.run.ConfiguredModules;
-import org.estafette.actor.run.PortPlan;
 import org.estafette.actor.transport.TensorPort;
 import org.estafette.actor.wire.Payloads;
 import org.estafette.memory.Layout;
@@ -24,13 +24,7 @@ final class NodeModules implements NodeWork {
    * @throws ConfigException if the run has no module servers
    */
   NodeModules(RunConfig config) {
-    if (config.paths().servers() == 0) {
-      throw new ConfigException(
-          "--modules for a run without module servers (expected one that was started with --paths"
-              + " and --set paths.servers=N); without --modules, this node joins with workers");
-    }
-    // A user's optimizer that is missing here should end this node, and not disturb the run.
-    ConfiguredModules.optimizers(config).of(0, 1);
+    ConfiguredModules.checkNode(config);
     this.config = config;
   }
 

@@ -2,9 +2,9 @@ package org.estafette.actor.cluster;
 
 import akka.actor.typed.javadsl.ActorContext;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.exchange.PortPlan;
 import org.estafette.actor.monitor.NodeHealth.Check;
 import org.estafette.actor.protocol.NodeFacts;
-import org.estafette.actor.run.PortPlan;
 import org.estafette.actor.transport.TensorPort;
 import org.estafette.actor.wire.Payloads;
 

@@ -5,11 +5,12 @@ import akka.actor.typed.javadsl.ActorContext;
 import java.util.ArrayList;
 import java.util.List;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.exchange.PortPlan;
+import org.estafette.actor.feature.regions.RegionPlacement;
 import org.estafette.actor.monitor.NodeHealth.Check;
 import org.estafette.actor.protocol.NodeFacts;
 import org.estafette.actor.protocol.WorkerMessage;
-import org.estafette.actor.run.PortPlan;
-import org.estafette.actor.run.TrainingParts;
+import org.estafette.actor.run.RunParts;
 import org.estafette.actor.transport.TensorPort;
 import org.estafette.actor.wire.Payloads;
 import org.estafette.actor.worker.RegionSetup;
@@ -20,17 +21,17 @@ import org.slf4j.LoggerFactory;
 
 /** The workers of a node, each of which holds the whole model. */
 final class NodeWorkers implements NodeWork {
-  private final TrainingParts parts;
+  private final RunParts parts;
   private final TrainingThreads threads;
   private final int count;
   private final List<ActorRef<WorkerMessage>> workers = new ArrayList<>();
 
   /** As many as the parts were placed for. */
-  NodeWorkers(TrainingParts parts) {
+  NodeWorkers(RunParts parts) {
     this(parts, new TrainingThreads(), parts.threads().workers());
   }
 
-  NodeWorkers(TrainingParts parts, TrainingThreads threads, int count) {
+  NodeWorkers(RunParts parts, TrainingThreads threads, int count) {
     this.parts = parts;
     this.threads = threads;
     this.count = count;
@@ -43,17 +44,17 @@ final class NodeWorkers implements NodeWork {
 
   @Override
   public Payloads payloads() {
-    return parts.codecs().payloads();
+    return parts.exchange().payloads();
   }
 
   @Override
   public PortPlan portPlan() {
-    return parts.servers().port(count, 0);
+    return parts.exchange().port(count, 0);
   }
 
   @Override
   public NodeFacts facts(String route) {
-    return LocalFacts.of(parts, route, parts.ownData());
+    return LocalFacts.of(parts, route, parts.feed().ownData());
   }
 
   @Override
@@ -64,13 +65,13 @@ final class NodeWorkers implements NodeWork {
       WorkerSetup worker =
           new WorkerSetup(
                   key, plan.firstIndex() + i, run, parts, port, threads, facts, plan.listener())
-              .in(config().regions().join());
+              .in(RegionPlacement.ofNode(config()));
       workers.add(WorkerSpawner.spawn(context, worker));
     }
-    if (!config().regions().serve()) {
+    if (!RegionPlacement.nodeServes(config())) {
       return count;
     }
-    String region = config().regions().join();
+    String region = RegionPlacement.ofNode(config());
     ActorRef<WorkerMessage> server =
         WorkerSpawner.start(
             context, RegionSetup.of(plan.key(), region, run, parts, port, facts, plan.notices()));

@@ -3,9 +3,9 @@ package org.estafette.actor.cluster;
 import akka.actor.typed.javadsl.ActorContext;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.estafette.actor.run.LocalStages;
-import org.estafette.actor.run.StageParts;
-import org.estafette.actor.run.TrainingParts;
+import org.estafette.actor.feature.stages.StageParts;
+import org.estafette.actor.memory.LocalStages;
+import org.estafette.actor.run.RunParts;
 import org.estafette.actor.stage.StageActor;
 import org.estafette.actor.stage.StageSetup;
 import org.estafette.actor.stage.StageThreads;
@@ -18,7 +18,7 @@ final class OwnStages implements AutoCloseable {
   private final List<StageParts> opened = new CopyOnWriteArrayList<>();
 
   /** Spawns and watches their actors. */
-  void start(ActorContext<?> context, TrainingParts run, LocalStages local, TensorPort port) {
+  void start(ActorContext<?> context, RunParts run, LocalStages local, TensorPort port) {
     for (int i = 0; i < local.hosts(); i++) {
       opened.add(run.stages().orElseThrow().newHost(local, i));
     }

@@ -18,11 +18,15 @@ import org.estafette.actor.checkpoint.FencingEpochs;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.control.EventLog;
 import org.estafette.actor.control.Origin;
+import org.estafette.actor.exchange.CentralExchange;
+import org.estafette.actor.exchange.PortPlan;
+import org.estafette.actor.feature.stages.ChainSettings;
 import org.estafette.actor.files.ServedFiles;
 import org.estafette.actor.host.Hosts;
 import org.estafette.actor.mailbox.MailboxRegistry;
 import org.estafette.actor.manage.ManagedNode;
 import org.estafette.actor.manage.Management;
+import org.estafette.actor.method.ConfiguredMailbox;
 import org.estafette.actor.monitor.FaultStatus;
 import org.estafette.actor.monitor.LiveRun;
 import org.estafette.actor.monitor.RunControl;
@@ -30,11 +34,9 @@ import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.monitor.RunView;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.protocol.ServerMessage;
-import org.estafette.actor.run.ConfiguredMailbox;
 import org.estafette.actor.run.PausableClock;
-import org.estafette.actor.run.PortPlan;
+import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.StateCheckpoints;
-import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.server.FaultHooks;
 import org.estafette.actor.server.ResumePosition;
 import org.estafette.actor.server.RunActor;
@@ -66,7 +68,7 @@ final class ServerRole extends Role {
   private final Chains chains = new Chains();
   private final TrainingThreads drivers = new TrainingThreads();
   private final Object salvaging = new Object();
-  private final TrainingParts parts;
+  private final RunParts parts;
   private final StateCheckpoints checkpoints;
   private final CompletableFuture<ActorRef<ServerMessage>> actor = new CompletableFuture<>();
 
@@ -83,7 +85,7 @@ final class ServerRole extends Role {
    */
   ServerRole(
       long run,
-      TrainingParts parts,
+      RunParts parts,
       StateCheckpoints checkpoints,
       String name,
       @Nullable Path driver,
@@ -103,7 +105,7 @@ final class ServerRole extends Role {
                 : ChannelSettings.sharing(config, run, name, driver),
             config.channel().advertise(),
             faults == null ? null : faults.activeFaults(),
-            parts.codecs().payloads(),
+            parts.exchange().payloads(),
             plan,
             why ->
                 result.completeExceptionally(
@@ -168,11 +170,7 @@ final class ServerRole extends Role {
     return RunActor.create(
         new RunActor.Setup(
             run,
-            parts.config(),
-            parts.model(),
-            parts.budget(),
-            parts.servers(),
-            parts.trainers(),
+            parts,
             port,
             hosted.monitor(),
             checkpoints,
@@ -202,7 +200,7 @@ final class ServerRole extends Role {
                 ClusterSingletonSettings.create(system)
                     .withRole(FailoverNotice.SERVER)
                     .withRemovalMargin(removalMargin));
-    if (!parts.config().withoutServer()) {
+    if (parts.exchange() instanceof CentralExchange) {
       singleton = singleton.withProps(MailboxSelector.fromConfig("estafette-update-mailbox"));
     }
     actor.complete(ClusterSingleton.get(system).init(singleton));
@@ -211,7 +209,7 @@ final class ServerRole extends Role {
   /** Spawns the actors that form chains, inject faults, describe the run and announce its end. */
   void startServices(ActorContext<?> guardian, Hosted hosted, ResumePosition position) {
     EventLog log = new EventLog(hosted.monitor(), hosted.live(), hosted.clock());
-    if (parts.config().stages().count() != 1) {
+    if (ChainSettings.wanted(parts.config())) {
       chains.begin(
           guardian,
           new Chains.Setup(

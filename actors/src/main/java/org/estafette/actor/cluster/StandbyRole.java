@@ -21,13 +21,13 @@ import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.control.Origin;
 import org.estafette.actor.discovery.HostPort;
 import org.estafette.actor.discovery.PortInUseException;
+import org.estafette.actor.exchange.PortPlan;
 import org.estafette.actor.monitor.RunControl;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.monitor.RunView;
 import org.estafette.actor.protocol.ServerMessage;
-import org.estafette.actor.run.PortPlan;
+import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.StateCheckpoints;
-import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.server.ResumePosition;
 import org.estafette.actor.server.RunResult;
 import org.estafette.actor.worker.TrainingThreads;
@@ -62,7 +62,7 @@ public final class StandbyRole extends Role {
    */
   public record Plan(
       long run,
-      TrainingParts parts,
+      RunParts parts,
       StateCheckpoints checkpoints,
       String join,
       int port,
@@ -118,7 +118,7 @@ public final class StandbyRole extends Role {
   public static Node start(Plan plan) {
     RunConfig config = plan.parts().config();
     String name = "server-" + Long.toHexString(plan.run()) + "-" + ProcessHandle.current().pid();
-    PortPlan port = plan.parts().servers().port(0, config.workers().count());
+    PortPlan port = plan.parts().exchange().port(0, config.workers().count());
     ServerRole server =
         new ServerRole(plan.run(), plan.parts(), plan.checkpoints(), name, plan.driver(), port);
     try {

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.estafette.actor.feature.paths.ConfiguredModules;
 import org.estafette.actor.host.HostInfo;
-import org.estafette.actor.run.ConfiguredModules;
 import org.estafette.algorithm.path.ModulePlacement;
 
 /**

@@ -4,6 +4,8 @@ import akka.actor.typed.ActorSystem;
 import akka.cluster.typed.Cluster;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.plan.ExchangeKind;
+import org.estafette.actor.plan.SharedModelKind;
 import org.estafette.actor.wire.UpdateCodec;
 import org.estafette.channel.Endpoint;
 import org.jspecify.annotations.Nullable;
@@ -69,9 +71,9 @@ public record RunDescription(
       ActorSystem<?> system) {
     ProtocolVersions any = ProtocolVersions.own(UpdateCodec.VERSION);
     ProtocolVersions own =
-        config.paths().enabled()
+        SharedModelKind.of(config) == SharedModelKind.MODULES
             ? any.withPaths()
-            : config.regions().enabled() ? any.withRegions() : any;
+            : ExchangeKind.of(config) == ExchangeKind.REGIONS ? any.withRegions() : any;
     return new RunDescription(
         run,
         own.wire(),

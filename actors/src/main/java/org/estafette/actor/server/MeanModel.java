@@ -13,11 +13,11 @@ import java.util.SequencedMap;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.control.PausableTimers;
 import org.estafette.actor.control.RegisteredWorker;
+import org.estafette.actor.method.ConfiguredPeers;
 import org.estafette.actor.monitor.RunControl;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
-import org.estafette.actor.run.ConfiguredPeers;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.NeighbourModel;
@@ -99,7 +99,7 @@ final class MeanModel implements ModelSource {
             monitor,
             setup.resume(),
             workers);
-    this.paces = ConfiguredPeers.paces(config);
+    this.paces = setup.parts().peers().newPaces();
     this.budget = setup.budget().steps();
     ServerState resume = setup.resume();
     if (resume != null) {
@@ -305,7 +305,7 @@ final class MeanModel implements ModelSource {
     pausable.cancel(GATHER);
     if (!ending.isEmpty()) {
       lastRound = -1;
-      if (!config.model().external()) {
+      if (setup.parts().engine().scores()) {
         workers.dismiss(ending);
       }
       if (ending.equals(RunActor.FINISHED)) {
@@ -330,7 +330,7 @@ final class MeanModel implements ModelSource {
     RunMonitor.Snapshot now = monitor.now();
     SequencedMap<String, FlatVector> vectors = new LinkedHashMap<>();
     vectors.put(ServerState.PARAMETERS, parameters.vector());
-    long[] progress = new long[setup.trainers().dataset().shards()];
+    long[] progress = new long[setup.parts().dataset().shards()];
     Arrays.fill(progress, now.localSteps() / config.workers().count());
     List<WorkerRecord> records =
         workers.incarnations().entrySet().stream()

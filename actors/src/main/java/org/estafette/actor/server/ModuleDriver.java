@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import org.estafette.actor.checkpoint.StoredCheckpoint;
 import org.estafette.actor.control.PausableTimers;
 import org.estafette.actor.control.RegisteredWorker;
+import org.estafette.actor.feature.paths.PathExchange;
 import org.estafette.actor.module.ModuleMap;
 import org.estafette.actor.module.ModuleServers;
 import org.estafette.actor.monitor.RunControl.Reply;
@@ -84,6 +85,7 @@ final class ModuleDriver implements ModelSource {
   private final TimerScheduler<ServerMessage> timers;
   private final PausableTimers<ServerMessage> pausable;
   private final RunActor.Setup setup;
+  private final PathExchange exchange;
   private final WorkerRegistry workers;
   private final Run run;
   private final ModuleServers servers;
@@ -103,6 +105,7 @@ final class ModuleDriver implements ModelSource {
       TimerScheduler<ServerMessage> timers,
       PausableTimers<ServerMessage> pausable,
       RunActor.Setup setup,
+      PathExchange exchange,
       WorkerRegistry workers,
       Run run) {
     this.context = context;
@@ -110,6 +113,7 @@ final class ModuleDriver implements ModelSource {
     this.timers = timers;
     this.pausable = pausable;
     this.setup = setup;
+    this.exchange = exchange;
     this.workers = workers;
     this.run = run;
     this.epoch = setup.epoch();
@@ -117,8 +121,8 @@ final class ModuleDriver implements ModelSource {
     this.servers =
         new ModuleServers(
             setup.hosts(),
-            setup.model().paths().orElseThrow().placement(),
-            setup.config().paths().servers(),
+            exchange.paths().placement(),
+            exchange.servers(),
             this::wake,
             setup.live()::awaiting);
   }
@@ -137,8 +141,7 @@ final class ModuleDriver implements ModelSource {
 
   private void startPatience() {
     impatient = false;
-    timers.startSingleTimer(
-        PATIENCE, new ServerMessage.ModulesChanged(true), setup.config().paths().patience());
+    timers.startSingleTimer(PATIENCE, new ServerMessage.ModulesChanged(true), exchange.patience());
   }
 
   @Override
@@ -175,7 +178,8 @@ final class ModuleDriver implements ModelSource {
     setup.live().awaiting("sending the modules to their servers");
     ModuleStore store = servers.open(map);
     ServerState from = waiting.from();
-    return new Filling(from, inBackground(() -> ServerDriver.onModules(setup, from, store)));
+    return new Filling(
+        from, inBackground(() -> ServerDriver.onModules(setup, exchange, from, store)));
   }
 
   private void await(String what) {

@@ -90,6 +90,7 @@ final class RegionDriver implements ModelSource {
       ActorContext<ServerMessage> context,
       PausableTimers<ServerMessage> timers,
       RunActor.Setup setup,
+      List<String> names,
       WorkerRegistry workers,
       Admissions run) {
     this.log = context.getLog();
@@ -97,7 +98,7 @@ final class RegionDriver implements ModelSource {
     this.workers = workers;
     this.run = run;
     this.global = new ServerDriver(context, timers, setup, workers);
-    for (String name : setup.config().regions().names()) {
+    for (String name : names) {
       regions.put(name, new Region(name, PeerId.region(regions.size())));
     }
   }

@@ -22,8 +22,16 @@ import org.estafette.actor.control.Origin;
 import org.estafette.actor.control.PausableTimers;
 import org.estafette.actor.control.PauseController;
 import org.estafette.actor.control.RegisteredWorker;
+import org.estafette.actor.exchange.CentralExchange;
+import org.estafette.actor.exchange.DecentralizedExchange;
+import org.estafette.actor.exchange.PortPlan;
 import org.estafette.actor.fault.CrashInjection;
+import org.estafette.actor.feature.paths.PathExchange;
+import org.estafette.actor.feature.regions.HierarchicalExchange;
+import org.estafette.actor.feed.StepBudget;
 import org.estafette.actor.host.Hosts;
+import org.estafette.actor.machine.ProcessUsage;
+import org.estafette.actor.model.ConfiguredModel;
 import org.estafette.actor.monitor.LiveRun;
 import org.estafette.actor.monitor.RunControl.Reply;
 import org.estafette.actor.monitor.RunMonitor;
@@ -33,14 +41,9 @@ import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.record.PlainText;
-import org.estafette.actor.run.ConfiguredModel;
-import org.estafette.actor.run.ConfiguredServers;
-import org.estafette.actor.run.ConfiguredTrainers;
 import org.estafette.actor.run.PausableClock;
-import org.estafette.actor.run.PortPlan;
-import org.estafette.actor.run.ProcessUsage;
+import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.StateCheckpoints;
-import org.estafette.actor.run.StepBudget;
 import org.estafette.actor.transport.TensorPort;
 import org.estafette.actor.transport.UpdateSink;
 import org.estafette.actor.validation.Validator;
@@ -61,11 +64,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
    * What the actor needs.
    *
    * @param run number of the run
-   * @param config as it was when the run started
-   * @param model its tensors and initial values
-   * @param budget the run's length in local steps
-   * @param servers makes the server, if the run has one
-   * @param trainers makes the trainer that validates
+   * @param parts of the run, with the configuration that it started with
    * @param port for tensors
    * @param monitor tracks the run's progress
    * @param checkpoints of the run
@@ -81,11 +80,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
    */
   public record Setup(
       long run,
-      RunConfig config,
-      ConfiguredModel model,
-      StepBudget budget,
-      ConfiguredServers servers,
-      ConfiguredTrainers trainers,
+      RunParts parts,
       TensorPort port,
       RunMonitor monitor,
       StateCheckpoints checkpoints,
@@ -101,11 +96,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     /** For a run in which nobody else needs the hosts. */
     public Setup(
         long run,
-        RunConfig config,
-        ConfiguredModel model,
-        StepBudget budget,
-        ConfiguredServers servers,
-        ConfiguredTrainers trainers,
+        RunParts parts,
         TensorPort port,
         RunMonitor monitor,
         StateCheckpoints checkpoints,
@@ -119,11 +110,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
         Object salvaging) {
       this(
           run,
-          config,
-          model,
-          budget,
-          servers,
-          trainers,
+          parts,
           port,
           monitor,
           checkpoints,
@@ -136,6 +123,18 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
           result,
           salvaging,
           new Hosts(port));
+    }
+
+    RunConfig config() {
+      return parts.config();
+    }
+
+    ConfiguredModel model() {
+      return parts.model();
+    }
+
+    StepBudget budget() {
+      return parts.budget();
     }
 
     /** Records events of the run. */
@@ -210,7 +209,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     this.config = new LiveConfig(setup.config(), setup.origin(), log);
     PausableTimers<ServerMessage> pausable = new PausableTimers<>(timers, setup.clock());
     this.pauses = new PauseController(timers, pausable, log);
-    boolean withoutServer = setup.config().withoutServer();
+    boolean withoutServer = setup.parts().exchange() instanceof DecentralizedExchange;
     ServerState resume = setup.resume();
     if (resume != null) {
       monitor.resume(resume.tokens(), resume.localSteps(), resume.version());
@@ -226,13 +225,15 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     this.links = new LinkMonitor(monitor.machines(), setup.live(), System::nanoTime);
     timers.startTimerWithFixedDelay(new ServerMessage.PingDue(), LinkMonitor.INTERVAL);
     this.model =
-        withoutServer
-            ? new MeanModel(context, timers, pausable, setup, workers)
-            : setup.config().paths().servers() > 0
-                ? new ModuleDriver(context, timers, pausable, setup, workers, new ForSources())
-                : setup.config().regions().enabled()
-                    ? new RegionDriver(context, pausable, setup, workers, new ForSources())
-                    : new ServerDriver(context, pausable, setup, workers);
+        switch (setup.parts().exchange()) {
+          case DecentralizedExchange _ -> new MeanModel(context, timers, pausable, setup, workers);
+          case PathExchange paths when paths.servers() > 0 ->
+              new ModuleDriver(context, timers, pausable, setup, paths, workers, new ForSources());
+          case HierarchicalExchange regions ->
+              new RegionDriver(
+                  context, pausable, setup, regions.names(), workers, new ForSources());
+          case CentralExchange _ -> new ServerDriver(context, pausable, setup, workers);
+        };
     Executor io =
         context
             .getSystem()
@@ -241,9 +242,9 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     TensorPort port = setup.port();
     Duration timeout = setup.config().workers().timeout();
     this.workerEvaluator =
-        setup.config().model().external()
-            ? new WorkerEvaluator(context, setup.run(), setup.epoch(), port, timeout, workers)
-            : null;
+        setup.parts().engine().scores()
+            ? null
+            : new WorkerEvaluator(context, setup.run(), setup.epoch(), port, timeout, workers);
     this.validations =
         new ValidationScheduler(
             context,
@@ -253,13 +254,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
             config,
             workerEvaluator == null
                 ? new Evaluator(
-                    Validator.of(
-                        setup.config(),
-                        setup.model(),
-                        setup.trainers(),
-                        setup.checkpoints(),
-                        true,
-                        monitor.activity()::set),
+                    Validator.of(setup.parts(), setup.checkpoints(), true, monitor.activity()::set),
                     io)
                 : workerEvaluator);
     this.checkpoints =
@@ -553,7 +548,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
       if (m.figures() != null) {
         monitor.figures(setup.clock().getAsDouble(), worker.id(), m.figures());
       }
-      ProcessUsage.Reading own = setup.trainers().usage().now();
+      ProcessUsage.Reading own = setup.parts().usage().now();
       monitor.resourceUsage(nodes.self(), own.memoryBytes(), own.processors(), own.gpus());
       monitor.resourceUsage(node, m.memoryBytes(), m.processors(), m.gpus());
       ServerMessage.OpenRound open = m.open();

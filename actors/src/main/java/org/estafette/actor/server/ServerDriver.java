@@ -11,13 +11,14 @@ import java.util.stream.Collectors;
 import org.estafette.actor.checkpoint.CheckpointException;
 import org.estafette.actor.control.PausableTimers;
 import org.estafette.actor.control.RegisteredWorker;
+import org.estafette.actor.exchange.PortPlan;
 import org.estafette.actor.fault.CrashInjection;
+import org.estafette.actor.feature.paths.PathExchange;
 import org.estafette.actor.mailbox.MailboxRegistry;
 import org.estafette.actor.mailbox.UpdateMessageQueue;
 import org.estafette.actor.monitor.RunControl.Reply;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
-import org.estafette.actor.run.PortPlan;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.Event;
@@ -98,10 +99,10 @@ final class ServerDriver implements ModelSource {
   private static Server newServer(RunActor.Setup setup) {
     ServerState resume = setup.resume();
     if (resume == null) {
-      return setup.servers().newServer(setup.run(), setup.model().initialParameters());
+      return setup.parts().servers().newServer(setup.run(), setup.model().initialParameters());
     }
     setup.budget().measured(resume.localSteps(), resume.tokens());
-    return restored(setup, resume, setup.servers().newServer(setup.run(), empty(setup)));
+    return restored(setup, resume, setup.parts().servers().newServer(setup.run(), empty(setup)));
   }
 
   /**
@@ -109,10 +110,11 @@ final class ServerDriver implements ModelSource {
    *
    * @param resume null for a new one
    */
-  static Server onModules(RunActor.Setup setup, @Nullable ServerState resume, ModuleStore store) {
+  static Server onModules(
+      RunActor.Setup setup, PathExchange paths, @Nullable ServerState resume, ModuleStore store) {
     return resume == null
-        ? setup.servers().filledServer(setup.run(), setup.model().initialParameters(), store)
-        : restored(setup, resume, setup.servers().newServer(setup.run(), empty(setup), store));
+        ? paths.filledServer(setup.run(), setup.model().initialParameters(), store)
+        : restored(setup, resume, paths.newServer(setup.run(), empty(setup), store));
   }
 
   private static Float32Vector empty(RunActor.Setup setup) {
@@ -123,7 +125,7 @@ final class ServerDriver implements ModelSource {
     // A finished run continues if its budget has been raised.
     boolean finished = resume.finished() && resume.localSteps() >= setup.budget().steps();
     try {
-      int shards = setup.trainers().dataset().shards();
+      int shards = setup.parts().dataset().shards();
       server.restore(resume.finished(finished).withShards(shards));
       return server;
     } catch (IllegalArgumentException e) {
@@ -349,7 +351,7 @@ final class ServerDriver implements ModelSource {
 
   @Override
   public void end(String reason) {
-    if (!setup.config().model().external()) {
+    if (setup.parts().engine().scores()) {
       workers.dismiss(reason);
     }
     closeRound();

@@ -10,12 +10,16 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.feature.privacy.PrivateResume;
+import org.estafette.actor.feature.privacy.PrivateRun;
+import org.estafette.actor.feature.regions.RegionPlacement;
+import org.estafette.actor.feed.ConfigSource;
+import org.estafette.actor.feed.DataUse;
+import org.estafette.actor.feed.ResumedEpochs;
+import org.estafette.actor.feed.TableSettings;
 import org.estafette.actor.record.RunFolder;
-import org.estafette.actor.run.ConfigSource;
-import org.estafette.actor.run.EpochRules;
-import org.estafette.actor.run.RegionRules;
-import org.estafette.actor.run.TableSettings;
-import org.estafette.actor.run.TrainingParts;
+import org.estafette.actor.run.RunInputs;
+import org.estafette.actor.run.RunParts;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.format.data.UnreadableDataException;
 import org.estafette.platform.Platform;
@@ -56,16 +60,14 @@ public record OpenedRun(
    */
   public static OpenedRun resumed(RunFolder folder, RunConfig config) throws IOException {
     PrivateResume.check(folder, config);
-    if (config.regions().enabled() || config.typed("regions.names")) {
-      RegionRules.checkResume(ConfigReader.recorded(folder.config(), Map.of()), config);
-    }
+    RegionPlacement.checkResume(() -> ConfigReader.recorded(folder.config(), Map.of()), config);
     if (TableSettings.apply(config)) {
       TableSettings.checkResume(ConfigReader.recorded(folder.config(), Map.of()), config);
     }
     boolean hasEpochs = !config.epochs().off() || config.data().size() > 0;
     return new OpenedRun(
         hasEpochs
-            ? EpochRules.asBegun(ConfigReader.recorded(folder.config(), Map.of()), config)
+            ? ResumedEpochs.asBegun(ConfigReader.recorded(folder.config(), Map.of()), config)
             : config,
         folder,
         null,
@@ -80,22 +82,22 @@ public record OpenedRun(
   }
 
   /**
-   * Opens the data and the devices. The run must {@link #begin} {@link #with} the configuration of
-   * these parts, which has what follows from the data.
+   * Opens the data and the devices, and plans the run. It must {@link #begin} {@link #with} the
+   * configuration of the parts that are built from them, which has what follows from the data.
    */
-  public TrainingParts openParts(ReadProgress progress, Consumer<String> notices)
+  public RunInputs openInputs(ReadProgress progress, Consumer<String> notices)
       throws UnreadableDataException {
-    if (previousConfig == null) {
-      return TrainingParts.openNew(config, source, progress, notices);
-    }
-    return config.epochs().off()
-        ? TrainingParts.open(config, progress, notices)
-        : TrainingParts.openResumed(
-            ConfigReader.recorded(previousConfig), config, progress, notices);
+    DataUse use =
+        previousConfig == null
+            ? new DataUse.New(source)
+            : config.epochs().off()
+                ? DataUse.RECORDED
+                : new DataUse.Resumed(ConfigReader.recorded(previousConfig));
+    return RunInputs.open(config, use, progress, notices);
   }
 
   /** A copy with the configuration of its parts. */
-  public OpenedRun with(TrainingParts parts) {
+  public OpenedRun with(RunParts parts) {
     return with(parts.config(), existing);
   }
 

@@ -7,9 +7,11 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.estafette.actor.cluster.Coordinator;
-import org.estafette.actor.config.PrivacySection;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.control.Origin;
+import org.estafette.actor.feature.privacy.PrivateRun;
+import org.estafette.actor.memory.MemoryEstimate;
+import org.estafette.actor.method.ConfiguredMethods;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.record.FineTuneResult;
 import org.estafette.actor.record.MachineInfo;
@@ -21,10 +23,8 @@ import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.record.Summary;
 import org.estafette.actor.record.WorkerDoubt;
 import org.estafette.actor.record.tensorboard.TensorBoard;
-import org.estafette.actor.run.ConfiguredServers;
-import org.estafette.actor.run.MemoryEstimate;
+import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.StateCheckpoints;
-import org.estafette.actor.run.TrainingParts;
 import org.estafette.algorithm.model.Score;
 import org.estafette.device.HostMemory;
 import org.estafette.platform.Platform;
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /** Records a run in its folder: metrics while it runs, summary and report at the end. */
 public final class RecordedRun implements AutoCloseable {
   private final RunFolder folder;
-  private final TrainingParts parts;
+  private final RunParts parts;
   private final StateCheckpoints checkpoints;
   private final @Nullable Resumption resumed;
   private final MetricsLog metrics;
@@ -42,7 +42,7 @@ public final class RecordedRun implements AutoCloseable {
 
   private RecordedRun(
       RunFolder folder,
-      TrainingParts parts,
+      RunParts parts,
       StateCheckpoints checkpoints,
       @Nullable Resumption resumed,
       boolean fenced,
@@ -86,6 +86,7 @@ public final class RecordedRun implements AutoCloseable {
           parts.privacy(),
           parts.budget(),
           !fenced,
+          StateCheckpoints::simulated,
           line -> messages.accept("  " + line));
       monitor.reportPrivacy(parts.privacy().epsilon());
       if (resumed != null && resumed.counters() != null) {
@@ -110,7 +111,7 @@ public final class RecordedRun implements AutoCloseable {
    */
   public static RecordedRun open(
       RunFolder folder,
-      TrainingParts parts,
+      RunParts parts,
       StateCheckpoints checkpoints,
       @Nullable Resumption resumed,
       Consumer<Metric> listener,
@@ -122,7 +123,7 @@ public final class RecordedRun implements AutoCloseable {
   /** Like {@link #open}, for a simulation: no other server can take over, so nothing is fenced. */
   public static RecordedRun simulated(
       RunFolder folder,
-      TrainingParts parts,
+      RunParts parts,
       StateCheckpoints checkpoints,
       Consumer<Metric> listener,
       Consumer<String> messages)
@@ -131,8 +132,7 @@ public final class RecordedRun implements AutoCloseable {
   }
 
   /** The store for the checkpoints of a run. */
-  public static StateCheckpoints checkpoints(RunFolder folder, TrainingParts parts)
-      throws IOException {
+  public static StateCheckpoints checkpoints(RunFolder folder, RunParts parts) throws IOException {
     int keep = parts.config().checkpoint().keep();
     return parts.checkpoints(folder.checkpoints(), keep, folder.name());
   }
@@ -205,7 +205,7 @@ public final class RecordedRun implements AutoCloseable {
             whole != null ? whole.accuracy() : end.validationAccuracy(),
             end.pushes(),
             end.staleness(),
-            ConfiguredServers.gain(config),
+            ConfiguredMethods.gain(config),
             checkpoint == null ? null : relative(folder, checkpoint),
             config.seed(),
             end.version(),
@@ -243,11 +243,8 @@ public final class RecordedRun implements AutoCloseable {
   }
 
   private @Nullable PrivacySpent privacy(RunConfig config, RunMonitor.Snapshot end) {
-    PrivacySection limits = config.privacy();
-    long rounds = parts.privacy().account().rounds();
-    return end.epsilon() == null
-        ? null
-        : new PrivacySpent(end.epsilon(), limits.delta(), limits.epsilon(), rounds);
+
+    return end.epsilon() == null ? null : parts.privacy().spent(end.epsilon());
   }
 
   private static String relative(RunFolder folder, Path checkpoint) {

@@ -7,11 +7,11 @@ import org.estafette.actor.checkpoint.CheckpointStore;
 import org.estafette.actor.checkpoint.StoredCheckpoint;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.control.Origin;
+import org.estafette.actor.feed.StepBudget;
 import org.estafette.actor.monitor.RunStatus;
 import org.estafette.actor.monitor.SavedCounters;
 import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.run.StateCheckpoints;
-import org.estafette.actor.run.StepBudget;
 import org.estafette.algorithm.server.ServerState;
 import org.jspecify.annotations.Nullable;
 

@@ -12,7 +12,7 @@ import org.estafette.actor.control.EventLog;
 import org.estafette.actor.host.HostInfo;
 import org.estafette.actor.host.Hosts;
 import org.estafette.actor.protocol.HostPurpose;
-import org.estafette.actor.run.TrainingParts;
+import org.estafette.actor.run.RunParts;
 import org.estafette.actor.transport.TensorPort;
 import org.estafette.actor.worker.TrainingThreads;
 import org.estafette.algorithm.Packet;
@@ -42,7 +42,7 @@ public final class Chains {
    */
   public record Setup(
       long run,
-      TrainingParts parts,
+      RunParts parts,
       TensorPort port,
       Hosts hosts,
       TrainingThreads threads,

@@ -2,11 +2,11 @@ package org.estafette.actor.stage;
 
 import java.time.Duration;
 import java.util.function.Consumer;
+import org.estafette.actor.feature.stages.StageParts;
 import org.estafette.actor.host.Host;
 import org.estafette.actor.protocol.HostOffer;
 import org.estafette.actor.protocol.HostPurpose;
 import org.estafette.actor.protocol.NodeFacts;
-import org.estafette.actor.run.StageParts;
 import org.estafette.actor.transport.TensorPort;
 import org.estafette.actor.worker.WorkerListener;
 

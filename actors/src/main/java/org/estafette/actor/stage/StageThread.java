@@ -6,7 +6,7 @@ import java.lang.management.ThreadMXBean;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
-import org.estafette.actor.run.StageParts;
+import org.estafette.actor.feature.stages.StageParts;
 import org.estafette.algorithm.Packet;
 import org.estafette.algorithm.PacketSender;
 import org.estafette.algorithm.stage.ChainPlan;

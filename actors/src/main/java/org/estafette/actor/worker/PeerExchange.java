@@ -200,7 +200,8 @@ final class PeerExchange implements WorkerExchange {
     }
     peer =
         setup
-            .factory()
+            .parts()
+            .peers()
             .newPeer(setup.run(), initialParameters(), a.first() == WorkerMessage.First.NEIGHBOUR);
     onEvent(new Event.Started(view(n), clock.getAsDouble()));
   }
@@ -303,8 +304,8 @@ final class PeerExchange implements WorkerExchange {
     hasParameters = true; // A worker that trains has valid parameters.
     return new TrainOrder(
         order.steps(),
-        Math.floorMod(order.shard(), setup.trainers().shards()),
-        order.shardStep() + a.stepsBefore() + setup.trainers().firstStepOfPeer(order.shard()),
+        Math.floorMod(order.shard(), setup.parts().feed().shards()),
+        order.shardStep() + a.stepsBefore() + setup.parts().feed().firstStepOfPeer(order.shard()),
         order.scheduleStep() + positionBefore(a),
         order.scheduleStride());
   }

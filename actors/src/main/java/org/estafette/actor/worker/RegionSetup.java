@@ -2,10 +2,10 @@ package org.estafette.actor.worker;
 
 import java.util.function.Consumer;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.exchange.Exchange;
+import org.estafette.actor.feature.regions.ConfiguredRegions;
 import org.estafette.actor.protocol.NodeFacts;
-import org.estafette.actor.run.ConfiguredRegions;
-import org.estafette.actor.run.ConfiguredWorkers;
-import org.estafette.actor.run.TrainingParts;
+import org.estafette.actor.run.RunParts;
 import org.estafette.actor.transport.TensorPort;
 
 /**
@@ -25,7 +25,7 @@ public record RegionSetup(
     long run,
     RunConfig config,
     ConfiguredRegions regions,
-    ConfiguredWorkers encoders,
+    Exchange encoders,
     TensorPort port,
     NodeFacts facts,
     Consumer<String> notices) {
@@ -38,7 +38,7 @@ public record RegionSetup(
       String node,
       String name,
       long run,
-      TrainingParts parts,
+      RunParts parts,
       TensorPort port,
       NodeFacts facts,
       Consumer<String> notices) {
@@ -47,8 +47,8 @@ public record RegionSetup(
         name,
         run,
         parts.config(),
-        parts.servers().regions(),
-        parts.workers(),
+        new ConfiguredRegions(parts.exchange().setup()),
+        parts.exchange(),
         port,
         facts.noting("as server of " + name),
         notices);

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
+import org.estafette.actor.feature.regions.RegionPlacement;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.actor.transport.TensorPort;
@@ -137,7 +138,8 @@ final class ServerExchange implements WorkerExchange {
     setup.port().register(id, sink);
 
     negotiateCodec(w);
-    participant = inRegion(setup.factory().newWorker(setup.run(), timeout(), Double.NaN, encoder));
+    participant =
+        inRegion(setup.parts().servers().newWorker(setup.run(), timeout(), Double.NaN, encoder));
     context
         .getLog()
         .info(
@@ -152,7 +154,7 @@ final class ServerExchange implements WorkerExchange {
   }
 
   private ServerWorker inRegion(ServerWorker worker) {
-    int region = setup.config().regions().names().indexOf(setup.region());
+    int region = RegionPlacement.number(setup.config(), setup.region());
     return region < 0
         ? worker
         : new RegionWorker(worker, TensorPort.serverOf(PeerId.region(region)));

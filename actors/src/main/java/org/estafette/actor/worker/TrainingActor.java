@@ -12,11 +12,12 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import org.estafette.actor.control.PausableTimers;
 import org.estafette.actor.discovery.JoinException;
+import org.estafette.actor.exchange.DecentralizedExchange;
+import org.estafette.actor.machine.ProcessUsage;
 import org.estafette.actor.process.ProcessFailure;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.actor.run.PausableClock;
-import org.estafette.actor.run.ProcessUsage;
 import org.estafette.actor.transport.TensorPort;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Event;
@@ -86,13 +87,14 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
     this.timers = timers;
     this.key = setup.key();
     this.inRegion = !setup.region().isEmpty();
-    this.usage = setup.trainers().usage();
+    this.usage = setup.parts().usage();
     this.pausable = new PausableTimers<>(timers, clock);
     this.inbox = new WorkerInbox(context.getSelf());
     this.faults = new WorkerFaults(port.activeFaults(), port::killDriver);
     this.errors = new ErrorFeedbackFile(setup.run(), key);
     // Within a region, links are fast.
-    PushEncoder encoder = setup.region().isEmpty() ? setup.factory().newEncoder(errors) : null;
+    PushEncoder encoder =
+        setup.region().isEmpty() ? setup.parts().exchange().newEncoder(errors) : null;
     this.thread =
         new TrainingThread(
             "estafette-" + key, () -> setup.newTrainer(encoder), port::lease, faults, inbox::add);
@@ -101,7 +103,7 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
     this.slot = new WorkerSlot(setup, thread, faults);
     this.local = new LocalEffects(context, key, port, thread, slot, pausable);
     this.exchange =
-        setup.config().withoutServer()
+        setup.parts().exchange() instanceof DecentralizedExchange
             ? new PeerExchange(context, setup, server, slot, local, faults, inbox, clock)
             : new ServerExchange(
                 context, setup, server, slot, local, faults, inbox, clock, encoder);

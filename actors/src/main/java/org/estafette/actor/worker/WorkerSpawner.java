@@ -7,8 +7,8 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Adapter;
 import java.util.OptionalDouble;
 import org.estafette.actor.mailbox.MailboxRegistry;
+import org.estafette.actor.method.ConfiguredMailbox;
 import org.estafette.actor.protocol.WorkerMessage;
-import org.estafette.actor.run.ConfiguredMailbox;
 
 /** Starts a node's workers: with or without a server, as the strategy requires. */
 public final class WorkerSpawner {
@@ -20,7 +20,7 @@ public final class WorkerSpawner {
    */
   public static ActorRef<WorkerMessage> spawn(ActorContext<?> context, WorkerSetup setup) {
     ActorRef<WorkerMessage> worker =
-        setup.port().activeFaults() == null && !setup.trainers().trainsInProcesses()
+        setup.port().activeFaults() == null && !setup.parts().engine().trainsInProcesses()
             ? start(context, setup, setup.key())
             : context.spawn(WorkerRestarter.create(setup), setup.key());
     context.watch(worker);

@@ -13,8 +13,10 @@ import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.run.Saving;
-import org.estafette.actor.run.TrainingParts;
+import org.estafette.actor.memory.Saving;
+import org.estafette.actor.run.RunBuilder;
+import org.estafette.actor.run.RunInputs;
+import org.estafette.actor.run.RunParts;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.format.model.PretrainedModelsTest;
 import org.junit.jupiter.api.BeforeEach;
@@ -66,8 +68,10 @@ final class HyperparameterOptionsTest {
     return parse(line).readWithBase(recorded);
   }
 
-  private TrainingParts open(String line) throws IOException {
-    return FolderChoice.open(parse(line)).openParts(ReadProgress.NONE, _ -> {});
+  private RunParts open(String line) throws IOException {
+    try (RunInputs inputs = FolderChoice.open(parse(line)).openInputs(ReadProgress.NONE, _ -> {})) {
+      return RunBuilder.build(inputs);
+    }
   }
 
   private static Map<String, Object> apartFromTheRate(RunConfig config) {
@@ -110,7 +114,7 @@ final class HyperparameterOptionsTest {
 
   @Test
   void theRateShouldNotBeScaledForNeighbours() throws IOException {
-    try (TrainingParts parts = open(CHATS + "--lora --set strategy=gossip --lr 0.001")) {
+    try (RunParts parts = open(CHATS + "--lora --set strategy=gossip --lr 0.001")) {
       assertThat(parts.config().inner().rate()).isEqualTo(0.001);
     }
   }
@@ -193,7 +197,7 @@ final class HyperparameterOptionsTest {
 
   @Test
   void aFineTuneShouldBeginWithWhatItsUserHasToKnow() throws IOException {
-    try (TrainingParts parts = open(CHATS + "--rank 4 --lr 2e-4 --batch 2 --context 64")) {
+    try (RunParts parts = open(CHATS + "--rank 4 --lr 2e-4 --batch 2 --context 64")) {
       assertThat(parts.overview().mainFacts())
           .containsEntry("adapters", "LoRA of rank 4 and alpha 64 on all matrices of the blocks")
           .containsEntry("training", "adamw at rate 0.0002")
@@ -208,7 +212,7 @@ final class HyperparameterOptionsTest {
 
   @Test
   void aFineTuneShouldShowTheMergingThatItsUserHasChanged() throws IOException {
-    try (TrainingParts parts = open(CHATS + "--lora --set outer.rate=0.5")) {
+    try (RunParts parts = open(CHATS + "--lora --set outer.rate=0.5")) {
       assertThat(parts.overview().mainFacts().get("strategy")).contains("gain G = 0.50");
       assertThat(parts.overview().mainChoices())
           .singleElement()

@@ -6,8 +6,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.TinyRuns;
-import org.estafette.actor.run.TrainingParts;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.Event;
@@ -35,7 +35,7 @@ final class FencingTest {
 
   @Test
   void shouldRefusePushesOfAnOldEpoch(@TempDir Path dir) throws Exception {
-    try (TrainingParts parts = TinyRuns.parts(TinyRuns.text(dir));
+    try (RunParts parts = TinyRuns.parts(TinyRuns.text(dir));
         Server server = parts.servers().newServer(7, parts.model().initialParameters())) {
       VectorPool pool =
           VectorPool.unbounded("test", Precision.FLOAT32, parts.model().layout().length());

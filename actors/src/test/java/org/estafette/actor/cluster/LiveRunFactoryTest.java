@@ -11,8 +11,8 @@ import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.monitor.WorkerStatus;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.run.PausableClock;
+import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.TinyRuns;
-import org.estafette.actor.run.TrainingParts;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.PeerId;
 import org.junit.jupiter.api.Test;
@@ -28,7 +28,7 @@ final class LiveRunFactoryTest {
   @TempDir Path dir;
 
   private WorkerStatus resumed(String... settings) throws Exception {
-    try (TrainingParts parts = TinyRuns.parts(TinyRuns.text(dir), settings)) {
+    try (RunParts parts = TinyRuns.parts(TinyRuns.text(dir), settings)) {
       RunMonitor monitor = new RunMonitor(1000, metric -> {});
       Origin home = new Origin("tiny", "test", PAST::forEach, null, hocon -> {});
       LiveRun live =

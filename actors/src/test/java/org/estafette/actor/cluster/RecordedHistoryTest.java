@@ -6,8 +6,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.estafette.actor.history.CombinedHistory;
+import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.TinyRuns;
-import org.estafette.actor.run.TrainingParts;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,7 +21,7 @@ final class RecordedHistoryTest {
   @TempDir Path dir;
 
   private TinyCluster train(Path folder, String... settings) throws Exception {
-    try (TrainingParts parts = TinyRuns.parts(TinyRuns.text(dir), settings)) {
+    try (RunParts parts = TinyRuns.parts(TinyRuns.text(dir), settings)) {
       return new TinyCluster(parts, folder, 2);
     }
   }

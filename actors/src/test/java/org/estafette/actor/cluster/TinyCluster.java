@@ -15,8 +15,8 @@ import org.estafette.actor.control.Origin;
 import org.estafette.actor.history.CombinedHistory;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.record.Metric;
+import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.StateCheckpoints;
-import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.server.RunResult;
 
 /** A whole run with actors and the tensor channel in this JVM, from its start to its end. */
@@ -36,7 +36,7 @@ final class TinyCluster {
   private final Queue<Metric> metrics = new ConcurrentLinkedQueue<>();
 
   /** Trains until the run is over; all leases must have been released. */
-  TinyCluster(TrainingParts parts, Path folder, int workers) throws Exception {
+  TinyCluster(RunParts parts, Path folder, int workers) throws Exception {
     this.folder = folder;
     this.workers = workers;
     this.synchronous = parts.config().synchronous();

@@ -21,6 +21,7 @@ import org.estafette.actor.checkpoint.CheckpointStore;
 import org.estafette.actor.cluster.LiveRunFactory;
 import org.estafette.actor.cluster.NodeActorSystem;
 import org.estafette.actor.control.Origin;
+import org.estafette.actor.exchange.PortPlan;
 import org.estafette.actor.monitor.LiveRun;
 import org.estafette.actor.monitor.RunControl;
 import org.estafette.actor.monitor.RunMonitor;
@@ -28,10 +29,9 @@ import org.estafette.actor.protocol.NodeFacts;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.actor.run.PausableClock;
-import org.estafette.actor.run.PortPlan;
+import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TinyRuns;
-import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.transport.ChannelSettings;
 import org.estafette.actor.transport.TensorPort;
 import org.estafette.algorithm.ExchangeTag;
@@ -57,7 +57,7 @@ final class MeanModelTest {
   @TempDir Path dir;
   private final long run = System.nanoTime();
   private final CompletableFuture<RunResult> result = new CompletableFuture<>();
-  private TrainingParts parts;
+  private RunParts parts;
   private StateCheckpoints checkpoints;
   private TensorPort port;
   private ActorSystem<Void> system;
@@ -71,7 +71,7 @@ final class MeanModelTest {
             ChannelSettings.own(parts.config(), run, "run-" + Long.toHexString(run)),
             "",
             null,
-            parts.codecs().payloads(),
+            parts.exchange().payloads(),
             PortPlan.holding(8),
             lost -> {});
     system =
@@ -97,11 +97,7 @@ final class MeanModelTest {
     RunActor.Setup setup =
         new RunActor.Setup(
             run,
-            parts.config(),
-            parts.model(),
-            parts.budget(),
-            parts.servers(),
-            parts.trainers(),
+            parts,
             port,
             monitor,
             checkpoints,

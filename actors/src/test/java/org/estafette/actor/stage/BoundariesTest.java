@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.estafette.actor.config.StagesSection.Activations;
-import org.estafette.actor.run.Boundaries;
+import org.estafette.actor.feature.stages.Boundaries;
 import org.estafette.algorithm.model.LayerRange;
 import org.estafette.algorithm.stage.ChainPlan;
 import org.estafette.algorithm.stage.LayerPlacement.Chain;

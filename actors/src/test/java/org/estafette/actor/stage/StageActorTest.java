@@ -13,11 +13,11 @@ import com.typesafe.config.ConfigFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.estafette.actor.exchange.PortPlan;
+import org.estafette.actor.feature.stages.StageParts;
 import org.estafette.actor.protocol.NodeFacts;
-import org.estafette.actor.run.PortPlan;
-import org.estafette.actor.run.StageParts;
+import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.TinyRuns;
-import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.transport.TensorPort;
 import org.estafette.actor.wire.Payloads;
 import org.estafette.actor.worker.WorkerListener;
@@ -37,7 +37,7 @@ final class StageActorTest {
             ConfigFactory.parseString("akka.actor.provider = local")
                 .withFallback(ConfigFactory.defaultReference()));
     StageThreads threads = new StageThreads();
-    try (TrainingParts run =
+    try (RunParts run =
             TinyRuns.parts(TinyRuns.text(dir), "stages.count", "2", "model.gpt.layers", "2");
         StageParts parts = run.stages().orElseThrow().newSimulatedHost();
         TensorPort port =

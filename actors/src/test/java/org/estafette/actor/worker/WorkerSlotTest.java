@@ -10,11 +10,11 @@ import akka.actor.typed.javadsl.Behaviors;
 import java.nio.file.Path;
 import java.util.List;
 import org.estafette.actor.cluster.NodeActorSystem;
+import org.estafette.actor.exchange.PortPlan;
 import org.estafette.actor.protocol.NodeFacts;
 import org.estafette.actor.protocol.WorkerMessage;
-import org.estafette.actor.run.PortPlan;
+import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.TinyRuns;
-import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.transport.ChannelSettings;
 import org.estafette.actor.transport.TensorPort;
 import org.junit.jupiter.api.Test;
@@ -27,13 +27,13 @@ final class WorkerSlotTest {
   @Test
   void aWorkersSpeedShouldDependOnItsSlotNotOnStartOrder(@TempDir Path dir) throws Exception {
     long run = System.nanoTime();
-    try (TrainingParts parts = TinyRuns.parts(TinyRuns.text(dir), "workers.speeds", "[1, 0.25]")) {
+    try (RunParts parts = TinyRuns.parts(TinyRuns.text(dir), "workers.speeds", "[1, 0.25]")) {
       TensorPort port =
           new TensorPort(
               ChannelSettings.own(parts.config(), run, "run-" + Long.toHexString(run)),
               "",
               null,
-              parts.codecs().payloads(),
+              parts.exchange().payloads(),
               PortPlan.holding(8),
               lost -> {});
       ActorSystem<Void> system =

@@ -6,8 +6,8 @@ import java.util.function.IntConsumer;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.RoutedValidation;
 import org.estafette.algorithm.model.Score;
-import org.estafette.algorithm.train.DeviceValidator;
 import org.estafette.algorithm.train.Measurement;
+import org.estafette.algorithm.train.Scorer;
 
 /**
  * Validation batches in which each sample was scored by its own path. Only one path is in memory at
@@ -26,7 +26,7 @@ public record PathScores(List<Measurement> ofBatches, List<Measurement> ofPaths)
    * @param load gives the validator the parameters of a path
    */
   public static PathScores measure(
-      DeviceValidator validator,
+      Scorer validator,
       RoutedValidation data,
       Batch.Tokens batch,
       int paths,

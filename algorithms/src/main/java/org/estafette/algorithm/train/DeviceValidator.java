@@ -5,8 +5,11 @@ import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.loss.LossModel;
 import org.estafette.algorithm.model.Decoder;
+import org.estafette.algorithm.model.Generator;
+import org.estafette.algorithm.model.LanguageModel;
 import org.estafette.algorithm.model.Model;
 import org.estafette.algorithm.model.Score;
+import org.estafette.algorithm.model.lora.LoraModel;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceArena;
 import org.estafette.device.DeviceVector;
@@ -19,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * Measures a model on validation data. It holds the model's activations and at most one vector,
  * none for a decoder on the CPU. Used by one thread at a time.
  */
-public final class DeviceValidator implements AutoCloseable {
+public final class DeviceValidator implements Scorer {
   private final Device device;
   private final Model model;
   private final Dataset data;
@@ -93,6 +96,7 @@ public final class DeviceValidator implements AutoCloseable {
   }
 
   /** Sets the parameters to measure. They must not change while they are measured or sampled. */
+  @Override
   public void load(Float32Vector from) {
     long length = model.layout().length();
     if (from.length() != length) {
@@ -119,16 +123,19 @@ public final class DeviceValidator implements AutoCloseable {
   }
 
   /** See {@link DeviceTrainer#score}. */
+  @Override
   public Score score(long batches) {
     return pass().score(batches);
   }
 
   /** Measures one of the batches over which {@link #score} is the mean. */
+  @Override
   public Measurement measureBatch(long index) {
     return pass().measureBatch(index);
   }
 
   /** Measures a batch of the caller's, in which at least one token counts. */
+  @Override
   public Measurement measure(Batch given) {
     return pass().measure(given);
   }
@@ -136,6 +143,20 @@ public final class DeviceValidator implements AutoCloseable {
   /** See {@link DeviceTrainer#measure}. */
   public Measurement measure(long batches) {
     return pass().measure(batches);
+  }
+
+  @Override
+  public @Nullable Generator generator() {
+    return generator(model(), parameters());
+  }
+
+  /** Continues texts with any model; null if it writes none. */
+  public static @Nullable Generator generator(Model model, DeviceVector parameters) {
+    return switch (model) {
+      case LanguageModel language -> new Generator(language, parameters);
+      case LoraModel adapted -> adapted.generator(parameters);
+      default -> null;
+    };
   }
 
   private ValidationPass pass() {

@@ -16,7 +16,8 @@ import org.estafette.actor.cluster.Coordinator;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.monitor.RunMonitor;
-import org.estafette.actor.run.TrainingParts;
+import org.estafette.actor.run.RunBuilder;
+import org.estafette.actor.run.RunParts;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.train.DeviceTrainer;
 import org.estafette.algorithm.train.TrainOrder;
@@ -47,14 +48,14 @@ public final class RelayBench {
     result.put("local_steps", LOCAL_STEPS);
     result.put("rounds", rounds);
     double bare;
-    try (TrainingParts parts = open("relay", steps)) {
+    try (RunParts parts = open("relay", steps)) {
       bare(parts, 1); // Warm-up for the JIT.
       bare = secondsOfRound(bare(parts, steps));
     }
     System.out.printf(Locale.ROOT, "bare loops: %.2f s per round%n", bare);
     result.put("bare_seconds_a_round", bare);
     for (String strategy : strategies) {
-      try (TrainingParts parts = open(strategy, steps)) {
+      try (RunParts parts = open(strategy, steps)) {
         double seconds = secondsOfRound(cluster(parts));
         System.out.printf(
             Locale.ROOT,
@@ -73,13 +74,13 @@ public final class RelayBench {
   }
 
   /** Tokens per second of parallel bare training loops, one per worker. */
-  private static double bare(TrainingParts parts, int steps) throws Exception {
+  private static double bare(RunParts parts, int steps) throws Exception {
     int workers = parts.config().workers().count();
     ExecutorService threads = Executors.newFixedThreadPool(workers);
     try {
       List<DeviceTrainer> trainers = new ArrayList<>();
       for (int i = 0; i < workers; i++) {
-        DeviceTrainer trainer = parts.trainers().newTrainer();
+        DeviceTrainer trainer = parts.javaEngine().newTrainer();
         trainer.load(parts.model().initialParameters());
         trainers.add(trainer);
       }
@@ -106,7 +107,7 @@ public final class RelayBench {
    * Tokens per second of a cluster, from the first round to the last applied push or the last
    * average.
    */
-  private static double cluster(TrainingParts parts) throws Exception {
+  private static double cluster(RunParts parts) throws Exception {
     RunConfig config = parts.config();
     int workers = config.workers().count();
     Path folder = Files.createTempDirectory("estafette-relay");
@@ -144,7 +145,7 @@ public final class RelayBench {
     return WORKERS * (double) LOCAL_STEPS * TOKENS_PER_STEP / tokensPerSecond;
   }
 
-  private static TrainingParts open(String strategy, int steps) throws Exception {
+  private static RunParts open(String strategy, int steps) throws Exception {
     Map<String, String> settings = new LinkedHashMap<>();
     settings.put("strategy", strategy);
     settings.put("topology.kind", strategy.equals("relay") ? "chain" : "ring");
@@ -164,7 +165,7 @@ public final class RelayBench {
     settings.put("evaluation.every", "1");
     settings.put("evaluation.batches", "1");
     settings.put("checkpoint.every", "1h");
-    return TrainingParts.open(
+    return RunBuilder.open(
         ConfigReader.read(null, settings), ReadProgress.NONE, System.out::println);
   }
 }

@@ -10,7 +10,7 @@ import java.util.Map;
 import org.agrona.IoUtil;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.run.TrainingParts;
+import org.estafette.actor.run.RunBuilder;
 import org.estafette.bench.Benchmarks;
 import org.estafette.bench.Machine;
 
@@ -57,7 +57,7 @@ public final class TokenizeBench {
                   "data.path", ConfigUtil.quoteString(text.toString()),
                   "data.tokenizer", ConfigUtil.quoteString(tokenizer),
                   "data.cache", ConfigUtil.quoteString(cache.toString())));
-      TrainingParts.open(config, (_, _, _) -> reported.add(System.nanoTime()), _ -> {}).close();
+      RunBuilder.open(config, (_, _, _) -> reported.add(System.nanoTime()), _ -> {}).close();
     } finally {
       IoUtil.delete(cache.toFile(), false);
     }

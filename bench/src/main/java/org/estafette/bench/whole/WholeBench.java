@@ -17,7 +17,8 @@ import org.estafette.actor.cluster.Coordinator;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.monitor.RunMonitor;
-import org.estafette.actor.run.TrainingParts;
+import org.estafette.actor.run.RunBuilder;
+import org.estafette.actor.run.RunParts;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.train.DeviceTrainer;
 import org.estafette.algorithm.train.TrainOrder;
@@ -150,7 +151,7 @@ public final class WholeBench implements Callable<Integer> {
     List<Rates> bare = new ArrayList<>();
     List<Rates> cluster = new ArrayList<>();
     CpuUse use = new CpuUse();
-    try (TrainingParts parts = TrainingParts.open(config, ReadProgress.NONE, System.out::println)) {
+    try (RunParts parts = RunBuilder.open(config, ReadProgress.NONE, System.out::println)) {
       bare(parts, 1, 2); // Warm-up for the JIT.
       for (int turn = 0; turn < turns; turn++) {
         bare.add(bare(parts, rounds, localSteps));
@@ -207,12 +208,12 @@ public final class WholeBench implements Callable<Integer> {
   }
 
   /** Measures parallel bare loops of {@code rounds} rounds with {@code steps} steps each. */
-  private Rates bare(TrainingParts parts, int rounds, int steps) throws Exception {
+  private Rates bare(RunParts parts, int rounds, int steps) throws Exception {
     ExecutorService threads = Executors.newFixedThreadPool(workers);
     List<DeviceTrainer> trainers = new ArrayList<>();
     try {
       for (int i = 0; i < workers; i++) {
-        DeviceTrainer trainer = parts.trainers().newTrainer();
+        DeviceTrainer trainer = parts.javaEngine().newTrainer();
         trainer.load(parts.model().initialParameters());
         trainers.add(trainer);
       }
@@ -272,7 +273,7 @@ public final class WholeBench implements Callable<Integer> {
   }
 
   /** Measures a cluster from its first round to the last applied push. */
-  private Rates cluster(RunConfig config, TrainingParts parts, CpuUse use) throws Exception {
+  private Rates cluster(RunConfig config, RunParts parts, CpuUse use) throws Exception {
     Path folder = Files.createTempDirectory("estafette-whole");
     try {
       RunMonitor monitor = new RunMonitor(config.tokens(), metric -> {});

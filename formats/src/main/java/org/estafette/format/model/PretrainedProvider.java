@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.method.Option;
+import org.estafette.algorithm.method.OptionReader;
 import org.estafette.algorithm.model.Model;
 import org.estafette.algorithm.model.ModelProvider;
 import org.estafette.algorithm.tokenizer.Tokenizer;
@@ -30,7 +31,7 @@ public final class PretrainedProvider implements ModelProvider {
 
   @Override
   public Model create(Request request) {
-    ModelArchitecture form = form(request);
+    ModelArchitecture form = form(request::get);
     Tokenizer tokenizer = request.dataset().tokenizer();
     int tokens = tokenizer.vocabulary();
     int vocabulary = form.vocabulary();
@@ -47,8 +48,13 @@ public final class PretrainedProvider implements ModelProvider {
     return form.create(request.device(), request.limits());
   }
 
-  private static ModelArchitecture form(Request request) {
-    String config = request.get(CONFIG);
+  /**
+   * The architecture that the options describe.
+   *
+   * @throws IllegalArgumentException if they describe none
+   */
+  public static ModelArchitecture form(OptionReader options) {
+    String config = options.get(CONFIG);
     if (config.isEmpty()) {
       throw new IllegalArgumentException(
           "pretrained.config is empty (expected `estafette train --model DIR`, which sets it)");
@@ -58,6 +64,6 @@ public final class PretrainedProvider implements ModelProvider {
 
   @Override
   public Map<String, Object> transformersConfig(Request request) {
-    return form(request).content();
+    return form(request::get).content();
   }
 }

@@ -12,7 +12,8 @@ import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.record.BytesPerToken;
 import org.estafette.actor.record.Metric;
-import org.estafette.actor.run.TrainingParts;
+import org.estafette.actor.run.RunBuilder;
+import org.estafette.actor.run.RunParts;
 import org.estafette.actor.simulation.SimulatedRun;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.format.data.UnreadableDataException;
@@ -40,7 +41,7 @@ record VirtualRun(
     List<Double> seconds = new ArrayList<>();
     List<Double> losses = new ArrayList<>();
     List<Double> trainingLosses = new ArrayList<>();
-    try (TrainingParts parts = TrainingParts.open(config, ReadProgress.NONE, notice -> {})) {
+    try (RunParts parts = RunBuilder.open(config, ReadProgress.NONE, notice -> {})) {
       RunMonitor monitor =
           new RunMonitor(
               config.tokens(),

@@ -14,8 +14,8 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.run.BaseSettings;
-import org.estafette.actor.run.TrainingParts;
+import org.estafette.actor.model.BaseSettings;
+import org.estafette.actor.run.RunBuilder;
 import org.estafette.format.model.TinyFolders;
 import org.estafette.format.safetensors.Dtype;
 import org.estafette.format.safetensors.WeightFiles;
@@ -165,7 +165,7 @@ final class BaseModelCommandsTest {
   }
 
   private static void open(RunConfig config) throws Exception {
-    TrainingParts.open(config, new ReadProgressPrinter(System.err, true), notice -> {}).close();
+    RunBuilder.open(config, new ReadProgressPrinter(System.err, true), notice -> {}).close();
   }
 
   @Test

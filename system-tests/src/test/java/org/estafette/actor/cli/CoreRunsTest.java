@@ -150,8 +150,8 @@ class CoreRunsTest {
         "--set core.weak-workers=[0] | in a run without a core",
         "--set core.layers=1 --set core.weak-workers=[2] | below workers.count = 2",
         "--set core.layers=1 --set core.training=core --set strategy=gossip | without a server",
-        "--set core.layers=1 --stages 2 | a stage knows no core",
-        "--set core.layers=1 --paths 1x2 | a core with --paths",
+        "--set core.layers=1 --stages 2 | --stages 2 with a core",
+        "--set core.layers=1 --paths 1x2 | --paths 1x2 with a core",
         "--set core.layers=1 --set inner.optimizer=newton --set strategy=sync | takes whole rounds",
         "--set core.width=0.5 --model @run --lora | expected core.layers alone"
       })

@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.estafette.actor.monitor.RunMonitor;
+import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TinyRuns;
-import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.simulation.SimulatedRun;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -127,7 +127,7 @@ final class ExamplesTest {
       "workers.speeds", "[1, 0.4]",
       "tokens", "3200"
     };
-    try (TrainingParts parts = TinyRuns.parts(TinyRuns.text(dir), settings)) {
+    try (RunParts parts = TinyRuns.parts(TinyRuns.text(dir), settings)) {
       StateCheckpoints checkpoints = parts.checkpoints(dir.resolve("el"), 2, "tiny");
       if (interrupted) {
         try (SimulatedRun run = new SimulatedRun(parts, new RunMonitor(3200, m -> {}))) {

@@ -12,6 +12,7 @@ import java.util.regex.Pattern;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.ExchangeSection;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.plan.Facts;
 import org.estafette.actor.record.Summary;
 import org.estafette.actor.run.TinyRuns;
 import org.junit.jupiter.api.BeforeEach;
@@ -126,7 +127,7 @@ final class MachineSetupTest {
                 .mixins()
                 .get("options")
                 .userObject();
-    RunConfig config = new MachineSetup(options, true, false, 0).run().config();
+    RunConfig config = new MachineSetup(options, true, false, 0, Facts.NONE).run().config();
     assertThat(config.workers().count()).isOne();
     assertThat(config.exchange().codec().name()).isEqualTo("auto");
     assertThat(config.exchange().overlap()).isEqualTo(ExchangeSection.Overlap.AUTO);

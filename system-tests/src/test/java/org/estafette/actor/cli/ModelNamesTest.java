@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.run.BaseSettings;
+import org.estafette.actor.model.BaseSettings;
 import org.estafette.format.gguf.GgufFile;
 import org.estafette.format.hub.LocalHub;
 import org.estafette.format.model.TinyFolders;

@@ -190,7 +190,7 @@ class PathsTest {
       delimiter = '|',
       textBlock =
           """
-          --paths 2x2 --set strategy=gossip            | nobody would hold the modules
+          --paths 2x2 --set strategy=gossip            | has to hold the modules
           --paths 2x2 --set outer.average=0.9          | with outer.average
           --paths 2x2 --set staleness.compensation=0.1 | with staleness.compensation
           --paths 2x2x2                                | a model of 2 layers

@@ -160,8 +160,7 @@ final class PreferencesTest {
         call(SMALL + " --loss dpo", "simulate", "--model", MODEL, "--data", chats, "--out", run),
         "data that is not preferences");
     refuse(
-        call("--loss dpo -- python3 train.py", "train", "--out", run),
-        "a training script computes its own loss");
+        call("--loss dpo -- python3 train.py", "train", "--out", run), "it computes its own loss");
     refuse(call("--json", "evaluate", MODEL, "--data", pairs), "expected a run's folder");
     assertThat(run).doesNotExist();
   }

@@ -22,9 +22,10 @@ import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.record.Summary;
+import org.estafette.actor.run.RunBuilder;
+import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TinyRuns;
-import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.session.RecordedRun;
 import org.estafette.actor.session.Resumption;
 import org.estafette.algorithm.data.ReadProgress;
@@ -92,7 +93,7 @@ final class RunEndTest {
     simulate("tokens", "640");
     double before = Summary.read(folder().summary()).finalLoss();
     RunConfig config = ConfigReader.recorded(folder().config(), Map.of("tokens", "6400"));
-    try (TrainingParts parts = TrainingParts.open(config, ReadProgress.NONE, _ -> {})) {
+    try (RunParts parts = RunBuilder.open(config, ReadProgress.NONE, _ -> {})) {
       StateCheckpoints checkpoints = RecordedRun.checkpoints(folder(), parts);
       Resumption from = Resumption.read(folder(), checkpoints, parts.budget(), _ -> {});
       try (RecordedRun run =

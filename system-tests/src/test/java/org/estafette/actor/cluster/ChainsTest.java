@@ -26,19 +26,26 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
+import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.control.Origin;
+import org.estafette.actor.feed.DataUse;
 import org.estafette.actor.history.CombinedHistory;
 import org.estafette.actor.https.HttpsDialer;
 import org.estafette.actor.invitation.Invitations;
+import org.estafette.actor.machine.WorkerChoice;
+import org.estafette.actor.memory.Placement;
 import org.estafette.actor.monitor.RunControl.Reply;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.monitor.RunState;
 import org.estafette.actor.monitor.StageStatus;
 import org.estafette.actor.record.Metric;
-import org.estafette.actor.run.Placement;
+import org.estafette.actor.run.MachinePlanner;
+import org.estafette.actor.run.RunBuilder;
+import org.estafette.actor.run.RunInputs;
+import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.TinyRuns;
-import org.estafette.actor.run.TrainingParts;
-import org.estafette.actor.run.WorkerChoice;
+import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.stage.StageWork;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -239,7 +246,7 @@ final class ChainsTest {
     private final Path folder = Files.createTempDirectory(dir, "run");
     private final String history = ConfigUtil.quoteString(folder.resolve("history").toString());
     private final List<AutoCloseable> nodes = new ArrayList<>();
-    private final TrainingParts parts;
+    private final RunParts parts;
 
     /**
      * @param local whether the stages are threads of the coordinator, or else have to join
@@ -253,10 +260,14 @@ final class ChainsTest {
           Stream.of(usual.split(" ", -1), new String[] {"history.folder", history}, settings)
               .flatMap(Stream::of)
               .toArray(String[]::new);
-      TrainingParts opened = TinyRuns.parts(TinyRuns.text(dir), all);
-      int workers = opened.config().workers().count();
+      RunConfig config = ConfigReader.read(null, TinyRuns.settings(TinyRuns.text(dir), all));
+      int workers = config.workers().count();
       WorkerChoice here = new WorkerChoice(local ? workers : 0, "");
-      parts = opened.placed(new Placement(here, true, false, 0, Set.of(), Set.of()));
+      Placement placement = new Placement(here, true, false, 0, Set.of(), Set.of());
+      try (RunInputs inputs =
+          RunInputs.open(config, DataUse.of(config), ReadProgress.NONE, _ -> {})) {
+        parts = RunBuilder.build(inputs, MachinePlanner.fit(inputs, placement, false), Map.of());
+      }
       if (!local) {
         Invitations _ = Invitations.open(Invitations.folderOf(folder));
       }

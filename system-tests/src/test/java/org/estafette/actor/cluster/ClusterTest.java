@@ -30,10 +30,10 @@ import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.run.FailingModel;
+import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.SlowModel;
 import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TinyRuns;
-import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.server.RunActor;
 import org.estafette.actor.server.RunResult;
 import org.estafette.algorithm.server.ServerState;
@@ -73,8 +73,8 @@ final class ClusterTest {
     }
   }
 
-  private Coordinator.Plan plan(
-      TrainingParts parts, @Nullable ServerState resume, int local, int more) throws Exception {
+  private Coordinator.Plan plan(RunParts parts, @Nullable ServerState resume, int local, int more)
+      throws Exception {
     StateCheckpoints checkpoints = checkpoints(parts);
     if (resume != null) {
       checkpoints.latest(); // As the resume command does.
@@ -89,7 +89,7 @@ final class ClusterTest {
         more);
   }
 
-  private StateCheckpoints checkpoints(TrainingParts parts) throws Exception {
+  private StateCheckpoints checkpoints(RunParts parts) throws Exception {
     return parts.checkpoints(dir.resolve("checkpoints"), 3, "tiny");
   }
 
@@ -130,7 +130,7 @@ final class ClusterTest {
 
   @Test
   void shouldTrainToTheEndWithTwoWorkersAndReleaseAllLeases() throws Exception {
-    try (TrainingParts parts = TinyRuns.parts(text)) {
+    try (RunParts parts = TinyRuns.parts(text)) {
       Coordinator coordinator = Coordinator.start(plan(parts, null, 2, 0));
       RunResult ended;
       try (coordinator) {
@@ -144,7 +144,7 @@ final class ClusterTest {
 
   @Test
   void shouldNotWaitForAWorkerWhoseMessageOutlivedIt() throws Exception {
-    try (TrainingParts parts = TinyRuns.parts(text, "tokens", "100000000");
+    try (RunParts parts = TinyRuns.parts(text, "tokens", "100000000");
         Coordinator coordinator = Coordinator.start(plan(parts, null, 1, 1))) {
       // From a worker that is no longer registered.
       coordinator.tell(new ServerMessage.PullRequest(run, 1, 1, 1, 1, 0, 1, 0, null));
@@ -173,7 +173,7 @@ final class ClusterTest {
 
   @Test
   void shouldTrainInSynchronousRounds() throws Exception {
-    try (TrainingParts parts = TinyRuns.parts(text, "strategy", "sync", "outer.rule", "nesterov")) {
+    try (RunParts parts = TinyRuns.parts(text, "strategy", "sync", "outer.rule", "nesterov")) {
       Coordinator coordinator = Coordinator.start(plan(parts, null, 2, 0));
       RunResult ended;
       try (coordinator) {
@@ -198,7 +198,7 @@ final class ClusterTest {
   }
 
   private void shouldTakePushesOfANodeAt(String host) throws Exception {
-    try (TrainingParts parts =
+    try (RunParts parts =
             TinyRuns.parts(text, "tokens", "100000000", "cluster.host", '"' + host + '"');
         Coordinator coordinator = Coordinator.start(plan(parts, null, 1, 1))) {
       await().atMost(Duration.ofSeconds(20)).until(() -> accepted() > 2);
@@ -230,7 +230,7 @@ final class ClusterTest {
 
   @Test
   void shouldContinueWithoutAWorkerWhoseTrainerThrows() throws Exception {
-    try (TrainingParts parts =
+    try (RunParts parts =
         TinyRuns.parts(
             text,
             "model.kind",
@@ -249,7 +249,7 @@ final class ClusterTest {
 
   @Test
   void shouldEndWithItsLastWorker() throws Exception {
-    try (TrainingParts parts =
+    try (RunParts parts =
             TinyRuns.parts(
                 text,
                 "model.kind",
@@ -261,7 +261,7 @@ final class ClusterTest {
     }
   }
 
-  private TrainingParts slowParts(String method, String seconds) throws Exception {
+  private RunParts slowParts(String method, String seconds) throws Exception {
     return TinyRuns.parts(
         text,
         "model.kind",
@@ -281,7 +281,7 @@ final class ClusterTest {
 
   @Test
   void shouldShowSlowStepsBeforeTheFirstPushAndSayThatAnInterruptDropsThem() throws Exception {
-    try (TrainingParts parts = slowParts("lossAndGradient", "1");
+    try (RunParts parts = slowParts("lossAndGradient", "1");
         Coordinator coordinator = Coordinator.start(plan(parts, null, 1, 0))) {
       await()
           .atMost(Duration.ofSeconds(40))
@@ -299,7 +299,7 @@ final class ClusterTest {
 
   @Test
   void shouldSaveTheFinalModelWhenInterruptedInAnEndlessValidation() throws Exception {
-    try (TrainingParts parts = slowParts("score", "1e6");
+    try (RunParts parts = slowParts("score", "1e6");
         Coordinator coordinator = Coordinator.start(plan(parts, null, 1, 0))) {
       await().atMost(Duration.ofSeconds(40)).until(() -> said(RunActor.FINISHED));
       assertThat(coordinator.result()).isNotDone();
@@ -314,7 +314,7 @@ final class ClusterTest {
   @Test
   void shouldCheckpointWhenStoppedAndContinueFromThere() throws Exception {
     Path checkpoint;
-    try (TrainingParts parts = TinyRuns.parts(text, "tokens", "100000000");
+    try (RunParts parts = TinyRuns.parts(text, "tokens", "100000000");
         Coordinator coordinator = Coordinator.start(plan(parts, null, 2, 0))) {
       await().atMost(Duration.ofSeconds(20)).until(() -> accepted() > 10);
       coordinator.stop("interrupted");
@@ -325,7 +325,7 @@ final class ClusterTest {
     }
     run++;
     metrics.clear();
-    try (TrainingParts parts = TinyRuns.parts(text, "tokens", "100000000")) {
+    try (RunParts parts = TinyRuns.parts(text, "tokens", "100000000")) {
       StateCheckpoints store = checkpoints(parts);
       ServerState saved = store.read(CheckpointStore.open(checkpoint));
       assertThat(saved.epoch()).isEqualTo(1);
@@ -355,7 +355,7 @@ final class ClusterTest {
     }
   }
 
-  private void assertRestoresEveryVector(TrainingParts parts, Path checkpoint) throws Exception {
+  private void assertRestoresEveryVector(RunParts parts, Path checkpoint) throws Exception {
     ServerState saved = checkpoints(parts).read(CheckpointStore.open(checkpoint));
     try (var server = parts.servers().newServer(run, parts.model().initialParameters())) {
       server.restore(saved);
@@ -380,12 +380,12 @@ final class ClusterTest {
   @Test
   void shouldContinueWithAFinishedRunThatIsGivenMore() throws Exception {
     ServerState saved;
-    try (TrainingParts parts = TinyRuns.parts(text, "tokens", "1280");
+    try (RunParts parts = TinyRuns.parts(text, "tokens", "1280");
         Coordinator coordinator = Coordinator.start(plan(parts, null, 2, 0))) {
       saved = checkpoints(parts).read(CheckpointStore.open(verified(end(coordinator))));
     }
     run++;
-    try (TrainingParts parts = TinyRuns.parts(text, "tokens", "2560");
+    try (RunParts parts = TinyRuns.parts(text, "tokens", "2560");
         Coordinator coordinator = Coordinator.start(plan(parts, saved, 2, 0))) {
       assertThat(end(coordinator).reason()).isEqualTo("finished");
       assertThat(coordinator.now().tokens()).isEqualTo(2560);
@@ -395,11 +395,11 @@ final class ClusterTest {
   @Test
   void shouldReportThatASavedStateDoesNotFitInsteadOfWaiting() throws Exception {
     ServerState saved;
-    try (TrainingParts parts = TinyRuns.parts(text, "outer.rule", "sgd");
+    try (RunParts parts = TinyRuns.parts(text, "outer.rule", "sgd");
         var server = parts.servers().newServer(run, parts.model().initialParameters())) {
       saved = server.state();
     }
-    try (TrainingParts parts = TinyRuns.parts(text);
+    try (RunParts parts = TinyRuns.parts(text);
         Coordinator coordinator = Coordinator.start(plan(parts, saved, 1, 0))) {
       assertThatThrownBy(() -> end(coordinator))
           .isInstanceOf(ExecutionException.class)
@@ -411,7 +411,7 @@ final class ClusterTest {
   @Test
   void shouldReportThatThePortIsInUse() throws Exception {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
-        TrainingParts parts =
+        RunParts parts =
             TinyRuns.parts(text, "cluster.port", Integer.toString(taken.getLocalPort()))) {
       assertThatThrownBy(() -> Coordinator.start(plan(parts, null, 1, 0)))
           .isInstanceOf(PortInUseException.class)
@@ -421,7 +421,7 @@ final class ClusterTest {
 
   @Test
   void shouldRefuseAMailboxPolicyOfTheWrongType() throws Exception {
-    try (TrainingParts parts =
+    try (RunParts parts =
         TinyRuns.parts(text, "mailbox", "mine", "mailboxes.mine.policy", "java.lang.String")) {
       assertThatThrownBy(() -> Coordinator.start(plan(parts, null, 1, 0)))
           .isInstanceOf(ConfigException.class)

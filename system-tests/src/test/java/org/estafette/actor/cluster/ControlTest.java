@@ -25,9 +25,9 @@ import org.estafette.actor.monitor.RunStatus;
 import org.estafette.actor.monitor.WorkerStatus;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.run.CountingModel;
+import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TinyRuns;
-import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.server.RunResult;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.memory.FlatVector;
@@ -67,7 +67,7 @@ final class ControlTest {
     CountingModel.release(counter); // A step that waits would outlive its run.
   }
 
-  private TrainingParts parts(String... more) throws Exception {
+  private RunParts parts(String... more) throws Exception {
     String[] common = {
       "model.kind",
       CountingModel.class.getName(),
@@ -84,7 +84,7 @@ final class ControlTest {
         text, Stream.concat(Stream.of(common), Stream.of(more)).toArray(String[]::new));
   }
 
-  private Coordinator start(TrainingParts parts, int workers) throws Exception {
+  private Coordinator start(RunParts parts, int workers) throws Exception {
     return Coordinator.start(
         new Coordinator.Plan(
             run,
@@ -97,7 +97,7 @@ final class ControlTest {
             new Origin("tiny-1", "test", savedConfigs::add)));
   }
 
-  private StateCheckpoints checkpoints(TrainingParts parts) throws Exception {
+  private StateCheckpoints checkpoints(RunParts parts) throws Exception {
     return parts.checkpoints(dir.resolve("checkpoints-" + run), 3, "tiny");
   }
 
@@ -179,7 +179,7 @@ final class ControlTest {
   })
   void shouldTakeNoStepsWhilePausedAndLoseNothing(String strategy, String key, String value)
       throws Exception {
-    try (TrainingParts parts =
+    try (RunParts parts =
         parts(
             "strategy",
             strategy,
@@ -253,7 +253,7 @@ final class ControlTest {
       run++;
       counter = UUID.randomUUID().toString();
       metrics.clear();
-      try (TrainingParts parts = parts(settings);
+      try (RunParts parts = parts(settings);
           Coordinator coordinator = start(parts, 2)) {
         if (i == 0) {
           CountingModel.release(counter);
@@ -275,7 +275,7 @@ final class ControlTest {
 
   @Test
   void shouldTellAWorkerThatJoinsWhilePaused() throws Exception {
-    try (TrainingParts parts = parts("tokens", "100000000");
+    try (RunParts parts = parts("tokens", "100000000");
         Coordinator coordinator = start(parts, 1)) {
       pause(coordinator);
       try (Node node =
@@ -321,7 +321,7 @@ final class ControlTest {
   @ParameterizedTest
   @CsvSource({"async", "gossip"})
   void shouldStopWhilePaused(String strategy) throws Exception {
-    try (TrainingParts parts = parts("strategy", strategy, "tokens", "100000000")) {
+    try (RunParts parts = parts("strategy", strategy, "tokens", "100000000")) {
       Coordinator coordinator = start(parts, 2);
       try (coordinator) {
         pause(coordinator);
@@ -337,7 +337,7 @@ final class ControlTest {
   @Test
   void shouldNotLoseAStopThatComesBeforeTheServer() throws Exception {
     CountingModel.release(counter);
-    try (TrainingParts parts = parts("tokens", "100000000");
+    try (RunParts parts = parts("tokens", "100000000");
         Coordinator coordinator = start(parts, 1)) {
       coordinator.stop("at once");
       assertThat(end(coordinator).reason()).isEqualTo("at once");
@@ -348,7 +348,7 @@ final class ControlTest {
   @CsvSource({"async", "sync", "gossip"})
   void shouldChangeAllKeysOrNone(String strategy) throws Exception {
     String[] settings = {"strategy", strategy, "tokens", "100000000"};
-    try (TrainingParts parts = parts(settings);
+    try (RunParts parts = parts(settings);
         Coordinator coordinator = start(parts, 2)) {
       awaitPushes(4);
       Reply unknown =
@@ -391,7 +391,7 @@ final class ControlTest {
   @Test
   void shouldGiveMoreToWorkersThatHadNothingLeftToDo() throws Exception {
     // The second worker is in its round while the first has nothing left.
-    try (TrainingParts parts =
+    try (RunParts parts =
         parts(
             "model.options.holds",
             "estafette-local-1",
@@ -416,8 +416,7 @@ final class ControlTest {
 
   @Test
   void shouldReportWhyAWorkerIsGone() throws Exception {
-    try (TrainingParts parts =
-        parts("model.options.fails", "estafette-local-1", "tokens", "12800")) {
+    try (RunParts parts = parts("model.options.fails", "estafette-local-1", "tokens", "12800")) {
       CountingModel.release(counter);
       try (Coordinator coordinator = start(parts, 2)) {
         assertThat(end(coordinator).finished()).isTrue();
@@ -438,7 +437,7 @@ final class ControlTest {
 
   @Test
   void shouldContinueCountingWhereItsCheckpointWasTaken() throws Exception {
-    try (TrainingParts parts = parts("tokens", "12800")) {
+    try (RunParts parts = parts("tokens", "12800")) {
       StoredCheckpoint saved;
       try (Coordinator coordinator = start(parts, 2)) {
         awaitPushes(8);

@@ -26,9 +26,9 @@ import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.record.Metric;
+import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TinyRuns;
-import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.server.ResumePosition;
 import org.estafette.actor.server.RunResult;
 import org.estafette.actor.transport.ChannelSettings;
@@ -56,11 +56,11 @@ final class FailoverTest {
     return dir.resolve("checkpoints");
   }
 
-  private TrainingParts parts(String... more) throws Exception {
+  private RunParts parts(String... more) throws Exception {
     return TinyRuns.parts(TinyRuns.text(dir), more);
   }
 
-  private Coordinator.Plan plan(TrainingParts parts, StateCheckpoints checkpoints) {
+  private Coordinator.Plan plan(RunParts parts, StateCheckpoints checkpoints) {
     return new Coordinator.Plan(
         System.nanoTime(),
         parts,
@@ -82,7 +82,7 @@ final class FailoverTest {
 
   @Test
   void shouldStopAServerAsSoonAsAnotherHasTakenOver() throws Exception {
-    try (TrainingParts parts = parts("tokens", "100000000")) {
+    try (RunParts parts = parts("tokens", "100000000")) {
       StateCheckpoints own = parts.checkpoints(checkpoints(), 3, "tiny");
       try (Coordinator former = Coordinator.start(plan(parts, own))) {
         await().atMost(TIMEOUT).until(() -> former.now().version() > 2);
@@ -98,7 +98,7 @@ final class FailoverTest {
   @ParameterizedTest
   @ValueSource(strings = {"async", "sync"})
   void shouldSaveAndReportWhyWhenItsMediaDriverIsGone(String strategy) throws Exception {
-    try (TrainingParts parts = parts("tokens", "100000000", "strategy", strategy)) {
+    try (RunParts parts = parts("tokens", "100000000", "strategy", strategy)) {
       StateCheckpoints own = parts.checkpoints(checkpoints(), 3, "tiny");
       Coordinator.Plan plan = plan(parts, own);
       try (Coordinator coordinator = Coordinator.start(plan)) {
@@ -117,7 +117,7 @@ final class FailoverTest {
 
   @Test
   void shouldSaveWhenTheRunsActorFails() throws Exception {
-    try (TrainingParts parts = parts("tokens", "100000000")) {
+    try (RunParts parts = parts("tokens", "100000000")) {
       StateCheckpoints own = parts.checkpoints(checkpoints(), 3, "tiny");
       Coordinator.Plan plan = plan(parts, own);
       try (Coordinator coordinator = Coordinator.start(plan)) {
@@ -133,7 +133,7 @@ final class FailoverTest {
   @Test
   void shouldKeepTrainingWhileTheDiskIsFullAndSaveAgainWhenThereIsRoom() throws Exception {
     AtomicBoolean full = new AtomicBoolean();
-    try (TrainingParts parts = parts("tokens", "100000000", "checkpoint.every", "100ms")) {
+    try (RunParts parts = parts("tokens", "100000000", "checkpoint.every", "100ms")) {
       StateCheckpoints own = parts.checkpoints(checkpoints(), 3, "tiny");
       own.guard((step, path) -> {
         if (full.get() && step.equals("write") && path.toString().contains("state")) {
@@ -166,7 +166,7 @@ final class FailoverTest {
   }
 
   /** Takes over from the checkpoints alone. */
-  private StandbyRole.Successor successor(TrainingParts parts, StateCheckpoints checkpoints) {
+  private StandbyRole.Successor successor(RunParts parts, StateCheckpoints checkpoints) {
     return new StandbyRole.Successor() {
       @Override
       public StandbyRole.TakeoverState succeed(long epoch) throws IOException {
@@ -189,7 +189,7 @@ final class FailoverTest {
     return node.role(StandbyRole.class).takenOver();
   }
 
-  private Node host(TrainingParts parts, long run, Node launcher, SharedDriver driver, String role)
+  private Node host(RunParts parts, long run, Node launcher, SharedDriver driver, String role)
       throws Exception {
     StateCheckpoints own = parts.checkpoints(checkpoints(), 3, "tiny");
     return StandbyRole.start(
@@ -215,8 +215,8 @@ final class FailoverTest {
       "model.gpt.layers", "2",
       "management.enabled", "false",
     };
-    try (TrainingParts first = parts(settings);
-        TrainingParts second = parts(settings);
+    try (RunParts first = parts(settings);
+        RunParts second = parts(settings);
         SharedDriver driver =
             SharedDriver.launch(
                 ChannelSettings.driver(first.config(), run, "test-" + Long.toHexString(run)));
@@ -256,8 +256,8 @@ final class FailoverTest {
       "cluster.failure-detection", "quick",
       "management.enabled", "false",
     };
-    try (TrainingParts first = parts(settings);
-        TrainingParts second = parts(settings);
+    try (RunParts first = parts(settings);
+        RunParts second = parts(settings);
         SharedDriver driver =
             SharedDriver.launch(
                 ChannelSettings.driver(first.config(), run, "test-" + Long.toHexString(run)));
@@ -306,7 +306,7 @@ final class FailoverTest {
   @Test
   void shouldContinueATakenOverRunIfTheManagementPortIsInUse() throws Exception {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
-        TrainingParts parts = parts("management.port", String.valueOf(taken.getLocalPort()))) {
+        RunParts parts = parts("management.port", String.valueOf(taken.getLocalPort()))) {
       StateCheckpoints own = parts.checkpoints(checkpoints(), 3, "tiny");
       StandbyRole.Plan plan =
           new StandbyRole.Plan(
@@ -337,7 +337,7 @@ final class FailoverTest {
       "cluster.failure-detection", "quick",
       "management.enabled", "false",
     };
-    try (TrainingParts parts = parts(settings);
+    try (RunParts parts = parts(settings);
         SharedDriver driver =
             SharedDriver.launch(
                 ChannelSettings.driver(parts.config(), run, "test-" + Long.toHexString(run)));

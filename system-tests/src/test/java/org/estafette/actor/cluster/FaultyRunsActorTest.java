@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.run.FaultyRuns;
-import org.estafette.actor.run.TrainingParts;
+import org.estafette.actor.run.RunParts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("system")
 final class FaultyRunsActorTest extends FaultyRuns {
   @Override
-  protected Ended run(TrainingParts parts) throws Exception {
+  protected Ended run(RunParts parts) throws Exception {
     Queue<Metric> metrics = new ConcurrentLinkedQueue<>();
     RunMonitor monitor = new RunMonitor(parts.config().tokens(), metrics::add);
     Coordinator coordinator =

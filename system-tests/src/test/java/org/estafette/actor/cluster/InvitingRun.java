@@ -26,9 +26,9 @@ import org.estafette.actor.invitation.Invitations;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.monitor.WorkerStatus;
 import org.estafette.actor.record.Metric;
+import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TinyRuns;
-import org.estafette.actor.run.TrainingParts;
 
 /** A tiny run with a gateway on the loopback interface, and its guests, all in this JVM. */
 final class InvitingRun implements AutoCloseable {
@@ -37,7 +37,7 @@ final class InvitingRun implements AutoCloseable {
   final Invitation invitation;
 
   private final Path folder;
-  private final TrainingParts parts;
+  private final RunParts parts;
   private final Queue<Guest> guests = new ConcurrentLinkedQueue<>();
 
   /** A node, its network, and what it has printed. */

@@ -24,9 +24,9 @@ import org.estafette.actor.checkpoint.CheckpointStore;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.record.Metric;
+import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TinyRuns;
-import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.server.RunResult;
 import org.estafette.algorithm.server.ServerState;
 import org.jspecify.annotations.Nullable;
@@ -71,7 +71,7 @@ final class JoinStormTest {
    */
   @BeforeEach
   void warmUp() throws Exception {
-    try (TrainingParts parts = TinyRuns.parts(TinyRuns.text(dir))) {
+    try (RunParts parts = TinyRuns.parts(TinyRuns.text(dir))) {
       new TinyCluster(parts, Files.createDirectory(dir.resolve("warm-up")), 2);
     }
   }
@@ -112,7 +112,7 @@ final class JoinStormTest {
             }));
   }
 
-  private TrainingParts parts(int port, String seeds) throws Exception {
+  private RunParts parts(int port, String seeds) throws Exception {
     Map<String, String> settings = new HashMap<>(PATIENT);
     settings.put("tokens", "100000000");
     settings.put("cluster.port", Integer.toString(port));
@@ -124,7 +124,7 @@ final class JoinStormTest {
     return TinyRuns.parts(TinyRuns.text(dir), settings);
   }
 
-  private Coordinator.Plan plan(long number, TrainingParts parts, @Nullable ServerState resume)
+  private Coordinator.Plan plan(long number, RunParts parts, @Nullable ServerState resume)
       throws Exception {
     StateCheckpoints checkpoints = checkpoints(number == run ? "checkpoints" : "twin", parts);
     if (resume != null) {
@@ -140,7 +140,7 @@ final class JoinStormTest {
         NODES);
   }
 
-  private StateCheckpoints checkpoints(String folder, TrainingParts parts) throws Exception {
+  private StateCheckpoints checkpoints(String folder, RunParts parts) throws Exception {
     return parts.checkpoints(dir.resolve(folder), 3, "tiny");
   }
 
@@ -160,8 +160,8 @@ final class JoinStormTest {
       node(seeds, "node-" + i);
     }
     ServerState saved;
-    try (TrainingParts one = parts(first, seeds);
-        TrainingParts two = parts(second, seeds)) {
+    try (RunParts one = parts(first, seeds);
+        RunParts two = parts(second, seeds)) {
       go.countDown();
       try (Coordinator twin = Coordinator.start(plan(run - 1, two, null));
           Coordinator coordinator = Coordinator.start(plan(run, one, null))) {
@@ -182,7 +182,7 @@ final class JoinStormTest {
     }
     run++;
     metrics.clear();
-    try (TrainingParts one = parts(first, seeds);
+    try (RunParts one = parts(first, seeds);
         Coordinator coordinator = Coordinator.start(plan(run, one, saved))) {
       // Each of them has one node at a time: when all are members here, there is no other cluster.
       await().atMost(LONG).until(() -> TinyCluster.upMembers(coordinator).size() == NODES + 1);

@@ -20,8 +20,8 @@ import org.estafette.actor.monitor.RunControl;
 import org.estafette.actor.monitor.RunControl.Reply;
 import org.estafette.actor.monitor.RunState;
 import org.estafette.actor.record.Metric;
+import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.TinyRuns;
-import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.server.RunResult;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -76,7 +76,7 @@ class ModuleServersTest {
             "strategy", "sync",
             "workers.count", "1",
             "tokens", "3200");
-    try (TrainingParts parts = TinyRuns.parts(TinyRuns.text(dir), settings)) {
+    try (RunParts parts = TinyRuns.parts(TinyRuns.text(dir), settings)) {
       return new TinyCluster(parts, dir.resolve("on-" + servers), 1)
           .checkpoints
           .latest()

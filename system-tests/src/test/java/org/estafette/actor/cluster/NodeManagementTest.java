@@ -21,8 +21,8 @@ import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.discovery.PortInUseException;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.record.Json;
+import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.TinyRuns;
-import org.estafette.actor.run.TrainingParts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -35,7 +35,7 @@ final class NodeManagementTest {
   @TempDir Path dir;
   private final HttpClient http = HttpClient.newHttpClient();
 
-  private Coordinator start(TrainingParts parts, int more) throws Exception {
+  private Coordinator start(RunParts parts, int more) throws Exception {
     return Coordinator.start(
         new Coordinator.Plan(
             System.nanoTime(),
@@ -62,7 +62,7 @@ final class NodeManagementTest {
   @Test
   void shouldServeStatusAndCommandsAndLinkFromOtherNodes() throws Exception {
     List<String> notices = new CopyOnWriteArrayList<>();
-    try (TrainingParts parts =
+    try (RunParts parts =
             TinyRuns.parts(
                 TinyRuns.text(dir),
                 "tokens",
@@ -112,7 +112,7 @@ final class NodeManagementTest {
   @Test
   void shouldRefuseAManagementPortThatIsTakenAndLeaveNothingBehind() throws Exception {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
-        TrainingParts parts =
+        RunParts parts =
             TinyRuns.parts(
                 TinyRuns.text(dir),
                 "management.port",
@@ -133,8 +133,7 @@ final class NodeManagementTest {
 
   @Test
   void shouldRejectAnUnprotectedPublicAddressBeforeStarting() throws Exception {
-    try (TrainingParts parts =
-        TinyRuns.parts(TinyRuns.text(dir), "management.host", "\"0.0.0.0\"")) {
+    try (RunParts parts = TinyRuns.parts(TinyRuns.text(dir), "management.host", "\"0.0.0.0\"")) {
       assertThatThrownBy(() -> start(parts, 0))
           .isInstanceOf(ConfigException.class)
           .hasMessageContaining("management.host = 0.0.0.0");
@@ -143,7 +142,7 @@ final class NodeManagementTest {
 
   @Test
   void shouldRunWithoutManagementWhenItIsSwitchedOff() throws Exception {
-    try (TrainingParts parts = TinyRuns.parts(TinyRuns.text(dir), "management.enabled", "false");
+    try (RunParts parts = TinyRuns.parts(TinyRuns.text(dir), "management.enabled", "false");
         Coordinator coordinator = start(parts, 0)) {
       assertThat(coordinator.management()).isNull();
       assertThat(coordinator.result().get(60, TimeUnit.SECONDS).finished()).isTrue();

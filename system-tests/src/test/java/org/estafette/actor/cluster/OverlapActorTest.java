@@ -6,9 +6,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.estafette.actor.record.Metric;
+import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TinyRuns;
-import org.estafette.actor.run.TrainingParts;
 import org.estafette.algorithm.train.DeviceTrainer;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.memory.Float32Vector;
@@ -24,7 +24,7 @@ final class OverlapActorTest {
   private static final int STEPS = 400;
   @TempDir Path dir;
 
-  private TrainingParts parts(String... more) throws Exception {
+  private RunParts parts(String... more) throws Exception {
     String[] own = {"exchange.overlap", "true", "history.record", "true"};
     String[] all = java.util.Arrays.copyOf(own, own.length + more.length);
     System.arraycopy(more, 0, all, own.length, more.length);
@@ -32,7 +32,7 @@ final class OverlapActorTest {
   }
 
   /** Trains to the end and checks the history. */
-  private TinyCluster train(TrainingParts parts, int workers) throws Exception {
+  private TinyCluster train(RunParts parts, int workers) throws Exception {
     Path folder = Files.createDirectories(dir.resolve("run"));
     TinyCluster run = new TinyCluster(parts, folder, workers);
     run.history();
@@ -42,7 +42,7 @@ final class OverlapActorTest {
 
   @Test
   void oneWorkerWithAnOuterRateOfOneShouldBeAPlainTrainingLoop() throws Exception {
-    try (TrainingParts parts =
+    try (RunParts parts =
         parts(
             "workers.count", "1",
             "outer.rule", "sgd",
@@ -56,7 +56,7 @@ final class OverlapActorTest {
           StateCheckpoints.parameters(run.checkpoints.latest().checkpoint(), parts.model());
       Float32Vector x = parts.model().initialParameters();
       Float32Vector delta = Float32Vector.allocate(x.length());
-      try (DeviceTrainer loop = parts.trainers().newTrainer()) {
+      try (DeviceTrainer loop = parts.javaEngine().newTrainer()) {
         loop.load(x);
         loop.train(new TrainOrder(STEPS, 0, 0, 0, 1), () -> false);
         loop.pseudoGradient(delta);
@@ -76,7 +76,7 @@ final class OverlapActorTest {
 
   @Test
   void twoUnequalWorkersShouldLearnAndCountEachStepOnce() throws Exception {
-    try (TrainingParts parts = parts("workers.speeds", "[1, 0.5]")) {
+    try (RunParts parts = parts("workers.speeds", "[1, 0.5]")) {
       List<Metric.PushRecord> pushes = train(parts, 2).pushes();
       assertThat(pushes.stream().mapToLong(Metric.PushRecord::steps).sum()).isEqualTo(STEPS);
       assertThat(pushes.getLast().loss()).isLessThan(pushes.getFirst().loss() - 0.2);

@@ -16,8 +16,8 @@ import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.record.Exchanges;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.run.FailingModel;
+import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.TinyRuns;
-import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.server.RunResult;
 import org.estafette.algorithm.server.ServerState;
 import org.jspecify.annotations.Nullable;
@@ -57,13 +57,13 @@ final class PeerClusterTest {
     }
   }
 
-  private TrainingParts parts(String... more) throws Exception {
+  private RunParts parts(String... more) throws Exception {
     Stream<String> common = Stream.of("workers.count", "4", "evaluation.sample", "0");
     return TinyRuns.parts(text, Stream.concat(common, Stream.of(more)).toArray(String[]::new));
   }
 
-  private Coordinator.Plan plan(
-      TrainingParts parts, @Nullable ServerState resume, int local, int more) throws Exception {
+  private Coordinator.Plan plan(RunParts parts, @Nullable ServerState resume, int local, int more)
+      throws Exception {
     return new Coordinator.Plan(
         run,
         parts,
@@ -114,7 +114,7 @@ final class PeerClusterTest {
       throws Exception {
     // Asynchronous workers do not wait for each other, so a late starter needs time for a round.
     long tokens = key.endsWith("asynchronous") || value.equals("ad-psgd") ? 25_600 : 9_600;
-    try (TrainingParts parts =
+    try (RunParts parts =
         parts("strategy", strategy, key, value, "tokens", String.valueOf(tokens))) {
       Coordinator coordinator = Coordinator.start(plan(parts, null, 4, 0));
       RunResult ended;
@@ -146,7 +146,7 @@ final class PeerClusterTest {
 
   @Test
   void shouldHoldNothingOverInRoundsWhenNothingIsLost() throws Exception {
-    try (TrainingParts parts = parts("strategy", "gossip")) {
+    try (RunParts parts = parts("strategy", "gossip")) {
       Coordinator coordinator = Coordinator.start(plan(parts, null, 4, 0));
       try (coordinator) {
         assertThat(end(coordinator).finished()).isTrue();
@@ -163,7 +163,7 @@ final class PeerClusterTest {
 
   @Test
   void shouldBeginWithoutAWorkerThatDoesNotCome() throws Exception {
-    try (TrainingParts parts =
+    try (RunParts parts =
         parts(
             "strategy",
             "relay",
@@ -186,7 +186,7 @@ final class PeerClusterTest {
 
   @Test
   void shouldAttachAWorkerThatJoinsLaterWithoutStoppingTheOthers() throws Exception {
-    try (TrainingParts parts =
+    try (RunParts parts =
             parts("strategy", "relay", "tokens", "100000000", "workers.timeout", "1s");
         Coordinator coordinator = Coordinator.start(plan(parts, null, 3, 1))) {
       await().atMost(Duration.ofSeconds(20)).until(() -> rounds("worker-2") > 2);
@@ -218,7 +218,7 @@ final class PeerClusterTest {
   @Test
   void shouldContinueFromTheMeanOfAResumedRun() throws Exception {
     ServerState saved;
-    try (TrainingParts parts = parts("strategy", "relay")) {
+    try (RunParts parts = parts("strategy", "relay")) {
       Coordinator coordinator = Coordinator.start(plan(parts, null, 4, 0));
       try (coordinator) {
         saved =
@@ -230,7 +230,7 @@ final class PeerClusterTest {
     assertThat(saved.finished()).isTrue();
     run++;
     metrics.clear();
-    try (TrainingParts parts = parts("strategy", "relay", "tokens", "15360")) {
+    try (RunParts parts = parts("strategy", "relay", "tokens", "15360")) {
       Coordinator coordinator = Coordinator.start(plan(parts, saved, 4, 0));
       try (coordinator) {
         assertThat(end(coordinator).finished()).isTrue();

@@ -6,8 +6,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.estafette.actor.record.Metric;
+import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.TinyRuns;
-import org.estafette.actor.run.TrainingParts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,7 +26,7 @@ final class QuantizedActorTest {
   @CsvSource({"async, 8-bit, true", "async, top-k, false", "sync, 2-bit, false"})
   void shouldLearnFromPushesAndAnswersThatAreSmall(String strategy, String codec, boolean overlap)
       throws Exception {
-    try (TrainingParts parts =
+    try (RunParts parts =
         TinyRuns.parts(
             TinyRuns.text(dir),
             "strategy",

@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 import org.estafette.actor.monitor.RunControl.Reply;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.record.Metric;
+import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.TinyRuns;
-import org.estafette.actor.run.TrainingParts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,7 +51,7 @@ final class QuarantineReleaseTest {
             + " seconds = 1h }] }";
     Path file = Files.writeString(dir.resolve("plan.conf"), plan);
     boolean served = !strategy.equals("relay");
-    try (TrainingParts parts =
+    try (RunParts parts =
         TinyRuns.parts(
             TinyRuns.text(dir),
             "strategy",

@@ -19,8 +19,8 @@ import org.estafette.actor.monitor.RunControl.Reply;
 import org.estafette.actor.monitor.TopologyStatus;
 import org.estafette.actor.monitor.WorkerStatus;
 import org.estafette.actor.record.Metric;
+import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.TinyRuns;
-import org.estafette.actor.run.TrainingParts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -64,7 +64,7 @@ class RegionsTest {
 
   @Test
   void shouldSpendTheBudgetThroughTheRegionsAndCompressOnlyBetweenTheServers() throws Exception {
-    try (TrainingParts parts = TinyRuns.parts(TinyRuns.text(dir), COMPRESSED)) {
+    try (RunParts parts = TinyRuns.parts(TinyRuns.text(dir), COMPRESSED)) {
       TinyCluster run = new TinyCluster(parts, dir, 4);
 
       assertThat(steps(run.pushes(), "region-")).isEqualTo(parts.budget().steps());

@@ -27,9 +27,9 @@ import org.estafette.actor.checkpoint.FencingEpochs;
 import org.estafette.actor.checkpoint.StoredCheckpoint;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.monitor.RunMonitor;
+import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TinyRuns;
-import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.server.RunActor;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -68,7 +68,7 @@ final class RejoinTest {
     await().atMost(LONG).until(() -> nodes.stream().allMatch(node -> node.ended().isDone()));
   }
 
-  private TrainingParts parts(String... more) throws Exception {
+  private RunParts parts(String... more) throws Exception {
     List<String> all = new ArrayList<>(List.of("tokens", "100000000", "workers.count", "2"));
     all.addAll(List.of("cluster.host", HOST, "cluster.failure-detection", "quick"));
     all.addAll(List.of("management.enabled", "false", "evaluation.sample", "0"));
@@ -77,12 +77,12 @@ final class RejoinTest {
     return TinyRuns.parts(text, all.toArray(String[]::new));
   }
 
-  private StateCheckpoints checkpoints(TrainingParts parts, String run) throws IOException {
+  private StateCheckpoints checkpoints(RunParts parts, String run) throws IOException {
     return parts.checkpoints(dir.resolve(run), 3, "tiny");
   }
 
   /** Starts a run, or resumes it. */
-  private Coordinator start(TrainingParts parts, String run) throws IOException {
+  private Coordinator start(RunParts parts, String run) throws IOException {
     StateCheckpoints checkpoints = checkpoints(parts, run);
     StoredCheckpoint saved = checkpoints.latest().checkpoint();
     return Coordinator.start(
@@ -140,7 +140,7 @@ final class RejoinTest {
 
   @Test
   void theCoordinatorShouldSurviveAgainstTheMajorityWhichThenRejoins() throws Exception {
-    try (TrainingParts parts = parts();
+    try (RunParts parts = parts();
         Coordinator coordinator = start(parts, "run")) {
       join(coordinator, "one", "1h");
       join(coordinator, "two", "1h");
@@ -171,13 +171,13 @@ final class RejoinTest {
   void aNodeShouldFollowItsRunThroughAResumeButJoinNoOther() throws Exception {
     String address;
     Joiner node;
-    try (TrainingParts parts = parts();
+    try (RunParts parts = parts();
         Coordinator first = start(parts, "run")) {
       address = first.address();
       node = join(first, "one", "1h");
       awaitTraining(first, 1);
     }
-    try (TrainingParts parts = parts();
+    try (RunParts parts = parts();
         Coordinator resumed = start(parts, "run")) {
       assertThat(resumed.address()).isEqualTo(address);
       assertThat(checkpoints(parts, "run").latest().checkpoint())
@@ -187,12 +187,12 @@ final class RejoinTest {
       assertThat(node.said("memory")).as("times that it has loaded the model").isOne();
     }
     Files.writeString(text, "another line\n", StandardOpenOption.APPEND);
-    try (TrainingParts parts = parts();
+    try (RunParts parts = parts();
         Coordinator resumed = start(parts, "run")) {
       awaitTraining(resumed, 1);
       assertThat(node.said("memory")).as("it reads data that has changed").isEqualTo(2);
     }
-    try (TrainingParts parts = parts("cluster.port", address.replaceFirst(".*:", ""));
+    try (RunParts parts = parts("cluster.port", address.replaceFirst(".*:", ""));
         Coordinator other = start(parts, "other")) {
       assertThatThrownBy(() -> node.ended().get(60, TimeUnit.SECONDS))
           .hasCauseInstanceOf(JoinException.class)
@@ -205,7 +205,7 @@ final class RejoinTest {
   void aNodeShouldGiveUpAfterItsTime() throws Exception {
     Joiner patient;
     Joiner impatient;
-    try (TrainingParts parts = parts();
+    try (RunParts parts = parts();
         Coordinator coordinator = start(parts, "run")) {
       patient = join(coordinator, "one", "2s");
       impatient = join(coordinator, "two", "0s");
@@ -233,8 +233,8 @@ final class RejoinTest {
             return false;
           }
         };
-    try (TrainingParts parts = parts();
-        TrainingParts second = parts("cluster.host", "127.0.0.1");
+    try (RunParts parts = parts();
+        RunParts second = parts("cluster.host", "127.0.0.1");
         Coordinator coordinator = start(parts, "run");
         Node standby =
             StandbyRole.start(

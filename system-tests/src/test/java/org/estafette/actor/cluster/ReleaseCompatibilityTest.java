@@ -27,8 +27,8 @@ import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
+import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.TinyRuns;
-import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.transport.ChannelSettings;
 import org.estafette.actor.transport.TensorPort;
 import org.estafette.actor.wire.UpdateCodec;
@@ -150,14 +150,14 @@ final class ReleaseCompatibilityTest {
   void shouldJoinACompatibleNewerReleaseAndIgnoreItsNewKeys() throws Exception {
     RunConfig config = config();
     // A node registers only if its tensors can reach the server.
-    try (TrainingParts parts = TinyRuns.parts(TinyRuns.text(dir));
+    try (RunParts parts = TinyRuns.parts(TinyRuns.text(dir));
         TensorPort port =
             new TensorPort(
                 ChannelSettings.own(config, 1, "newer-" + ProcessHandle.current().pid()),
                 "",
                 null,
-                parts.codecs().payloads(),
-                parts.servers().port(0, 1),
+                parts.exchange().payloads(),
+                parts.exchange().port(0, 1),
                 why -> {})) {
       ActorSystem<Void> coordinator =
           coordinator(

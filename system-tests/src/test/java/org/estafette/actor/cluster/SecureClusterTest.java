@@ -18,8 +18,8 @@ import java.util.concurrent.TimeUnit;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.record.Metric;
+import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.TinyRuns;
-import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.security.KeyFolder;
 import org.estafette.actor.security.KeyFolderGenerator;
 import org.estafette.actor.security.TlsProbe;
@@ -48,7 +48,7 @@ final class SecureClusterTest {
     KeyFolderGenerator.create(keys, List.of(), 30, false);
   }
 
-  private TrainingParts parts(@Nullable Path folder, String tokens) throws Exception {
+  private RunParts parts(@Nullable Path folder, String tokens) throws Exception {
     return folder == null
         ? TinyRuns.parts(text, "tokens", tokens)
         : TinyRuns.parts(text, "tokens", tokens, "security.keys", quoted(folder));
@@ -58,7 +58,7 @@ final class SecureClusterTest {
     return ConfigUtil.quoteString(path.toString());
   }
 
-  private Coordinator coordinator(TrainingParts parts) throws Exception {
+  private Coordinator coordinator(RunParts parts) throws Exception {
     return Coordinator.start(
         new Coordinator.Plan(
             System.nanoTime(),
@@ -110,7 +110,7 @@ final class SecureClusterTest {
   void shouldTrainWithNodesThatHaveKeysOfOneAuthority() throws Exception {
     Path other = dir.resolve("other");
     KeyFolderGenerator.add(keys, other, List.of("127.0.0.1"), 30, false);
-    try (TrainingParts parts = parts(keys, FOR_EVER);
+    try (RunParts parts = parts(keys, FOR_EVER);
         Coordinator coordinator = coordinator(parts)) {
       assertThat(TlsProbe.probe(null, address(coordinator), 2000))
           .as("what a stranger sees")
@@ -136,7 +136,7 @@ final class SecureClusterTest {
     Path half = dir.resolve("half");
     KeyFolderGenerator.add(keys, half, List.of("half"), 30, false);
     Files.write(half.resolve("channel.key"), Files.readAllBytes(foreign.resolve("channel.key")));
-    try (TrainingParts parts = parts(keys, FOR_EVER);
+    try (RunParts parts = parts(keys, FOR_EVER);
         Coordinator coordinator = coordinator(parts)) {
       await().atMost(Duration.ofSeconds(30)).until(() -> accepted("worker-0") > 0);
       try (Node keyless = join(coordinator, null)) {
@@ -163,7 +163,7 @@ final class SecureClusterTest {
 
   @Test
   void shouldTellANodeWithKeysThatTheClusterHasNone() throws Exception {
-    try (TrainingParts parts = parts(null, FOR_EVER);
+    try (RunParts parts = parts(null, FOR_EVER);
         Coordinator coordinator = coordinator(parts)) {
       try (Node node = join(coordinator, keys)) {
         assertThat(refusal(node))
@@ -177,7 +177,7 @@ final class SecureClusterTest {
   @Test
   void shouldNotBeginWithKeysThatCannotBeUsed() throws Exception {
     Files.delete(keys.resolve("tls.key"));
-    try (TrainingParts parts = parts(keys, FOR_EVER)) {
+    try (RunParts parts = parts(keys, FOR_EVER)) {
       assertThatThrownBy(() -> coordinator(parts))
           .isInstanceOf(ConfigException.class)
           .hasMessageContaining("tls.key is missing");

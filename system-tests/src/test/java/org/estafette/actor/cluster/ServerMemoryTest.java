@@ -8,10 +8,10 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.estafette.actor.checkpoint.CheckpointStore;
+import org.estafette.actor.exchange.PortPlan;
 import org.estafette.actor.monitor.RunMonitor;
-import org.estafette.actor.run.PortPlan;
+import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.TinyRuns;
-import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.server.RunResult;
 import org.estafette.memory.Footprint;
 import org.junit.jupiter.api.Tag;
@@ -33,7 +33,7 @@ final class ServerMemoryTest {
 
   @TempDir Path dir;
 
-  private TrainingParts parts(int width, int workers, String... more) throws Exception {
+  private RunParts parts(int width, int workers, String... more) throws Exception {
     String settings =
         "model.gpt.width %d workers.count %d tokens %d model.batch 1 local-steps.count 1"
                 .formatted(width, workers, 16 * 3 * workers)
@@ -44,12 +44,12 @@ final class ServerMemoryTest {
         Stream.concat(Stream.of(settings.split(" ")), Stream.of(more)).toArray(String[]::new));
   }
 
-  private static long bytes(TrainingParts parts) {
+  private static long bytes(RunParts parts) {
     return parts.model().layout().length() * Float.BYTES;
   }
 
-  private static long pooled(TrainingParts parts, int local, int remote) {
-    return parts.servers().footprint(local, remote).items().stream()
+  private static long pooled(RunParts parts, int local, int remote) {
+    return parts.exchange().footprint(local, remote).items().stream()
             .filter(item -> !UNPOOLED.contains(item.purpose()))
             .mapToLong(Footprint.Item::bytes)
             .sum()
@@ -58,7 +58,7 @@ final class ServerMemoryTest {
 
   @Test
   void aLargeModelShouldNeedFourVectorsForAnyNumberOfNodes() throws Exception {
-    try (TrainingParts parts = parts(LARGE, 8)) {
+    try (RunParts parts = parts(LARGE, 8)) {
       assertThat(PortPlan.large(bytes(parts))).isTrue();
       assertThat(pooled(parts, 0, 2)).isEqualTo(4);
       assertThat(pooled(parts, 0, 8)).isEqualTo(4);
@@ -85,7 +85,7 @@ final class ServerMemoryTest {
 
   private void assertWithinFootprint(int width, int workers, String key, String value)
       throws Exception {
-    try (TrainingParts parts = parts(width, workers, key, value);
+    try (RunParts parts = parts(width, workers, key, value);
         Coordinator coordinator =
             Coordinator.start(
                 new Coordinator.Plan(
@@ -116,7 +116,7 @@ final class ServerMemoryTest {
 
   @Test
   void workersBesideTheServerShouldNeedNoReceiveBuffers() throws Exception {
-    try (TrainingParts parts = parts(LARGE, 2, "history.record", "true")) {
+    try (RunParts parts = parts(LARGE, 2, "history.record", "true")) {
       TinyCluster run = new TinyCluster(parts, dir, 2);
       run.history();
       assertThat(run.bytesSent).isGreaterThan(2 * run.monitor.now().version() * bytes(parts));

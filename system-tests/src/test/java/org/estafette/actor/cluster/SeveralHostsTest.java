@@ -21,9 +21,9 @@ import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.run.CountingModel;
+import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TinyRuns;
-import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.server.RunResult;
 import org.estafette.algorithm.server.ServerState;
 import org.jspecify.annotations.Nullable;
@@ -66,7 +66,7 @@ final class SeveralHostsTest {
     }
   }
 
-  private TrainingParts parts(String host, int port, String... more) throws Exception {
+  private RunParts parts(String host, int port, String... more) throws Exception {
     List<String> all =
         new ArrayList<>(
             List.of(
@@ -88,13 +88,13 @@ final class SeveralHostsTest {
     return TinyRuns.parts(text, all.toArray(String[]::new));
   }
 
-  private Coordinator.Plan plan(TrainingParts parts, @Nullable ServerState resume, int more)
+  private Coordinator.Plan plan(RunParts parts, @Nullable ServerState resume, int more)
       throws Exception {
     return plan(run, parts, resume, more);
   }
 
-  private Coordinator.Plan plan(
-      long number, TrainingParts parts, @Nullable ServerState resume, int more) throws Exception {
+  private Coordinator.Plan plan(long number, RunParts parts, @Nullable ServerState resume, int more)
+      throws Exception {
     StateCheckpoints checkpoints = parts.checkpoints(dir.resolve("checkpoints"), 3, "tiny");
     if (resume != null) {
       checkpoints.latest();
@@ -162,7 +162,7 @@ final class SeveralHostsTest {
     Path seeds = dir.resolve("seeds");
     // Nodes may start before the coordinator, and before the seed file exists.
     RejoinLoop second = node("file:" + seeds, "127.0.0.4", "two");
-    try (TrainingParts parts = parts("127.0.0.2", port);
+    try (RunParts parts = parts("127.0.0.2", port);
         Coordinator coordinator = Coordinator.start(plan(parts, null, 2))) {
       Files.writeString(seeds, coordinator.address() + "\n");
       awaitPushes("worker-0");
@@ -206,7 +206,7 @@ final class SeveralHostsTest {
     node("127.0.0.2:" + port, "127.0.0.4", "two");
     ServerState saved;
     long steps = 0;
-    try (TrainingParts parts = parts("127.0.0.2", port);
+    try (RunParts parts = parts("127.0.0.2", port);
         Coordinator coordinator = Coordinator.start(plan(parts, null, 2))) {
       awaitPushes("worker-0");
       awaitPushes("worker-1");
@@ -226,7 +226,7 @@ final class SeveralHostsTest {
     assertThat(saved.localSteps()).as("steps of all accepted pushes are saved").isEqualTo(steps);
     run++;
     metrics.clear();
-    try (TrainingParts parts = parts("127.0.0.2", port);
+    try (RunParts parts = parts("127.0.0.2", port);
         Coordinator coordinator = Coordinator.start(plan(parts, saved, 2))) {
       awaitPushes("worker-0");
       awaitPushes("worker-1");
@@ -261,8 +261,8 @@ final class SeveralHostsTest {
       "akka.cluster.seed-node-timeout",
       "1s",
     };
-    try (TrainingParts one = parts("127.0.0.2", first, seeds);
-        TrainingParts two = parts("127.0.0.3", second, seeds)) {
+    try (RunParts one = parts("127.0.0.2", first, seeds);
+        RunParts two = parts("127.0.0.3", second, seeds)) {
       // The second seed starts first: start order must not decide which forms the cluster.
       Coordinator twin = Coordinator.start(plan(run - 1, two, null, 1));
       // The refused node closes first, as its process would, so there is no singleton handover.
@@ -282,7 +282,7 @@ final class SeveralHostsTest {
   @Test
   void shouldNotBeginAClusterWhoseFirstSeedIsAnotherNode() throws Exception {
     int nobody = freePort("127.0.0.3");
-    try (TrainingParts parts =
+    try (RunParts parts =
             parts(
                 "127.0.0.2",
                 0,
@@ -303,7 +303,7 @@ final class SeveralHostsTest {
     int port = freePort("127.0.0.2");
     String counter = "leave-" + System.nanoTime();
     // Its third round blocks after five of its ten steps, until it was asked to leave.
-    try (TrainingParts parts =
+    try (RunParts parts =
             parts(
                 "127.0.0.2",
                 port,

@@ -25,8 +25,8 @@ import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.record.WorkerMachine;
+import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.TinyRuns;
-import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.worker.WorkerListener;
 import org.estafette.algorithm.PeerId;
 import org.estafette.channel.Endpoint;
@@ -46,7 +46,7 @@ final class WorkerMachinesTest {
   @TempDir Path dir;
   private final long run = System.nanoTime();
   private final Queue<Metric> metrics = new ConcurrentLinkedQueue<>();
-  private TrainingParts parts;
+  private RunParts parts;
   private Coordinator coordinator;
 
   private static final class Recorded implements WorkerListener {

@@ -18,12 +18,17 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.run.ConfiguredStages;
-import org.estafette.actor.run.StageFacts;
-import org.estafette.actor.run.StageParts;
+import org.estafette.actor.feature.stages.ConfiguredStages;
+import org.estafette.actor.feature.stages.StageFacts;
+import org.estafette.actor.feature.stages.StageParts;
+import org.estafette.actor.memory.WorkerNeed;
+import org.estafette.actor.model.BaseSettings;
+import org.estafette.actor.run.RunBuilder;
+import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.StagedRuns;
-import org.estafette.actor.run.TrainingParts;
+import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.stage.ChainPlan;
 import org.estafette.algorithm.train.LocalTrainer;
 import org.estafette.algorithm.train.TrainOrder;
@@ -45,7 +50,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class StageFilesTest {
   @TempDir Path dir;
   private TwoDisks disks;
-  private TrainingParts parts;
+  private RunParts parts;
   private ConfiguredStages stages;
   private TwoDisks.Run run;
   private final List<AutoCloseable> open = new ArrayList<>();
@@ -74,7 +79,10 @@ class StageFilesTest {
   }
 
   private void begin(String... settings) throws IOException {
-    parts = StagedRuns.open(disks.a, disks.a.resolve("model"), _ -> {}, settings).withDigest();
+    try (RunParts plain = StagedRuns.open(disks.a, disks.a.resolve("model"), _ -> {}, settings)) {
+      RunConfig recorded = ConfigReader.with(plain.config(), BaseSettings.digest(plain.config()));
+      parts = RunBuilder.open(recorded, ReadProgress.NONE, _ -> {});
+    }
     open.add(parts);
     stages = parts.stages().orElse(null);
     run = disks.new Run(parts.config(), ServedFiles.of(parts, disks.a.resolve("out")));
@@ -142,7 +150,7 @@ class StageFilesTest {
     Float32Vector ofChain = Float32Vector.allocate(x.length());
     Float32Vector ofOne = Float32Vector.allocate(x.length());
     TrainedRound chain = train(stages.newTrainer(plan, 0, null, link), x, ofChain);
-    TrainedRound one = train(parts.trainers().newTrainer(0, null), x, ofOne);
+    TrainedRound one = train(parts.engine().newTrainer(0, null), x, ofOne);
     assertThat(chain.tokens()).isEqualTo(one.tokens());
     assertThat(chain.meanLoss()).isCloseTo(one.meanLoss(), within(1e-5));
     ofChain.axpy(-1, ofOne);
@@ -250,7 +258,7 @@ class StageFilesTest {
     StageFiles files = files(run.onNode()).orElseThrow();
     assertThat(StageParts.isNeeded(run.onNode(), files.facts())).isFalse();
     assertThat(StageParts.isNeeded(run.onNode("stages.count", "2"), files.facts())).isTrue();
-    StageFacts.Need need = new StageFacts.Need(1L << 40, 0, 0);
+    WorkerNeed need = new WorkerNeed(1L << 40, 0, 0);
     StageFacts large = new StageFacts(512, 1, need, 1 << 20);
     assertThat(StageParts.isNeeded(run.onNode(), large)).isTrue();
     assertThat(StageParts.isNeeded(run.onNode("stages.count", "1"), large)).isFalse();

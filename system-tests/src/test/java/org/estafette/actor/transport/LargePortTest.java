@@ -13,7 +13,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.run.PortPlan;
+import org.estafette.actor.exchange.PortPlan;
 import org.estafette.actor.wire.Payloads;
 import org.estafette.algorithm.GlobalModel;
 import org.estafette.algorithm.Header;

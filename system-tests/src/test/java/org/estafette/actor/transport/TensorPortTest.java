@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.estafette.actor.config.ConfigReader;
-import org.estafette.actor.run.PortPlan;
+import org.estafette.actor.exchange.PortPlan;
 import org.estafette.actor.wire.Payloads;
 import org.estafette.actor.wire.UpdateCodec;
 import org.estafette.algorithm.ExchangeTag;

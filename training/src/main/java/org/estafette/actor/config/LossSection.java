@@ -5,7 +5,6 @@ import org.estafette.algorithm.loss.Dpo;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.Scope;
 import org.estafette.algorithm.method.StrategyKind;
-import org.estafette.algorithm.model.ProcessModel;
 
 /**
  * {@code estafette.loss}. What "auto" means is known only once the data is open.
@@ -43,11 +42,7 @@ public record LossSection(
           v.get(ADAPTER_DIGEST));
     }
     MethodChoice named = MethodKind.LOSS.choose(v, strategy);
-    if (!named.name().equals(CrossEntropy.NAME)
-        && v.text(MethodKind.MODEL.key()).equals(ProcessModel.KIND)) {
-      throw v.invalid(
-          MethodKind.LOSS.key(), "auto, because a training script computes its own loss");
-    }
+
     return new LossSection(named, named, v.get(ADAPTER_DIGEST));
   }
 

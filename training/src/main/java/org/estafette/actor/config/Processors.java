@@ -81,4 +81,9 @@ public record Processors(
   public int threadsOfAll(int workers, int cores) {
     return threads > 0 ? Math.max(threads, Math.min(cores, threads * workers)) : cores;
   }
+
+  /** The same with that many threads for each worker. */
+  public Processors withThreads(int other) {
+    return new Processors(names, precision, other, memory);
+  }
 }

@@ -3,6 +3,7 @@ package org.estafette.actor.config;
 import com.typesafe.config.Config;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.estafette.algorithm.guard.GuardPlan;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.Range;
@@ -265,5 +266,11 @@ public record RunConfig(
   /** The number at a key relative to {@code estafette}. */
   public double number(String key) {
     return source.getDouble("estafette." + key);
+  }
+
+  /** Whether the user has given the cluster an address that other machines may reach. */
+  public boolean listensForNodes() {
+    return Stream.of("cluster.host", "cluster.join")
+        .anyMatch(key -> typed(key) || !ConfigReader.isDefault(this, key));
   }
 }

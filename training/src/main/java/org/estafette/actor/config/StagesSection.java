@@ -127,4 +127,9 @@ public record StagesSection(
   public boolean automatic() {
     return count == 0;
   }
+
+  /** The count as users write it. */
+  public String inWords() {
+    return automatic() ? "auto" : String.valueOf(count);
+  }
 }

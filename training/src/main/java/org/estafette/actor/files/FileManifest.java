@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.util.List;
-import org.estafette.actor.run.RunData;
+import org.estafette.actor.feed.RunData;
 import org.estafette.format.chat.VisibleText;
 import org.jspecify.annotations.Nullable;
 

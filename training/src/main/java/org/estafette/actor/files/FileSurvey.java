@@ -12,6 +12,7 @@ import java.util.function.Consumer;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.files.FilePlan.Step;
+import org.estafette.actor.plan.EngineKind;
 import org.estafette.cache.Sizes;
 import org.estafette.format.chat.VisibleText;
 import org.estafette.format.download.Retries;
@@ -42,7 +43,7 @@ public final class FileSurvey {
    */
   public static List<Finding> of(
       RunConfig config, @Nullable FileSource source, Consumer<String> notices) {
-    if (config.stages().fixed()) {
+    if (EngineKind.of(config) == EngineKind.CHAIN) {
       return List.of(
           new Finding(true, "a stage needs no data, and fetches its layers when it is given some"));
     }

@@ -22,10 +22,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.feature.stages.ConfiguredStages;
+import org.estafette.actor.feed.RunData;
 import org.estafette.actor.files.ListedPart.Offer;
-import org.estafette.actor.run.ConfiguredStages;
-import org.estafette.actor.run.RunData;
-import org.estafette.actor.run.TrainingParts;
+import org.estafette.actor.run.RunParts;
 import org.estafette.format.data.ZipExcerpt;
 import org.estafette.format.model.KnownDigests;
 import org.jspecify.annotations.Nullable;
@@ -73,18 +73,18 @@ public final class ServedFiles implements FileSource, AutoCloseable {
    *
    * @param folder the run's, of which nothing is served as data
    */
-  public static ServedFiles of(TrainingParts parts, Path folder) {
+  public static ServedFiles of(RunParts parts, Path folder) {
     ServedStages stages =
         new ServedStages(
             () -> parts.stages().map(ConfiguredStages::facts),
             () -> parts.stages().flatMap(ConfiguredStages::base));
     return new ServedFiles(
         parts.config(),
-        parts.model().needsReference(),
-        RunData.of(parts),
+        parts.plan().objective().needsReference(),
+        RunData.of(parts.feed()),
         folder,
         stages,
-        new ServedMemory(() -> Optional.of(parts.leastMemory())));
+        new ServedMemory(() -> Optional.of(parts.leastMemory().get())));
   }
 
   ServedFiles(RunConfig config, boolean reference, RunData data, Path folder) {

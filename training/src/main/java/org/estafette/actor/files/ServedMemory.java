@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.run.LeastMemory;
+import org.estafette.actor.memory.LeastMemory;
 import org.estafette.format.download.Retries;
 import org.estafette.format.model.KnownDigests;
 import org.slf4j.Logger;

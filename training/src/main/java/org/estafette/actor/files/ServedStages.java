@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
-import org.estafette.actor.run.StageFacts;
+import org.estafette.actor.feature.stages.StageFacts;
 import org.estafette.format.download.Retries;
 import org.estafette.format.model.KnownDigests;
 import org.estafette.memory.StoredMatrix;

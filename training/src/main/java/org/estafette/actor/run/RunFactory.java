@@ -9,13 +9,13 @@ import org.estafette.memory.Layout;
 /**
  * Kept for commands that were copied from the released example {@code ParametersCommand}.
  *
- * @deprecated use {@link TrainingParts}
+ * @deprecated use {@link RunBuilder}
  */
 @Deprecated
 public final class RunFactory implements AutoCloseable {
-  private final TrainingParts parts;
+  private final RunParts parts;
 
-  private RunFactory(TrainingParts parts) {
+  private RunFactory(RunParts parts) {
     this.parts = parts;
   }
 
@@ -23,7 +23,7 @@ public final class RunFactory implements AutoCloseable {
   public static RunFactory open(RunConfig config, ReadProgress progress, Consumer<String> notices)
       throws UnreadableDataException {
     try {
-      return new RunFactory(TrainingParts.open(config, progress, notices));
+      return new RunFactory(RunBuilder.open(config, progress, notices));
     } catch (org.estafette.format.data.UnreadableDataException e) {
       throw new UnreadableDataException(e);
     }

@@ -24,6 +24,12 @@ import org.estafette.actor.checkpoint.VectorDigests;
 import org.estafette.actor.checkpoint.Verification;
 import org.estafette.actor.checkpoint.WriteGuard;
 import org.estafette.actor.fault.CrashInjection;
+import org.estafette.actor.feature.paths.ConfiguredPaths;
+import org.estafette.actor.feature.privacy.PrivacyBudget;
+import org.estafette.actor.feature.privacy.SavedPrivacy;
+import org.estafette.actor.model.ConfiguredModel;
+import org.estafette.actor.model.SavedModel;
+import org.estafette.actor.model.ScriptFiles;
 import org.estafette.actor.monitor.SavedCounters;
 import org.estafette.actor.record.RunFolder;
 import org.estafette.algorithm.guard.GuardState;
@@ -88,14 +94,13 @@ public final class StateCheckpoints {
       @Nullable GuardState guard,
       @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable List<OpenSteps> open) {}
 
-  StateCheckpoints(Path folder, int keep, String run, ConfiguredModel model, PrivacyBudget privacy)
-      throws IOException {
+  StateCheckpoints(Path folder, int keep, String run, RunParts parts) throws IOException {
     this.store = new CheckpointStore(folder, keep);
-    this.layout = model.layout();
-    this.model = model.saved();
-    this.paths = model.paths().orElse(null);
+    this.layout = parts.model().layout();
+    this.model = parts.model().saved();
+    this.paths = parts.paths().orElse(null);
     this.run = run;
-    this.privacy = privacy;
+    this.privacy = parts.privacy();
     this.scriptFiles = ScriptFiles.beside(folder);
   }
 
@@ -437,10 +442,10 @@ public final class StateCheckpoints {
     return modules(checkpoint, paths, model);
   }
 
-  /** The same for a checkpoint of that model. */
-  public static @Nullable Modules modules(StoredCheckpoint checkpoint, ConfiguredModel model)
+  /** The same for a checkpoint of that run. */
+  public static @Nullable Modules modules(StoredCheckpoint checkpoint, RunParts parts)
       throws IOException {
-    return modules(checkpoint, model.paths().orElse(null), model.saved());
+    return modules(checkpoint, parts.paths().orElse(null), parts.model().saved());
   }
 
   private static @Nullable Modules modules(

@@ -8,42 +8,35 @@ import java.util.Locale;
 import java.util.Map;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.process.Processes;
+import org.estafette.actor.feed.Feed;
+import org.estafette.actor.feed.StepBudget;
+import org.estafette.actor.method.ConfiguredMethods;
+import org.estafette.actor.method.ConfiguredPeers;
+import org.estafette.actor.model.BaseSettings;
+import org.estafette.actor.model.ConfiguredModel;
+import org.estafette.actor.plan.EngineKind;
+import org.estafette.actor.plan.ExchangeKind;
+import org.estafette.actor.plan.UnusedKeys;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.Example;
 import org.estafette.algorithm.data.ExampleDataset;
 import org.estafette.algorithm.model.lora.LoraConfig;
-import org.jspecify.annotations.Nullable;
 
 /** What users are told about a run when it starts. */
 public final class TrainingOverview {
+  private final RunParts parts;
   private final RunConfig config;
   private final Dataset dataset;
   private final StepBudget budget;
   private final ConfiguredModel model;
-  private final WorkerDevices devices;
-  private final ConfiguredThreads threads;
-  private final @Nullable MemoryEstimate memory;
-  private final @Nullable Processes processes;
 
-  TrainingOverview(
-      RunConfig config,
-      Dataset dataset,
-      StepBudget budget,
-      ConfiguredModel model,
-      WorkerDevices devices,
-      ConfiguredThreads threads,
-      @Nullable MemoryEstimate memory,
-      @Nullable Processes processes) {
-    this.config = config;
-    this.dataset = dataset;
-    this.budget = budget;
-    this.model = model;
-    this.devices = devices;
-    this.threads = threads;
-    this.memory = memory;
-    this.processes = processes;
+  TrainingOverview(RunParts parts) {
+    this.parts = parts;
+    this.config = parts.config();
+    this.dataset = parts.dataset();
+    this.budget = parts.budget();
+    this.model = parts.model();
   }
 
   /** The settings that tuning chose and the run uses, each with its reason. */
@@ -64,7 +57,8 @@ public final class TrainingOverview {
 
   /** Whether the run starts from a trained language model. */
   public boolean isFineTune() {
-    return !BaseSettings.architecture(config).isEmpty() && !config.model().external();
+    return !BaseSettings.architecture(config).isEmpty()
+        && parts.plan().engine() != EngineKind.SCRIPT;
   }
 
   /** As {@link #facts}, but without how updates are merged if that is as in any fine-tune. */
@@ -84,31 +78,22 @@ public final class TrainingOverview {
   public Map<String, String> facts() {
     Map<String, String> facts = new LinkedHashMap<>();
     facts.put("data", dataset.toString());
-    long size = ConfiguredBatches.size(config, dataset);
+    long size = Feed.size(config, dataset);
     if (size > 0) {
       facts.put("length", length(size));
     }
     facts.put("model", model.describe());
     model.describeBase().ifPresent(base -> facts.put("base", base));
     config.model().lora().ifPresent(lora -> facts.put("adapters", adapters(lora)));
-    model
-        .paths()
-        .ifPresent(paths -> {
-          facts.put("paths", paths.describe());
-          facts.put("router", paths.describeShards(dataset));
+    facts.putAll(parts.exchange().factsOfModel());
+    facts.putAll(parts.engine().facts());
+    // Not in a server's own process: the one that started it has said how the machine is used.
+    parts
+        .memory()
+        .ifPresent(memory -> {
+          facts.put("compute", parts.threads().describe());
+          facts.put("memory", memory.describe());
         });
-    model.core().ifPresent(core -> facts.put("core", core.describe()));
-    model.loss().describe().ifPresent(loss -> facts.put("loss", loss));
-    if (processes == null) {
-      facts.put("device", devices.describe());
-      // Not in a server's own process: the one that started it has said how the machine is used.
-      if (memory != null) {
-        facts.put("compute", threads.describe());
-        facts.put("memory", memory.describe());
-      }
-    } else {
-      facts.put("process", processes.toString());
-    }
     if (isFineTune()) {
       facts.put("step", step());
     }
@@ -117,20 +102,11 @@ public final class TrainingOverview {
         String.format(
             Locale.ROOT,
             "%s, %d local %s (%s)",
-            config.model().external() ? "as the processes do" : optimizer(),
+            parts.plan().engine() == EngineKind.SCRIPT ? "as the processes do" : optimizer(),
             config.localSteps().count(),
             config.localSteps().count() == 1 ? "step" : "steps",
             config.localSteps().schedule().name()));
-    if (config.withoutServer()) {
-      facts.put("strategy", config.strategy());
-      facts.put("graph", ConfiguredGraph.describe(config));
-    } else {
-      facts.put(
-          "strategy",
-          config.strategy()
-              + ", gain G = "
-              + String.format(Locale.ROOT, "%.2f", ConfiguredServers.gain(config)));
-    }
+    facts.putAll(parts.exchange().facts());
     return facts;
   }
 
@@ -194,7 +170,8 @@ public final class TrainingOverview {
 
   /** Workers without a server cannot cut their last round short. */
   private String wholeRounds() {
-    if (!config.withoutServer() || !config.localSteps().schedule().name().equals("fixed")) {
+    if (parts.plan().exchange() != ExchangeKind.PEERS
+        || !config.localSteps().schedule().name().equals("fixed")) {
       return "";
     }
     int round = ConfiguredPeers.plan(config, 0).steps();

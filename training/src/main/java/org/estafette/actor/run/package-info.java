@@ -1,10 +1,9 @@
 /**
- * Makes a run's parts from its configuration, and keeps its clock and checkpoints: the same for
- * simulated runs and for clusters. {@link org.estafette.actor.run.TrainingParts} puts them
- * together.
- *
- * <p>Allowed here: configuration, models, data, participants, checkpoints, records. Not allowed:
- * Akka.
+ * Puts a run together, the same for simulations and for clusters: {@link
+ * org.estafette.actor.run.RunInputs} are opened and planned, {@link
+ * org.estafette.actor.run.MachinePlanner} fits the plan into memory, and {@link
+ * org.estafette.actor.run.RunBuilder} builds its parts. The run's clock and checkpoints are here
+ * too.
  */
 @NullMarked
 package org.estafette.actor.run;

@@ -14,19 +14,24 @@ import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ExchangeSection;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.config.SimulationSection;
+import org.estafette.actor.exchange.CentralExchange;
+import org.estafette.actor.exchange.DecentralizedExchange;
+import org.estafette.actor.feature.regions.ConfiguredRegions;
+import org.estafette.actor.feature.regions.SimulatedRegions;
+import org.estafette.actor.feature.stages.ChainMachines;
+import org.estafette.actor.feature.stages.ConfiguredStages;
+import org.estafette.actor.method.ConfiguredFaults;
+import org.estafette.actor.method.ConfiguredMailbox;
 import org.estafette.actor.monitor.RunMonitor;
+import org.estafette.actor.plan.Privacy;
 import org.estafette.actor.record.Metric;
-import org.estafette.actor.run.ConfiguredFaults;
-import org.estafette.actor.run.ConfiguredMailbox;
-import org.estafette.actor.run.ConfiguredPeers;
-import org.estafette.actor.run.ConfiguredRegions;
-import org.estafette.actor.run.ConfiguredStages;
+import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.StateCheckpoints;
-import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.validation.ModelAt;
 import org.estafette.actor.validation.Validator;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.codec.PersistentMemory;
 import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.path.Modules;
 import org.estafette.algorithm.peer.Peer;
@@ -71,7 +76,7 @@ public final class SimulatedRun implements AutoCloseable {
   private static final long TOKENS_PER_SAMPLED_TOKEN = 100;
 
   private final RunConfig config;
-  private final TrainingParts parts;
+  private final RunParts parts;
   private final RunMonitor monitor;
   private final FaultPlan faults;
   private final VectorPool pool;
@@ -86,7 +91,7 @@ public final class SimulatedRun implements AutoCloseable {
   /** A worker's replacement inherits the state of its codec. */
   private final @Nullable PushEncoder[] encoders;
 
-  private final PeerPaces paces;
+  private final SimulatedRegions places;
 
   /** Creates the regional servers; null if there are none. */
   private final @Nullable ConfiguredRegions regions;
@@ -107,7 +112,7 @@ public final class SimulatedRun implements AutoCloseable {
    * @throws IllegalArgumentException if a fault names the server in a run without one
    * @throws ConfigException if regions cannot have servers in this run
    */
-  public SimulatedRun(TrainingParts parts, RunMonitor monitor) {
+  public SimulatedRun(RunParts parts, RunMonitor monitor) {
     this(parts, monitor, null);
   }
 
@@ -116,8 +121,7 @@ public final class SimulatedRun implements AutoCloseable {
    *
    * @param checkpoints of the run; null to validate as in a run from scratch
    */
-  public SimulatedRun(
-      TrainingParts parts, RunMonitor monitor, @Nullable StateCheckpoints checkpoints) {
+  public SimulatedRun(RunParts parts, RunMonitor monitor, @Nullable StateCheckpoints checkpoints) {
     this(parts, monitor, checkpoints, HistoryListener.NONE);
   }
 
@@ -127,47 +131,32 @@ public final class SimulatedRun implements AutoCloseable {
    * @param history learns what becomes of each push, in a run with a server
    */
   public SimulatedRun(
-      TrainingParts parts,
+      RunParts parts,
       RunMonitor monitor,
       @Nullable StateCheckpoints checkpoints,
       HistoryListener history) {
     this.config = parts.config();
     this.history = history;
     this.chains = new SimulatedChain[config.simulation().stages().chains()];
-    if (chains.length > 0 && (config.regions().count() > 1 || config.regions().servers())) {
-      throw new ConfigException(
-          "estafette.simulation.regions with stages (expected only one of the two: a chain is"
-              + " driven from the run's server; give its machines simulation.stages.latencies"
-              + " instead)");
-    }
     this.parts = parts;
     this.monitor = monitor;
     this.faults = ConfiguredFaults.plan(config);
-    if (config.regions().count() > config.workers().count()) {
-      throw new ConfigException(
-          "estafette.workers.count = "
-              + config.workers().count()
-              + " with "
-              + config.regions().setting()
-              + " (expected at least one worker for each region)");
-    }
-    this.regions = config.regions().servers() ? parts.servers().regions() : null;
-    this.servers = regions == null ? 0 : config.regions().count();
-    if (servers > 0 && !faults.isEmpty()) {
-      throw new ConfigException(
-          "estafette.simulation.regions.servers = true with a fault plan (expected only one of the"
-              + " two: fault plans assume a single server)");
-    }
+    this.places =
+        new SimulatedRegions(parts.exchange().setup(), chains.length > 0, !faults.isEmpty());
+    this.regions = places.servers();
+    this.servers = places.serverSlots();
     this.pool =
         VectorPool.unbounded("simulation", Precision.FLOAT32, parts.model().layout().length());
-    this.validator =
-        Validator.of(
-            config, parts.model(), parts.trainers(), checkpoints, false, monitor.activity()::set);
+    this.validator = Validator.of(parts, checkpoints, false, monitor.activity()::set);
     this.trainers = new LocalTrainer[config.workers().count()];
     this.encoders = new PushEncoder[servers + config.workers().count()];
     this.nextValidation = validationTokens();
-    this.paces = ConfiguredPeers.paces(config);
-    this.simulator = config.withoutServer() ? peerSimulator() : serverSimulator();
+
+    this.simulator =
+        switch (parts.exchange()) {
+          case DecentralizedExchange peers -> peerSimulator(peers.newPaces());
+          case CentralExchange _ -> serverSimulator();
+        };
   }
 
   private ServerSimulator serverSimulator() {
@@ -227,12 +216,12 @@ public final class SimulatedRun implements AutoCloseable {
     monitor.exchanged(simulator.pushBytes(), simulator.answerBytes());
   }
 
-  private PeerSimulator peerSimulator() {
+  private PeerSimulator peerSimulator(PeerPaces paces) {
     return new PeerSimulator(
         plan(),
         this::peer,
         pool::lease,
-        withFigures(this::decided),
+        withFigures((at, _, decision) -> decided(at, decision, paces)),
         HistoryListener.NONE,
         monitor::fault);
   }
@@ -242,10 +231,10 @@ public final class SimulatedRun implements AutoCloseable {
     double perElement = s.bandwidth() == 0 ? 0 : Float.BYTES / s.bandwidth();
     Link link = new Link(s.latency(), perElement);
     Links links =
-        config.regions().count() == 1
+        places.count() == 1
             // A chain's worker is at the server; only its stages are far away.
             ? (from, to) -> Math.max(from, to) < chains.length ? Link.INSTANT : link
-            : (from, to) -> region(from) == region(to) ? Link.INSTANT : link;
+            : (from, to) -> places.of(from) == places.of(to) ? Link.INSTANT : link;
     return new SimulationPlan(
         servers + config.workers().count(),
         links,
@@ -258,13 +247,6 @@ public final class SimulatedRun implements AutoCloseable {
         faults);
   }
 
-  /** The region of a slot; the run's server is in the first region. */
-  private int region(int slot) {
-    return slot < servers
-        ? Math.max(0, slot)
-        : (slot - servers) * config.regions().count() / config.workers().count();
-  }
-
   private SimulatedWorkerParts<ServerWorker> participant(int slot, int incarnation) {
     if (regions == null) {
       return worker(slot, incarnation);
@@ -272,7 +254,7 @@ public final class SimulatedRun implements AutoCloseable {
     if (slot >= servers) {
       SimulatedWorkerParts<ServerWorker> worker = worker(slot - servers, incarnation);
       return new SimulatedWorkerParts<>(
-          new RegionWorker(worker.participant(), PeerId.worker(region(slot))),
+          new RegionWorker(worker.participant(), PeerId.worker(places.of(slot))),
           worker.trainer(),
           worker.stepTime());
     }
@@ -293,14 +275,14 @@ public final class SimulatedRun implements AutoCloseable {
       SimulatedChain chain = chain(slot, incarnation, encoder);
       return new SimulatedWorkerParts<>(
           parts
-              .workers()
+              .servers()
               .newWorker(RUN, timeout, chain.stepSeconds(), encoder, key(slot, incarnation)),
           chain.trainer(),
           chain.time());
     }
     double seconds = stepSeconds(slot);
     return new SimulatedWorkerParts<>(
-        parts.workers().newWorker(RUN, timeout, seconds, encoder, key(slot, incarnation)),
+        parts.servers().newWorker(RUN, timeout, seconds, encoder, key(slot, incarnation)),
         trainer(slot, encoder),
         stepTime(slot, incarnation));
   }
@@ -344,7 +326,7 @@ public final class SimulatedRun implements AutoCloseable {
   private @Nullable PushEncoder encoder(int slot) {
     PushEncoder encoder = encoders[slot];
     if (encoder == null) {
-      encoder = parts.workers().newEncoder();
+      encoder = parts.exchange().newEncoder(PersistentMemory.NONE);
       encoders[slot] = encoder;
     }
     if (encoder != null && config.simulation().bandwidth() > 0 && slot >= chains.length) {
@@ -355,7 +337,7 @@ public final class SimulatedRun implements AutoCloseable {
 
   private SimulatedWorkerParts<Peer> peer(int slot, int incarnation) {
     return new SimulatedWorkerParts<>(
-        parts.workers().newPeer(RUN, parts.model().initialParameters(), incarnation > 1),
+        parts.peers().newPeer(RUN, parts.model().initialParameters(), incarnation > 1),
         ConfiguredMailbox.create(config),
         trainer(slot, null),
         stepTime(slot, incarnation));
@@ -366,13 +348,13 @@ public final class SimulatedRun implements AutoCloseable {
     if (former != null) {
       former.close();
     }
-    LocalTrainer trainer = parts.trainers().newTrainer(0, config.core().trainingOf(slot), encoder);
+    LocalTrainer trainer = parts.engine().newSimulatedTrainer(slot, encoder);
     trainers[slot] = trainer;
     return trainer;
   }
 
   private double stepSeconds(int slot) {
-    double work = parts.model().core().map(core -> core.workOf(slot)).orElse(1.0);
+    double work = parts.engine().workOf(slot);
     return work * config.workers().stepSeconds() / config.workers().speed(slot);
   }
 
@@ -391,11 +373,11 @@ public final class SimulatedRun implements AutoCloseable {
   }
 
   /** A decision of a worker without a server. */
-  private void decided(double at, PeerId who, Decision decision) {
+  private void decided(double at, Decision decision, PeerPaces paces) {
     switch (decision) {
       case Decision.Mixed m -> {
         monitor.decided(at, m);
-        adaptPaces(at, m);
+        adaptPaces(at, m, paces);
       }
       case Decision.Refused r -> monitor.decided(at, r);
       case Decision.Rewired r -> {
@@ -410,7 +392,7 @@ public final class SimulatedRun implements AutoCloseable {
     }
   }
 
-  private void adaptPaces(double at, Decision.Mixed m) {
+  private void adaptPaces(double at, Decision.Mixed m, PeerPaces paces) {
     PeerSimulator peers = (PeerSimulator) simulator;
     int live = (int) workers().filter(w -> peers.live(w.slot())).count();
     long reached = monitor.now().localSteps();
@@ -508,7 +490,7 @@ public final class SimulatedRun implements AutoCloseable {
     }
     long version = monitor.now().version();
     long tokens = monitor.now().tokens();
-    Modules live = config.paths().enabled() ? Modules.of(server().state()) : null;
+    Modules live = parts.paths().isPresent() ? Modules.of(server().state()) : null;
     try (Modules modules = live == null ? null : live.hold(false)) {
       ModelAt model =
           modules == null
@@ -544,9 +526,9 @@ public final class SimulatedRun implements AutoCloseable {
     return !faults.isEmpty()
         || overlapped
         || config.exchange().overlap() == ExchangeSection.Overlap.ON
-        || config.privacy().masked()
+        || parts.plan().has(Privacy.MASKS)
         || regions != null
-        || config.withoutServer();
+        || simulator instanceof PeerSimulator;
   }
 
   private ServerSimulator simulation() {

@@ -6,7 +6,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
-import org.estafette.actor.run.PortPlan;
+import org.estafette.actor.exchange.PortPlan;
 import org.estafette.algorithm.PeerId;
 import org.estafette.channel.ChannelConfig;
 import org.estafette.channel.ChannelListener;

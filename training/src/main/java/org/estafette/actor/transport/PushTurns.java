@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
-import org.estafette.actor.run.PortPlan;
+import org.estafette.actor.exchange.PortPlan;
 import org.estafette.channel.FrameHeader;
 import org.estafette.memory.FlatVector;
 

@@ -3,15 +3,17 @@ package org.estafette.actor.validation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CancellationException;
-import org.estafette.actor.run.ConfiguredTrainers;
+import org.estafette.actor.engine.Engine;
+import org.estafette.actor.feature.core.CoreEngine;
 import org.estafette.algorithm.data.Batch;
+import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.RoutedValidation;
 import org.estafette.algorithm.model.Core;
 import org.estafette.algorithm.model.Score;
 import org.estafette.algorithm.path.Modules;
 import org.estafette.algorithm.path.PathScores;
-import org.estafette.algorithm.train.DeviceValidator;
 import org.estafette.algorithm.train.Measurement;
+import org.estafette.algorithm.train.Scorer;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
 import org.jspecify.annotations.Nullable;
@@ -21,10 +23,11 @@ import org.jspecify.annotations.Nullable;
  * time, but any may {@link #cancel}.
  */
 final class BatchScorer implements AutoCloseable {
-  private final ConfiguredTrainers trainers;
+  private final Engine engine;
+  private final Dataset dataset;
   private final HeldOutBatches batches;
-  private @Nullable DeviceValidator own;
-  private @Nullable DeviceValidator ofCore;
+  private @Nullable Scorer own;
+  private @Nullable Scorer ofCore;
   private @Nullable Float32Vector coreParameters;
   private final int samplePath;
 
@@ -36,18 +39,19 @@ final class BatchScorer implements AutoCloseable {
   /**
    * @param samplePath the path that writes samples
    */
-  BatchScorer(ConfiguredTrainers trainers, HeldOutBatches batches, int samplePath) {
+  BatchScorer(Engine engine, Dataset dataset, HeldOutBatches batches, int samplePath) {
     this.samplePath = samplePath;
-    this.trainers = trainers;
+    this.engine = engine;
+    this.dataset = dataset;
     this.batches = batches;
   }
 
   /** Its model with these parameters, which must not change while it is used. */
-  DeviceValidator load(FlatVector parameters) {
+  Scorer load(FlatVector parameters) {
     checkCancelled();
-    DeviceValidator validator = own;
+    Scorer validator = own;
     if (validator == null) {
-      validator = trainers.newValidator();
+      validator = engine.newScorer();
       own = validator;
     }
     validator.load((Float32Vector) parameters);
@@ -60,20 +64,20 @@ final class BatchScorer implements AutoCloseable {
    * @param first runs before it scores
    */
   List<BatchScore> extend(List<BatchScore> known, FlatVector parameters, int count, Job first) {
-    DeviceValidator loaded = load(parameters);
+    Scorer loaded = load(parameters);
     first.with(loaded);
     return extend(known, loaded, count);
   }
 
   /** The score of the model's core on the first {@code count} batches; null if it has no core. */
   @Nullable Score scoreOfCore(ModelAt model, int count) {
-    Core core = trainers.core().orElse(null);
-    if (core == null) {
+    if (!(engine instanceof CoreEngine withCore)) {
       return null;
     }
+    Core core = withCore.slices();
     checkCancelled();
     if (ofCore == null || coreParameters == null) {
-      ofCore = trainers.newCoreValidator();
+      ofCore = withCore.newCoreScorer();
       coreParameters = Float32Vector.allocate(core.layout().length());
     }
     core.gather(model.dense(), coreParameters);
@@ -81,7 +85,7 @@ final class BatchScorer implements AutoCloseable {
     return BatchScore.mean(extend(List.of(), ofCore, count), count);
   }
 
-  private List<BatchScore> extend(List<BatchScore> known, DeviceValidator loaded, int count) {
+  private List<BatchScore> extend(List<BatchScore> known, Scorer loaded, int count) {
     List<BatchScore> scores = new ArrayList<>(known);
     for (int i = known.size(); i < count; i++) {
       checkCancelled();
@@ -98,12 +102,12 @@ final class BatchScorer implements AutoCloseable {
     if (modules == null) {
       return extend(known, model.dense(), count, first);
     }
-    DeviceValidator loaded = load(modules, samplePath);
+    Scorer loaded = load(modules, samplePath);
     first.with(loaded);
     PathScores measured =
         PathScores.measure(
             loaded,
-            (RoutedValidation) trainers.dataset(),
+            (RoutedValidation) dataset,
             (Batch.Tokens) batches.newBatch(),
             modules.plan().shape().paths(),
             path -> load(modules, path),
@@ -118,7 +122,7 @@ final class BatchScorer implements AutoCloseable {
     return scores;
   }
 
-  private DeviceValidator load(Modules modules, int path) {
+  private Scorer load(Modules modules, int path) {
     if (assembled == null) {
       assembled = Float32Vector.allocate(modules.plan().path().length());
     }
@@ -136,7 +140,7 @@ final class BatchScorer implements AutoCloseable {
   interface Job {
     Job NONE = loaded -> {};
 
-    void with(DeviceValidator loaded);
+    void with(Scorer loaded);
   }
 
   private void checkCancelled() {

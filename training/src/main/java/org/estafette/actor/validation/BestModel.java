@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import org.estafette.actor.checkpoint.StoredCheckpoint;
 import org.estafette.actor.record.Json;
-import org.estafette.actor.run.ConfiguredModel;
+import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.algorithm.path.Modules;
 import org.jspecify.annotations.Nullable;
@@ -46,12 +46,14 @@ record BestModel(StoredCheckpoint checkpoint, List<BatchScore> scores) {
     return checkpoint.attributes().get("tokens") instanceof Number n ? n.longValue() : 0;
   }
 
-  ModelAt read(ConfiguredModel model) {
+  ModelAt read(RunParts parts) {
     try {
-      Modules modules = StateCheckpoints.modules(checkpoint, model);
+      Modules modules = StateCheckpoints.modules(checkpoint, parts);
       return modules == null
           ? new ModelAt(
-              StateCheckpoints.parameters(checkpoint, model), checkpoint.version(), tokens())
+              StateCheckpoints.parameters(checkpoint, parts.model()),
+              checkpoint.version(),
+              tokens())
           : new ModelAt(modules, checkpoint.version(), tokens());
     } catch (IOException e) {
       throw new UncheckedIOException(e);

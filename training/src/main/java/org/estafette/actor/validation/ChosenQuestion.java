@@ -4,7 +4,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.estafette.actor.record.HeldOutQuestion;
-import org.estafette.actor.run.TextSampler;
 import org.estafette.algorithm.data.Example;
 import org.estafette.algorithm.data.Examples;
 import org.estafette.algorithm.data.Routing;
@@ -12,7 +11,7 @@ import org.estafette.algorithm.model.Generator;
 import org.estafette.algorithm.model.Sampling;
 import org.estafette.algorithm.tokenizer.ChatTurns;
 import org.estafette.algorithm.tokenizer.Tokenizer;
-import org.estafette.algorithm.train.DeviceValidator;
+import org.estafette.algorithm.train.Scorer;
 import org.jspecify.annotations.Nullable;
 
 /** The held-out example whose last answer the model writes at each sample. */
@@ -103,8 +102,8 @@ final class ChosenQuestion {
   }
 
   /** The likeliest answer, ending in "…" if it is cut off after {@code limit} tokens or fewer. */
-  @Nullable String answer(DeviceValidator loaded, int limit) {
-    Generator generator = TextSampler.generator(loaded);
+  @Nullable String answer(Scorer loaded, int limit) {
+    Generator generator = loaded.generator();
     if (generator == null) {
       return null;
     }

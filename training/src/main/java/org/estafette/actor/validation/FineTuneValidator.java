@@ -13,10 +13,10 @@ import org.estafette.actor.record.FineTuneResult;
 import org.estafette.actor.record.HeldOutQuestion;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.record.RunFolder;
-import org.estafette.actor.run.ConfiguredModel;
+import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.algorithm.model.Score;
-import org.estafette.algorithm.train.DeviceValidator;
+import org.estafette.algorithm.train.Scorer;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Pages;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +34,7 @@ final class FineTuneValidator implements Validator {
   /** More batches would hardly change the figure, and would keep the user waiting at the end. */
   private static final int MOST_BATCHES = 256;
 
-  private final ConfiguredModel model;
+  private final RunParts parts;
   private final StateCheckpoints checkpoints;
   private final HeldOutBatches batches;
   private final BatchScorer scorer;
@@ -50,14 +50,14 @@ final class FineTuneValidator implements Validator {
   private @Nullable BestModel best;
 
   FineTuneValidator(
-      ConfiguredModel model,
+      RunParts parts,
       StateCheckpoints checkpoints,
       HeldOutBatches batches,
       BatchScorer scorer,
       SampleWriter samples,
       TimeAccount time,
       boolean timed) {
-    this.model = model;
+    this.parts = parts;
     this.checkpoints = checkpoints;
     this.batches = batches;
     this.scorer = scorer;
@@ -82,7 +82,8 @@ final class FineTuneValidator implements Validator {
     int usable = Math.min(batches.count(), limit);
     int seen = Math.min(usable, MOST_BATCHES);
     double batchTokens = Math.max(1, (double) batches.tokens(seen) / seen);
-    return ValidationPlan.of(keys, config.tokens(), model.baseParameters(), usable, batchTokens);
+    return ValidationPlan.of(
+        keys, config.tokens(), parts.model().spec().base().parameters(), usable, batchTokens);
   }
 
   @Override
@@ -119,7 +120,8 @@ final class FineTuneValidator implements Validator {
   public synchronized Validation validateUntrained(RunConfig config, Consumer<Validation> early) {
     ValidationPlan plan = plan(config);
     readBest();
-    FlatVector parameters = untrained.size() < plan.whole() ? model.initialParameters() : null;
+    FlatVector parameters =
+        untrained.size() < plan.whole() ? parts.model().initialParameters() : null;
     if (parameters != null) {
       BatchScorer.Job sample =
           firstSample != null
@@ -164,7 +166,7 @@ final class FineTuneValidator implements Validator {
         .withCore(ofCore);
   }
 
-  private @Nullable String sample(DeviceValidator loaded, RunConfig config, ValidationPlan plan) {
+  private @Nullable String sample(Scorer loaded, RunConfig config, ValidationPlan plan) {
     return samples.write(loaded, config.evaluation().sample(), plan.sampleTokens());
   }
 
@@ -178,7 +180,7 @@ final class FineTuneValidator implements Validator {
   }
 
   private List<BatchScore> extend(BestModel saved, int count) {
-    ModelAt read = saved.read(model);
+    ModelAt read = saved.read(parts);
     return read.modules() == null
         ? extend(saved.scores(), read.dense(), count)
         : scorer.extend(saved.scores(), read, count, BatchScorer.Job.NONE);
@@ -188,7 +190,7 @@ final class FineTuneValidator implements Validator {
   private void completeUntrained(int count) {
     if (untrained.size() < count) {
       try {
-        untrained = extend(untrained, model.initialParameters(), count);
+        untrained = extend(untrained, parts.model().initialParameters(), count);
       } catch (UncheckedIOException e) {
         // A resumed run needs the model that it began with for nothing else.
         LOG.debug("the untrained model cannot be read", e);

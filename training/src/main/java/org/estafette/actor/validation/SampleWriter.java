@@ -2,12 +2,12 @@ package org.estafette.actor.validation;
 
 import java.util.concurrent.CancellationException;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.engine.TextSampler;
 import org.estafette.actor.record.HeldOutQuestion;
-import org.estafette.actor.run.TextSampler;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.ExampleDataset;
 import org.estafette.algorithm.tokenizer.ChatTurns;
-import org.estafette.algorithm.train.DeviceValidator;
+import org.estafette.algorithm.train.Scorer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,7 +68,7 @@ final class SampleWriter {
    * @param answerTokens limit for an answer
    * @param textTokens length of a free text
    */
-  @Nullable String write(DeviceValidator loaded, int answerTokens, int textTokens) {
+  @Nullable String write(Scorer loaded, int answerTokens, int textTokens) {
     if (answerTokens == 0) {
       return null;
     }

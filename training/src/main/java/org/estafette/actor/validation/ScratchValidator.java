@@ -5,7 +5,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.monitor.Validation;
 import org.estafette.algorithm.model.Score;
-import org.estafette.algorithm.train.DeviceValidator;
+import org.estafette.algorithm.train.Scorer;
 import org.jspecify.annotations.Nullable;
 
 /** Validates a model that is trained from scratch, exactly as {@code evaluation} configures it. */
@@ -40,7 +40,7 @@ final class ScratchValidator implements Validator {
     int tokens = sample ? config.evaluation().sample() : 0;
     int batches = config.evaluation().batches();
     if (model.modules() == null) {
-      DeviceValidator loaded = scorer.load(model.dense());
+      Scorer loaded = scorer.load(model.dense());
       return validation(loaded.score(batches), samples.write(loaded, tokens, tokens))
           .withCore(scorer.scoreOfCore(model, Math.min(batches, scorer.batches())));
     }

@@ -3,8 +3,7 @@ package org.estafette.actor.validation;
 import java.util.function.Consumer;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.monitor.Validation;
-import org.estafette.actor.run.ConfiguredModel;
-import org.estafette.actor.run.ConfiguredTrainers;
+import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.StateCheckpoints;
 import org.jspecify.annotations.Nullable;
 
@@ -23,21 +22,20 @@ public interface Validator extends AutoCloseable {
    *     thread
    */
   static Validator of(
-      RunConfig config,
-      ConfiguredModel model,
-      ConfiguredTrainers trainers,
+      RunParts parts,
       @Nullable StateCheckpoints checkpoints,
       boolean timed,
       Consumer<String> activity) {
-    TimeAccount time = new TimeAccount(activity, trainers::threadsOfEach);
-    HeldOutBatches batches = new HeldOutBatches(trainers.dataset(), config.model().stepBatch());
+    RunConfig config = parts.config();
+    TimeAccount time = new TimeAccount(activity, parts.threads()::each);
+    HeldOutBatches batches = new HeldOutBatches(parts.dataset(), config.model().stepBatch());
     boolean secret = checkpoints == null || checkpoints.ofPrivateRun();
-    SampleWriter samples = new SampleWriter(config, trainers.dataset(), secret, time);
-    int samplePath = model.paths().map(paths -> paths.router().route(samples.prompt())).orElse(0);
-    BatchScorer scorer = new BatchScorer(trainers, batches, samplePath);
+    SampleWriter samples = new SampleWriter(config, parts.dataset(), secret, time);
+    int samplePath = parts.paths().map(paths -> paths.router().route(samples.prompt())).orElse(0);
+    BatchScorer scorer = new BatchScorer(parts.engine(), parts.dataset(), batches, samplePath);
     return checkpoints == null || config.model().init().isEmpty()
         ? new ScratchValidator(scorer, samples, time)
-        : new FineTuneValidator(model, checkpoints, batches, scorer, samples, time, timed);
+        : new FineTuneValidator(parts, checkpoints, batches, scorer, samples, time, timed);
   }
 
   /** Training tokens between two validations. Never waits for a validation. */

@@ -13,7 +13,7 @@ import java.util.Map;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.MethodKind;
 import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.run.RunData;
+import org.estafette.actor.feed.RunData;
 import org.estafette.actor.run.TinyRuns;
 import org.estafette.algorithm.method.MethodProvider;
 import org.estafette.format.download.Retries;

@@ -5,8 +5,8 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
+import org.estafette.actor.feed.RunData;
 import org.estafette.actor.files.ListedPart.Offer;
-import org.estafette.actor.run.RunData;
 
 /** Manifests: refused in plain text, or read into names that stay inside their folder. */
 public final class ManifestFuzz {

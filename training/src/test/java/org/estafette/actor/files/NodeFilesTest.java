@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.run.BaseSettings;
+import org.estafette.actor.feed.Datasets;
+import org.estafette.actor.model.BaseSettings;
 import org.estafette.actor.run.TinyRuns;
-import org.estafette.actor.run.TrainingParts;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.format.model.KnownDigests;
 import org.estafette.format.model.TinyFolders;
@@ -258,8 +258,8 @@ final class NodeFilesTest {
     TwoDisks.Run run =
         disks.run("data.path", "@/set", "data.cache", "@/tokens", "workers.count", "1");
     assertThat(names(run, Part.DATA)).containsExactly("data/train.jsonl", "data/validation.jsonl");
-    assertThat(TrainingParts.dataset(run.join().config(), ReadProgress.NONE, _ -> {}))
-        .hasToString(TrainingParts.dataset(run.config, ReadProgress.NONE, _ -> {}).toString());
+    assertThat(Datasets.open(run.join().config(), ReadProgress.NONE, _ -> {}))
+        .hasToString(Datasets.open(run.config, ReadProgress.NONE, _ -> {}).toString());
   }
 
   @Test

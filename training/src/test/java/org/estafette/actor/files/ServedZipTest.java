@@ -15,7 +15,7 @@ import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.run.TrainingParts;
+import org.estafette.actor.feed.Datasets;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.ReadProgress;
@@ -58,7 +58,7 @@ final class ServedZipTest {
 
   private List<Object> samples(RunConfig config) throws IOException {
     RunConfig here = ConfigReader.with(config, Map.of("data.cache", dir + "/tokens"));
-    Dataset data = TrainingParts.dataset(here, ReadProgress.NONE, _ -> {});
+    Dataset data = Datasets.open(here, ReadProgress.NONE, _ -> {});
     List<Object> samples = new ArrayList<>();
     for (int shard = 0; shard < data.shards(); shard++) {
       samples.add(data.shardTokens(shard));

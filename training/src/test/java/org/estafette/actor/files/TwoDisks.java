@@ -15,7 +15,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.run.RunData;
+import org.estafette.actor.feed.RunData;
 import org.estafette.format.download.Retries;
 
 /** A coordinator's disk in the folder {@code a}, and a node's in {@code b}, with the same paths. */

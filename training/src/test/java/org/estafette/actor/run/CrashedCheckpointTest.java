@@ -47,7 +47,7 @@ final class CrashedCheckpointTest {
     }
   }
 
-  private static SimulatedRun simulation(TrainingParts parts) {
+  private static SimulatedRun simulation(RunParts parts) {
     return new SimulatedRun(parts, new RunMonitor(TOKENS, m -> {}));
   }
 
@@ -58,7 +58,7 @@ final class CrashedCheckpointTest {
 
   @Test
   void shouldReachTheSameResultWhereverTheSecondCheckpointCrashes() throws Exception {
-    try (TrainingParts parts =
+    try (RunParts parts =
         TinyRuns.parts(
             TinyRuns.text(dir),
             "tokens",
@@ -101,7 +101,7 @@ final class CrashedCheckpointTest {
   }
 
   /** Returns whether the process died before the second checkpoint was finished. */
-  private static boolean crash(TrainingParts parts, Path folder, int crashAt) throws Exception {
+  private static boolean crash(RunParts parts, Path folder, int crashAt) throws Exception {
     StateCheckpoints checkpoints = parts.checkpoints(folder, 2, "tiny");
     try (SimulatedRun run = simulation(parts)) {
       run.start();

@@ -16,7 +16,9 @@ import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.MethodKind;
 import org.estafette.actor.config.RunConfig;
-import org.estafette.memory.Precision;
+import org.estafette.actor.method.ConfiguredMethods;
+import org.estafette.actor.method.ConfiguredPeers;
+import org.estafette.actor.plan.UnusedKeys;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -102,7 +104,7 @@ final class EverySettingTest {
     } else {
       ConfiguredMethods.check(config);
     }
-    ConfiguredMethods.checkRounds(config, false);
+    ConfiguredMethods.checkRounds(config);
     return config;
   }
 
@@ -232,9 +234,7 @@ final class EverySettingTest {
   })
   void theGainShouldSuitShortRoundsUnlessTheUserSetsIt(String settings, double gain) {
     RunConfig config = checked(settings);
-    assertThat(
-            ConfiguredMethods.gain(config, ConfiguredMethods.outer(config, 1, Precision.FLOAT32)))
-        .isCloseTo(gain, within(1e-6));
+    assertThat(ConfiguredMethods.gain(config)).isCloseTo(gain, within(1e-6));
   }
 
   @Test

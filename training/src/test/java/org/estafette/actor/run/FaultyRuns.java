@@ -40,7 +40,7 @@ public abstract class FaultyRuns {
   }
 
   /** Runs to completion with two workers. */
-  protected abstract Ended run(TrainingParts parts) throws Exception;
+  protected abstract Ended run(RunParts parts) throws Exception;
 
   private Ended run(String faults, String... settings) throws Exception {
     Path plan = Files.writeString(dir.resolve("plan.conf"), "faults { seed = 3, " + faults + " }");
@@ -53,7 +53,7 @@ public abstract class FaultyRuns {
       "strategy", "async"
     };
     String[] both = Stream.concat(Stream.of(all), Stream.of(settings)).toArray(String[]::new);
-    try (TrainingParts parts = TinyRuns.parts(TinyRuns.text(dir), both)) {
+    try (RunParts parts = TinyRuns.parts(TinyRuns.text(dir), both)) {
       Ended ended = run(parts);
       assertThat(ended.finished()).as("used up its budget").isTrue();
       assertThat(

@@ -14,7 +14,12 @@ import java.util.Set;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
-import org.estafette.algorithm.data.ReadProgress;
+import org.estafette.actor.machine.WorkerChoice;
+import org.estafette.actor.memory.MemoryEstimate;
+import org.estafette.actor.memory.MemoryNeed;
+import org.estafette.actor.memory.MemoryPlan;
+import org.estafette.actor.memory.Placement;
+import org.estafette.actor.memory.Saving;
 import org.estafette.format.model.PretrainedModelsTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,7 +32,7 @@ final class MemoryPlanTest {
 
   @TempDir Path dir;
 
-  private TrainingParts parts() throws IOException {
+  private RunParts parts() throws IOException {
     return TinyRuns.parts(
         TinyRuns.text(dir),
         "model.gpt.layers",
@@ -50,23 +55,29 @@ final class MemoryPlanTest {
         Set.of(Saving.values()));
   }
 
+  private static RunParts placed(RunParts parts, Placement placement, MemoryPlan.Machine machine) {
+    try (parts) {
+      return TinyRuns.fitted(parts.config(), placement, machine, _ -> {});
+    }
+  }
+
   private static MemoryPlan.Machine cpu(long bytes) {
     return new MemoryPlan.Machine(4, HELD, bytes - HELD, 0, PLENTY);
   }
 
   private MemoryEstimate estimate(Placement placement, MemoryPlan.Machine machine)
       throws IOException {
-    try (TrainingParts placed = parts().placed(placement, machine)) {
+    try (RunParts placed = placed(parts(), placement, machine)) {
       return placed.memory().orElseThrow();
     }
   }
 
   @Test
   void streamsToOtherMachinesCountOnlyIfTheseCanJoin() throws IOException {
-    try (TrainingParts local = TinyRuns.parts(TinyRuns.text(dir));
-        TrainingParts open = TinyRuns.parts(TinyRuns.text(dir), "cluster.host", "\"192.0.2.1\"")) {
-      assertThat(local.servers().footprint(0, 8).bytes())
-          .isLessThan(open.servers().footprint(0, 8).bytes());
+    try (RunParts local = TinyRuns.parts(TinyRuns.text(dir));
+        RunParts open = TinyRuns.parts(TinyRuns.text(dir), "cluster.host", "\"192.0.2.1\"")) {
+      assertThat(local.exchange().footprint(0, 8).bytes())
+          .isLessThan(open.exchange().footprint(0, 8).bytes());
     }
   }
 
@@ -82,12 +93,12 @@ final class MemoryPlanTest {
   void aRunWithOneByteTooFewTakesSmallerBatchesAndRecordsNoChange() throws IOException {
     long full = estimate(placement(2, false), cpu(PLENTY)).bytes();
     assertThat(estimate(placement(2, false), cpu(full)).bytes()).isEqualTo(full);
-    try (TrainingParts placed = parts().placed(placement(2, false, Saving.BATCH), cpu(full - 1))) {
+    try (RunParts placed = placed(parts(), placement(2, false, Saving.BATCH), cpu(full - 1))) {
       assertThat(placed.memory().orElseThrow().bytes()).isLessThan(full);
       assertThat(placed.config().model().batch()).isEqualTo(8);
-      try (TrainingParts unplaced = parts()) {
-        assertThat(placed.trainers().workerFootprint(false).bytes())
-            .isLessThan(unplaced.trainers().workerFootprint(false).bytes());
+      try (RunParts unplaced = parts()) {
+        assertThat(TinyRuns.workerFootprint(placed, false).bytes())
+            .isLessThan(TinyRuns.workerFootprint(unplaced, false).bytes());
       }
     }
   }
@@ -96,7 +107,7 @@ final class MemoryPlanTest {
   void childProcessesInheritTheSmallerBatches() throws IOException {
     long full = estimate(placement(2, true), cpu(PLENTY)).bytes();
     assertThat(full).isGreaterThan(estimate(placement(2, false), cpu(PLENTY)).bytes() + 2 * HELD);
-    try (TrainingParts placed = parts().placed(placement(2, true, Saving.BATCH), cpu(full - 1))) {
+    try (RunParts placed = placed(parts(), placement(2, true, Saving.BATCH), cpu(full - 1))) {
       assertThat(placed.config().model().batch()).isEqualTo(4);
       assertThat(placed.config().model().stepBatch()).isEqualTo(8);
     }
@@ -124,9 +135,8 @@ final class MemoryPlanTest {
     long room = PLENTY;
     for (String format : List.of("auto", "q8_0", "q4_0")) {
       List<String> notices = new ArrayList<>();
-      try (TrainingParts placed =
-          TrainingParts.open(config, ReadProgress.NONE, notices::add)
-              .placed(placement(1, false, Saving.BASE), cpu(room))) {
+      try (RunParts placed =
+          TinyRuns.fitted(config, placement(1, false, Saving.BASE), cpu(room), notices::add)) {
         RunConfig node =
             ConfigReader.parse(ConfigReader.renderForNodes(placed.config()), Map.of(), _ -> {});
         assertThat(node.source().getString("estafette.model.base")).isEqualTo(format);
@@ -175,9 +185,10 @@ final class MemoryPlanTest {
 
   @Test
   void anOversizedModelIsRefusedWithoutAllocatingIt() throws IOException {
-    TrainingParts huge =
+    RunParts huge =
         TinyRuns.parts(TinyRuns.text(dir), "model.gpt.width", "32768", "model.gpt.layers", "400");
-    assertThatThrownBy(() -> huge.placed(placement(1, false, Saving.values()), cpu(8_000_000_000L)))
+    assertThatThrownBy(
+            () -> placed(huge, placement(1, false, Saving.values()), cpu(8_000_000_000L)))
         .isInstanceOf(ConfigException.class)
         .hasMessageMatching(
             "1 worker and the server need at least [0-9,.]+ GB of memory \\(expected at most the"

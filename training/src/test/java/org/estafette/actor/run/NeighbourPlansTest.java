@@ -14,6 +14,8 @@ import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.method.ConfiguredMailbox;
+import org.estafette.actor.method.ConfiguredPeers;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.peer.Neighbourhood;
@@ -29,8 +31,8 @@ final class NeighbourPlansTest {
   private List<String> open(String... settings) throws Exception {
     List<String> notices = new ArrayList<>();
     Path text = TinyRuns.text(dir);
-    try (TrainingParts parts =
-        TrainingParts.open(
+    try (RunParts parts =
+        RunBuilder.open(
             ConfigReader.read(null, TinyRuns.settings(text, settings)),
             ReadProgress.NONE,
             notices::add)) {
@@ -43,8 +45,8 @@ final class NeighbourPlansTest {
   @Test
   void workersBeyondTheShardsBeginWhereTheOthersEnd() throws Exception {
     // 400 steps on two shards.
-    try (TrainingParts parts = TinyRuns.parts(TinyRuns.text(dir), "strategy", "gossip")) {
-      assertThat(IntStream.range(0, 5).mapToLong(parts.trainers()::firstStepOfPeer))
+    try (RunParts parts = TinyRuns.parts(TinyRuns.text(dir), "strategy", "gossip")) {
+      assertThat(IntStream.range(0, 5).mapToLong(parts.feed()::firstStepOfPeer))
           .containsExactly(0L, 0L, 200L, 200L, 400L);
     }
   }

@@ -10,7 +10,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
-import org.estafette.algorithm.train.DeviceTrainer;
+import org.estafette.actor.feed.DataUse;
+import org.estafette.actor.feed.RunData;
+import org.estafette.algorithm.data.ReadProgress;
+import org.estafette.algorithm.train.LocalTrainer;
 import org.estafette.algorithm.train.TrainOrder;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,8 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
 final class OwnDataTest {
   @TempDir Path dir;
 
-  private static double loss(TrainingParts parts, int worker, int shard) {
-    try (DeviceTrainer trainer = parts.trainers().newTrainer(worker, null)) {
+  private static double loss(RunParts parts, int worker, int shard) {
+    try (LocalTrainer trainer = parts.engine().newTrainer(worker, null)) {
       trainer.load(parts.model().initialParameters());
       return trainer.train(new TrainOrder(1, shard, 0, 0, 1), () -> false).meanLoss();
     }
@@ -30,10 +33,11 @@ final class OwnDataTest {
   void shouldDivideAllOfItAmongItsOwnWorkersWhateverShardsTheyAreGiven() throws IOException {
     Path text = TinyRuns.text(dir);
     RunConfig config = ConfigReader.read(null, TinyRuns.settings(text, "workers.count", "8"));
-    try (TrainingParts all = TinyRuns.parts(text, "workers.count", "1");
-        TrainingParts own =
-            TrainingParts.openOwnData(config, 2, new RunData(false, 400), _ -> {}, null)) {
-      assertThat(own.ownData()).isTrue();
+    try (RunParts all = TinyRuns.parts(text, "workers.count", "1");
+        RunParts own =
+            RunBuilder.open(
+                config, new DataUse.Own(2, new RunData(false, 400)), ReadProgress.NONE, _ -> {})) {
+      assertThat(own.feed().ownData()).isTrue();
       assertThat(own.dataset().shardTokens(0) + own.dataset().shardTokens(1))
           .isEqualTo(all.dataset().shardTokens(0));
       assertThat(loss(own, 0, 7)).isEqualTo(loss(own, 0, 4)).isNotEqualTo(loss(own, 1, 7));
@@ -55,8 +59,12 @@ final class OwnDataTest {
     RunConfig config = onChats("epochs", "1", "data.size", "12345");
     for (long steps : new long[] {1, 7, 49, 12_799}) {
       List<String> notices = new ArrayList<>();
-      try (TrainingParts own =
-          TrainingParts.openOwnData(config, 2, new RunData(false, steps), notices::add, null)) {
+      try (RunParts own =
+          RunBuilder.open(
+              config,
+              new DataUse.Own(2, new RunData(false, steps)),
+              ReadProgress.NONE,
+              notices::add)) {
         assertThat(own.budget().steps()).isEqualTo(steps);
         assertThat(loss(own, 1, 0)).isPositive();
         assertThat(notices).anyMatch(line -> line.contains("the run goes by epochs"));
@@ -67,8 +75,9 @@ final class OwnDataTest {
   @Test
   void shouldRefuseChatsInARunOnPreferences() throws IOException {
     RunConfig config = onChats();
-    assertThatThrownBy(
-            () -> TrainingParts.openOwnData(config, 1, new RunData(true, 400), _ -> {}, null))
+    assertThatThrownBy(() ->
+            RunBuilder.open(
+                config, new DataUse.Own(1, new RunData(true, 400)), ReadProgress.NONE, _ -> {}))
         .hasMessageContaining("this node's data is not preferences");
   }
 }

@@ -12,7 +12,7 @@ final class ReleasedRunFactoryTest {
   @Test
   void shouldGiveTheLayoutToCommandsCopiedFromTheReleasedExample(@TempDir Path dir)
       throws Exception {
-    try (TrainingParts parts = TinyRuns.parts(TinyRuns.text(dir));
+    try (RunParts parts = TinyRuns.parts(TinyRuns.text(dir));
         RunFactory released = RunFactory.open(parts.config(), ReadProgress.NONE, notice -> {})) {
       assertThat(released.layout().tensors()).isEqualTo(parts.model().layout().tensors());
     }

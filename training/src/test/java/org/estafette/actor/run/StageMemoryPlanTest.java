@@ -15,6 +15,13 @@ import java.util.Random;
 import java.util.Set;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.engine.MappedModel;
+import org.estafette.actor.feature.stages.StageParts;
+import org.estafette.actor.machine.WorkerChoice;
+import org.estafette.actor.memory.MemoryPlan;
+import org.estafette.actor.memory.Placement;
+import org.estafette.actor.memory.Saving;
+import org.estafette.actor.model.InitialModel;
 import org.estafette.algorithm.model.LayerRange;
 import org.estafette.algorithm.stage.LayerCosts;
 import org.estafette.algorithm.train.DeviceValidator;
@@ -33,7 +40,7 @@ class StageMemoryPlanTest {
   private final List<String> notices = new ArrayList<>();
 
   /** A GPT of 10 million parameters, all of which are trained. */
-  private TrainingParts gpt(String... more) throws IOException {
+  private RunParts gpt(String... more) throws IOException {
     List<String> settings =
         new ArrayList<>(
             List.of(
@@ -46,27 +53,30 @@ class StageMemoryPlanTest {
     return TinyRuns.parts(TinyRuns.text(dir), settings.toArray(String[]::new));
   }
 
-  private static TrainingParts placed(
-      TrainingParts parts, int workers, boolean server, long bytes, Saving... allowed) {
-    return parts.placed(
+  private RunParts placed(
+      RunParts parts, int workers, boolean server, long bytes, Saving... allowed) {
+    parts.close();
+    return TinyRuns.fitted(
+        parts.config(),
         new Placement(
             new WorkerChoice(workers, ""), server, false, 0, Set.of(allowed), Set.of(allowed)),
-        new MemoryPlan.Machine(4, HELD, bytes == PLENTY ? PLENTY : bytes - HELD, 0, PLENTY));
+        new MemoryPlan.Machine(4, HELD, bytes == PLENTY ? PLENTY : bytes - HELD, 0, PLENTY),
+        notices::add);
   }
 
-  private static long need(TrainingParts parts, int workers, boolean server) {
-    try (TrainingParts placed = placed(parts, workers, server, PLENTY)) {
+  private long need(RunParts parts, int workers, boolean server) {
+    try (RunParts placed = placed(parts, workers, server, PLENTY)) {
       return placed.memory().orElseThrow().bytes();
     }
   }
 
   @Test
   void theMachineHasAllStagesUnlessOthersCanJoin() throws IOException {
-    try (TrainingParts alone = placed(gpt("stages.count", "4"), 1, true, PLENTY);
-        TrainingParts open =
+    try (RunParts alone = placed(gpt("stages.count", "4"), 1, true, PLENTY);
+        RunParts open =
             placed(gpt("stages.count", "4", "gateway.enabled", "true"), 1, true, PLENTY);
-        TrainingParts server = placed(gpt("stages.count", "4"), 0, true, PLENTY);
-        TrainingParts usual = placed(gpt(), 1, true, PLENTY)) {
+        RunParts server = placed(gpt("stages.count", "4"), 0, true, PLENTY);
+        RunParts usual = placed(gpt(), 1, true, PLENTY)) {
       assertThat(alone.localStages().orElseThrow().hosts()).isEqualTo(4);
       assertThat(alone.memory().orElseThrow().lines()).anyMatch(l -> l.contains("stage 3"));
       assertThat(open.localStages().orElseThrow().hosts()).isEqualTo(1);
@@ -78,8 +88,8 @@ class StageMemoryPlanTest {
 
   @Test
   void aStageOfFourNeedsAboutAQuarterOfAWorker() throws IOException {
-    try (TrainingParts parts = gpt("model.gpt.width", "768", "model.context", "128")) {
-      long whole = parts.trainers().workerFootprint(false).bytes();
+    try (RunParts parts = gpt("model.gpt.width", "768", "model.context", "128")) {
+      long whole = TinyRuns.workerFootprint(parts, false).bytes();
       LayerCosts costs = parts.stages().orElseThrow().costs();
       for (int stage = 0; stage < 4; stage++) {
         LayerRange range = new LayerRange(3 * stage, 3 * stage + 3);
@@ -93,7 +103,7 @@ class StageMemoryPlanTest {
   @Test
   void aCoordinatorOnWhichTheModelDoesNotFitIsAStageIfOthersCanJoin() throws IOException {
     long room = need(gpt(), 1, true) - 1;
-    try (TrainingParts placed = placed(gpt("gateway.enabled", "true"), 1, true, room)) {
+    try (RunParts placed = placed(gpt("gateway.enabled", "true"), 1, true, room)) {
       assertThat(placed.localStages().orElseThrow().hosts()).isEqualTo(1);
       assertThat(placed.memory().orElseThrow().bytes()).isLessThanOrEqualTo(room);
     }
@@ -115,7 +125,7 @@ class StageMemoryPlanTest {
     assertThat(helps(gpt("stages.count", "1"), room)).isFalse();
   }
 
-  private static boolean helps(TrainingParts parts, long room) {
+  private boolean helps(RunParts parts, long room) {
     RunConfig config = parts.config();
     return StageParts.wouldHelp(
         config, catchThrowableOfType(ConfigException.class, () -> placed(parts, 1, false, room)));
@@ -135,9 +145,9 @@ class StageMemoryPlanTest {
     double[] losses = new double[2];
     long room = PLENTY;
     for (int i = 0; i < 2; i++) {
-      try (TrainingParts placed =
+      try (RunParts placed =
               placed(StagedRuns.open(dir, model, notices::add), 0, true, room, Saving.BASE);
-          DeviceValidator validator = placed.trainers().newValidator()) {
+          DeviceValidator validator = placed.javaEngine().newScorer()) {
         assertThat(placed.config().model().base()).isEmpty();
         assertThat(notices.stream().anyMatch(line -> line.contains("from disk"))).isEqualTo(i == 1);
         validator.load(placed.model().initialParameters());
@@ -152,11 +162,11 @@ class StageMemoryPlanTest {
   void aStoredModelIsStreamedOnlyIfItDoesNotFit() throws IOException {
     ModelFolder folder = ModelFolder.open(StagedRuns.STORIES);
     for (String limit : List.of("auto", "1MB")) {
-      try (TrainingParts parts =
+      try (RunParts parts =
               StagedRuns.open(
                   dir, folder.path(), _ -> {}, "compute.memory", limit, "model.lora.rank", "0");
           MappedModel weights = new MappedModel(folder, Optional.empty(), notices::add)) {
-        parts.trainers().newValidator(weights).close();
+        parts.javaEngine().newScorer(weights).close();
         assertThat(notices).hasSize(limit.equals("auto") ? 0 : 1);
       }
     }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.feed.DataUse;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.model.LayerRange;
 import org.estafette.algorithm.stage.ChainPlan;
@@ -22,7 +23,7 @@ public final class StagedRuns {
   private StagedRuns() {}
 
   /** The parts of a run with adapters, whose steps are two sequences of about three examples. */
-  public static TrainingParts open(Path dir, Path model, Consumer<String> notices, String... more)
+  public static RunParts open(Path dir, Path model, Consumer<String> notices, String... more)
       throws IOException {
     StringBuilder lines = new StringBuilder();
     for (int i = 0; i < 60; i++) {
@@ -58,8 +59,8 @@ public final class StagedRuns {
     for (int i = 0; i < more.length; i += 2) {
       settings.put(more[i], more[i + 1]);
     }
-    return TrainingParts.openNew(
-        ConfigReader.read(null, settings), ConfigSource.SAME, ReadProgress.NONE, notices);
+    return RunBuilder.open(
+        ConfigReader.read(null, settings), DataUse.NEW, ReadProgress.NONE, notices);
   }
 
   /** Stages on the hosts 1, 2, …, whose layers end at these. */

@@ -1,14 +1,20 @@
 package org.estafette.actor.run;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.feed.DataUse;
+import org.estafette.actor.memory.MemoryPlan;
+import org.estafette.actor.memory.Placement;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.format.data.UnreadableDataException;
+import org.estafette.memory.Footprint;
 
 /** Runs so small that a test can afford a whole cluster: a GPT of one layer on a generated text. */
 public final class TinyRuns {
@@ -49,16 +55,32 @@ public final class TinyRuns {
   }
 
   /** The parts of such a run. */
-  public static TrainingParts parts(Path text, String... more) throws UnreadableDataException {
+  public static RunParts parts(Path text, String... more) throws UnreadableDataException {
     return parts(text, settings(text, more));
   }
 
   /** The parts of such a run, with these settings on top. */
-  public static TrainingParts parts(Path text, Map<String, String> more)
-      throws UnreadableDataException {
+  public static RunParts parts(Path text, Map<String, String> more) throws UnreadableDataException {
     Map<String, String> all = settings(text);
     all.putAll(more);
     RunConfig config = ConfigReader.read(null, all);
-    return TrainingParts.open(config, ReadProgress.NONE, notice -> {});
+    return RunBuilder.open(config, ReadProgress.NONE, notice -> {});
+  }
+
+  /** The parts of a run, fitted into a machine that is made up. */
+  public static RunParts fitted(
+      RunConfig config, Placement placement, MemoryPlan.Machine machine, Consumer<String> notices) {
+    try (RunInputs inputs =
+        RunInputs.open(config, DataUse.of(config), ReadProgress.NONE, notices)) {
+      return RunBuilder.build(
+          inputs, new MachinePlanner(inputs, placement, machine).fit(false), Map.of());
+    } catch (UnreadableDataException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** What a worker of these parts holds, its exchange included. */
+  public static Footprint workerFootprint(RunParts parts, boolean slowLink) {
+    return MemoryPlan.Holders.of(parts.engine(), parts.exchange(), slowLink).worker();
   }
 }

@@ -23,12 +23,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 class WorkerFootprintTest {
   @TempDir Path dir;
 
-  private TrainingParts parts(String settings) throws Exception {
+  private RunParts parts(String settings) throws Exception {
     String all = "tokens 1920 workers.count 3 local-steps.count 4 evaluation.sample 0 " + settings;
     return TinyRuns.parts(TinyRuns.text(dir), all.strip().split(" "));
   }
 
-  private static long vector(TrainingParts parts) {
+  private static long vector(RunParts parts) {
     return Float.BYTES * parts.model().layout().length();
   }
 
@@ -40,7 +40,7 @@ class WorkerFootprintTest {
   }
 
   /** The most that one worker holds at once. */
-  private static long peak(TrainingParts parts, Predicate<Object> skipped) {
+  private static long peak(RunParts parts, Predicate<Object> skipped) {
     long[] peak = {0};
     try (SimulatedRun run = new SimulatedRun(parts, new RunMonitor(1920, m -> {}))) {
       List<?> nodes = (List<?>) HeldMemory.field(HeldMemory.field(run, "simulator"), "nodes");
@@ -86,8 +86,8 @@ class WorkerFootprintTest {
         "privacy.personal [\"ln_f\"]"
       })
   void shouldCoverAWorkerOfAServer(String settings) throws Exception {
-    try (TrainingParts parts = parts(settings)) {
-      Footprint footprint = parts.trainers().workerFootprint(settings.contains("bandwidth"));
+    try (RunParts parts = parts(settings)) {
+      Footprint footprint = TinyRuns.workerFootprint(parts, settings.contains("bandwidth"));
       long vector = vector(parts);
       // A simulated worker sends its push at once, and keeps no journal beside its error.
       long journal = Math.max(0, bytes(footprint, "error feedback") - vector);
@@ -120,8 +120,8 @@ class WorkerFootprintTest {
         "relay relay.trees double topology.kind binary-tree"
       })
   void shouldCoverAWorkerWithNeighbours(String settings) throws Exception {
-    try (TrainingParts parts = parts("strategy " + settings)) {
-      Footprint footprint = parts.trainers().workerFootprint(false);
+    try (RunParts parts = parts("strategy " + settings)) {
+      Footprint footprint = TinyRuns.workerFootprint(parts, false);
       long expected = footprint.bytes() - bytes(footprint, "push");
       // Moments are copied only for an instant.
       long spare = settings.contains("qg") ? 2 * vector(parts) : 0;
@@ -134,9 +134,9 @@ class WorkerFootprintTest {
 
   @Test
   void shouldValidateADecoderWithItsActivationsAlone() throws Exception {
-    try (TrainingParts parts = parts("");
-        DeviceValidator validator = parts.trainers().newValidator()) {
-      Footprint footprint = parts.trainers().validatorFootprint();
+    try (RunParts parts = parts("");
+        DeviceValidator validator = parts.javaEngine().newScorer()) {
+      Footprint footprint = parts.engine().memory().scorer();
       var parameters = parts.model().initialParameters();
       validator.load(parameters);
       validator.score(1);

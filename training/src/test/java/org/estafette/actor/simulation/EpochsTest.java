@@ -13,13 +13,14 @@ import java.util.Map;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.feed.DataUse;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.record.Metric;
-import org.estafette.actor.run.ConfigSource;
+import org.estafette.actor.run.RunBuilder;
+import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.Tally;
 import org.estafette.actor.run.TinyRuns;
-import org.estafette.actor.run.TrainingParts;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.memory.FlatVector;
@@ -35,19 +36,19 @@ final class EpochsTest {
 
   @TempDir Path dir;
 
-  private static TrainingParts open(String settings) throws Exception {
+  private static RunParts open(String settings) throws Exception {
     return open(ConfigReader.read(null, Tally.settings(settings)));
   }
 
-  private static TrainingParts open(RunConfig config) throws Exception {
-    return TrainingParts.openNew(config, ConfigSource.SAME, ReadProgress.NONE, notice -> {});
+  private static RunParts open(RunConfig config) throws Exception {
+    return RunBuilder.open(config, DataUse.NEW, ReadProgress.NONE, notice -> {});
   }
 
   private record Ended(
       long[] counts, RunMonitor.Snapshot now, double seconds, List<Metric> metrics) {}
 
   private static Ended run(String settings) throws Exception {
-    try (TrainingParts parts = open(settings)) {
+    try (RunParts parts = open(settings)) {
       List<Metric> metrics = new ArrayList<>();
       RunMonitor monitor = new RunMonitor(parts.config().tokens(), metrics::add);
       try (SimulatedRun run = new SimulatedRun(parts, monitor)) {
@@ -152,7 +153,7 @@ final class EpochsTest {
   @ParameterizedTest
   @ValueSource(strings = {"strategy=async", "strategy=sync"})
   void aResumedSimulationShouldKeepTheRoundsInProgress(String strategy) throws Exception {
-    try (TrainingParts parts = open(UNEQUAL + "epochs=2 " + strategy)) {
+    try (RunParts parts = open(UNEQUAL + "epochs=2 " + strategy)) {
       StateCheckpoints checkpoints = parts.checkpoints(dir, 1, "tally");
       try (SimulatedRun run = new SimulatedRun(parts, new RunMonitor(1, m -> {}))) {
         run.start();
@@ -187,7 +188,7 @@ final class EpochsTest {
     Path text = Files.writeString(dir.resolve("text.txt"), "0123456789".repeat(size / 10));
     Map<String, String> settings = TinyRuns.settings(text, "epochs", "auto");
     settings.remove("tokens");
-    try (TrainingParts parts = open(ConfigReader.read(null, settings))) {
+    try (RunParts parts = open(ConfigReader.read(null, settings))) {
       RunConfig config = parts.config();
       assertThat(config.epochs().count()).isEqualTo(passes);
       assertThat(config.tokens() - passes * config.data().size()).isBetween(-3L, 80L);
@@ -197,7 +198,7 @@ final class EpochsTest {
 
   @Test
   void anAutomaticLengthShouldBecomeTokensWhereWorkersKeepTheirShards() throws Exception {
-    try (TrainingParts parts = open("epochs=auto workers.count=2 data.partition=dirichlet")) {
+    try (RunParts parts = open("epochs=auto workers.count=2 data.partition=dirichlet")) {
       assertThat(parts.config().epochs().off()).isTrue();
       assertThat(parts.dataset().shards()).isEqualTo(2);
       assertThat(parts.overview().facts().get("length")).startsWith("3 passes");
@@ -206,13 +207,13 @@ final class EpochsTest {
 
   @Test
   void aNodeWithOtherDataShouldBeRefused() throws Exception {
-    try (TrainingParts parts = open("epochs=1")) {
+    try (RunParts parts = open("epochs=1")) {
       RunConfig node =
           ConfigReader.parse(
               ConfigReader.renderForNodes(parts.config()),
               Map.of("data.options.examples", "95"),
               key -> {});
-      assertThatThrownBy(() -> TrainingParts.open(node, ReadProgress.NONE, notice -> {}))
+      assertThatThrownBy(() -> RunBuilder.open(node, ReadProgress.NONE, notice -> {}))
           .hasMessageContaining("needs the same data on every node");
     }
   }

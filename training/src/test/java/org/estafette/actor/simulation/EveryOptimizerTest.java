@@ -13,9 +13,9 @@ import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.MethodKind;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.record.Metric;
+import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TinyRuns;
-import org.estafette.actor.run.TrainingParts;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
 import org.junit.jupiter.api.Test;
@@ -47,13 +47,13 @@ final class EveryOptimizerTest {
         .filter(setting -> !setting.equals("inner.optimizer=newton"));
   }
 
-  private TrainingParts parts(String setting) throws Exception {
+  private RunParts parts(String setting) throws Exception {
     String[] pair = setting.split("=");
     return tiny("strategy", "sync", "inner.rate", "0.002", "tokens", "" + TOKENS, pair[0], pair[1]);
   }
 
   /** A perceptron and so few rows that reading, generating and measuring them takes no time. */
-  private TrainingParts tiny(String... settings) throws Exception {
+  private RunParts tiny(String... settings) throws Exception {
     return TinyRuns.parts(
         dir,
         Stream.concat(
@@ -75,7 +75,7 @@ final class EveryOptimizerTest {
   void shouldLearnAndResumeBitForBit(String setting) throws Exception {
     List<Double> losses = new ArrayList<>();
     Float32Vector whole;
-    try (TrainingParts parts = parts(setting)) {
+    try (RunParts parts = parts(setting)) {
       RunMonitor monitor = new RunMonitor(TOKENS, collect(losses));
       try (SimulatedRun run = new SimulatedRun(parts, monitor)) {
         run.start();
@@ -108,7 +108,7 @@ final class EveryOptimizerTest {
   @ValueSource(strings = {"global = false", "global = true, search = global"})
   void newtonShouldLearnFromLargeBatches(String form) throws Exception {
     List<Double> losses = new ArrayList<>();
-    try (TrainingParts parts =
+    try (RunParts parts =
             TinyRuns.parts(
                 TinyRuns.text(dir),
                 "strategy",
@@ -164,7 +164,7 @@ final class EveryOptimizerTest {
   @Test
   void aRoundOfSeveralExchangesShouldSurviveWorkerDeaths() throws Exception {
     List<Double> losses = new ArrayList<>();
-    try (TrainingParts parts =
+    try (RunParts parts =
             tiny(
                 "strategy",
                 "sync",

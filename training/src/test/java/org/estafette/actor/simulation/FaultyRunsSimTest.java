@@ -5,12 +5,12 @@ import java.util.List;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.run.FaultyRuns;
-import org.estafette.actor.run.TrainingParts;
+import org.estafette.actor.run.RunParts;
 
 /** In virtual time. */
 final class FaultyRunsSimTest extends FaultyRuns {
   @Override
-  protected Ended run(TrainingParts parts) {
+  protected Ended run(RunParts parts) {
     List<Metric> metrics = new ArrayList<>();
     RunMonitor monitor = new RunMonitor(parts.config().tokens(), metrics::add);
     try (SimulatedRun run = new SimulatedRun(parts, monitor)) {

@@ -9,11 +9,12 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.feed.DataUse;
 import org.estafette.actor.monitor.RunMonitor;
-import org.estafette.actor.run.ConfigSource;
+import org.estafette.actor.run.RunBuilder;
+import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.Tally;
-import org.estafette.actor.run.TrainingParts;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.memory.FlatVector;
@@ -44,17 +45,17 @@ final class LossesAndCurriculaTest {
 
   @TempDir Path dir;
 
-  private static TrainingParts open(String task, String more) throws Exception {
+  private static RunParts open(String task, String more) throws Exception {
     Map<String, String> settings = new LinkedHashMap<>();
     for (String setting : (COMMON + TASKS.get(task) + " " + more).split(" ", -1)) {
       String[] pair = setting.split("=", 2);
       settings.put(pair[0], pair[1]);
     }
-    return TrainingParts.openNew(
-        ConfigReader.read(null, settings), ConfigSource.SAME, ReadProgress.NONE, _ -> {});
+    return RunBuilder.open(
+        ConfigReader.read(null, settings), DataUse.NEW, ReadProgress.NONE, _ -> {});
   }
 
-  private static SimulatedRun simulation(TrainingParts parts) {
+  private static SimulatedRun simulation(RunParts parts) {
     return new SimulatedRun(parts, new RunMonitor(parts.config().tokens(), _ -> {}));
   }
 
@@ -69,7 +70,7 @@ final class LossesAndCurriculaTest {
   }
 
   private static double[] train(String task, String more) throws Exception {
-    try (TrainingParts parts = open(task, more);
+    try (RunParts parts = open(task, more);
         SimulatedRun run = simulation(parts)) {
       run.start();
       return finish(run);
@@ -118,7 +119,7 @@ final class LossesAndCurriculaTest {
         "loss.kind=fedbr loss.fedbr.mu=0 data.order=curriculum data.transform=wafl core.width=0.5"
       })
   void aResumedRunShouldEndWithTheSameModel(String settings) throws Exception {
-    try (TrainingParts parts = open("mlp", settings)) {
+    try (RunParts parts = open("mlp", settings)) {
       StateCheckpoints checkpoints = parts.checkpoints(dir, 1, "resumed");
       try (SimulatedRun run = simulation(parts)) {
         run.start();

@@ -11,10 +11,11 @@ import java.util.Objects;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.feature.privacy.PrivacyBudget;
 import org.estafette.actor.monitor.RunMonitor;
-import org.estafette.actor.run.PrivacyBudget;
+import org.estafette.actor.run.RunBuilder;
+import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.TinyRuns;
-import org.estafette.actor.run.TrainingParts;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.privacy.PrivacyAccount;
 import org.estafette.algorithm.privacy.PrivacyAccountant;
@@ -34,7 +35,7 @@ class PrivateRunsTest {
 
   @TempDir Path dir;
 
-  private TrainingParts parts(String... more) throws Exception {
+  private RunParts parts(String... more) throws Exception {
     String[] all = {
       "tokens", "" + TOKENS,
       "strategy", "sync",
@@ -50,7 +51,7 @@ class PrivateRunsTest {
     return TinyRuns.parts(TinyRuns.text(dir), whole);
   }
 
-  private static RunMonitor run(TrainingParts parts) {
+  private static RunMonitor run(RunParts parts) {
     RunMonitor monitor = new RunMonitor(TOKENS, m -> {});
     monitor.reportPrivacy(parts.privacy().epsilon());
     try (SimulatedRun run = new SimulatedRun(parts, monitor)) {
@@ -65,7 +66,7 @@ class PrivateRunsTest {
   @CsvSource({"auto, 1, 80, 80", "2, 1, 1, 40", "2, 0.2, 41, 420"})
   void shouldEndWithinItsBudget(String noise, double sampling, long min, long max)
       throws Exception {
-    try (TrainingParts parts =
+    try (RunParts parts =
         parts("privacy.epsilon", "8", "privacy.noise", noise, "privacy.sampling", "" + sampling)) {
       RunMonitor monitor = run(parts);
       assertThat(monitor.now().version()).isBetween(min, max);
@@ -86,7 +87,7 @@ class PrivateRunsTest {
   })
   void epsilonShouldCountAllPushesThatOneShardCanChange(
       String key, String value, String sampling, double noise, double chance) throws Exception {
-    try (TrainingParts parts =
+    try (RunParts parts =
         parts(
             "workers.count",
             "4",
@@ -110,7 +111,7 @@ class PrivateRunsTest {
 
   @Test
   void aResumedRunShouldKeepItsNoiseUnlessRoundsWereLost() throws Exception {
-    try (TrainingParts parts = parts("privacy.epsilon", "8")) {
+    try (RunParts parts = parts("privacy.epsilon", "8")) {
       PrivacyBudget budget = parts.privacy();
       PrivateMean.Plan first = budget.plan();
       budget.resume(new PrivacyAccount(List.of(first.cost(30))), 30, 3000);
@@ -122,9 +123,9 @@ class PrivateRunsTest {
     }
   }
 
-  private static double loss(TrainingParts parts) {
+  private static double loss(RunParts parts) {
     try (SimulatedRun run = new SimulatedRun(parts, new RunMonitor(TOKENS, m -> {}));
-        DeviceTrainer trainer = parts.trainers().newTrainer()) {
+        DeviceTrainer trainer = parts.javaEngine().newTrainer()) {
       run.start();
       run.run(() -> false, at -> {});
       assertThat(run.server().finished()).isTrue();
@@ -142,9 +143,9 @@ class PrivateRunsTest {
         "[{ at = 5, slot = 1, downtime = 7 }, { at = 5.0001, slot = 2, downtime = 7 }]"
       })
   void maskedPushesShouldTrainAsWell(String deaths) throws Exception {
-    try (TrainingParts open =
+    try (RunParts open =
             parts("workers.count", "5", "tokens", "4000", "simulation.deaths", deaths);
-        TrainingParts hidden =
+        RunParts hidden =
             parts(
                 "workers.count",
                 "5",
@@ -162,7 +163,7 @@ class PrivateRunsTest {
 
   @Test
   void shouldReportNoEpsilonWithoutDifferentialPrivacy() throws Exception {
-    try (TrainingParts parts = parts()) {
+    try (RunParts parts = parts()) {
       assertThat(run(parts).now().epsilon()).isNull();
     }
   }
@@ -184,7 +185,7 @@ class PrivateRunsTest {
   }
 
   /** Each worker has the rows of one class. */
-  private TrainingParts classes(String personal) throws Exception {
+  private RunParts classes(String personal) throws Exception {
     return parts(
         "data.kind", "mixture",
         "data.mixture", "async-local-sgd-small",
@@ -198,10 +199,10 @@ class PrivateRunsTest {
   @Test
   void personalTensorsShouldServeTheirWorkerAndNeverReachTheServer() throws Exception {
     double shared;
-    try (TrainingParts parts = classes("[]")) {
+    try (RunParts parts = classes("[]")) {
       shared = Objects.requireNonNull(run(parts).workerLosses()).worstLoss();
     }
-    try (TrainingParts parts = classes("[layers.1]")) {
+    try (RunParts parts = classes("[layers.1]")) {
       Float32Vector first = parts.model().initialParameters();
       RunMonitor monitor = new RunMonitor(TOKENS, m -> {});
       try (SimulatedRun run = new SimulatedRun(parts, monitor)) {
@@ -242,7 +243,7 @@ class PrivateRunsTest {
   void shouldSayThatAnOptionAloneProtectsNothing(String key) throws Exception {
     List<String> notices = new ArrayList<>();
     RunConfig config = ConfigReader.read(null, TinyRuns.settings(TinyRuns.text(dir), key, "0.5"));
-    TrainingParts.open(config, ReadProgress.NONE, notices::add).close();
+    RunBuilder.open(config, ReadProgress.NONE, notices::add).close();
     assertThat(notices).anyMatch(line -> line.contains("no effect in this run: " + key));
   }
 }

@@ -14,7 +14,8 @@ import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.Releases;
 import org.estafette.actor.monitor.RunMonitor;
-import org.estafette.actor.run.TrainingParts;
+import org.estafette.actor.run.RunBuilder;
+import org.estafette.actor.run.RunParts;
 import org.estafette.algorithm.data.ReadProgress;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -86,8 +87,8 @@ final class ReleasedOptionsTest {
     String corrected = CORRECTED.get(options);
     String[] expected = (corrected == null ? line : options + " | " + corrected).split(" \\| ");
     RunMonitor.Snapshot end;
-    try (TrainingParts parts =
-        TrainingParts.open(
+    try (RunParts parts =
+        RunBuilder.open(
             ConfigReader.read(null, settings(expected[0])), ReadProgress.NONE, notice -> {})) {
       end = simulate(parts);
     }
@@ -104,7 +105,7 @@ final class ReleasedOptionsTest {
         .isCloseTo(Double.parseDouble(expected[4]), withinPercentage(percent));
   }
 
-  private static RunMonitor.Snapshot simulate(TrainingParts parts) {
+  private static RunMonitor.Snapshot simulate(RunParts parts) {
     RunMonitor monitor = new RunMonitor(parts.config().tokens(), metric -> {});
     try (SimulatedRun run = new SimulatedRun(parts, monitor)) {
       run.start();

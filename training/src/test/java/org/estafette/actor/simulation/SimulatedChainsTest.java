@@ -17,9 +17,9 @@ import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.history.CombinedHistory;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.record.Metric;
+import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TinyRuns;
-import org.estafette.actor.run.TrainingParts;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,7 +53,7 @@ final class SimulatedChainsTest {
   }
 
   /** Settings are given as key=value. */
-  private TrainingParts parts(String... settings) throws Exception {
+  private RunParts parts(String... settings) throws Exception {
     Stream<String> usual =
         Stream.of(
             "model.gpt.layers=4",
@@ -85,7 +85,7 @@ final class SimulatedChainsTest {
 
   private Result run(String... settings) throws Exception {
     List<Metric> metrics = new ArrayList<>();
-    try (TrainingParts parts = parts(settings)) {
+    try (RunParts parts = parts(settings)) {
       SimulatedRun run = new SimulatedRun(parts, new RunMonitor(TOKENS, metrics::add));
       run.start();
       return finish(run, metrics);
@@ -158,7 +158,7 @@ final class SimulatedChainsTest {
       "simulation.jitter=0.2"
     };
     Result whole = run(settings);
-    try (TrainingParts parts = parts(settings)) {
+    try (RunParts parts = parts(settings)) {
       StateCheckpoints checkpoints = parts.checkpoints(dir.resolve("checkpoints"), 2, "tiny");
       try (SimulatedRun run = new SimulatedRun(parts, new RunMonitor(TOKENS, _ -> {}))) {
         run.start();
@@ -226,7 +226,7 @@ final class SimulatedChainsTest {
             {kind=lose, probability=0.3, at=8, seconds=6}
             {kind=kill, who=server, at=16, downtime=1}
             """);
-    try (TrainingParts parts =
+    try (RunParts parts =
             parts(
                 "workers.count=3",
                 "simulation.stages.chains=2",

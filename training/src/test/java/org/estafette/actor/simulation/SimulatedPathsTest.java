@@ -8,9 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.estafette.actor.monitor.RunMonitor;
+import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TinyRuns;
-import org.estafette.actor.run.TrainingParts;
 import org.estafette.algorithm.path.Modules;
 import org.estafette.memory.Float32Vector;
 import org.junit.jupiter.api.Test;
@@ -22,7 +22,7 @@ class SimulatedPathsTest {
   @TempDir Path dir;
 
   /** Two workers take turns at four paths. */
-  private TrainingParts parts(String... more) throws Exception {
+  private RunParts parts(String... more) throws Exception {
     Stream<String> own =
         Stream.of(
             "tokens",
@@ -39,7 +39,7 @@ class SimulatedPathsTest {
         TinyRuns.text(dir), Stream.concat(own, Stream.of(more)).toArray(String[]::new));
   }
 
-  private static SimulatedRun start(TrainingParts parts) {
+  private static SimulatedRun start(RunParts parts) {
     SimulatedRun run = new SimulatedRun(parts, new RunMonitor(3200, m -> {}));
     run.start();
     return run;
@@ -64,8 +64,7 @@ class SimulatedPathsTest {
   @ParameterizedTest
   @CsvSource({"async, none", "sync, none", "async, 8-bit", "async, top-k", "sync, fragments"})
   void shouldResumeBitForBitFromACheckpoint(String strategy, String codec) throws Exception {
-    try (TrainingParts parts =
-        parts("strategy", strategy, "exchange.codec", codec, "paths.turn", "3")) {
+    try (RunParts parts = parts("strategy", strategy, "exchange.codec", codec, "paths.turn", "3")) {
       List<Double> whole;
       try (SimulatedRun run = start(parts)) {
         whole = finish(run);
@@ -92,7 +91,7 @@ class SimulatedPathsTest {
         Files.writeString(
             dir.resolve("plan.conf"),
             "faults.list = [{ kind = kill, who = server, at = 25, downtime = 2 }]");
-    try (TrainingParts parts =
+    try (RunParts parts =
             parts(
                 "faults.plan",
                 '"' + plan.toString() + '"',

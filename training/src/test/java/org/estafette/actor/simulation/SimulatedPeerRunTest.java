@@ -12,8 +12,8 @@ import java.util.stream.Stream;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.record.Exchanges;
 import org.estafette.actor.record.Metric;
+import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.TinyRuns;
-import org.estafette.actor.run.TrainingParts;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,7 +26,7 @@ final class SimulatedPeerRunTest {
 
   private Outcome run(String... settings) throws Exception {
     List<Metric> metrics = new ArrayList<>();
-    try (TrainingParts parts = TinyRuns.parts(TinyRuns.text(dir), settings)) {
+    try (RunParts parts = TinyRuns.parts(TinyRuns.text(dir), settings)) {
       RunMonitor monitor = new RunMonitor(parts.config().tokens(), metrics::add);
       SimulatedRun run = new SimulatedRun(parts, monitor);
       try (run) {

@@ -8,9 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.record.Metric;
+import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TinyRuns;
-import org.estafette.actor.run.TrainingParts;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
 import org.junit.jupiter.api.Test;
@@ -21,11 +21,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class SimulatedRunTest {
   @TempDir Path dir;
 
-  private TrainingParts parts(String strategy) throws Exception {
+  private RunParts parts(String strategy) throws Exception {
     return parts(strategy, "none");
   }
 
-  private TrainingParts parts(String strategy, String codec) throws Exception {
+  private RunParts parts(String strategy, String codec) throws Exception {
     return TinyRuns.parts(
         TinyRuns.text(dir),
         "tokens",
@@ -61,7 +61,7 @@ final class SimulatedRunTest {
     "async, auto"
   })
   void shouldResumeBitForBitFromACheckpoint(String strategy, String codec) throws Exception {
-    try (TrainingParts parts = parts(strategy, codec)) {
+    try (RunParts parts = parts(strategy, codec)) {
       Float32Vector whole;
       double ended;
       try (SimulatedRun run = new SimulatedRun(parts, new RunMonitor(3200, m -> {}))) {
@@ -103,7 +103,7 @@ final class SimulatedRunTest {
 
   @Test
   void shouldCountARestartAfterADeath() throws Exception {
-    try (TrainingParts parts =
+    try (RunParts parts =
         TinyRuns.parts(
             TinyRuns.text(dir),
             "tokens",
@@ -123,7 +123,7 @@ final class SimulatedRunTest {
   @Test
   void shouldReportTheAccuracyOfImagesAndNoneOfText() throws Exception {
     List<Metric> images = new ArrayList<>();
-    try (TrainingParts parts =
+    try (RunParts parts =
         TinyRuns.parts(
             TinyRuns.text(dir),
             "data.kind",
@@ -162,7 +162,7 @@ final class SimulatedRunTest {
         .isInstanceOfSatisfying(
             Metric.ProgressPoint.class,
             point -> assertThat(point.validationAccuracy()).isNotNull().isBetween(0.7, 1.0));
-    try (TrainingParts parts = parts("async")) {
+    try (RunParts parts = parts("async")) {
       RunMonitor monitor = new RunMonitor(3200, m -> {});
       try (SimulatedRun run = new SimulatedRun(parts, monitor)) {
         run.validate();
@@ -191,7 +191,7 @@ final class SimulatedRunTest {
                 texts.add(point.sample());
               }
             });
-    try (TrainingParts parts =
+    try (RunParts parts =
             TinyRuns.parts(TinyRuns.text(dir), "tokens", "6400", "evaluation.sample", tokens);
         SimulatedRun run = new SimulatedRun(parts, monitor)) {
       run.start();
@@ -208,7 +208,7 @@ final class SimulatedRunTest {
     String[] codecs = {"none", "8-bit", "4-bit"};
     for (int i = 0; i < codecs.length; i++) {
       List<Metric> metrics = new ArrayList<>();
-      try (TrainingParts parts = parts("async", codecs[i]);
+      try (RunParts parts = parts("async", codecs[i]);
           SimulatedRun run = new SimulatedRun(parts, new RunMonitor(3200, metrics::add))) {
         run.start();
         run.run(() -> false, at -> {});

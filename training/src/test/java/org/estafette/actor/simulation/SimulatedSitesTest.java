@@ -12,8 +12,9 @@ import java.util.stream.LongStream;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.monitor.RunMonitor;
+import org.estafette.actor.run.RunBuilder;
+import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.StateCheckpoints;
-import org.estafette.actor.run.TrainingParts;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.DatasetProvider;
 import org.estafette.algorithm.data.DatasetRequest;
@@ -57,7 +58,7 @@ public class SimulatedSitesTest {
     }
   }
 
-  private static TrainingParts parts(String settings) throws Exception {
+  private static RunParts parts(String settings) throws Exception {
     Map<String, String> all = new LinkedHashMap<>();
     all.put("data.kind", Sites.class.getName());
     all.put("model.kind", "modn");
@@ -69,10 +70,10 @@ public class SimulatedSitesTest {
     for (String setting : settings.split(" ", -1)) {
       all.put(setting.split("=", 2)[0], setting.split("=", 2)[1]);
     }
-    return TrainingParts.open(ConfigReader.read(null, all), ReadProgress.NONE, notice -> {});
+    return RunBuilder.open(ConfigReader.read(null, all), ReadProgress.NONE, notice -> {});
   }
 
-  private static SimulatedRun start(TrainingParts parts) {
+  private static SimulatedRun start(RunParts parts) {
     SimulatedRun run = new SimulatedRun(parts, new RunMonitor(ROWS, m -> {}));
     run.start();
     return run;
@@ -105,9 +106,9 @@ public class SimulatedSitesTest {
     "tuning=off local-steps.count=5 mailbox=delayed-nesterov exchange.overlap=off"
   })
   void sitesShouldLearnWhatNeitherKnowsAndLeaveTheRest(String settings) throws Exception {
-    try (TrainingParts parts = parts(settings);
+    try (RunParts parts = parts(settings);
         SimulatedRun run = start(parts);
-        DeviceTrainer judge = parts.trainers().newTrainer()) {
+        DeviceTrainer judge = parts.javaEngine().newTrainer()) {
       Float32Vector first = copy(run);
       Float32Vector last = finish(run);
       judge.load(last);
@@ -120,7 +121,7 @@ public class SimulatedSitesTest {
   @ParameterizedTest
   @CsvSource({"strategy=async", "strategy=sync", "exchange.codec=8-bit outer.rule=nesterov"})
   void shouldResumeBitForBitFromACheckpoint(String settings) throws Exception {
-    try (TrainingParts parts = parts("exchange.overlap=off " + settings)) {
+    try (RunParts parts = parts("exchange.overlap=off " + settings)) {
       Float32Vector whole;
       try (SimulatedRun run = start(parts)) {
         whole = finish(run);
@@ -149,7 +150,7 @@ public class SimulatedSitesTest {
   void whatCannotWorkShouldBeRefusedWithTheReason(String settings, String reason) {
     assertThatThrownBy(
             () -> {
-              try (TrainingParts parts = parts(settings)) {
+              try (RunParts parts = parts(settings)) {
                 start(parts).close();
               }
             })

@@ -1,0 +1,110 @@
+package org.estafette.actor.engine;
+
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.estafette.actor.feed.Feed;
+import org.estafette.actor.machine.WorkerDevices;
+import org.estafette.actor.model.ConfiguredModel;
+import org.estafette.actor.model.RunSize;
+import org.estafette.actor.plan.RunPlan;
+import org.estafette.algorithm.codec.PushEncoder;
+import org.estafette.algorithm.train.LocalTrainer;
+import org.estafette.algorithm.train.Scorer;
+import org.estafette.memory.Footprint;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Computes the steps of a node's workers, and the scores of its validations. Servers, workers and
+ * the cluster know no more of an engine than this.
+ */
+public interface Engine extends AutoCloseable {
+  /**
+   * What any engine is made from.
+   *
+   * @param size with which this machine computes
+   * @param streamsBase whether a validation reads the frozen weights from disk each time
+   * @param notices receives lines for the user
+   */
+  record Setup(
+      RunPlan plan,
+      Feed feed,
+      ConfiguredModel model,
+      RunSize size,
+      boolean streamsBase,
+      WorkerDevices devices,
+      Consumer<String> notices) {}
+
+  /** Where the vectors of a round lie. */
+  enum Site {
+    /** In the memory of this JVM. */
+    CPU,
+    /** On a GPU of this JVM. */
+    GPU,
+    /** In another process. */
+    PROCESS
+  }
+
+  /**
+   * What an engine holds at its peak.
+   *
+   * @param shared once in each JVM, such as the frozen base
+   * @param streamed takes its place in a JVM that only validates
+   * @param worker for each worker, apart from its exchange
+   * @param scorer without the parameters that it is given
+   */
+  record Memory(Footprint shared, Footprint streamed, Footprint worker, Footprint scorer) {}
+
+  /**
+   * A new trainer for one worker.
+   *
+   * @param index of the worker at this node; decides its device or process
+   * @param encoder of the worker; null if its pushes are not encoded
+   */
+  LocalTrainer newTrainer(int index, @Nullable PushEncoder encoder);
+
+  /** The same in virtual time, where the workers take turns on the first device. */
+  default LocalTrainer newSimulatedTrainer(int slot, @Nullable PushEncoder encoder) {
+    return newTrainer(0, encoder);
+  }
+
+  /** The work of that worker's mean step, where a step of the full model has 1. */
+  default double workOf(int slot) {
+    return 1;
+  }
+
+  /** Whether it has a {@linkplain #newScorer scorer}. Otherwise the workers validate in turn. */
+  boolean scores();
+
+  /** A new model for validation and samples, which holds no memory for training. */
+  Scorer newScorer();
+
+  /** Computed without allocating. */
+  Memory memory();
+
+  /** Where its trainers keep their vectors. */
+  Site site();
+
+  /** Does what takes long and is needed once, so that no worker has to wait for it. */
+  default void prepare() {}
+
+  /** What it computes on, for users: one line for each fact. */
+  Map<String, String> facts();
+
+  /** The models of the GPUs that so many workers use, such as "NVIDIA GeForce RTX 3060". */
+  default List<String> gpus(int workers) {
+    return List.of();
+  }
+
+  /** Starts no more processes, because the run is ending. */
+  default void stopLaunching() {}
+
+  /** Its trainers and scorers must be closed first. */
+  @Override
+  void close();
+
+  /** Whether its trainers hand their rounds to other processes. */
+  default boolean trainsInProcesses() {
+    return site() == Site.PROCESS;
+  }
+}

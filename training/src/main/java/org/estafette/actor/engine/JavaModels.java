@@ -1,0 +1,128 @@
+package org.estafette.actor.engine;
+
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import org.estafette.actor.model.ConfiguredModel.Weights;
+import org.estafette.actor.model.RunSize;
+import org.estafette.algorithm.model.Model;
+import org.estafette.algorithm.model.TextLimits;
+import org.estafette.device.Device;
+import org.estafette.memory.Float32Vector;
+
+/** Makes the instances of one model, with the run's loss, that the built-in engine computes. */
+public final class JavaModels implements AutoCloseable {
+  /** Makes the model without a loss. */
+  @FunctionalInterface
+  public interface Maker {
+    /** A new instance, which allocates nothing on the device yet. */
+    Model create(Device on, TextLimits limits, Weights weights);
+  }
+
+  private final Engine.Setup setup;
+  private final Maker maker;
+  private final ConfiguredLoss loss;
+
+  /** Shared with the {@linkplain #ofPart parts}. */
+  private final AtomicBoolean recompute;
+
+  JavaModels(Engine.Setup setup) {
+    this(
+        setup,
+        setup.model()::create,
+        new ConfiguredLoss(
+            setup.plan(),
+            setup.feed().dataset(),
+            setup.model()::initialParameters,
+            setup.notices()),
+        new AtomicBoolean(setup.size().recompute()));
+  }
+
+  private JavaModels(
+      Engine.Setup setup, Maker maker, ConfiguredLoss loss, AtomicBoolean recompute) {
+    this.setup = setup;
+    this.maker = maker;
+    this.loss = loss;
+    this.recompute = recompute;
+  }
+
+  /**
+   * The same for a part of the model, with a loss of its own.
+   *
+   * @param initial reads the part's initial parameters, for a loss that compares with them
+   */
+  public JavaModels ofPart(Maker part, Supplier<Float32Vector> initial) {
+    return new JavaModels(
+        setup,
+        part,
+        new ConfiguredLoss(setup.plan(), setup.feed().dataset(), initial, _ -> {}),
+        recompute);
+  }
+
+  /** A new model for one trainer. */
+  Model create(Device on) {
+    return loss.applyTo(maker.create(on, limits(recompute.get()), Weights.LOADED), on);
+  }
+
+  /** The same only to look at. */
+  public Model inspect() {
+    Device device = setup.devices().of(0);
+    return loss.applyTo(maker.create(device, limits(recompute.get()), Weights.INSPECTED), device);
+  }
+
+  /** A new model for validation, which needs no gradient. */
+  Model createValidated(Device on) {
+    return validated(on, setup.streamsBase() ? Weights.STREAMED : Weights.LOADED);
+  }
+
+  /** The same only to look at. */
+  public Model inspectValidated() {
+    return validated(setup.devices().of(0), Weights.INSPECTED);
+  }
+
+  private Model validated(Device on, Weights weights) {
+    return loss.applyForValidation(maker.create(on, limitsOfValidation(), weights), on);
+  }
+
+  /** A language model then keeps the activations of one block only. */
+  TextLimits limitsOfValidation() {
+    return setup.model().spec().isLanguageModel()
+        ? limits(true).withoutGradients()
+        : limits(recompute.get());
+  }
+
+  private TextLimits limits(boolean recomputing) {
+    RunSize size = setup.size();
+    return new TextLimits(size.step(), size.batch(), size.context(), recomputing);
+  }
+
+  /**
+   * Has all models from now on recompute their activations.
+   *
+   * @return false if they do so already, cannot, or must not
+   */
+  boolean beginRecomputing() {
+    boolean begins =
+        setup.model().spec().isLanguageModel()
+            && setup.plan().config().model().recompute().isEmpty()
+            && recompute.compareAndSet(false, true);
+    if (begins) {
+      setup
+          .notices()
+          .accept(
+              "memory    is short: activations are recomputed in the backward pass"
+                  + " (model.recompute)");
+    }
+    return begins;
+  }
+
+  /** The loss for the first lines of a run; empty for the usual one. */
+  Optional<String> describeLoss() {
+    return loss.describe();
+  }
+
+  @Override
+  public void close() {
+    loss.close();
+  }
+}

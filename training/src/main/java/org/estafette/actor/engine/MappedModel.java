@@ -1,0 +1,97 @@
+package org.estafette.actor.engine;
+
+import java.io.IOException;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.estafette.actor.config.Notices;
+import org.estafette.actor.model.SharedBase;
+import org.estafette.algorithm.model.FrozenBase;
+import org.estafette.algorithm.model.LanguageModel;
+import org.estafette.algorithm.model.lora.FrozenModels;
+import org.estafette.algorithm.model.lora.LoraModel;
+import org.estafette.device.Device;
+import org.estafette.device.HostMemory;
+import org.estafette.format.model.BaseWeights;
+import org.estafette.format.model.ModelFolder;
+import org.estafette.format.model.StoredAdapter;
+import org.estafette.kernel.WeightFormat;
+import org.estafette.memory.Float32Vector;
+import org.estafette.memory.Footprint;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A stored model to generate and evaluate with. Its weights stay in their files, and an adapter
+ * stays beside its base.
+ */
+public final class MappedModel implements AutoCloseable {
+  private final SharedBase weights;
+  private final Consumer<String> notices;
+  private final @Nullable StoredAdapter adapter;
+
+  /**
+   * Maps the weights, and converts them if need be.
+   *
+   * @param format empty for that of the files
+   * @param notices receives lines for the user
+   */
+  public MappedModel(ModelFolder folder, Optional<WeightFormat> format, Consumer<String> notices)
+      throws IOException {
+    this.weights = new SharedBase(BaseWeights.unmerged(folder), format, notices);
+    this.notices = Notices.once(notices);
+    this.adapter = folder.adapters();
+    weights.open();
+  }
+
+  /**
+   * A model that takes the {@link #parameters}, and is closed before this object. If the weights do
+   * not fit in memory, it streams them.
+   *
+   * @param architecture that of the folder; closed with the result
+   */
+  public LoraModel create(Device device, LanguageModel architecture) {
+    return create(device, architecture, 0);
+  }
+
+  /**
+   * @param limit {@code compute.memory}; 0 for what is available
+   */
+  LoraModel create(Device device, LanguageModel architecture, long limit) {
+    FrozenBase base = fits(device, architecture, limit) ? weights.on(device) : streamed(device);
+    return adapter == null
+        ? FrozenModels.plain(device, architecture, base)
+        : FrozenModels.adapted(device, architecture, adapter.layout(), base);
+  }
+
+  private boolean fits(Device device, LanguageModel architecture, long limit) {
+    long work = Float.BYTES * architecture.memory().elements();
+    Footprint all = weights.footprint(weights.format(), device);
+    if (!device.name().equals("cpu")) {
+      return all.bytes(Footprint.Place.DEVICE) + work <= device.freeBytes();
+    }
+    long free = limit > 0 ? limit - HostMemory.held() : HostMemory.available();
+    return all.bytes() + work + HostMemory.LIBRARIES <= free;
+  }
+
+  private FrozenBase streamed(Device device) {
+    notices.accept("memory    is short, so the weights are read from disk each time they are used");
+    return weights.streamedOn(device);
+  }
+
+  /** The adapter's tensors; none for a whole model. */
+  public Float32Vector parameters() throws IOException {
+    return adapter == null
+        ? Float32Vector.allocate(0)
+        : adapter.parameters(adapter.layout().adapters());
+  }
+
+  /** The format and size of the weights, for users. */
+  public String describe() {
+    return weights.describe();
+  }
+
+  /** Frees the copies on devices, which must still be open. */
+  @Override
+  public void close() {
+    weights.close();
+  }
+}

@@ -1,0 +1,67 @@
+package org.estafette.actor.feature.paths;
+
+import java.util.Map;
+import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.PathsSection;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.feed.SettledData;
+import org.estafette.algorithm.data.Dataset;
+import org.estafette.algorithm.data.Routing;
+import org.estafette.algorithm.path.PathShape;
+import org.estafette.algorithm.path.Router;
+import org.estafette.algorithm.path.RouterFit;
+
+/** Divides a run's data among its paths. */
+public final class RoutedData {
+  private RoutedData() {}
+
+  /** A new run fits its own router, even if its file is a copy of another run's. */
+  public static SettledData withoutRouter(SettledData data) {
+    RunConfig config = data.config();
+    return config.paths().router().isEmpty() || config.typed(PathsSection.ROUTER_KEY)
+        ? data
+        : new SettledData(
+            ConfigReader.with(config, Map.of(PathsSection.ROUTER_KEY, "\"\"")), data.dataset());
+  }
+
+  /**
+   * The data with a shard for each path, if the run has paths. The router is fitted and added to
+   * the configuration, unless that has one.
+   *
+   * @param data with one shard
+   */
+  public static SettledData routed(SettledData data) {
+    RunConfig config = data.config();
+    PathShape shape = config.paths().shape().orElse(null);
+    if (shape == null) {
+      return data;
+    }
+    Dataset whole = data.dataset();
+    if (config.paths().router().isEmpty()) {
+      int prefix = config.paths().prefix() > 0 ? config.paths().prefix() : RouterFit.prefix(whole);
+      Router fitted =
+          RouterFit.fit(whole, shape.paths(), prefix, config.model().context(), config.seed());
+      config =
+          ConfigReader.with(config, Map.of(PathsSection.ROUTER_KEY, '"' + fitted.encode() + '"'));
+    }
+    Router router = router(config);
+    return new SettledData(
+        config, Routing.route(whole, shape.paths(), router.passage(), router::route), data.run());
+  }
+
+  static Router router(RunConfig config) {
+    Router router = Router.decode(config.paths().router());
+    int prefix = config.paths().prefix();
+    if (router.paths() != config.paths().shape().orElseThrow().paths()
+        || (prefix > 0 && prefix != router.prefix())) {
+      throw ConfiguredPaths.refusal(
+          config,
+          "a router that was fitted for "
+              + router.paths()
+              + " paths and paths.prefix = "
+              + router.prefix()
+              + " (expected the values that the run began with)");
+    }
+    return router;
+  }
+}

@@ -1,0 +1,82 @@
+package org.estafette.actor.feed;
+
+import java.util.Map;
+import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.format.data.UnreadableDataException;
+
+/** What the data is opened for. That decides which settings follow from it. */
+public sealed interface DataUse {
+  /** A run that is begun. */
+  DataUse NEW = new New(ConfigSource.SAME);
+
+  /** A run that has settled what follows from its data. */
+  DataUse RECORDED = new Recorded();
+
+  /** Reads the data. */
+  SettledData read(RunConfig config, Datasets datasets) throws UnreadableDataException;
+
+  /** For a configuration that may or may not be a run's own. */
+  static DataUse of(RunConfig config) {
+    return !config.epochs().off() && config.data().size() == 0 ? NEW : RECORDED;
+  }
+
+  /** A new run, some of whose settings follow its data. */
+  record New(ConfigSource source) implements DataUse {
+    @Override
+    public SettledData read(RunConfig config, Datasets datasets) throws UnreadableDataException {
+      return SettledData.fresh(config, source, datasets);
+    }
+  }
+
+  /** See {@link #RECORDED}. */
+  record Recorded() implements DataUse {
+    @Override
+    public SettledData read(RunConfig config, Datasets datasets) throws UnreadableDataException {
+      return SettledData.recorded(config, datasets);
+    }
+  }
+
+  /**
+   * A resumed run by epochs, which may get a new length.
+   *
+   * @param before the configuration that it had
+   */
+  record Resumed(RunConfig before) implements DataUse {
+    @Override
+    public SettledData read(RunConfig config, Datasets datasets) throws UnreadableDataException {
+      return SettledData.resumed(before, config, datasets);
+    }
+  }
+
+  /**
+   * A node with other data than the run. Its workers divide all of that among themselves, whichever
+   * shards the run gives them.
+   */
+  record Own(int workers, RunData run) implements DataUse {
+    @Override
+    public SettledData read(RunConfig config, Datasets datasets) throws UnreadableDataException {
+      return SettledData.own(config, workers, run, datasets);
+    }
+  }
+
+  /**
+   * The measurement of a stored model.
+   *
+   * @param validationOnly whether all data is for validation
+   */
+  record Measured(boolean validationOnly) implements DataUse {
+    @Override
+    public SettledData read(RunConfig config, Datasets datasets) throws UnreadableDataException {
+      // Other data than the run's may be measured, and none of it is trained on.
+      String shards = config.withoutServer() ? String.valueOf(config.shards().count()) : "1";
+      RunConfig measuring =
+          config.epochs().off() && config.data().order().name().equals("shuffled")
+              ? config
+              : ConfigReader.with(
+                  config,
+                  Map.of("epochs", "off", "data.order", "shuffled", "shards.count", shards));
+      return new SettledData(measuring, datasets.open(measuring, null, validationOnly));
+    }
+  }
+}

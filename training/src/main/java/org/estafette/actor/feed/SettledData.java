@@ -1,0 +1,277 @@
+package org.estafette.actor.feed;
+
+import com.typesafe.config.Config;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.Epochs;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.plan.Circumstance;
+import org.estafette.actor.plan.FeedKind;
+import org.estafette.actor.plan.PlanRefusal;
+import org.estafette.actor.plan.Planner;
+import org.estafette.actor.plan.RunPlan;
+import org.estafette.algorithm.data.Dataset;
+import org.estafette.algorithm.data.ExampleDataset;
+import org.estafette.algorithm.data.Examples;
+import org.estafette.format.data.UnreadableDataException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A run's data, and its configuration with the settings that follow from the data. They are settled
+ * once and recorded, so that nodes and a resumed run only read them.
+ *
+ * @param run null unless a node has brought other data than the run's
+ */
+public record SettledData(RunConfig config, Dataset dataset, @Nullable RunData run) {
+  /** With the run's own data. */
+  public SettledData(RunConfig config, Dataset dataset) {
+    this(config, dataset, null);
+  }
+
+  /**
+   * Opens the data of a run that has recorded its settings.
+   *
+   * @throws ConfigException if the examples are not those on which the run's epochs were counted
+   */
+  static SettledData recorded(RunConfig config, Datasets opener) throws UnreadableDataException {
+    Dataset dataset = opener.open(config, null, false);
+    long size = Feed.size(config, dataset);
+    if (opener.byEpochs(config) && size != config.data().size()) {
+      String difference =
+          String.format(
+              Locale.ROOT,
+              "the training data has %,d tokens (expected %,d, as when the run began): to take"
+                  + " each sample once, a run by epochs needs the same data on every node",
+              size,
+              config.data().size());
+      if (dataset instanceof ExampleDataset) {
+        throw new ConfigException(difference);
+      }
+      opener.notices().accept("caution   " + difference);
+    }
+    return new SettledData(config, dataset);
+  }
+
+  /**
+   * The data that a node has brought.
+   *
+   * @throws ConfigException if it needs another loss than the run's
+   */
+  static SettledData own(RunConfig config, int workers, RunData run, Datasets opener)
+      throws UnreadableDataException {
+    Dataset dataset = opener.open(config, workers, null, false);
+    if (Feed.isPreferences(dataset) != run.preferences()) {
+      throw new ConfigException(
+          run.preferences()
+              ? "this node's data is not preferences (expected records with the fields chosen and"
+                  + " rejected, as the run has)"
+              : "this node's data is preferences (expected chats or text, as the run has)");
+    }
+    if (opener.byEpochs(config)) {
+      opener
+          .notices()
+          .accept(
+              "  caution   the run goes by epochs, so each step on this node's data takes the place"
+                  + " of one on the run's, whose samples are left out");
+    }
+    return new SettledData(config, dataset, run);
+  }
+
+  /**
+   * Opens the data of a resumed run by epochs. Its epochs may be only a default, so unless the
+   * resume asks for some, a text goes on with every change that a run by tokens allows.
+   */
+  static SettledData resumed(RunConfig before, RunConfig config, Datasets opener)
+      throws UnreadableDataException {
+    boolean asked = ResumedEpochs.asksForEpochs(before, config);
+    if (asked) {
+      checkOneLength(config);
+    }
+    Optional<PlanRefusal> conflict = opener.plan(config).refusalOf(FeedKind.EPOCHS);
+    if (conflict.isPresent()) {
+      if (asked) {
+        throw new ConfigException(conflict.get().message());
+      }
+      opener
+          .notices()
+          .accept(
+              ResumedEpochs.CAUTION
+                  + conflict.get().against(FeedKind.EPOCHS, config)
+                  + "; the run goes on by tokens");
+      RunConfig byTokens = byTokens(config);
+      return new SettledData(byTokens, opener.open(byTokens, null, false));
+    }
+    Dataset dataset = opener.open(config, null, false);
+    long size = Feed.size(config, dataset);
+    Optional<String> change = ResumedEpochs.changeOfSteps(before, config, size);
+    if (change.isPresent() && (asked || dataset instanceof ExampleDataset)) {
+      throw new ConfigException(
+          "--resume with "
+              + change.get()
+              + " (expected no change): a run by epochs would repeat some samples and leave out"
+              + " others; to change it, start a new run from the checkpoint with --model");
+    }
+    if (change.isPresent()) {
+      opener
+          .notices()
+          .accept(ResumedEpochs.CAUTION + change.get() + ": some samples are repeated or left out");
+    }
+    double epochs = asked ? config.epochs().of(size) : before.epochs().count();
+    Map<String, String> kept =
+        Map.of("epochs", String.valueOf(epochs), "data.size", String.valueOf(size));
+    SettledData data = new SettledData(ConfigReader.with(config, kept), dataset);
+    return asked ? data.counted(false, opener) : data;
+  }
+
+  /** Opens the data of a new run, and settles what follows from it. */
+  static SettledData fresh(RunConfig given, ConfigSource source, Datasets opener)
+      throws UnreadableDataException {
+    checkOneLength(given);
+    boolean overridden = !given.epochs().off() && given.typed("tokens");
+    if (!overridden && isChangedCopy(given, opener)) {
+      overridden = true;
+      opener
+          .notices()
+          .accept(
+              "caution   the file's epochs do not fit its tokens or the other settings, so the run"
+                  + " goes by tokens; to choose epochs, add --epochs N");
+    }
+    RunConfig first = overridden ? byTokens(given) : given;
+    RunPlan plan = Planner.plan(first, opener.facts().with(Circumstance.OPEN_LENGTH, false));
+    Map<String, String> settled = new LinkedHashMap<>(TableSettings.of(first, opener.notices()));
+    first = settled.isEmpty() ? first : ConfigReader.with(first, settled);
+    Dataset read = opener.open(first, null, false);
+    settled.putAll(length(plan, read, overridden));
+    RunConfig config = source.read(first, read, settled);
+    SettledData data = new SettledData(config, reopened(first, read, config, opener));
+    return opener.byEpochs(config) ? data.counted(first.epochs().off(), opener) : data;
+  }
+
+  private static boolean allowsEpochs(RunPlan plan) {
+    return plan.refusalOf(FeedKind.EPOCHS).isEmpty();
+  }
+
+  private static RunConfig byTokens(RunConfig config) {
+    return ConfigReader.with(config, Map.of("epochs", "off", "data.size", "0"));
+  }
+
+  /**
+   * Whether it is a copy of a run's own config.conf, which has both epochs and tokens, and the
+   * epochs no longer hold.
+   */
+  private static boolean isChangedCopy(RunConfig config, Datasets opener) {
+    long size = config.data().size();
+    if (config.epochs().off() || config.typed("epochs") || size == 0) {
+      return false;
+    }
+    double tokens = config.epochs().of(size) * size;
+    double round =
+        config.withoutServer()
+            ? (double) config.workers().count() * config.localSteps().count()
+            : 1;
+    // The run has rounded its epochs up to whole steps or rounds, and steps of examples vary.
+    double slack = 2 * round * config.model().stepBatch() * config.model().context() + tokens / 50;
+    return !allowsEpochs(opener.plan(config)) || Math.abs(config.tokens() - tokens) > slack;
+  }
+
+  private static void checkOneLength(RunConfig config) {
+    boolean epochs = !config.epochs().off() && config.typed("epochs");
+    // A run's own config.conf has both, and the size with which one was turned into the other.
+    boolean inFile =
+        !config.epochs().off()
+            && !epochs
+            && !config.typed("tokens")
+            && config.data().size() == 0
+            && !ConfigReader.isDefault(config, "tokens");
+    if ((epochs && config.typed("tokens")) || inFile) {
+      throw new ConfigException(
+          "both epochs and tokens are given (expected one of them: each sets the run's length)");
+    }
+  }
+
+  /**
+   * The settings for the run's length.
+   *
+   * @param overridden whether tokens have replaced the epochs of a file
+   */
+  private static Map<String, String> length(RunPlan plan, Dataset data, boolean overridden) {
+    RunConfig config = plan.config();
+    long size = Feed.size(config, data);
+    boolean counts = allowsEpochs(plan) && Feed.countsEpochs(data);
+    Epochs epochs = config.epochs();
+    if (epochs.off()
+        && counts
+        && data instanceof ExampleDataset
+        && config.tokens() / size < Epochs.MOST) {
+      // Steps of examples differ in size. Only in a known order do they add up to the tokens.
+      return settings(String.valueOf((double) config.tokens() / size), size, config.tokens());
+    }
+    if (epochs.off()) {
+      return overridden ? settings("off", 0, config.tokens()) : Map.of();
+    }
+    if (!counts && !epochs.automatic() && plan.feed() != FeedKind.ROUTED) {
+      throw new ConfigException(
+          String.format(
+              Locale.ROOT,
+              "estafette.epochs = %s with data of kind %s, whose samples have no numbers (expected"
+                  + " the run's length as --tokens N)",
+              config.source().getAnyRef("estafette.epochs"),
+              config.data().kind().name()));
+    }
+    long tokens = size == 0 ? config.tokens() : (long) Math.ceil(epochs.of(size) * size);
+    return settings(counts ? String.valueOf(epochs.of(size)) : "off", size, tokens);
+  }
+
+  private static Map<String, String> settings(String epochs, long size, long tokens) {
+    return Map.of(
+        "epochs", epochs, "data.size", String.valueOf(size), "tokens", String.valueOf(tokens));
+  }
+
+  private static Dataset reopened(RunConfig first, Dataset read, RunConfig config, Datasets opener)
+      throws UnreadableDataException {
+    boolean sameFiles = reading(first).equals(reading(config));
+    int context = config.model().context();
+    if (read instanceof ExampleDataset packed) {
+      Examples examples = packed.examples();
+      boolean fit =
+          context <= first.model().context()
+              && Stream.concat(examples.training().stream(), examples.validation().stream())
+                  .allMatch(example -> example.length() <= context);
+      return opener.open(config, sameFiles && fit ? packed : null, false);
+    }
+    boolean same =
+        sameFiles
+            && context == first.model().context()
+            && opener.byEpochs(config) == opener.byEpochs(first);
+    return same ? read : opener.open(config, null, false);
+  }
+
+  /** The keys that decide what is read. */
+  private static Config reading(RunConfig config) {
+    return config
+        .source()
+        .getConfig("estafette.data")
+        .withoutPath("size")
+        .withoutPath("pack-tokens");
+  }
+
+  /**
+   * With the exact tokens of its steps, so that the run ends at exactly 100 %.
+   *
+   * @param ofTokens whether the length was given in tokens, and not in epochs
+   */
+  private SettledData counted(boolean ofTokens, Datasets opener) {
+    StepBudget budget = new Feed(opener.plan(config), dataset, null).budget();
+    Map<String, String> exact =
+        settings(
+            String.valueOf(config.epochs().count()),
+            Feed.size(config, dataset),
+            ofTokens ? budget.tokensOfSteps() : budget.tokensOfEpochs(config.epochs().count()));
+    return new SettledData(ConfigReader.with(config, exact), dataset);
+  }
+}

@@ -1,0 +1,43 @@
+package org.estafette.actor.memory;
+
+import org.estafette.actor.config.RunConfig;
+import org.estafette.device.HostMemory;
+
+/** What the memory of a node leaves for the model, once its process is counted. */
+public record HostRoom(RunConfig config, MemoryPlan.Machine machine) {
+
+  /** The bytes of a process that holds so much already, without anything of the model. */
+  public static long process(long held, int threads) {
+    return held + MemoryPlan.JVM_LATER + HostMemory.LIBRARIES + threads * MemoryPlan.THREAD_SCRATCH;
+  }
+
+  private long main(int threads) {
+    return machine.room(config).host() - process(machine.held(), threads);
+  }
+
+  /** Whether a worker with the whole model may fit. */
+  public boolean holds(WorkerNeed worker) {
+    long main = main(0) - worker.base() - worker.host();
+    return machine.gpus() == 0
+        ? worker.device() <= main
+        : main >= 0 && worker.base() + worker.device() <= machine.gpuFree();
+  }
+
+  /**
+   * The bytes for a stage.
+   *
+   * @param table bytes of a table that a GPU holds, although it only looks rows up
+   */
+  public long forStage(long streams, long table) {
+    return machine.gpus() == 0
+        ? main(config.device().threadsOfEach(1, machine.cores())) - streams
+        : machine.gpuFree() - table;
+  }
+
+  /** Such as "the 4.00 GB available". */
+  public String describe() {
+    return machine.gpus() == 0
+        ? MemoryEstimate.describe(machine.room(config), config.device().memory() > 0)
+        : "the " + MemoryNeed.gigabytes(machine.gpuFree()) + " that are free on the GPU";
+  }
+}

@@ -1,0 +1,83 @@
+package org.estafette.actor.memory;
+
+import java.util.List;
+import java.util.Locale;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.machine.WorkerDevices;
+import org.estafette.actor.plan.EngineKind;
+import org.estafette.memory.Footprint;
+
+/**
+ * What one worker of a run needs with every saving, as the coordinator has estimated it. It lets a
+ * node that is clearly too small stop before it fetches the files that would tell it exactly.
+ *
+ * @param worker besides its JVM and the data
+ */
+public record LeastMemory(WorkerNeed worker) {
+  /** A worker needs a little more or less on another processor. */
+  private static final double CERTAIN = 0.9;
+
+  /** With its own values for these, a node may need less than the coordinator can know. */
+  private static final List<String> SAVINGS =
+      List.of(
+          "model.base", "model.context", "model.lora", "inner", "exchange", "compute.precision");
+
+  /**
+   * @param need as the coordinator's own worker would have it
+   * @param onCpu whether that computes on the CPU
+   */
+  public static LeastMemory of(WorkerNeed need, boolean onCpu) {
+    // Beside a GPU, a worker has copies in main memory that one on the CPU does without.
+    long host = onCpu ? need.host() : 0;
+    return new LeastMemory(
+        new WorkerNeed(
+            (long) (CERTAIN * need.base()),
+            (long) (CERTAIN * host),
+            (long) (CERTAIN * need.device())));
+  }
+
+  /**
+   * @param config the run's, with this node's own settings
+   * @throws ConfigException if no worker can fit on this machine
+   */
+  public void check(RunConfig config) {
+    // With a core, each node decides how much of the model it trains.
+    if (EngineKind.of(config).hasCore() || SAVINGS.stream().anyMatch(key -> typedIn(config, key))) {
+      return;
+    }
+    try (WorkerDevices devices = WorkerDevices.open(config.device(), _ -> {})) {
+      MemoryPlan.Machine machine = MemoryPlan.Machine.here(devices);
+      if (!new HostRoom(config, machine).holds(worker)) {
+        throw refusal(config, machine);
+      }
+    }
+  }
+
+  private static boolean typedIn(RunConfig config, String section) {
+    return config.source().withOnlyPath("estafette." + section).entrySet().stream()
+        .anyMatch(entry -> ConfigReader.isTyped(entry.getValue()));
+  }
+
+  private ConfigException refusal(RunConfig config, MemoryPlan.Machine machine) {
+    long host = HostRoom.process(machine.held(), 0) + worker.base() + worker.host();
+    MemoryNeed need =
+        machine.gpus() == 0
+            ? new MemoryNeed(host + worker.device(), 0)
+            : new MemoryNeed(host, worker.base() + worker.device());
+    MemoryNeed room = machine.room(config);
+    boolean limited = config.device().memory() > 0;
+    return new ConfigException(
+        String.format(
+            Locale.ROOT,
+            "1 worker needs at least %s, so nothing was fetched; %s%s",
+            new MemoryEstimate(Footprint.NONE, need, room, limited).shortage(),
+            limited && need.host() > room.host()
+                ? "raise that limit"
+                : "the run needs a machine with more memory",
+            config.typed("stages.count")
+                ? ", or leave out --stages to hold only some layers"
+                : ""));
+  }
+}

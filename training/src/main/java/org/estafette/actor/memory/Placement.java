@@ -1,0 +1,36 @@
+package org.estafette.actor.memory;
+
+import java.util.EnumSet;
+import java.util.Set;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.machine.WorkerChoice;
+
+/**
+ * What of a run is to be on this machine, and what may be done if it does not fit.
+ *
+ * @param workers that train on this machine, and why so many
+ * @param server whether the run is hosted here
+ * @param processes whether each worker has a JVM of its own
+ * @param moreJvms that hold the run's data besides this one and the workers', as standbys do
+ * @param allowed what the user has left open
+ * @param possible what the user could change; a refusal suggests it
+ */
+public record Placement(
+    WorkerChoice workers,
+    boolean server,
+    boolean processes,
+    int moreJvms,
+    Set<Saving> allowed,
+    Set<Saving> possible) {
+  /** Savings that concern one machine, and leave the run as it is. */
+  public static final Set<Saving> LOCAL = Set.of(Saving.WORKERS, Saving.BATCH, Saving.RECOMPUTE);
+
+  /** What this run could change, if it is new. */
+  public static Set<Saving> possible(RunConfig config, boolean fresh) {
+    Set<Saving> possible = fresh ? EnumSet.allOf(Saving.class) : EnumSet.copyOf(LOCAL);
+    if (config.model().init().isEmpty() || config.model().lora().isPresent()) {
+      possible.remove(Saving.ADAPTERS);
+    }
+    return possible;
+  }
+}

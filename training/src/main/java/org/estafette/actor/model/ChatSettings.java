@@ -1,0 +1,116 @@
+package org.estafette.actor.model;
+
+import com.typesafe.config.ConfigUtil;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.DataSection;
+import org.estafette.actor.config.MethodKind;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.algorithm.data.DatasetProvider;
+import org.estafette.algorithm.data.DatasetRequest;
+import org.estafette.algorithm.data.Partition;
+import org.estafette.algorithm.data.ReadProgress;
+import org.estafette.format.data.ChatData;
+import org.estafette.format.data.TextProvider;
+import org.estafette.format.data.UnreadableDataException;
+import org.estafette.format.model.ModelArchitecture;
+
+/**
+ * The settings that a new run takes from its chats. Being part of the configuration, they reach
+ * every node and outlast a resume. Values are in HOCON.
+ */
+public final class ChatSettings {
+  /** The key that follows the data unless the user has set it. */
+  public static final String CONTEXT = "model.context";
+
+  /** Longer contexts take so much memory that users should ask for them. */
+  private static final int MAX_CONTEXT = 2048;
+
+  /** A few very long examples should not make every step large. */
+  private static final double SHARE_THAT_FITS = 0.995;
+
+  private static final int CONTEXT_STEP = 64;
+
+  private ChatSettings() {}
+
+  /**
+   * The date for the chat template, and a context that is long enough; none for other data.
+   *
+   * @param contextGiven whether the user has chosen the context
+   * @param measuring whether the data is only evaluated, so that all examples should fit
+   */
+  public static Map<String, String> of(RunConfig config, boolean contextGiven, boolean measuring)
+      throws IOException {
+    Map<String, String> settings = new LinkedHashMap<>();
+    try (ChatData chats = open(config, measuring, ReadProgress.NONE, line -> {}).orElse(null)) {
+      if (chats == null) {
+        return settings;
+      }
+      chats
+          .date()
+          .ifPresent(
+              date -> settings.put("data.chat-date", ConfigUtil.quoteString(date.toString())));
+      int most = Math.min(MAX_CONTEXT, positions(config));
+      if (!contextGiven && most > config.model().context()) {
+        int needed = chats.lengths().length(measuring ? 1 : SHARE_THAT_FITS);
+        if (needed > config.model().context()) {
+          int rounded = Math.ceilDiv(needed, CONTEXT_STEP) * CONTEXT_STEP;
+          settings.put(CONTEXT, String.valueOf(Math.min(most, rounded)));
+        }
+      }
+    } catch (UnreadableDataException | IllegalArgumentException e) {
+      // Reading all of the data will fail as well, and report the first bad record.
+      return settings;
+    }
+    return settings;
+  }
+
+  /** Whether a user's settings choose the context. */
+  public static boolean setsContext(Map<String, String> settings) {
+    return settings.keySet().stream().map(ConfigReader::currentName).anyMatch(CONTEXT::equals);
+  }
+
+  /** The longest context that the model can have. */
+  private static int positions(RunConfig config) {
+    String architecture = BaseSettings.architecture(config);
+    if (!architecture.isEmpty()) {
+      return ModelArchitecture.parse(architecture).positions();
+    }
+    return config.model().init().isEmpty() ? MAX_CONTEXT : config.model().context();
+  }
+
+  /**
+   * Opens the data of a run to look at it.
+   *
+   * @return empty if the data is something else than chats
+   * @throws IllegalArgumentException if a setting is wrong
+   */
+  public static Optional<ChatData> open(
+      RunConfig config, boolean measuring, ReadProgress progress, Consumer<String> notices)
+      throws IOException {
+    DataSection data = config.data();
+    if (data.path().isEmpty() || config.model().external()) {
+      return Optional.empty();
+    }
+    DatasetProvider provider = MethodKind.DATA.provider(data.kind());
+    if (!(provider instanceof TextProvider)) {
+      return Optional.empty();
+    }
+    return ChatData.open(
+        new DatasetRequest(
+            Map.of("path", data.path()),
+            1,
+            config.model().context(),
+            config.seed(),
+            new Partition.Iid(),
+            MethodKind.DATA.values(data.kind(), provider),
+            progress,
+            notices,
+            measuring,
+            config.runFolder()));
+  }
+}

@@ -1,0 +1,145 @@
+package org.estafette.actor.model;
+
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.ModelSection;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.algorithm.model.Gpt;
+import org.estafette.algorithm.model.Model;
+import org.estafette.algorithm.model.lora.LoraConfig;
+import org.estafette.algorithm.model.lora.LoraLayout;
+import org.estafette.format.model.AdapterConfig;
+import org.estafette.format.model.BaseFormat;
+import org.estafette.format.model.FileDigests;
+import org.estafette.format.model.ModelArchitecture;
+import org.estafette.format.model.Transformers;
+
+/**
+ * The base model, which is frozen while adapters are trained.
+ *
+ * @param weights shared by all workers of a node
+ * @param modules maps the names of tensors to those by which the adapter knows them
+ */
+public record FrozenModel(
+    AdapterConfig adapter, LoraLayout layout, SharedBase weights, UnaryOperator<String> modules) {
+  /**
+   * Finds its tensors, after checking that it is the one that the run began with.
+   *
+   * @param model gives the tensors
+   * @param names maps their names to those in files
+   */
+  static FrozenModel read(
+      RunConfig config,
+      ModelSection m,
+      ModelSpec model,
+      UnaryOperator<String> names,
+      Consumer<String> notices) {
+    LoraConfig lora = m.lora().orElseThrow();
+    if (m.init().isEmpty()) {
+      throw new IllegalArgumentException(
+          String.format(
+              Locale.ROOT,
+              "model.lora.rank=%d without a trained model (expected --model DIR, or model.init)",
+              lora.rank()));
+    }
+    if (!model.isLanguageModel()) {
+      throw new IllegalArgumentException(
+          String.format(
+              Locale.ROOT,
+              "model.lora.rank=%d with model.kind=%s (expected a language model)",
+              lora.rank(),
+              m.kind().name()));
+    }
+    boolean transposed = model.transposed();
+    UnaryOperator<String> modules = InitialModel.moduleNames(m, names);
+    AdapterConfig adapter;
+    LoraLayout layout;
+    if (m.loraConfig().isEmpty()) {
+      adapter = AdapterConfig.of(lora, model.base(), transposed, modules);
+      layout = new LoraLayout(lora, model.base(), transposed);
+      reportUnusedTargets(config, lora, layout, notices);
+    } else {
+      adapter = AdapterConfig.parse(m.loraConfig());
+      layout = adapter.layout(model.base(), transposed, modules);
+      reportUnusedKeys(config, lora, adapter, notices);
+    }
+    return new FrozenModel(
+        adapter,
+        layout,
+        new SharedBase(
+            InitialModel.frozen(m, model.base(), names, Set.copyOf(layout.inFull())),
+            m.base(),
+            notices),
+        modules);
+  }
+
+  /** The same layout, from the configuration alone; empty if the run has no adapters. */
+  public static Optional<LoraLayout> adapters(RunConfig config, Model model) {
+    ModelSection m = config.model();
+    boolean transposed = model instanceof Gpt;
+    if (m.lora().isEmpty() || m.loraConfig().isEmpty()) {
+      return m.lora().map(lora -> new LoraLayout(lora, model.layout(), transposed));
+    }
+    UnaryOperator<String> modules =
+        Optional.of(BaseSettings.architecture(config))
+            .filter(text -> !text.isEmpty())
+            .map(ModelArchitecture::parse)
+            .filter(ModelArchitecture::isNested)
+            .map(ModelArchitecture::moduleNames)
+            .orElse(Transformers.names());
+    return Optional.of(
+        AdapterConfig.parse(m.loraConfig()).layout(model.layout(), transposed, modules));
+  }
+
+  private static void reportUnusedTargets(
+      RunConfig config, LoraConfig lora, LoraLayout layout, Consumer<String> notices) {
+    List<String> unused =
+        lora.targets().stream()
+            .filter(t -> !t.equals(LoraConfig.ALL))
+            .filter(t -> layout.lowRank().stream().noneMatch(l -> l.matrix().contains(t)))
+            .toList();
+    // The default has names for each family.
+    if (!unused.isEmpty() && !ConfigReader.isDefault(config, "model.lora.targets")) {
+      notices.accept(
+          "caution   model.lora.targets: no matrix in the model's blocks is named "
+              + String.join(" or ", unused));
+    }
+  }
+
+  private static void reportUnusedKeys(
+      RunConfig config, LoraConfig lora, AdapterConfig adapter, Consumer<String> notices) {
+    String own = "caution   no effect in this run: model.lora.%s (the given adapter keeps its %s)";
+    if (lora.rank() != adapter.rank()) {
+      notices.accept(
+          String.format(Locale.ROOT, own, "rank=" + lora.rank(), "rank of " + adapter.rank()));
+    }
+    if (lora.alpha() != adapter.alpha() && !ConfigReader.isDefault(config, "model.lora.alpha")) {
+      notices.accept(String.format(Locale.ROOT, own, "alpha", "alpha of " + adapter.alpha()));
+    }
+    if (!ConfigReader.isDefault(config, "model.lora.targets")) {
+      notices.accept(String.format(Locale.ROOT, own, "targets", "targets"));
+    }
+  }
+
+  /** The files that describe the adapter and its base model in a checkpoint. */
+  Map<String, byte[]> files(ModelSection m) {
+    // A run of release 1e0611e0 may have put a second adapter on top of the given one.
+    boolean stacked = !m.adapter().isEmpty() && m.loraConfig().isEmpty();
+    byte[] config = adapter.content(Path.of(stacked ? m.adapter() : m.init()));
+    Map<String, byte[]> files = new TreeMap<>(Map.of(AdapterConfig.NAME, config));
+    if (!stacked && !m.digest().isEmpty()) {
+      files.put(FileDigests.NAME, m.digest().getBytes(StandardCharsets.UTF_8));
+    }
+    weights.format().ifPresent(format -> files.put(BaseFormat.NAME, BaseFormat.content(format)));
+    return files;
+  }
+}

@@ -1,0 +1,41 @@
+package org.estafette.actor.plan;
+
+import java.util.Locale;
+import java.util.function.Consumer;
+import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.MethodKind;
+import org.estafette.actor.config.RunConfig;
+
+/**
+ * Advice at the start of a run about defaults that deserve a deliberate choice, following "A Field
+ * Guide to Federated Optimization" (arXiv 2107.06917).
+ */
+public final class ConfigAdvice {
+  private ConfigAdvice() {}
+
+  public static void advise(RunConfig config, Consumer<String> notices) {
+    if (config.withoutServer()) {
+      return;
+    }
+    String rule = config.outer().rule().name();
+    if (MethodKind.OUTER.provider(config.outer().rule()).needsRateSearch()
+        && (ConfigReader.isDefault(config, "outer.rate")
+            || ConfigReader.isDefault(config, "inner.rate"))) {
+      notices.accept(
+          String.format(
+              Locale.ROOT,
+              "advice    outer.rule = %s: tune inner.rate and outer.rate together; the best values"
+                  + " differ from rule to rule",
+              rule));
+    }
+    String partition = config.data().partition().name();
+    if (config.synchronous()
+        && !config.outer().byTokens()
+        && config.outer().mean()
+        && (partition.equals("dirichlet") || partition.equals("by-source"))) {
+      notices.accept(
+          "advice    workers with little data count as much as those with much; outer.averaging ="
+              + " tokens weights them by the number of tokens they trained on");
+    }
+  }
+}

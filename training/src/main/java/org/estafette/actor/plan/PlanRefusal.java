@@ -1,0 +1,56 @@
+package org.estafette.actor.plan;
+
+import java.util.Locale;
+import org.estafette.actor.config.RunConfig;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Why a run cannot be planned.
+ *
+ * @param of the choice that has a need or a limit
+ * @param other the choice that does not meet the need; null for a limit
+ * @param why the two do not go together; for a limit, the whole message
+ * @param message for the user, with the settings and with what was expected
+ */
+public record PlanRefusal(Choice of, @Nullable Choice other, String why, String message) {
+  /** For a need that another choice does not meet. */
+  static PlanRefusal unmet(RunConfig config, Choice of, Capability need, Choice other) {
+    Terms own = of.terms();
+    Terms lacking = other.terms();
+    String why =
+        own.needs().get(need)
+            + ", but "
+            + lacking.lacks().getOrDefault(need, "this run would lack " + need);
+    String instead =
+        need == Capability.SYNCHRONOUS_ROUNDS && other != ExchangeKind.REGIONS
+            ? "strategy = sync"
+            : lacking.instead();
+    return new PlanRefusal(
+        of,
+        other,
+        why,
+        String.format(
+            Locale.ROOT,
+            "%s with %s: %s (expected %s, or %s)",
+            own.setting().apply(config),
+            lacking.setting().apply(config),
+            why,
+            instead,
+            own.instead()));
+  }
+
+  /** For a limit that is broken. */
+  static PlanRefusal beyond(Choice of, String message) {
+    return new PlanRefusal(of, null, message, message);
+  }
+
+  boolean concerns(Choice choice) {
+    return of == choice || other == choice;
+  }
+
+  /** The setting that stands in the way of one of the two choices, and why. */
+  public String against(Choice wanted, RunConfig config) {
+    Choice obstacle = of == wanted ? other : of;
+    return obstacle == null ? why : obstacle.terms().setting().apply(config) + ": " + why;
+  }
+}

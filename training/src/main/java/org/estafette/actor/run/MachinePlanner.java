@@ -1,0 +1,157 @@
+package org.estafette.actor.run;
+
+import java.util.List;
+import java.util.Optional;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.feature.stages.ChainSettings;
+import org.estafette.actor.feature.stages.ConfiguredStages;
+import org.estafette.actor.feature.stages.StageMemoryPlan;
+import org.estafette.actor.machine.WorkerChoice;
+import org.estafette.actor.memory.HostRoom;
+import org.estafette.actor.memory.MachinePlan;
+import org.estafette.actor.memory.MemoryFit;
+import org.estafette.actor.memory.MemoryPlan;
+import org.estafette.actor.memory.Placement;
+import org.estafette.actor.memory.Saving;
+import org.estafette.actor.memory.WorkerNeed;
+import org.estafette.actor.model.ConfiguredModel;
+import org.estafette.actor.model.RunSize;
+import org.estafette.actor.plan.Circumstance;
+import org.estafette.actor.plan.EngineKind;
+import org.estafette.actor.plan.Planner;
+import org.estafette.actor.plan.RunPlan;
+
+/** Fits a planned run into this machine's memory: whole if it can, and otherwise in stages. */
+public final class MachinePlanner {
+  private final RunInputs inputs;
+  private final RunPlan plan;
+  private final Placement placement;
+  private final MemoryPlan.Machine machine;
+
+  MachinePlanner(RunInputs inputs, Placement placement, MemoryPlan.Machine machine) {
+    this.inputs = inputs;
+    this.plan = inputs.plan();
+    this.placement = placement;
+    this.machine = machine;
+  }
+
+  /**
+   * How the run fits. Nothing is kept of the sizes that were tried.
+   *
+   * @param remote whether the server is on another machine, so that the link may turn out to be
+   *     slow
+   * @throws ConfigException if it does not, with what would fit
+   */
+  public static MachinePlan fit(RunInputs inputs, Placement placement, boolean remote) {
+    return new MachinePlanner(inputs, placement, MemoryPlan.Machine.here(inputs.devices()))
+        .fit(remote);
+  }
+
+  MachinePlan fit(boolean remote) {
+    if (placement.server() && plan.engine() == EngineKind.CHAIN) {
+      return inStages();
+    }
+    MemoryPlan whole =
+        new MemoryPlan(plan.config(), placement, machine, size -> holders(size, remote));
+    RunSize size = whole.choose().orElse(null);
+    if (size == null) {
+      return asStage(whole);
+    }
+    reportSavings(whole.wanted(), size);
+    if (whole.streams(size)) {
+      inputs
+          .notices()
+          .accept("memory    is short, so each validation reads the frozen model from disk");
+    }
+    boolean fewer = size.workers() < placement.workers().count();
+    return new MachinePlan(
+        size,
+        fewer ? WorkerChoice.byMemory(size.workers()) : placement.workers(),
+        whole.streams(size),
+        Optional.empty(),
+        whole.estimate(size),
+        placement.processes());
+  }
+
+  private MemoryPlan.Holders holders(RunSize size, boolean remote) {
+    try (RunParts probe = RunBuilder.probe(inputs, plan, size)) {
+      return MemoryPlan.Holders.of(probe.engine(), probe.exchange(), remote);
+    }
+  }
+
+  private void reportSavings(RunSize wanted, RunSize size) {
+    String savings = MemoryFit.describe(wanted, size);
+    if (!savings.isEmpty()) {
+      inputs.notices().accept("memory    is short, so " + savings);
+    }
+  }
+
+  /** For a run that asks for stages. Only a smaller base helps if they are all here. */
+  private MachinePlan inStages() {
+    RunSize wanted = RunSize.of(plan.config().model(), 1);
+    boolean rounds = placement.allowed().contains(Saving.BASE) && !plan.othersCanJoin();
+    String refusal = "";
+    for (RunSize size : rounds ? MemoryFit.bases(wanted) : List.of(wanted)) {
+      StageMemoryPlan stages = stages(plan, size);
+      if (stages.fits()) {
+        reportSavings(wanted, size);
+        return withStages(size, stages);
+      }
+      refusal = stages.refusal();
+    }
+    throw new ConfigException(refusal);
+  }
+
+  /** For a run whose model does not fit whole, after all savings. */
+  private MachinePlan asStage(MemoryPlan whole) {
+    if (plan.refusalOf(EngineKind.CHAIN).isPresent() || placement.workers().count() == 0) {
+      throw whole.refusal("");
+    }
+    RunSize wanted = whole.wanted();
+    if (!placement.server()) {
+      long room = new HostRoom(plan.config(), machine).forStage(0, 0);
+      throw whole.refusal(room >= chains(plan, inputs.model()).smallest() ? "--stages auto" : "");
+    }
+    RunSize size = whole.smallest().base().map(wanted::withBase).orElse(wanted);
+    String missing =
+        ((ChainSettings.automatic(plan.config()) ? "" : "--stages auto ")
+                + (plan.othersCanJoin() ? "" : "--invite"))
+            .strip();
+    if (!missing.isEmpty()) {
+      RunPlan inviting =
+          Planner.plan(plan.config(), plan.facts().with(Circumstance.INVITATION, true));
+      boolean helps =
+          inviting.refusalOf(EngineKind.CHAIN).isEmpty() && stages(inviting, size).fits();
+      throw whole.refusal(helps ? missing : "");
+    }
+    StageMemoryPlan stages = stages(plan, size);
+    if (!stages.fits()) {
+      throw whole.refusal("");
+    }
+    inputs
+        .notices()
+        .accept(
+            "memory    is too short for the whole model, so this machine is a stage and needs"
+                + " others"
+                + (size.equals(wanted) ? "" : "; " + MemoryFit.describe(wanted, size)));
+    return withStages(size, stages);
+  }
+
+  private StageMemoryPlan stages(RunPlan tried, RunSize size) {
+    try (RunParts probe = RunBuilder.probe(inputs, tried, size)) {
+      MemoryPlan.Holders parts = MemoryPlan.Holders.of(probe.engine(), probe.exchange(), false);
+      return new StageMemoryPlan(chains(tried, probe.model()), parts, placement, machine);
+    }
+  }
+
+  /** Also for a run that has not asked for any. They are only counted, so no host asks them. */
+  private ConfiguredStages chains(RunPlan tried, ConfiguredModel model) {
+    return new ConfiguredStages(
+        tried, inputs.feed(), model, inputs.devices(), () -> new WorkerNeed(0, 0, 0));
+  }
+
+  private MachinePlan withStages(RunSize size, StageMemoryPlan stages) {
+    return new MachinePlan(
+        size, placement.workers(), true, Optional.of(stages.local()), stages.estimate(), false);
+  }
+}

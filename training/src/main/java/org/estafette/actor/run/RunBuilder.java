@@ -1,0 +1,201 @@
+package org.estafette.actor.run;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.engine.Engine;
+import org.estafette.actor.engine.JavaEngine;
+import org.estafette.actor.engine.ScriptEngine;
+import org.estafette.actor.exchange.CentralExchange;
+import org.estafette.actor.exchange.DecentralizedExchange;
+import org.estafette.actor.exchange.Exchange;
+import org.estafette.actor.feature.core.CoreEngine;
+import org.estafette.actor.feature.paths.PathEngine;
+import org.estafette.actor.feature.paths.PathExchange;
+import org.estafette.actor.feature.privacy.ConfiguredPrivacy;
+import org.estafette.actor.feature.regions.HierarchicalExchange;
+import org.estafette.actor.feature.stages.ConfiguredStages;
+import org.estafette.actor.feed.DataUse;
+import org.estafette.actor.feed.Feed;
+import org.estafette.actor.machine.ConfiguredThreads;
+import org.estafette.actor.machine.ProcessUsage;
+import org.estafette.actor.machine.WorkerDevices;
+import org.estafette.actor.memory.MachinePlan;
+import org.estafette.actor.method.ConfiguredCodecs;
+import org.estafette.actor.model.ConfiguredModel;
+import org.estafette.actor.model.RunSize;
+import org.estafette.actor.plan.EngineKind;
+import org.estafette.actor.plan.FeedKind;
+import org.estafette.actor.plan.Planner;
+import org.estafette.actor.plan.RunPlan;
+import org.estafette.actor.plan.SharedModelKind;
+import org.estafette.actor.process.Processes;
+import org.estafette.algorithm.data.ReadProgress;
+import org.estafette.format.data.UnreadableDataException;
+import org.jspecify.annotations.Nullable;
+
+/** Builds what a plan has chosen. It is the only place that knows all engines and exchanges. */
+public final class RunBuilder {
+  private RunBuilder() {}
+
+  /**
+   * Plans and builds a run as it is configured, without fitting it into this machine.
+   *
+   * @throws UnreadableDataException if the data cannot be read
+   * @throws ConfigException if the configuration cannot be used on this node
+   */
+  public static RunParts open(RunConfig config, ReadProgress progress, Consumer<String> notices)
+      throws UnreadableDataException {
+    return open(config, DataUse.of(config), progress, notices);
+  }
+
+  /** The same with the data for another use. */
+  public static RunParts open(
+      RunConfig config, DataUse use, ReadProgress progress, Consumer<String> notices)
+      throws UnreadableDataException {
+    try (RunInputs inputs = RunInputs.open(config, use, progress, notices)) {
+      return build(inputs);
+    }
+  }
+
+  /** The parts as they are configured. Until their threads are divided, one thread computes. */
+  public static RunParts build(RunInputs inputs) {
+    RunPlan plan = inputs.plan();
+    return build(inputs, plan, RunSize.of(plan.config().model(), 1), null, inputs.notices());
+  }
+
+  /**
+   * The parts as they fit into this machine, whose processors they divide.
+   *
+   * @param more settings for the run to record, which change nothing that was planned
+   */
+  public static RunParts build(RunInputs inputs, MachinePlan machine, Map<String, String> more) {
+    RunPlan plan = inputs.plan();
+    Map<String, String> settings = new TreeMap<>(machine.settings(plan.config()));
+    settings.putAll(more);
+    if (!settings.isEmpty()) {
+      plan = Planner.plan(ConfigReader.with(plan.config(), settings), plan.facts());
+    }
+    RunParts parts = build(inputs, plan, machine.size(), machine, inputs.notices());
+    if (machine.stages().isPresent()) {
+      parts.threads().divideAmongStages(machine.stages().get().hosts());
+      parts.stages().orElseThrow().caution().ifPresent(inputs.notices());
+    } else {
+      parts.threads().divide(machine.workers());
+    }
+    return parts;
+  }
+
+  /** The parts at a size, only to count their memory. */
+  static RunParts probe(RunInputs inputs, RunPlan plan, RunSize size) {
+    return build(inputs, plan, size, null, _ -> {});
+  }
+
+  private static RunParts build(
+      RunInputs inputs,
+      RunPlan plan,
+      RunSize size,
+      @Nullable MachinePlan machine,
+      Consumer<String> notices) {
+    Deque<Runnable> opened = new ArrayDeque<>();
+    RefCount users = new RefCount(() -> opened.forEach(Runnable::run));
+    inputs.retain();
+    opened.push(inputs::close);
+    try {
+      RunConfig config = plan.config();
+      Feed feed = inputs.feed();
+      WorkerDevices devices = inputs.devices();
+      ConfiguredModel model = model(inputs, config, size, notices, opened);
+      boolean streams =
+          plan.engine() == EngineKind.CHAIN || (machine != null && machine.streamsBase());
+      Engine engine =
+          engine(
+              new Engine.Setup(plan, feed, model, size, streams, devices, notices),
+              inputs.processes());
+      opened.push(engine::close);
+      ConfiguredPrivacy privacy = new ConfiguredPrivacy(plan, model.layout(), feed.budget()::steps);
+      ConfiguredCodecs codecs = new ConfiguredCodecs(config, model.layout(), devices.of(0));
+      Exchange exchange = exchange(new Exchange.Setup(plan, feed, model.spec(), codecs, privacy));
+      LeastWorker least = new LeastWorker(inputs, plan, model, exchange);
+      return new RunParts(
+          config,
+          plan,
+          feed,
+          model,
+          engine,
+          exchange,
+          privacy.budget(),
+          plan.allowsChains()
+              ? Optional.of(new ConfiguredStages(plan, feed, model, devices, least::need))
+              : Optional.empty(),
+          Optional.ofNullable(machine),
+          new ConfiguredThreads(config.device()),
+          new ProcessUsage(engine.trainsInProcesses(), devices::uses),
+          least::forNodes,
+          users);
+    } catch (RuntimeException e) {
+      users.release();
+      throw e instanceof IllegalArgumentException
+          ? new ConfigException(String.valueOf(e.getMessage()))
+          : e;
+    }
+  }
+
+  /** The one that was described for the plan, unless the size or the recorded settings differ. */
+  private static ConfiguredModel model(
+      RunInputs inputs,
+      RunConfig config,
+      RunSize size,
+      Consumer<String> notices,
+      Deque<Runnable> opened) {
+    boolean sameDigest = config.model().digest().equals(inputs.plan().config().model().digest());
+    if (sameDigest && inputs.model().has(size)) {
+      return inputs.model();
+    }
+    ConfiguredModel other =
+        new ConfiguredModel(
+            config,
+            size.applyTo(config.model()),
+            inputs.feed().dataset(),
+            inputs.devices().of(0),
+            notices);
+    opened.push(other::close);
+    return other;
+  }
+
+  static Engine engine(Engine.Setup setup, @Nullable Processes processes) {
+    RunPlan plan = setup.plan();
+    return switch (plan.engine()) {
+      case JAVA ->
+          plan.sharedModel() == SharedModelKind.MODULES
+              ? new PathEngine(setup)
+              : new JavaEngine(setup);
+      // It validates, and the stages make the trainers.
+      case CHAIN -> new JavaEngine(setup);
+      case CORE, CORE_ONLY -> new CoreEngine(setup);
+      case SCRIPT ->
+          new ScriptEngine(
+              setup,
+              processes,
+              plan.feed() == FeedKind.PROGRAMS_OWN ? null : new JavaEngine(setup));
+    };
+  }
+
+  private static Exchange exchange(Exchange.Setup setup) {
+    return switch (setup.plan().exchange()) {
+      case ASYNC, SYNC ->
+          setup.plan().sharedModel() == SharedModelKind.MODULES
+              ? new PathExchange(setup)
+              : new CentralExchange(setup);
+      case REGIONS -> new HierarchicalExchange(setup);
+      case PEERS -> new DecentralizedExchange(setup);
+      case OWN -> new CustomExchange(setup);
+    };
+  }
+}

@@ -1,0 +1,186 @@
+package org.estafette.actor.run;
+
+import java.util.function.Consumer;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.Notices;
+import org.estafette.actor.config.Processors;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.feature.paths.RoutedData;
+import org.estafette.actor.feed.DataUse;
+import org.estafette.actor.feed.Datasets;
+import org.estafette.actor.feed.Feed;
+import org.estafette.actor.feed.SettledData;
+import org.estafette.actor.machine.WorkerDevices;
+import org.estafette.actor.method.ConfiguredGraph;
+import org.estafette.actor.method.ConfiguredMethods;
+import org.estafette.actor.method.ConfiguredPeers;
+import org.estafette.actor.model.ConfiguredModel;
+import org.estafette.actor.plan.Circumstance;
+import org.estafette.actor.plan.ConfigAdvice;
+import org.estafette.actor.plan.EngineKind;
+import org.estafette.actor.plan.ExchangeKind;
+import org.estafette.actor.plan.Facts;
+import org.estafette.actor.plan.Planner;
+import org.estafette.actor.plan.RunPlan;
+import org.estafette.actor.plan.UnusedKeys;
+import org.estafette.actor.process.Processes;
+import org.estafette.algorithm.data.Dataset;
+import org.estafette.algorithm.data.ReadProgress;
+import org.estafette.algorithm.data.Routing;
+import org.estafette.cache.UserCache;
+import org.estafette.format.data.UnreadableDataException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a node opens to plan a run: the data, the devices and the description of the model. The
+ * planner is asked before each, so that a refusal comes as early as it can.
+ */
+public final class RunInputs implements AutoCloseable {
+  private final RunPlan plan;
+  private final Feed feed;
+  private final ConfiguredModel model;
+  private final WorkerDevices devices;
+  private final @Nullable Processes processes;
+  private final Consumer<String> notices;
+  private final RefCount users = new RefCount(this::free);
+  private volatile Runnable afterClose = () -> {};
+
+  private RunInputs(
+      SettledData data,
+      Facts facts,
+      WorkerDevices devices,
+      @Nullable Processes processes,
+      Consumer<String> notices) {
+    RunConfig config = data.config();
+    this.model =
+        new ConfiguredModel(config, config.model(), data.dataset(), devices.of(0), notices);
+    this.plan = Planner.plan(config, facts.with(model.spec().facts()));
+    this.feed = new Feed(plan, data.dataset(), data.run());
+    this.devices = devices;
+    this.processes = processes;
+    this.notices = notices;
+  }
+
+  /** As the other {@code open}, for workers that train in this JVM. */
+  public static RunInputs open(
+      RunConfig config, DataUse use, ReadProgress progress, Consumer<String> notices)
+      throws UnreadableDataException {
+    return open(config, use, progress, notices, null);
+  }
+
+  /**
+   * Opens them, and plans the run.
+   *
+   * @param notices receives warnings and hints for the user, one sentence each
+   * @param processes that train for the workers of this node, and are closed with the result; null
+   *     if they train in this JVM
+   * @throws UnreadableDataException if the data cannot be read
+   * @throws ConfigException if the run cannot be planned for this node
+   */
+  public static RunInputs open(
+      RunConfig config,
+      DataUse use,
+      ReadProgress progress,
+      Consumer<String> notices,
+      @Nullable Processes processes)
+      throws UnreadableDataException {
+    Consumer<String> once = Notices.once(notices); // Data and model may be opened twice.
+    Facts facts =
+        Facts.NONE
+            .with(Circumstance.PROGRAM, processes != null)
+            .with(Circumstance.MEASURING, use instanceof DataUse.Measured);
+    boolean settled = use instanceof DataUse.Recorded || use instanceof DataUse.Own;
+    RunPlan first = Planner.plan(config, facts.with(Circumstance.OPEN_LENGTH, !settled));
+    checkMethods(first, once);
+    ConfigReader.notes(config).forEach(hint -> once.accept("note      " + hint));
+    UnusedKeys.report(config, once);
+    ConfigAdvice.advise(config, once);
+    UserCache.limit(config.files().cacheSize());
+    // Programs may use GPUs that we cannot open.
+    WorkerDevices devices =
+        WorkerDevices.open(
+            EngineKind.of(config) == EngineKind.SCRIPT ? Processors.CPU : config.device(), once);
+    try {
+      SettledData read = use.read(config, new Datasets(facts, progress, once));
+      Dataset dataset = read.dataset();
+      Facts withData =
+          facts.with(new Facts.Data(Feed.isPreferences(dataset), Routing.supports(dataset)));
+      Planner.plan(read.config(), withData);
+      SettledData data =
+          RoutedData.routed(use instanceof DataUse.New ? RoutedData.withoutRouter(read) : read);
+      UnusedKeys.report(config, data.dataset(), once);
+      return new RunInputs(data, withData, devices, processes, once);
+    } catch (IllegalArgumentException e) {
+      devices.close();
+      throw new ConfigException(String.valueOf(e.getMessage()));
+    } catch (UnreadableDataException | RuntimeException e) {
+      devices.close();
+      throw e;
+    }
+  }
+
+  /** Makes each method once, so that wrong options are reported before the data is read. */
+  private static void checkMethods(RunPlan plan, Consumer<String> notices) {
+    RunConfig config = plan.config();
+    if (plan.exchange() == ExchangeKind.PEERS) {
+      ConfiguredPeers.check(config);
+      ConfiguredGraph.check(config, notices);
+    } else {
+      ConfiguredMethods.check(config);
+    }
+    if (plan.exchange() == ExchangeKind.OWN) {
+      CustomExchange.strategy(config);
+    }
+    ConfiguredMethods.checkRounds(config);
+  }
+
+  /** The run's plan. Its configuration has the settings that follow from the data. */
+  public RunPlan plan() {
+    return plan;
+  }
+
+  /** Has the last {@link #close} also give up the files that were read. */
+  public void afterClose(Runnable release) {
+    afterClose = release;
+  }
+
+  Feed feed() {
+    return feed;
+  }
+
+  ConfiguredModel model() {
+    return model;
+  }
+
+  WorkerDevices devices() {
+    return devices;
+  }
+
+  @Nullable Processes processes() {
+    return processes;
+  }
+
+  Consumer<String> notices() {
+    return notices;
+  }
+
+  void retain() {
+    users.retain();
+  }
+
+  /** Parts that were built from them keep them open. */
+  @Override
+  public void close() {
+    users.release();
+  }
+
+  private void free() {
+    if (processes != null) {
+      processes.close();
+    }
+    model.close();
+    devices.close();
+    afterClose.run();
+  }
+}

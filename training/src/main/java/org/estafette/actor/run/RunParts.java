@@ -1,0 +1,142 @@
+package org.estafette.actor.run;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.engine.Engine;
+import org.estafette.actor.engine.JavaEngine;
+import org.estafette.actor.exchange.CentralExchange;
+import org.estafette.actor.exchange.DecentralizedExchange;
+import org.estafette.actor.exchange.Exchange;
+import org.estafette.actor.feature.paths.ConfiguredPaths;
+import org.estafette.actor.feature.paths.PathExchange;
+import org.estafette.actor.feature.privacy.PrivacyBudget;
+import org.estafette.actor.feature.stages.ConfiguredStages;
+import org.estafette.actor.feed.Feed;
+import org.estafette.actor.feed.StepBudget;
+import org.estafette.actor.machine.ConfiguredThreads;
+import org.estafette.actor.machine.ProcessUsage;
+import org.estafette.actor.memory.LeastMemory;
+import org.estafette.actor.memory.LocalStages;
+import org.estafette.actor.memory.MachinePlan;
+import org.estafette.actor.memory.MemoryEstimate;
+import org.estafette.actor.model.ConfiguredModel;
+import org.estafette.actor.plan.RunPlan;
+import org.estafette.algorithm.data.Dataset;
+
+/**
+ * The parts that {@link RunBuilder} has built from a plan. All workers of a node share them.
+ *
+ * @param config the plan's, and the one to record; later also with the node's own address
+ * @param privacy the budget of differential privacy, to which the server charges rounds
+ * @param stages makes chains; empty if the plan allows none
+ * @param machine how the run fits into this machine; empty if that was not asked
+ * @param leastMemory what a node must have at least, for those that have yet to fetch the model
+ */
+public record RunParts(
+    RunConfig config,
+    RunPlan plan,
+    Feed feed,
+    ConfiguredModel model,
+    Engine engine,
+    Exchange exchange,
+    PrivacyBudget privacy,
+    Optional<ConfiguredStages> stages,
+    Optional<MachinePlan> machine,
+    ConfiguredThreads threads,
+    ProcessUsage usage,
+    Supplier<LeastMemory> leastMemory,
+    RefCount users)
+    implements AutoCloseable {
+  /**
+   * The same parts with the node's own address and keys. No part depends on them, and keys in the
+   * run's folder exist only after the parts. Closing either closes both.
+   */
+  public RunParts listeningAs(RunConfig withAddress) {
+    return new RunParts(
+        withAddress,
+        plan,
+        feed,
+        model,
+        engine,
+        exchange,
+        privacy,
+        stages,
+        machine,
+        threads,
+        usage,
+        leastMemory,
+        users);
+  }
+
+  /** The data. */
+  public Dataset dataset() {
+    return feed.dataset();
+  }
+
+  /** The length of the run in local steps. */
+  public StepBudget budget() {
+    return feed.budget();
+  }
+
+  /** The exchange of a run that has a server. */
+  public CentralExchange servers() {
+    return (CentralExchange) exchange;
+  }
+
+  /** The exchange of a run that has none. */
+  public DecentralizedExchange peers() {
+    return (DecentralizedExchange) exchange;
+  }
+
+  /** The engine of a run that is computed in this JVM. */
+  public JavaEngine javaEngine() {
+    return (JavaEngine) engine;
+  }
+
+  /** The model's paths, each of which has its layout; empty if it has none. */
+  public Optional<ConfiguredPaths> paths() {
+    return exchange instanceof PathExchange mixture
+        ? Optional.of(mixture.paths())
+        : Optional.empty();
+  }
+
+  /** The stages that this machine starts in place of workers. */
+  public Optional<LocalStages> localStages() {
+    return machine.flatMap(MachinePlan::stages);
+  }
+
+  /** What the run needs on this machine, if it was fitted into it. */
+  public Optional<MemoryEstimate> memory() {
+    return machine.map(MachinePlan::memory);
+  }
+
+  /** Describes the run to users. */
+  public TrainingOverview overview() {
+    return new TrainingOverview(this);
+  }
+
+  /**
+   * Opens the checkpoints of a run.
+   *
+   * @param folder {@code checkpoints/}
+   * @param keep number of checkpoints to keep
+   * @param run its name
+   */
+  public StateCheckpoints checkpoints(Path folder, int keep, String run) throws IOException {
+    return new StateCheckpoints(folder, keep, run, this);
+  }
+
+  /** Keeps the parts open until {@link #close} has been called once more. */
+  public RunParts retain() {
+    users.retain();
+    return this;
+  }
+
+  @Override
+  public void close() {
+    users.release();
+  }
+}

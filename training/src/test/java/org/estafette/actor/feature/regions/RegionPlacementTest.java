@@ -1,0 +1,95 @@
+package org.estafette.actor.feature.regions;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.run.TinyRuns;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class RegionPlacementTest {
+  @TempDir Path dir;
+
+  private static RunConfig config(String... settings) {
+    Map<String, String> all = new LinkedHashMap<>(Map.of("regions.names", "[eu, us]"));
+    for (int i = 0; i < settings.length; i += 2) {
+      all.put(settings[i], settings[i + 1]);
+    }
+    return ConfigReader.read(null, all);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          strategy       | sync     | strategy = async
+          stages.count   | 2        | a chain gets its parameters from the coordinator's server
+          paths.modules  | 1x2      | holds a single model
+          history.record | true     | a single model
+          exchange.on-device | true | workers that compress their own pushes
+          shards.count   | 1        | one shard per region
+          regions.local  | [asia]   | some of regions.names
+          regions.names  | [eu, eu] | different names
+          regions.names  | ["e u"]  | letters, digits
+          """)
+  void shouldRefuseWhatCannotWorkBeforeAnythingStarts(String key, String value, String reason) {
+    assertThatThrownBy(() ->
+            TinyRuns.parts(
+                    TinyRuns.text(dir),
+                    "regions.names",
+                    "[eu, us]",
+                    "model.gpt.layers",
+                    "2",
+                    key,
+                    value)
+                .close())
+        .isInstanceOf(ConfigException.class)
+        .hasMessageContaining(reason);
+  }
+
+  @Test
+  void shouldStartAllRegionsUnlessOtherMachinesCanJoin() {
+    RunConfig alone = config("workers.count", "5");
+    assertThat(IntStream.range(0, 5).mapToObj(i -> RegionPlacement.ofLocal(alone, i)))
+        .containsExactly("eu", "eu", "eu", "us", "us");
+    assertThat(RegionPlacement.local(config("gateway.enabled", "true"))).containsExactly("eu");
+    assertThat(RegionPlacement.local(config("regions.local", "[us]"))).containsExactly("us");
+    assertThatThrownBy(() -> RegionPlacement.checkLocal(config("workers.count", "1")))
+        .hasMessageContaining("at least one worker for each");
+  }
+
+  @Test
+  void shouldTellANodeWhichRegionsThereAre() {
+    RegionPlacement.checkNode(config("regions.join", "us"));
+    assertThatThrownBy(() -> RegionPlacement.checkNode(config()))
+        .hasMessageContainingAll("names no region", "eu, us");
+    assertThatThrownBy(() -> RegionPlacement.checkNode(config("regions.join", "US")))
+        .hasMessageContainingAll("--region US", "eu, us");
+    assertThatThrownBy(
+            () -> RegionPlacement.checkNode(config("regions.names", "[]", "regions.join", "us")))
+        .hasMessageContaining("a run without regions");
+  }
+
+  @Test
+  void shouldRefuseToResumeWithAnotherNumberOfRegions() {
+    RegionPlacement.checkResume(() -> config(), config("regions.names", "[eu, asia]"));
+    assertThatThrownBy(
+            () -> RegionPlacement.checkResume(() -> config(), config("regions.names", "[]")))
+        .hasMessageContaining("as the run began");
+  }
+
+  @Test
+  void shouldKnowTheFormerNamesOfItsKeys() {
+    assertThat(config("simulation.regions.pushes", "7").regions().pushes()).isEqualTo(7);
+  }
+}

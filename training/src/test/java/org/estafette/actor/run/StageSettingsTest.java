@@ -1,0 +1,107 @@
+package org.estafette.actor.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.ExchangeSection;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.machine.WorkerChoice;
+import org.estafette.algorithm.model.LayerRange;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class StageSettingsTest {
+  @TempDir Path dir;
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          stages.count=5                               | the model has 4 layers
+          stages.layers=[1,2]                          | adds up to 3 (expected the model's 4
+          stages.layers=[4]                            | a number for each of 2 to 64 stages
+          stages.layers=[1,1,2]                        | with stages.count = 2
+          stages.micro-batch=3                         | at most the 2 sequences of a step
+          stages.schedule=flash                        | did you mean flush?
+          strategy=gossip                              | in a run without a server
+          model.kind=process                           | only your program knows the layers
+          model.kind=mlp data.kind=mixture             | model.kind = mlp cannot be divided
+          inner.gradient.source=zo-sgd                   | inner.gradient.source estimates
+          inner.optimizer=newton strategy=sync         | takes further gradients of the whole model
+          files.serve-data=false gateway.enabled=true  | keeps its data on the coordinator
+          exchange.on-device=true                      | exchange.on-device = false
+          """)
+  void whatAChainCannotDoIsRefusedWithTheReason(String settings, String reason) {
+    List<String> all = new ArrayList<>(List.of("model.gpt.layers", "4", "stages.count", "2"));
+    all.addAll(List.of(settings.split("[ =]")));
+    assertThatThrownBy(() -> TinyRuns.parts(TinyRuns.text(dir), all.toArray(String[]::new)))
+        .isInstanceOf(ConfigException.class)
+        .hasMessageContaining(reason);
+  }
+
+  @Test
+  void preferencesAreRefused() throws IOException {
+    StringBuilder pairs = new StringBuilder();
+    for (int i = 0; i < 30; i++) {
+      pairs.append("{\"prompt\": \"" + i + "\", \"chosen\": \"Yes\", \"rejected\": \"No\"}\n");
+    }
+    String data = Files.writeString(dir.resolve("pairs.jsonl"), pairs).toString();
+    assertThatThrownBy(() ->
+            StagedRuns.open(
+                dir, StagedRuns.STORIES, _ -> {}, "stages.count", "2", "data.path", data))
+        .hasMessageContaining("the loss dpo with --stages 2");
+  }
+
+  @Test
+  void layersByHandGiveTheNumberOfStages() {
+    RunConfig config = ConfigReader.read(null, Map.of("stages.layers", "[3, 1]"));
+    assertThat(config.stages().count()).isEqualTo(2);
+    assertThat(config.stages().layers())
+        .containsExactly(new LayerRange(0, 3), new LayerRange(3, 4));
+    assertThat(ConfigReader.with(config, Map.of("stages.count", "1")).stages().fixed()).isFalse();
+  }
+
+  @Test
+  void aChainIsTunedAsOneWorkerAndNodesGetTheSameChoices() {
+    Map<String, String> set =
+        Map.of("stages.count", "4", "stages.schedule", "stash", "workers.count", "1");
+    RunConfig config = ConfigReader.read(null, set);
+    RunConfig node = ConfigReader.parse(ConfigReader.renderForNodes(config), Map.of(), _ -> {});
+    for (RunConfig run : List.of(config, node)) {
+      assertThat(run.inner().optimizer().name()).isEqualTo("muon");
+      assertThat(run.localSteps().count()).isEqualTo(8);
+      assertThat(run.exchange().overlap()).isEqualTo(ExchangeSection.Overlap.OFF);
+    }
+    RunConfig unset = ConfigReader.read(null, Map.of("stages.count", "4"));
+    assertThat(WorkerChoice.ofCoordinator(unset).count()).isEqualTo(1);
+  }
+
+  @Test
+  void stashingBringsNadamInPlaceOfAdamWUnlessThatIsNamed() throws IOException {
+    Path file =
+        Files.writeString(
+            dir.resolve("a.conf"), "estafette.stages { count = 2, schedule = stash }");
+    assertThat(optimizer(file, Map.of())).isEqualTo("nadam");
+    assertThat(optimizer(file, Map.of("inner.optimizer", "adamw"))).isEqualTo("adamw");
+    assertThat(optimizer(file, Map.of("stages.count", "1"))).isEqualTo("adamw");
+    assertThat(optimizer(file, Map.of("tuning", "on"))).isEqualTo("muon");
+    Map<String, String> rate =
+        Map.of("stages.count", "2", "stages.schedule", "stash", "inner.rate", "0.001");
+    assertThat(ConfigReader.read(null, rate).inner().optimizer().name()).isEqualTo("nadam");
+  }
+
+  private static String optimizer(Path file, Map<String, String> settings) {
+    return ConfigReader.read(file, settings).inner().optimizer().name();
+  }
+}
