@@ -17,6 +17,7 @@ import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.Precision;
+import org.estafette.testing.GossipInRounds;
 import org.estafette.testing.LockStep;
 import org.estafette.testing.MethodsInStep;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,4 +1,4 @@
-package org.estafette.algorithm.peer.gossip;
+package org.estafette.testing;
 
 import java.util.List;
 import java.util.Map;
@@ -24,7 +24,7 @@ public record GossipInRounds(PeerMethodProvider provider) {
   private static final Methods<PeerProvider> METHODS =
       Methods.of(PeerProvider.class, StrategyKind.GOSSIP);
 
-  static List<String> names() {
+  public static List<String> names() {
     return METHODS.all().stream()
         .filter(p -> p instanceof PeerMethodProvider && p.paces().contains(Pace.SYNCHRONOUS))
         .map(p -> p.methodInfo().name())
@@ -44,12 +44,12 @@ public record GossipInRounds(PeerMethodProvider provider) {
     return provider.method(request(), layout, precision);
   }
 
-  Optional<InnerOptimizer> optimizer() {
+  public Optional<InnerOptimizer> optimizer() {
     return provider.optimizer(request());
   }
 
   /** A ring, or the method's own graph. */
-  GraphView graph(int workers) {
+  public GraphView graph(int workers) {
     return provider.graphView(
         request(),
         Topologies.named("ring", workers, TopologyOptions.defaults()),
