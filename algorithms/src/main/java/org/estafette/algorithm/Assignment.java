@@ -21,9 +21,9 @@ public record Assignment(
     this(round, order, reason, null);
   }
 
-  /** This assignment for one stage of a multi-exchange round. */
-  public Assignment atStage(int stage) {
-    return new Assignment(round, order.atStage(stage), reason, overlapped);
+  /** This assignment for one phase of a multi-exchange round. */
+  public Assignment atStage(int phase) {
+    return new Assignment(round, order.atStage(phase), reason, overlapped);
   }
 
   /**

@@ -107,6 +107,11 @@ public sealed interface Decision {
     public Rewired {
       neighbours = List.copyOf(neighbours);
     }
+
+    /** The generation of the server or graph, which was released as {@link #epoch}. */
+    public long generation() {
+      return epoch;
+    }
   }
 
   /** The budget is used up and the last push has been applied. */

@@ -83,7 +83,7 @@ public sealed interface Event {
    */
   record Rejected(Header header, Refusal reason, double at) implements Event {}
 
-  /** Workers joined or left, or the server's epoch changed. */
+  /** Workers joined or left, or the server's generation changed. */
   record PeersChanged(View view, double at) implements Event {}
 
   /** A timer set with {@link Effects#setTimer} has expired. */

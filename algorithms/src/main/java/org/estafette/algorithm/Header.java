@@ -19,10 +19,10 @@ import org.apiguardian.api.API;
  */
 @API(status = API.Status.STABLE)
 public record Header(
-    long run,
-    PeerId sender,
-    int incarnation,
-    long sequence,
-    long epoch,
-    long version,
-    long round) {}
+    long run, PeerId sender, int incarnation, long sequence, long epoch, long version, long round) {
+
+  /** The generation of the server or graph, which was released as {@link #epoch}. */
+  public long generation() {
+    return epoch;
+  }
+}

@@ -19,4 +19,9 @@ public record View(PeerId self, int incarnation, long epoch, SortedSet<PeerId> l
   public View {
     live = Collections.unmodifiableSortedSet(new TreeSet<>(live));
   }
+
+  /** The generation of the server or graph, which was released as {@link #epoch}. */
+  public long generation() {
+    return epoch;
+  }
 }

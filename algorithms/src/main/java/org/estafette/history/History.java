@@ -92,7 +92,8 @@ public final class History implements HistoryListener {
       case Decision.Applied a -> {
         Header h = a.header();
         PushId name = PushId.of(h);
-        events.add(new HistoryEvent.Applied(at, name, h.epoch(), a.version(), a.weight(), turn));
+        events.add(
+            new HistoryEvent.Applied(at, name, h.generation(), a.version(), a.weight(), turn));
         decided(name);
       }
       case Decision.Refused r -> {
@@ -109,8 +110,8 @@ public final class History implements HistoryListener {
   }
 
   @Override
-  public void serverStarted(double at, long epoch, long version) {
-    events.add(new HistoryEvent.Serving(at, epoch, version));
+  public void serverStarted(double at, long generation, long version) {
+    events.add(new HistoryEvent.Serving(at, generation, version));
   }
 
   @Override

@@ -18,7 +18,7 @@ public final class HistoryChecker {
   private final List<HistoryEvent.Applied> lineage = new ArrayList<>();
   private final Set<PushId> applied = new HashSet<>();
   private boolean serving;
-  private long epoch;
+  private long generation;
   private long version;
 
   /** Counts the copies of one push by state. */
@@ -104,15 +104,15 @@ public final class HistoryChecker {
     if (!applied.add(f.name())) {
       violation(Guarantee.APPLIED_AT_MOST_ONCE, f.at(), f.name() + " was applied again");
     }
-    if (!serving || f.epoch() != epoch) {
+    if (!serving || f.generation() != generation) {
       violation(
           Guarantee.ONE_EPOCH_ACCEPTS,
           f.at(),
           f.name()
               + " of epoch "
-              + f.epoch()
+              + f.generation()
               + " was applied (expected "
-              + (serving ? "epoch " + epoch : "none: no server is running")
+              + (serving ? "epoch " + generation : "none: no server is running")
               + ")");
     }
     boolean same = !oneByOne && !lineage.isEmpty() && lineage.getLast().turn() == f.turn();
@@ -128,14 +128,14 @@ public final class HistoryChecker {
   }
 
   private void serving(HistoryEvent.Serving f) {
-    if (serving || f.epoch() <= epoch) {
+    if (serving || f.generation() <= generation) {
       violation(
           Guarantee.ONE_EPOCH_ACCEPTS,
           f.at(),
           "a server of epoch "
-              + f.epoch()
+              + f.generation()
               + " accepts pushes (expected epoch > "
-              + epoch
+              + generation
               + (serving ? ", and the previous server to have stopped)" : ")"));
     }
     if (f.version() > version) {
@@ -145,7 +145,7 @@ public final class HistoryChecker {
           "a server resumes from version " + f.version() + " (expected at most " + version + ")");
     }
     serving = true;
-    epoch = f.epoch();
+    generation = f.generation();
     version = f.version();
     // Roll back everything after the saved state.
     while (!lineage.isEmpty() && lineage.getLast().version() > version) {

@@ -33,19 +33,19 @@ public sealed interface HistoryEvent {
   /**
    * The server applied the push.
    *
-   * @param epoch the server epoch known to its sender
+   * @param generation the server generation known to its sender
    * @param version of the model after it
    * @param weight that it was multiplied by
    * @param turn number of the server event; pushes with the same turn were applied in one pass
    */
-  record Applied(double at, PushId name, long epoch, long version, double weight, long turn)
+  record Applied(double at, PushId name, long generation, long version, double weight, long turn)
       implements OfPush {}
 
   /** The server refused the push. */
   record Refused(double at, PushId name, Refusal reason) implements OfPush {}
 
   /** A server starts accepting pushes, at that version. */
-  record Serving(double at, long epoch, long version) implements HistoryEvent {}
+  record Serving(double at, long generation, long version) implements HistoryEvent {}
 
   /** The server has died, and its unsaved state is lost. */
   record ServerGone(double at) implements HistoryEvent {}

@@ -40,8 +40,8 @@ public interface HistoryListener {
   /** A worker without a server has handled an event and has these parameters now. */
   default void afterEvent(double at, PeerId who, int incarnation, FlatVector parameters) {}
 
-  /** A server accepts pushes from now on, in that epoch and from that version. */
-  default void serverStarted(double at, long epoch, long version) {}
+  /** A server accepts pushes from now on, in that generation and from that version. */
+  default void serverStarted(double at, long generation, long version) {}
 
   /** A participant has died, with its unsaved state and the updates in its mailbox. */
   default void died(double at, PeerId who, int incarnation) {}

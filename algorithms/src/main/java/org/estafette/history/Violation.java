@@ -19,15 +19,17 @@ public record Violation(Guarantee guarantee, double at, String detail) {
     /** Versions increase by one, except when a server resumes from a saved state. */
     VERSIONS_INCREASE,
     /**
-     * Only one server accepts pushes at a time, and only those of its own epoch; each successor has
-     * a higher epoch.
+     * Only one server accepts pushes at a time, and only those of its own generation; each
+     * successor has a higher generation.
      */
     ONE_EPOCH_ACCEPTS,
     /** Every push was applied, refused with a reason, lost with a reason, or is in flight. */
     ACCOUNTED_FOR,
     /** The parameters equal a replay of the applied pushes or the averaged messages. */
     PARAMETERS_ARE_THE_REPLAY,
-    /** Between workers: only messages of the current epoch, sent along an edge, are averaged. */
+    /**
+     * Between workers: only messages of the current generation, sent along an edge, are averaged.
+     */
     EPOCHS_FENCE,
     /** Between workers: only models are superseded, and only by newer ones. */
     SUPERSEDED_BY_NEWER,

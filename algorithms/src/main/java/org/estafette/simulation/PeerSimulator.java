@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * Simulates workers without a server.
  *
  * <p>All workers share one view of the membership. A death is announced after {@code detection}
- * seconds, a join immediately. Each announcement increments the epoch and reaches all live workers
- * at the same time.
+ * seconds, a join immediately. Each announcement increments the generation and reaches all live
+ * workers at the same time.
  */
 public final class PeerSimulator extends Simulator<Peer> {
   private final Consensus consensus;
@@ -107,7 +107,7 @@ public final class PeerSimulator extends Simulator<Peer> {
 
   private void notifyWorkers(@Nullable SimulatedNode<Peer> except) {
     members = living();
-    epoch++;
+    generation++;
     for (SimulatedNode<Peer> n : nodes) {
       if (n.live && n != except) {
         if (now < n.frozenUntil) {

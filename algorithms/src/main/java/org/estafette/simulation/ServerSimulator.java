@@ -85,7 +85,7 @@ public final class ServerSimulator extends Simulator<ServerWorker> {
   /** From now on the server accepts messages. */
   private void serve() {
     serverNode.revive();
-    history.serverStarted(now, epoch, server.version());
+    history.serverStarted(now, generation, server.version());
     deliver(serverNode, new Event.Started(view(serverNode), now));
   }
 
@@ -99,13 +99,15 @@ public final class ServerSimulator extends Simulator<ServerWorker> {
     }
   }
 
-  /** A new server continues from the saved state in a higher epoch; the workers are notified. */
+  /**
+   * A new server continues from the saved state in a higher generation; the workers are notified.
+   */
   private void takeOver() {
     server = setup.servers().get();
     if (saved != null) {
       server.restore(saved);
     }
-    epoch++;
+    generation++;
     serve();
     for (SimulatedNode<ServerWorker> n : nodes) {
       if (n.live) {
@@ -259,7 +261,7 @@ public final class ServerSimulator extends Simulator<ServerWorker> {
     now = state.now();
     sequence = state.sequence();
     handled = state.handled();
-    epoch = state.server().epoch();
+    generation = state.server().generation();
     server.restore(state.server());
     serve();
     serverNode.busyUntil = state.busyUntil();

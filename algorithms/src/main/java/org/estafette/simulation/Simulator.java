@@ -55,7 +55,7 @@ public abstract sealed class Simulator<P extends Participant> implements AutoClo
   double now;
   long sequence;
   long handled;
-  long epoch = 1;
+  long generation = 1;
 
   Simulator(
       SimulationPlan plan,
@@ -288,7 +288,7 @@ public abstract sealed class Simulator<P extends Participant> implements AutoClo
   }
 
   final View view(SimulatedNode<P> node) {
-    return new View(node.id, node.incarnation, epoch, members(node));
+    return new View(node.id, node.incarnation, generation, members(node));
   }
 
   /** The live workers that this node knows of. */

@@ -273,7 +273,7 @@ class SimulatorTest {
     ServerState server =
         new ServerState(
             v.schema(),
-            v.epoch(),
+            v.generation(),
             v.version(),
             v.counter(),
             v.localSteps(),

@@ -122,7 +122,7 @@ public final class LockStep implements AutoCloseable {
   private final ArrayDeque<InFlight> wire = new ArrayDeque<>();
   private final Step step;
   private final double rate;
-  private long epoch = 1;
+  private long generation = 1;
   private int round;
 
   /** Starts a worker for each of {@code starts}. */
@@ -156,7 +156,7 @@ public final class LockStep implements AutoCloseable {
         live.add(PeerId.worker(n.slot));
       }
     }
-    return new View(PeerId.worker(node.slot), 1, epoch, live);
+    return new View(PeerId.worker(node.slot), 1, generation, live);
   }
 
   private static ExchangeTag tag(Message message) {
@@ -245,7 +245,7 @@ public final class LockStep implements AutoCloseable {
 
   /** These workers die; all others learn of it at once. */
   public void die(Set<Integer> slots) {
-    epoch++;
+    generation++;
     for (int slot : slots) {
       nodes.get(slot).live = false;
     }

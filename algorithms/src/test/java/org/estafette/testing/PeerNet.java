@@ -144,7 +144,7 @@ public final class PeerNet implements AutoCloseable {
   private final double[][] centers;
   private final double rate;
   private long order;
-  private long epoch = 1;
+  private long generation = 1;
 
   public PeerNet(long seed, NetworkConditions activeFaults, double[][] centers, double rate) {
     this.random = new SplittableRandom(seed);
@@ -168,7 +168,7 @@ public final class PeerNet implements AutoCloseable {
   /** Starts a worker while the others train; they learn of it at once, but one after another. */
   public Node join(int slot, int incarnation, double stepSeconds, PeerWorker peer) {
     Node node = add(slot, incarnation, stepSeconds, peer);
-    epoch++;
+    generation++;
     tell(node);
     node.peer.on(new Event.Started(view(node), now), node);
     return node;
@@ -182,7 +182,7 @@ public final class PeerNet implements AutoCloseable {
     after(
         detection,
         () -> {
-          epoch++;
+          generation++;
           tell(node);
         },
         null);
@@ -207,7 +207,7 @@ public final class PeerNet implements AutoCloseable {
   private View view(Node self) {
     TreeSet<PeerId> live = new TreeSet<>();
     nodes.values().stream().filter(n -> n.live).forEach(n -> live.add(PeerId.worker(n.slot)));
-    return new View(PeerId.worker(self.slot), self.incarnation, epoch, live);
+    return new View(PeerId.worker(self.slot), self.incarnation, generation, live);
   }
 
   private void after(double seconds, Runnable what, Message message) {

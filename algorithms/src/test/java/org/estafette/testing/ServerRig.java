@@ -36,7 +36,7 @@ public final class ServerRig implements AutoCloseable {
   public final VectorPool pool = VectorPool.unbounded("test", Precision.FLOAT64, DIMENSION);
   public final PooledEffects effects = new PooledEffects(pool);
   public final Server server;
-  public long epoch = 1;
+  public long generation = 1;
   public double now;
 
   public ServerRig(Server server) {
@@ -87,7 +87,8 @@ public final class ServerRig implements AutoCloseable {
   }
 
   public ServerRig start(int workers) {
-    server.on(new Event.Started(new View(PeerId.SERVER, 1, epoch, new TreeSet<>()), now), effects);
+    server.on(
+        new Event.Started(new View(PeerId.SERVER, 1, generation, new TreeSet<>()), now), effects);
     for (int slot = 0; slot < workers; slot++) {
       pull(slot, 1);
     }
@@ -95,7 +96,7 @@ public final class ServerRig implements AutoCloseable {
   }
 
   public Header header(int slot, int incarnation, long sequence, long version, long round) {
-    return new Header(RUN, PeerId.worker(slot), incarnation, sequence, epoch, version, round);
+    return new Header(RUN, PeerId.worker(slot), incarnation, sequence, generation, version, round);
   }
 
   public void give(Message message) {
@@ -124,7 +125,7 @@ public final class ServerRig implements AutoCloseable {
   public void live(Integer... slots) {
     TreeSet<PeerId> live =
         Arrays.stream(slots).map(PeerId::worker).collect(Collectors.toCollection(TreeSet::new));
-    server.on(new Event.PeersChanged(new View(PeerId.SERVER, 1, epoch, live), now), effects);
+    server.on(new Event.PeersChanged(new View(PeerId.SERVER, 1, generation, live), now), effects);
   }
 
   public void timer(String name) {

@@ -17,7 +17,7 @@ public final class Machine {
   public static Map<String, Object> describe() {
     Map<String, Object> machine = new LinkedHashMap<>();
     machine.put("cpu", cpu());
-    machine.put("cores", cores());
+    machine.put("cores", processors());
     machine.put("memory_kb", field("/proc/meminfo", "MemTotal"));
     machine.put("os", System.getProperty("os.name") + " " + System.getProperty("os.version"));
     machine.put("java", Runtime.version().toString());
@@ -28,7 +28,7 @@ public final class Machine {
    * Number of cores of the machine. availableProcessors() would be smaller if the benchmark has
    * pinned this process.
    */
-  private static int cores() {
+  private static int processors() {
     try (Stream<String> lines = Files.lines(Path.of("/proc/cpuinfo"))) {
       return (int) lines.filter(line -> line.startsWith("processor")).count();
     } catch (IOException | UncheckedIOException absent) {

@@ -30,7 +30,7 @@ final class ToyGossip implements PeerMethod {
   }
 
   @Override
-  public void rewire(Neighbourhood around, long epoch) {}
+  public void rewire(Neighbourhood around, long generation) {}
 
   @Override
   public boolean alike() {

@@ -29,7 +29,7 @@ final class ToyRelay implements PeerMethod {
   }
 
   @Override
-  public void rewire(Neighbourhood around, long epoch) {
+  public void rewire(Neighbourhood around, long generation) {
     sides.clear();
     around.from().forEach(peer -> sides.put(peer, own.precision().zeros(own.length())));
     sides.values().forEach(side -> side.copyFrom(own));

@@ -159,7 +159,7 @@ class PeerSimulatorTest {
       assertThat(one.messages.lost).isPositive();
       assertThat(one.messages.doubled).isPositive();
       // 1 at the start, one each for the join, the death and the return.
-      assertThat(one.simulator.epoch).isEqualTo(4);
+      assertThat(one.simulator.generation).isEqualTo(4);
     }
   }
 
@@ -183,7 +183,7 @@ class PeerSimulatorTest {
     try (Run run = new Run(plan, dying, TASK).finished()) {
       assertThat(run.simulator.live(3)).isFalse();
       assertThatThrownBy(() -> run.simulator.peer(3)).hasMessageContaining("slot 3");
-      assertThat(run.simulator.epoch).isEqualTo(2);
+      assertThat(run.simulator.generation).isEqualTo(2);
       assertThat(run.decisions(Decision.Rewired.class)).hasSize(N + N - 1);
       // With noise σ = 0.1 the final parameters scatter; the survivors' do so around their optimum.
       assertThat(rest.error(run.simulator.mean())).isLessThan(2e-3);

@@ -39,7 +39,7 @@ public final class Machine {
   }
 
   /** The cores that this process may use, of whatever speed. */
-  public int cores() {
+  public int processors() {
     return Runtime.getRuntime().availableProcessors();
   }
 

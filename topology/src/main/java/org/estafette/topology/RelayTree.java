@@ -170,6 +170,11 @@ public final class RelayTree {
     return epoch;
   }
 
+  /** The generation of the tree, which was released as {@link #epoch}. */
+  public long generation() {
+    return epoch;
+  }
+
   /** Number of live nodes. */
   public int size() {
     return nodes.length;

@@ -8,8 +8,8 @@ import java.util.stream.IntStream;
 
 /**
  * Removes nodes from relay trees and adds nodes to them. Every node computes the same new tree from
- * the same old one and the same event, so no vote is needed; each change is a new epoch, and
- * messages of an old epoch are refused.
+ * the same old one and the same event, so no vote is needed; each change is a new generation, and
+ * messages of an old generation are refused.
  */
 public final class TreeRepair {
   /** A new node is attached to a node with fewer neighbours than this. */
@@ -30,7 +30,7 @@ public final class TreeRepair {
           "node "
               + dead
               + " is the only node in the tree of epoch "
-              + tree.epoch()
+              + tree.generation()
               + " (expected at least 2 nodes)");
     }
     int grandparent = tree.parent(dead);
@@ -40,7 +40,7 @@ public final class TreeRepair {
     for (int orphan : orphans) {
       parents.put(orphan, orphan == newParent ? RelayTree.NONE : newParent);
     }
-    return RelayTree.of(tree.epoch() + 1, parents);
+    return RelayTree.of(tree.generation() + 1, parents);
   }
 
   /**
@@ -74,13 +74,13 @@ public final class TreeRepair {
           "node="
               + node
               + " is already in the tree of epoch "
-              + tree.epoch()
+              + tree.generation()
               + " (expected none of "
               + Arrays.toString(tree.nodes())
               + "; remove it first if it rejoined)");
     }
     Map<Integer, Integer> parents = new TreeMap<>(tree.parents());
     parents.put(node, parent);
-    return RelayTree.of(tree.epoch() + 1, parents);
+    return RelayTree.of(tree.generation() + 1, parents);
   }
 }

@@ -106,7 +106,7 @@ final class RelayTreeTest {
     assertThat(tree.neighbours(2)).containsExactly(5, 9);
     assertThat(tree.children(2)).containsExactly(5);
     assertThat(tree.distance(5, 9)).isEqualTo(2);
-    assertThat(tree.epoch()).isEqualTo(4);
+    assertThat(tree.generation()).isEqualTo(4);
     assertThat(tree.graph().edges()).containsExactly(new Edge(0, 1), new Edge(0, 2));
     assertThat(tree).isEqualTo(RelayTree.of(4, tree.parents()));
     assertThatThrownBy(() -> tree.parent(3))

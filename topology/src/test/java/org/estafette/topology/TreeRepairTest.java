@@ -21,7 +21,7 @@ final class TreeRepairTest {
     assertThat(after.children(6)).containsExactly(12, 13);
     assertThat(after.contains(3)).isFalse();
     assertThat(after.size()).isEqualTo(15);
-    assertThat(after.epoch()).isEqualTo(1);
+    assertThat(after.generation()).isEqualTo(1);
   }
 
   @Test
@@ -42,7 +42,7 @@ final class TreeRepairTest {
     RelayTree full = tree("three-tree", 4, 0);
     RelayTree joined = TreeRepair.attach(full, 10);
     assertThat(joined.parent(10)).isEqualTo(1);
-    assertThat(joined.epoch()).isEqualTo(1);
+    assertThat(joined.generation()).isEqualTo(1);
     assertThat(TreeRepair.attach(joined, 11).parent(11)).isEqualTo(2);
     assertThat(TreeRepair.attach(full, 10, 0).children(0)).containsExactly(1, 2, 3, 10);
     assertThatThrownBy(() -> TreeRepair.attach(full, 2))
@@ -76,7 +76,7 @@ final class TreeRepairTest {
         assertThat(tree.neighbours(joiner)).hasSize(1);
       }
       assertThat(tree.graph().isTree()).as("seed " + seed + ", step " + step).isTrue();
-      assertThat(tree.epoch()).isEqualTo(step);
+      assertThat(tree.generation()).isEqualTo(step);
     }
   }
 }

@@ -156,7 +156,7 @@ final class CheckpointCommand {
     @Override
     public Integer call() throws IOException {
       StoredCheckpoint c = CheckpointLocator.open(path);
-      System.out.println(c.path());
+      System.out.println(c.folder());
       System.out.println("  run      " + c.run() + ", version " + c.version());
       c.attributes().forEach((k, v) -> System.out.println("  " + k + " = " + v));
       System.out.println("  files    " + String.join(", ", c.files()));

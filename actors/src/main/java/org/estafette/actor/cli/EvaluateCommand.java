@@ -147,7 +147,7 @@ final class EvaluateCommand implements Callable<Integer> {
       throw StoredCore.none(path);
     }
     if (EngineKind.of(config) == EngineKind.SCRIPT) {
-      return evaluateScriptsModel(checkpoint.path());
+      return evaluateScriptsModel(checkpoint.folder());
     }
     String trained = ConfigReader.recorded(conf, Map.of()).data().path();
     boolean other = !config.data().path().equals(trained);
@@ -160,7 +160,7 @@ final class EvaluateCommand implements Callable<Integer> {
     try (RunParts parts = open(config, other)) {
       Modules modules = StateCheckpoints.modules(checkpoint, parts);
       if (modules != null) {
-        measurePaths(parts, limit(other), modules, checkpoint.path());
+        measurePaths(parts, limit(other), modules, checkpoint.folder());
         return ExitStatus.OK.code();
       }
       Float32Vector average = StateCheckpoints.average(checkpoint, parts.model()).orElse(null);
@@ -171,13 +171,13 @@ final class EvaluateCommand implements Callable<Integer> {
       if (config.model().lora().isEmpty()) {
         ModelFolder folder = average == null && !gradients ? folder(parts, checkpoint) : null;
         if (folder != null) {
-          measureMapped(parts, limit(other), folder, checkpoint.path());
+          measureMapped(parts, limit(other), folder, checkpoint.folder());
           return ExitStatus.OK.code();
         }
         refuseFormat();
       }
       Float32Vector parameters = StateCheckpoints.parameters(checkpoint, parts.model());
-      measure(parts, limit(other), parameters, average, checkpoint.path());
+      measure(parts, limit(other), parameters, average, checkpoint.folder());
       if (gradients) {
         GradientAdvice.print(json ? System.err : System.out, config, gradients(parts, parameters));
       }
@@ -201,7 +201,7 @@ final class EvaluateCommand implements Callable<Integer> {
         limit,
         engine.slices().cutFrom(StateCheckpoints.parameters(checkpoint, parts.model())),
         average == null ? null : engine.slices().cutFrom(average),
-        checkpoint.path());
+        checkpoint.folder());
   }
 
   /** Has each document scored by its own path. */
@@ -248,7 +248,7 @@ final class EvaluateCommand implements Callable<Integer> {
 
   private static Path configOf(StoredCheckpoint checkpoint) {
     Path conf =
-        checkpoint.path().toAbsolutePath().normalize().resolve("../../config.conf").normalize();
+        checkpoint.folder().toAbsolutePath().normalize().resolve("../../config.conf").normalize();
     if (!Files.isRegularFile(conf)) {
       throw new ConfigException(
           "there is no " + conf + ": evaluate needs the run folder that the checkpoint belongs to");
@@ -315,10 +315,10 @@ final class EvaluateCommand implements Callable<Integer> {
   /** A checkpoint as a folder whose weights can be mapped; null if it is none. */
   private static @Nullable ModelFolder folder(RunParts parts, StoredCheckpoint checkpoint)
       throws IOException {
-    if (!parts.javaEngine().isMappable() || !ModelFolder.is(checkpoint.path())) {
+    if (!parts.javaEngine().isMappable() || !ModelFolder.is(checkpoint.folder())) {
       return null;
     }
-    ModelFolder folder = ModelFolder.open(checkpoint.path());
+    ModelFolder folder = ModelFolder.open(checkpoint.folder());
     return parts.javaEngine().canMap(folder) ? folder : null;
   }
 

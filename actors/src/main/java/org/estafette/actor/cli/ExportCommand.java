@@ -83,7 +83,7 @@ final class ExportCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    try (var _ = ComputeThreads.use(ConfiguredThreads.cores());
+    try (var _ = ComputeThreads.use(ConfiguredThreads.processors());
         StoredPaths found = StoredPaths.find(path, chosen);
         stored) {
       paths = found;
@@ -130,7 +130,7 @@ final class ExportCommand implements Callable<Integer> {
   private void writeFolder() throws IOException {
     if (core && !StoredModel.isExternal(path)) {
       StoredCheckpoint checkpoint = CheckpointLocator.open(path);
-      if (!ModelFolder.is(checkpoint.path())) {
+      if (!ModelFolder.is(checkpoint.folder())) {
         String type = dtype == null ? "float32" : fullName(dtype);
         StoredCore.weightsOf(checkpoint).write(target, dtype(type));
         System.out.println("  model     " + target + ", " + type);

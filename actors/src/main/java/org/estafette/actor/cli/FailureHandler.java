@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
-import org.estafette.actor.checkpoint.FencingEpochs;
+import org.estafette.actor.checkpoint.ServerGenerations;
 import org.estafette.actor.cli.client.RefusedException;
 import org.estafette.actor.cli.client.UnreachableException;
 import org.estafette.actor.config.ConfigException;
@@ -70,7 +70,7 @@ final class FailureHandler implements CommandLine.IExecutionExceptionHandler {
       case RunFailedException e -> ExitStatus.RUN;
       case ProcessFailure e -> ExitStatus.RUN;
       case DeviceLostException e -> ExitStatus.RUN;
-      case FencingEpochs.SupersededException e -> ExitStatus.RUN;
+      case ServerGenerations.SupersededException e -> ExitStatus.RUN;
       case UnreachableException e -> ExitStatus.UNREACHABLE;
       case RefusedException e -> ExitStatus.REFUSED;
       case JoinException e -> ExitStatus.JOIN;

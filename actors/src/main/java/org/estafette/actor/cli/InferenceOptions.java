@@ -40,7 +40,7 @@ final class InferenceOptions {
 
   /** Checks the options, and gives the calling thread its helpers. */
   ComputeThreads.Scope begin() {
-    int count = threads == null ? ConfiguredThreads.cores() : threads;
+    int count = threads == null ? ConfiguredThreads.processors() : threads;
     TrainingOptions.atLeast(1, "--threads", count);
     given();
     return ComputeThreads.use(count);

@@ -94,7 +94,7 @@ final class PredictCommand implements Callable<Integer> {
 
   private RunConfig config(StoredCheckpoint checkpoint) {
     Path conf =
-        checkpoint.path().toAbsolutePath().normalize().resolve("../../config.conf").normalize();
+        checkpoint.folder().toAbsolutePath().normalize().resolve("../../config.conf").normalize();
     if (!Files.isRegularFile(conf)) {
       throw new ConfigException(
           "there is no " + conf + ": predict needs the run folder that the checkpoint belongs to");

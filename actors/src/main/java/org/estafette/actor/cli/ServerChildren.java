@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import org.estafette.actor.checkpoint.FencingEpochs;
+import org.estafette.actor.checkpoint.ServerGenerations;
 import org.estafette.actor.fault.CrashInjection;
 import org.estafette.actor.record.RunFolder;
 
@@ -51,14 +51,14 @@ final class ServerChildren implements AutoCloseable {
    * not slow down its start.
    */
   void start(int standby) throws IOException {
-    long before = FencingEpochs.newestIn(folder.checkpoints());
+    long before = ServerGenerations.newestIn(folder.checkpoints());
     start();
     AtomicInteger left = new AtomicInteger(standby);
     supervisor.every(
         Duration.ofMillis(300),
         () -> {
           try {
-            if (left.get() > 0 && FencingEpochs.newestIn(folder.checkpoints()) > before) {
+            if (left.get() > 0 && ServerGenerations.newestIn(folder.checkpoints()) > before) {
               left.decrementAndGet();
               start();
             }
@@ -110,7 +110,7 @@ final class ServerChildren implements AutoCloseable {
   /** Whether the process had the server last; true if that is unknown. */
   private boolean wasLastServer(long pid) {
     try {
-      OptionalLong holder = FencingEpochs.process(folder.checkpoints());
+      OptionalLong holder = ServerGenerations.process(folder.checkpoints());
       return holder.isEmpty() || holder.getAsLong() == pid;
     } catch (IOException e) {
       return true;

@@ -71,7 +71,7 @@ final class ServerOutput {
     try {
       StoredCheckpoint newest = checkpoints.latest().checkpoint();
       if (newest != null && checkpoints.isNewestServer()) {
-        out.println("  model     " + newest.path());
+        out.println("  model     " + newest.folder());
         SummaryPrinter.resumption(out, folder, program);
       }
     } catch (IOException e) {

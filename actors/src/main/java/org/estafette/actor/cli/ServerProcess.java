@@ -145,7 +145,7 @@ record ServerProcess(
     RunConfig config = parts.config();
     // The launcher has printed the invitation.
     boolean invited = config.gateway().enabled();
-    if (here.epoch() == 1) {
+    if (here.generation() == 1) {
       notices.forEach(line -> display.message("  " + line));
       ProgressPrinter.header(display, folder, parts.overview(), verbose);
       ProgressPrinter.addresses(display, invited ? List.of() : JoinLines.of(join, config), url);

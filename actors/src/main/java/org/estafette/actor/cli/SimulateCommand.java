@@ -205,6 +205,6 @@ final class SimulateCommand implements Callable<Integer> {
     } catch (IllegalArgumentException e) {
       throw new CheckpointException("--resume: " + e.getMessage());
     }
-    out.println("  resumed from " + from.path() + ", virtual second " + run.now());
+    out.println("  resumed from " + from.folder() + ", virtual second " + run.now());
   }
 }

@@ -39,7 +39,7 @@ record Solution(
     if (ModuleFiles.areIn(checkpoint)) {
       throw new ConfigException(
           "--diagnostic with "
-              + checkpoint.path()
+              + checkpoint.folder()
               + ", whose paths are several models (expected a run without --paths)");
     }
     Map<String, Object> architecture = new TreeMap<>(parts.model().spec().transformersConfig());
@@ -55,7 +55,8 @@ record Solution(
         });
     int data = firstSample(parts.dataset());
     Float32Vector parameters = StateCheckpoints.parameters(checkpoint, parts.model());
-    return new Solution(checkpoint.path(), parameters, parts.model().layout(), architecture, data);
+    return new Solution(
+        checkpoint.folder(), parameters, parts.model().layout(), architecture, data);
   }
 
   private static int firstSample(Dataset data) {

@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.estafette.actor.checkpoint.FencingEpochs;
 import org.estafette.actor.checkpoint.HeartbeatFile;
+import org.estafette.actor.checkpoint.ServerGenerations;
 import org.estafette.actor.cluster.Node;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.discovery.HostPort;
@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * <p>While its cluster is up, the cluster decides where the server goes. A machine that dies may
  * take the cluster with it, if the majority or the oldest node is to survive. Then this node
  * continues in a new cluster, unless another process still updates the {@link HeartbeatFile}. If
- * that was a mistake, because the server's machine was only frozen, {@link FencingEpochs} ends the
- * older server.
+ * that was a mistake, because the server's machine was only frozen, {@link ServerGenerations} ends
+ * the older server.
  */
 final class StandbyLoop {
   /** The server may have moved to another address meanwhile. */
@@ -67,7 +67,7 @@ final class StandbyLoop {
       throw new ConfigException("--standby: " + e.getMessage());
     }
     runId(run, folder); // Fails early if no server has started.
-    String join = given != null ? given : FencingEpochs.node(folder.checkpoints()).orElse("");
+    String join = given != null ? given : ServerGenerations.node(folder.checkpoints()).orElse("");
     HostPort at =
         HostPort.parse(join)
             .orElseThrow(() ->
@@ -142,7 +142,7 @@ final class StandbyLoop {
   /** Why this node has to look for the server again; empty if something else has failed. */
   private static String retryReason(Exception e) {
     for (Throwable t = e; t != null; t = t.getCause()) {
-      if (t instanceof FencingEpochs.SupersededException
+      if (t instanceof ServerGenerations.SupersededException
           || t instanceof JoinException join && !join.isPermanent()) {
         return String.valueOf(t.getMessage());
       }
@@ -170,7 +170,7 @@ final class StandbyLoop {
         return "";
       }
       if (silence.compareTo(HeartbeatFile.FRESH) < 0) {
-        String server = FencingEpochs.node(folder.checkpoints()).orElse(join);
+        String server = ServerGenerations.node(folder.checkpoints()).orElse(join);
         System.out.println("  server    alive at " + server + ": standing by again");
         return server.equals(join) ? join : join + "," + server;
       }
@@ -180,7 +180,7 @@ final class StandbyLoop {
   }
 
   private static long runId(Path run, RunFolder folder) throws IOException {
-    OptionalLong number = FencingEpochs.run(folder.checkpoints());
+    OptionalLong number = ServerGenerations.run(folder.checkpoints());
     if (number.isEmpty()) {
       throw new ConfigException(
           "--standby " + run + ": no server has started this run yet (expected an active run)");

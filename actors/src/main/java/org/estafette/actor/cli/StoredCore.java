@@ -61,7 +61,7 @@ final class StoredCore implements AutoCloseable {
   static ModelExport weightsOf(StoredCheckpoint checkpoint) throws IOException {
     try (RunParts parts =
         RunBuilder.open(
-            runOf(checkpoint.path()), new DataUse.Measured(false), ReadProgress.NONE, _ -> {})) {
+            runOf(checkpoint.folder()), new DataUse.Measured(false), ReadProgress.NONE, _ -> {})) {
       Core core = ((CoreEngine) parts.engine()).slices();
       Float32Vector values = core.cutFrom(StateCheckpoints.parameters(checkpoint, parts.model()));
       return new ModelExport(

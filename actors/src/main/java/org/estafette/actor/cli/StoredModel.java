@@ -28,7 +28,7 @@ final class StoredModel {
     if (checkpoint != null && ModuleFiles.areIn(checkpoint)) {
       throw StoredPaths.notOneModel(checkpoint);
     }
-    Path found = checkpoint == null ? path : checkpoint.path();
+    Path found = checkpoint == null ? path : checkpoint.folder();
     HubName name = HubName.of(found);
     if (name == null && !ModelFolder.is(found)) {
       throw new CheckpointException(

@@ -61,12 +61,12 @@ final class StoredPaths implements AutoCloseable {
   static ConfigException notOneModel(StoredCheckpoint checkpoint) throws IOException {
     StoredPaths paths = new StoredPaths(checkpoint);
     return new ConfigException(
-        checkpoint.path()
+        checkpoint.folder()
             + " has "
             + paths.count()
             + " paths, and other programs and runs take a single model; write one with: estafette"
             + " checkpoint export "
-            + checkpoint.path()
+            + checkpoint.folder()
             + " TARGET --path P (P from "
             + paths.range()
             + "; `generate` shows the path of a prompt)");

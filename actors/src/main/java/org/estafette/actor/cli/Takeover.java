@@ -7,7 +7,7 @@ import java.nio.file.attribute.FileTime;
 import java.util.Objects;
 import java.util.Optional;
 import org.estafette.actor.checkpoint.CheckpointStore;
-import org.estafette.actor.checkpoint.FencingEpochs;
+import org.estafette.actor.checkpoint.ServerGenerations;
 import org.estafette.actor.checkpoint.StoredCheckpoint;
 import org.estafette.actor.cli.progress.ProgressDisplay;
 import org.estafette.actor.cluster.StandbyRole;
@@ -70,7 +70,7 @@ final class Takeover implements StandbyRole.Successor, AutoCloseable {
   /** Like {@link #over()}, but needs only the run's folder. */
   static boolean over(RunFolder folder) {
     try {
-      Optional<FileTime> server = FencingEpochs.claimedAt(folder.checkpoints());
+      Optional<FileTime> server = ServerGenerations.claimedAt(folder.checkpoints());
       return Files.exists(folder.summary())
           && server.isPresent()
           && Files.getLastModifiedTime(folder.summary()).compareTo(server.get()) >= 0;
@@ -80,7 +80,7 @@ final class Takeover implements StandbyRole.Successor, AutoCloseable {
   }
 
   @Override
-  public StandbyRole.TakeoverState succeed(long epoch) throws IOException {
+  public StandbyRole.TakeoverState succeed(long generation) throws IOException {
     if (outdated()) {
       throw new RunFailedException(
           folder.config()
@@ -104,19 +104,19 @@ final class Takeover implements StandbyRole.Successor, AutoCloseable {
             metric -> ProgressPrinter.show(shown, metric),
             shown::message);
     record = run;
-    if (epoch > 1) {
+    if (generation > 1) {
       shown.message(
           "  server    epoch "
-              + epoch
+              + generation
               + (from == null
                   ? " starts from scratch: there is no checkpoint"
-                  : " goes on from " + from.path() + ", version " + from.version()));
+                  : " goes on from " + from.folder() + ", version " + from.version()));
     }
     return new StandbyRole.TakeoverState(
         run.monitor(),
         resumed == null ? null : resumed.state(),
         run.origin(),
-        epoch > 1 ? LastPositionReader.read(folder.metrics()) : ResumePosition.START);
+        generation > 1 ? LastPositionReader.read(folder.metrics()) : ResumePosition.START);
   }
 
   /** When this process started, on the scale of {@link System#nanoTime}. */

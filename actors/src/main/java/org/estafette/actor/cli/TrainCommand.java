@@ -181,7 +181,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
       set.add("security.keys=" + TrainingOptions.absolute(keys));
     }
     if (init != null) {
-      set.add("model.init=" + TrainingOptions.nameOrPath(init));
+      set.add("model.init=" + TrainingOptions.nameOrLocation(init));
     }
     if (!sites.isEmpty()) {
       List<String> files =
@@ -448,7 +448,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
     Resumption resumed =
         Resumption.read(folder, checkpoints, budget, line -> out.println("  " + line));
     StoredCheckpoint from = resumed.from();
-    out.println("  resumed from " + from.path() + ", version " + from.version());
+    out.println("  resumed from " + from.folder() + ", version " + from.version());
     return resumed;
   }
 }

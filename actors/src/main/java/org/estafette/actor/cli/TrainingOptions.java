@@ -240,11 +240,11 @@ final class TrainingOptions {
     Map<String, String> settings =
         new LinkedHashMap<>(pretrained == null ? Map.of() : pretrained.settings());
     put(settings, "data.path", data == null ? null : absolute(data));
-    put(settings, "data.validation", validation == null ? null : shareOrPath(validation));
+    put(settings, "data.validation", validation == null ? null : shareOrLocation(validation));
     settings.putAll(chats.settings());
     settings.putAll(table.settings());
     TableFlags.put(settings, "data.table.modalities", modalities);
-    put(settings, "data.tokenizer", tokenizer == null ? null : nameOrPath(tokenizer));
+    put(settings, "data.tokenizer", tokenizer == null ? null : nameOrLocation(tokenizer));
     put(settings, "loss.kind", loss == null ? null : quoted(loss));
     put(settings, "model.base", baseFormat == null ? null : quoted(baseFormat));
     put(settings, "workers.count", workers);
@@ -314,7 +314,7 @@ final class TrainingOptions {
   }
 
   /** A name on the Hub as it is, anything else as an absolute path; quoted. */
-  static String nameOrPath(Path given) {
+  static String nameOrLocation(Path given) {
     return HubName.of(given) == null
         ? absolute(given)
         : quoted(Platform.current().fileNames().withSlashes(given));
@@ -326,7 +326,7 @@ final class TrainingOptions {
   }
 
   /** A number as it is, anything else as an absolute path. */
-  private static String shareOrPath(String given) {
+  private static String shareOrLocation(String given) {
     boolean number = given.matches("[0-9]*\\.?[0-9]+") && !Files.exists(Path.of(given));
     return number ? given : absolute(Path.of(given));
   }

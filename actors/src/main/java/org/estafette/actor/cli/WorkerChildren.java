@@ -214,7 +214,7 @@ final class WorkerChildren implements AutoCloseable {
       return command;
     }
     int threads =
-        config.device().threadsOfEach(config.workers().count(), ConfiguredThreads.cores());
+        config.device().threadsOfEach(config.workers().count(), ConfiguredThreads.processors());
     command.addAll(
         List.of("--workers", "1", "--stages", "1", "--threads", Integer.toString(threads)));
     String region = RegionPlacement.ofLocal(config, index);

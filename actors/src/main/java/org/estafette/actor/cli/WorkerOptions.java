@@ -87,7 +87,7 @@ final class WorkerOptions {
     }
     TableFlags.put(overrides, TableFlags.IGNORE, ignore);
     if (base != null) {
-      overrides.put("model.init", TrainingOptions.nameOrPath(StoredModel.pinned(base)));
+      overrides.put("model.init", TrainingOptions.nameOrLocation(StoredModel.pinned(base)));
     }
     if (device != null) {
       overrides.put("device", TrainingOptions.quoted(device));

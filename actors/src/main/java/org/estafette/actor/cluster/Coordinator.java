@@ -198,16 +198,16 @@ public final class Coordinator extends Role implements AutoCloseable {
   }
 
   private void begin(ActorContext<Runnable> guardian) {
-    long epoch;
+    long generation;
     try {
-      epoch = server.claimEpoch(guardian.getSystem());
+      generation = server.claimGeneration(guardian.getSystem());
     } catch (IOException e) {
       server.result.completeExceptionally(e);
       return;
     }
     FormerPort.remember(plan.checkpoints().folder(), NodeActorSystem.address(guardian.getSystem()));
     server.startSingleton(
-        guardian.getSystem(), server.runActor(hosted, plan.resume(), epoch), Duration.ZERO);
+        guardian.getSystem(), server.runActor(hosted, plan.resume(), generation), Duration.ZERO);
     server.startServices(guardian, hosted, new ResumePosition(startSeconds, 0));
     NodeFacts facts = LocalFacts.of(plan.parts(), "same process", false);
     try {

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import org.estafette.actor.checkpoint.FencingEpochs;
+import org.estafette.actor.checkpoint.ServerGenerations;
 import org.estafette.actor.config.ClusterSection;
 import org.estafette.actor.discovery.HostPort;
 import org.estafette.actor.discovery.PortProbe;
@@ -60,6 +60,6 @@ final class FormerPort {
   }
 
   private static Path file(Path checkpoints) {
-    return checkpoints.resolve(FencingEpochs.FOLDER).resolve("address");
+    return checkpoints.resolve(ServerGenerations.FOLDER).resolve("address");
   }
 }

@@ -14,7 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.estafette.actor.chaos.FaultInjection;
-import org.estafette.actor.checkpoint.FencingEpochs;
+import org.estafette.actor.checkpoint.ServerGenerations;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.control.EventLog;
 import org.estafette.actor.control.Origin;
@@ -50,12 +50,12 @@ import org.estafette.channel.ChannelException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The role of a node that can host the run's actor: tensor port, fault injection, fencing epoch and
- * cluster singleton. When the server starts is up to a second role, {@link Coordinator} or {@link
- * StandbyRole}.
+ * The role of a node that can host the run's actor: tensor port, fault injection, fencing
+ * generation and cluster singleton. When the server starts is up to a second role, {@link
+ * Coordinator} or {@link StandbyRole}.
  */
 final class ServerRole extends Role {
-  private static final Duration EPOCH_CHECK_INTERVAL = Duration.ofMillis(500);
+  private static final Duration GENERATION_CHECK_INTERVAL = Duration.ofMillis(500);
 
   final TensorPort port;
   final Hosts hosts;
@@ -142,17 +142,17 @@ final class ServerRole extends Role {
   }
 
   /**
-   * Claims the next epoch and keeps renewing the claim. The run fails here once another server has
-   * claimed a later epoch, so a node that was frozen notices before the cluster tells it.
+   * Claims the next generation and keeps renewing the claim. The run fails here once another server
+   * has claimed a later generation, so a node that was frozen notices before the cluster tells it.
    */
-  long claimEpoch(ActorSystem<?> system) throws IOException {
+  long claimGeneration(ActorSystem<?> system) throws IOException {
     String holder = NodeActorSystem.address(system) + ", process " + ProcessHandle.current().pid();
-    FencingEpochs.Claim claim = checkpoints.claim(holder, run);
+    ServerGenerations.Claim claim = checkpoints.claim(holder, run);
     Runnable renew =
         () -> {
           try {
             checkpoints.renewClaim();
-          } catch (FencingEpochs.SupersededException e) {
+          } catch (ServerGenerations.SupersededException e) {
             result.completeExceptionally(e);
           } catch (IOException e) {
             // Checkpoints will fail too, and that is reported.
@@ -162,11 +162,14 @@ final class ServerRole extends Role {
     system
         .scheduler()
         .scheduleWithFixedDelay(
-            EPOCH_CHECK_INTERVAL, EPOCH_CHECK_INTERVAL, renew, NodeActorSystem.io(system));
-    return claim.epoch();
+            GENERATION_CHECK_INTERVAL,
+            GENERATION_CHECK_INTERVAL,
+            renew,
+            NodeActorSystem.io(system));
+    return claim.generation();
   }
 
-  Behavior<ServerMessage> runActor(Hosted hosted, @Nullable ServerState resume, long epoch) {
+  Behavior<ServerMessage> runActor(Hosted hosted, @Nullable ServerState resume, long generation) {
     return RunActor.create(
         new RunActor.Setup(
             run,
@@ -179,7 +182,7 @@ final class ServerRole extends Role {
             hosted.clock(),
             faults == null ? FaultHooks.NONE : faults,
             hosted.origin(),
-            epoch,
+            generation,
             result,
             salvaging,
             hosts));

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The role of standing by for the server. The node joins a cluster, and when it is the oldest
- * standby, it takes over the run: claims the next epoch and resumes from the newest valid
+ * standby, it takes over the run: claims the next generation and resumes from the newest valid
  * checkpoint. All standby nodes need access to the run's folder, on the same machine or a shared
  * file system.
  */
@@ -75,10 +75,10 @@ public final class StandbyRole extends Role {
     /**
      * Called before the server starts here.
      *
-     * @param epoch claimed for it
+     * @param generation claimed for it
      * @throws IOException if the run's folder cannot be read or written; the node then ends
      */
-    TakeoverState succeed(long epoch) throws IOException;
+    TakeoverState succeed(long generation) throws IOException;
 
     /** Whether the run has ended, and there is nothing to take over. */
     boolean over();
@@ -98,11 +98,11 @@ public final class StandbyRole extends Role {
   /**
    * The server runs at this node.
    *
-   * @param epoch of the server
+   * @param generation of the server
    * @param view status of the run
    * @param control commands to the run
    */
-  public record TakenOver(long epoch, RunMonitor monitor, RunView view, RunControl control) {}
+  public record TakenOver(long generation, RunMonitor monitor, RunView view, RunControl control) {}
 
   private StandbyRole(Plan plan, ServerRole server) {
     this.plan = plan;
@@ -185,13 +185,14 @@ public final class StandbyRole extends Role {
     }
     try {
       // Claim first, so that the previous server can no longer change what is read next.
-      long epoch = server.claimEpoch(at);
-      TakeoverState from = plan.successor().succeed(epoch);
+      long generation = server.claimGeneration(at);
+      TakeoverState from = plan.successor().succeed(generation);
       ServerRole.Hosted hosted =
           server.open(from.monitor(), from.origin(), plan.parts().config().workers().count());
       guardian.getSelf().tell(() -> startServices(guardian, hosted, from.position()));
-      takenOver.complete(new TakenOver(epoch, from.monitor(), hosted.live(), hosted.control()));
-      return server.runActor(hosted, from.resume(), epoch);
+      takenOver.complete(
+          new TakenOver(generation, from.monitor(), hosted.live(), hosted.control()));
+      return server.runActor(hosted, from.resume(), generation);
     } catch (IOException | RuntimeException e) {
       server.result.completeExceptionally(e instanceof UncheckedIOException io ? io.getCause() : e);
       return Behaviors.stopped();
@@ -222,7 +223,7 @@ public final class StandbyRole extends Role {
     try {
       return server.manage(node, run.view(), run.control(), new TrainingThreads(), 0);
     } catch (PortInUseException e) {
-      if (run.epoch() == 1) {
+      if (run.generation() == 1) {
         throw e;
       }
       notices.accept("  no dashboard: " + e.getMessage());

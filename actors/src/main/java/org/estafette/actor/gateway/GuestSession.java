@@ -45,7 +45,7 @@ final class GuestSession implements Link.Side {
   /** The live workers of a run without a server, by slot. */
   private volatile Map<Integer, WorkerMessage.Address> peers = Map.of();
 
-  private long peersEpoch = -1;
+  private long peersGeneration = -1;
   private boolean over;
   private boolean failureReported;
 
@@ -258,12 +258,12 @@ final class GuestSession implements Link.Side {
   }
 
   private LinkMessage.Peers withoutAddresses(WorkerMessage.LiveWorkers m) {
-    if (m.epoch() > peersEpoch) {
-      peersEpoch = m.epoch();
+    if (m.generation() > peersGeneration) {
+      peersGeneration = m.generation();
       peers = m.live().stream().collect(Collectors.toMap(WorkerMessage.Address::slot, a -> a));
     }
     return new LinkMessage.Peers(
-        m.epoch(),
+        m.generation(),
         m.live().stream()
             .map(a -> new LinkMessage.Peer(a.slot(), a.incarnation(), a.readsPrefixes()))
             .toList());

@@ -1,5 +1,6 @@
 package org.estafette.actor.gateway;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 import org.estafette.actor.protocol.HostMessage;
 import org.estafette.actor.protocol.HostOffer;
@@ -57,7 +58,7 @@ sealed interface LinkMessage {
   record ToNeighbour(int slot, WorkerMessage.NeighbourPull pull) implements FromGuest {}
 
   /** {@link WorkerMessage.LiveWorkers} without the addresses. */
-  record Peers(long epoch, List<Peer> live) implements FromGateway {}
+  record Peers(@JsonProperty("epoch") long generation, List<Peer> live) implements FromGateway {}
 
   /** A live worker. */
   record Peer(int slot, int incarnation, boolean readsPrefixes) {}

@@ -183,7 +183,7 @@ final class RunProxy implements Link.Side {
     if (envelope.message() instanceof LinkMessage.Peers m) {
       worker.tell(
           new WorkerMessage.LiveWorkers(
-              m.epoch(), m.live().stream().map(p -> address(context, p)).toList()));
+              m.generation(), m.live().stream().map(p -> address(context, p)).toList()));
     } else if (envelope.message() instanceof WorkerMessage m) {
       Sender as = Sender.registeredBy(m);
       if (as != null) {

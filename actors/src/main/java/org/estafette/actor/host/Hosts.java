@@ -39,7 +39,7 @@ public final class Hosts implements PacketSender {
   public static final int MAX_HOSTS = 256;
 
   /** Numbers that one coordinator gives out; its successor begins above them. */
-  private static final int PER_EPOCH = 100_000;
+  private static final int PER_GENERATION = 100_000;
 
   private static final long MAX_BYTES = 1L << 50;
   private static final long PROBE_SECONDS = 120;
@@ -230,12 +230,12 @@ public final class Hosts implements PacketSender {
   /**
    * Starts to register hosts, with a child of the calling actor.
    *
-   * @param epoch of the run's actor, 1 for the first
+   * @param generation of the run's actor, 1 for the first
    */
-  public synchronized void begin(ActorContext<?> parent, long epoch, Observer observer) {
+  public synchronized void begin(ActorContext<?> parent, long generation, Observer observer) {
     this.observer = observer;
-    last = (int) ((epoch - 1) % (Integer.MAX_VALUE / PER_EPOCH)) * PER_EPOCH;
-    limit = last + PER_EPOCH - 1;
+    last = (int) ((generation - 1) % (Integer.MAX_VALUE / PER_GENERATION)) * PER_GENERATION;
+    limit = last + PER_GENERATION - 1;
     packets.open();
     actor = parent.spawn(HostsActor.create(this), "hosts");
     if (!listeners.isEmpty()) {

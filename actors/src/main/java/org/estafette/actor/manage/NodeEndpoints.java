@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * node that has it.
  */
 final class NodeEndpoints {
-  private static final List<String> RUN_PATHS =
+  private static final List<String> RUN_ROUTES =
       List.of(
           "run",
           "workers",
@@ -70,7 +70,7 @@ final class NodeEndpoints {
   /** The run's endpoints on a node without the run's actor; they name the node that has it. */
   static List<Operation> elsewhere(ManagedNode managed) {
     List<Operation> all = new ArrayList<>();
-    RUN_PATHS.forEach(
+    RUN_ROUTES.forEach(
         p -> all.add(Operation.get("/estafette/" + p, call -> notHere(managed, call))));
     COMMANDS.forEach(c ->
         all.add(

@@ -163,7 +163,7 @@ final class TrainingMeters implements AutoCloseable {
         "consensus.distance",
         "Consensus distance, as last measured",
         s -> orNaN(of(s).consensus()));
-    gauge("graph.epoch", "Increases with each membership change", s -> of(s).epoch());
+    gauge("graph.epoch", "Increases with each membership change", s -> of(s).generation());
     counter("graph.repairs", "Graph repairs after a worker was lost", s -> of(s).repairs());
     message("fresh", s -> of(s).fresh());
     message("held", s -> of(s).held());

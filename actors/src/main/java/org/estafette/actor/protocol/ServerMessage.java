@@ -4,6 +4,7 @@ import akka.actor.Address;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.receptionist.ServiceKey;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -145,7 +146,7 @@ public sealed interface ServerMessage {
       int slot,
       int incarnation,
       long sequence,
-      long epoch,
+      @JsonProperty("epoch") long generation,
       long version,
       double secondsPerStep,
       long diverged,
@@ -158,7 +159,7 @@ public sealed interface ServerMessage {
       int slot,
       int incarnation,
       long sequence,
-      long epoch,
+      @JsonProperty("epoch") long generation,
       long version,
       long round,
       String topic,
@@ -214,7 +215,7 @@ public sealed interface ServerMessage {
       int sender,
       int senderIncarnation,
       long sequence,
-      long epoch,
+      @JsonProperty("epoch") long generation,
       long version,
       long round,
       Refusal reason,
@@ -226,7 +227,8 @@ public sealed interface ServerMessage {
   }
 
   /** {@link org.estafette.algorithm.Decision.Rewired}. */
-  record Rewired(int slot, int incarnation, long epoch, List<Integer> neighbours)
+  record Rewired(
+      int slot, int incarnation, @JsonProperty("epoch") long generation, List<Integer> neighbours)
       implements ServerMessage, ControlMessage {}
 
   /**

@@ -23,7 +23,7 @@ public sealed interface WorkerMessage {
    *
    * @param slot its slot
    * @param incarnation counts the workers in that slot
-   * @param epoch the server's fencing epoch
+   * @param generation the server's fencing generation
    * @param server address for tensors to the server
    * @param codecs push encodings that the server can decode; null from releases that do not report
    *     them
@@ -32,7 +32,7 @@ public sealed interface WorkerMessage {
   record Registered(
       int slot,
       int incarnation,
-      long epoch,
+      @JsonProperty("epoch") long generation,
       Endpoint server,
       @Nullable List<String> codecs,
       boolean telemetry)
@@ -62,7 +62,7 @@ public sealed interface WorkerMessage {
   record Keys(
       long run,
       long sequence,
-      long epoch,
+      @JsonProperty("epoch") long generation,
       long version,
       long round,
       String topic,
@@ -82,10 +82,11 @@ public sealed interface WorkerMessage {
   /**
    * The live workers.
    *
-   * @param epoch increases with each change; the same epoch always means the same workers
+   * @param generation increases with each change; the same generation always means the same workers
    * @param live all of them, including the receiver
    */
-  record LiveWorkers(long epoch, List<Address> live) implements WorkerMessage, ControlMessage {
+  record LiveWorkers(@JsonProperty("epoch") long generation, List<Address> live)
+      implements WorkerMessage, ControlMessage {
     /** This many addresses, compressed, fit comfortably into one transport frame. */
     public static final int MAX_WORKERS = 4_000;
   }
@@ -125,7 +126,7 @@ public sealed interface WorkerMessage {
       int slot,
       int incarnation,
       long sequence,
-      long epoch,
+      @JsonProperty("epoch") long generation,
       long version,
       long round,
       double secondsPerStep)

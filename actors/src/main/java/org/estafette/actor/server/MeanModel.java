@@ -198,7 +198,7 @@ final class MeanModel implements ModelSource {
               new PeerId(m.sender()),
               m.senderIncarnation(),
               m.sequence(),
-              m.epoch(),
+              m.generation(),
               m.version(),
               m.round());
       decided(new Decision.Refused(h, m.reason(), m.detail() + "; at " + PeerId.worker(m.slot())));
@@ -212,8 +212,10 @@ final class MeanModel implements ModelSource {
       setup
           .live()
           .exchanges(
-              worker.toString(), neighbours.stream().map(PeerId::toString).toList(), m.epoch());
-      decided(new Decision.Rewired(worker, m.epoch(), neighbours));
+              worker.toString(),
+              neighbours.stream().map(PeerId::toString).toList(),
+              m.generation());
+      decided(new Decision.Rewired(worker, m.generation(), neighbours));
     }
   }
 
@@ -341,7 +343,7 @@ final class MeanModel implements ModelSource {
     state =
         new ServerState(
             ServerState.SCHEMA,
-            peers.epoch(),
+            peers.generation(),
             now.version(),
             0,
             now.localSteps(),

@@ -30,7 +30,7 @@ final class ModelHandover {
 
   private final ActorContext<ServerMessage> context;
   private final long run;
-  private final long epoch;
+  private final long generation;
   private final TensorPort port;
   private final ModelSource model;
   private final Duration workerTimeout;
@@ -41,13 +41,13 @@ final class ModelHandover {
   ModelHandover(
       ActorContext<ServerMessage> context,
       long run,
-      long epoch,
+      long generation,
       TensorPort port,
       ModelSource model,
       Duration workerTimeout) {
     this.context = context;
     this.run = run;
-    this.epoch = epoch;
+    this.generation = generation;
     this.port = port;
     this.model = model;
     this.workerTimeout = workerTimeout;
@@ -65,7 +65,7 @@ final class ModelHandover {
     timeout = context.scheduleOnce(limit, self, new ServerMessage.HandoverOverdue(id));
     try (Lease parameters =
         model.hold(Objects.requireNonNull(state.vectors().get(ServerState.PARAMETERS)))) {
-      Header header = new Header(run, PeerId.SERVER, 0, id, epoch, id, 0);
+      Header header = new Header(run, PeerId.SERVER, 0, id, generation, id, 0);
       for (RegisteredWorker worker : to) {
         unconfirmed.add(worker);
         port.send(

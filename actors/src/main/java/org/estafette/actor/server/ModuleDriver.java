@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The model of a run whose modules are on module servers. There is a {@link ServerDriver} only
  * while they hold all modules. When one is lost, the run does what it does after a failover: it
- * continues from the newest checkpoint in a new epoch, and the workers register again.
+ * continues from the newest checkpoint in a new generation, and the workers register again.
  */
 final class ModuleDriver implements ModelSource {
   /** More would have to register again by themselves, as they do every few seconds. */
@@ -91,8 +91,8 @@ final class ModuleDriver implements ModelSource {
   private final ModuleServers servers;
   private final Map<String, ServerMessage.Register> registrations = new LinkedHashMap<>();
   private Phase phase;
-  private long epoch;
-  private boolean epochUsed;
+  private long generation;
+  private boolean generationUsed;
   private boolean ended;
 
   /** Whether fewer servers than the run wants will do. */
@@ -116,7 +116,7 @@ final class ModuleDriver implements ModelSource {
     this.exchange = exchange;
     this.workers = workers;
     this.run = run;
-    this.epoch = setup.epoch();
+    this.generation = setup.generation();
     this.phase = new Waiting(setup.resume());
     this.servers =
         new ModuleServers(
@@ -134,7 +134,7 @@ final class ModuleDriver implements ModelSource {
   @Override
   public void start() {
     servers.start();
-    if (epoch > 1) {
+    if (generation > 1) {
       startPatience(); // A server may have died together with the former coordinator.
     }
   }
@@ -202,15 +202,15 @@ final class ModuleDriver implements ModelSource {
   private Phase serve(Filling filled) {
     Server server = outcome(filled.server());
     try {
-      epoch = epochUsed ? setup.checkpoints().claimNext() : epoch;
+      generation = generationUsed ? setup.checkpoints().claimNext() : generation;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    epochUsed = true;
+    generationUsed = true;
     timers.cancel(PATIENCE);
     setup.live().awaiting("");
     ServerDriver driver =
-        new ServerDriver(context, pausable, setup, workers, server, filled.from(), epoch);
+        new ServerDriver(context, pausable, setup, workers, server, filled.from(), generation);
     phase = new Serving(driver);
     guarded(driver::start);
     List.copyOf(registrations.values()).forEach(run::register);

@@ -27,8 +27,8 @@ import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells the workers of a run without a server who is live, under a new epoch after each change, and
- * where a new worker gets its first parameters. Used by the actor's thread.
+ * Tells the workers of a run without a server who is live, under a new generation after each
+ * change, and where a new worker gets its first parameters. Used by the actor's thread.
  */
 final class PeerGroup {
   /** Workers of a node that is unreachable for this long are removed; they may register again. */
@@ -47,7 +47,7 @@ final class PeerGroup {
   private final WorkerRegistry workers;
   private final Map<Integer, WorkerMessage.PeerRegistered> welcomes = new HashMap<>();
   private final Map<Address, List<ActorRef<WorkerMessage>>> unreachable = new HashMap<>();
-  private long epoch;
+  private long generation;
   private long sequence;
   private long stepsBefore;
   private boolean started;
@@ -73,14 +73,14 @@ final class PeerGroup {
     this.monitor = monitor;
     this.workers = workers;
     if (resume != null) {
-      epoch = resume.epoch();
+      generation = resume.generation();
       stepsBefore = resume.localSteps() / config.workers().count();
     }
   }
 
   /** Incremented whenever the set of live workers changes. */
-  long epoch() {
-    return epoch;
+  long generation() {
+    return generation;
   }
 
   /** Whether workers exchange models: all have registered, or the wait has timed out. */
@@ -148,7 +148,7 @@ final class PeerGroup {
   }
 
   private void send(Lease mean, RegisteredWorker worker) {
-    Header h = new Header(run, PeerId.SERVER, 1, ++sequence, epoch, 0, 0);
+    Header h = new Header(run, PeerId.SERVER, 1, ++sequence, generation, 0, 0);
     port.send(
         worker.endpoint(),
         worker.id(),
@@ -184,21 +184,21 @@ final class PeerGroup {
   }
 
   private void publish(boolean lost) {
-    epoch++;
-    monitor.graph(clock.getAsDouble(), epoch, lost);
+    generation++;
+    monitor.graph(clock.getAsDouble(), generation, lost);
     workers.tellAll(liveWorkers());
     context
         .getLog()
         .info(
             "epoch {}: {} workers{}",
-            epoch,
+            generation,
             workers.all().size(),
             lost ? ", the graph is repaired" : "");
   }
 
   private WorkerMessage.LiveWorkers liveWorkers() {
     return new WorkerMessage.LiveWorkers(
-        epoch,
+        generation,
         workers.all().stream()
             .map(w ->
                 new WorkerMessage.Address(

@@ -147,7 +147,9 @@ final class RegionDriver implements ModelSource {
       return;
     }
     region.members.put(worker.id(), worker);
-    setup.live().exchanges(worker.id().toString(), List.of(region.id.toString()), setup.epoch());
+    setup
+        .live()
+        .exchanges(worker.id().toString(), List.of(region.id.toString()), setup.generation());
     RegisteredWorker server = Objects.requireNonNull(workers.find(region.id));
     worker
         .actor()
@@ -155,7 +157,7 @@ final class RegionDriver implements ModelSource {
             new WorkerMessage.Registered(
                 worker.id().slot(),
                 worker.incarnation(),
-                setup.epoch(),
+                setup.generation(),
                 server.endpoint(),
                 List.of(),
                 true));
@@ -227,7 +229,7 @@ final class RegionDriver implements ModelSource {
                   new WorkerMessage.Address(
                       w.id().slot(), w.incarnation(), w.actor(), w.endpoint()))
               .toList();
-      server.actor().tell(new WorkerMessage.LiveWorkers(setup.epoch(), live));
+      server.actor().tell(new WorkerMessage.LiveWorkers(setup.generation(), live));
     }
   }
 
@@ -297,7 +299,7 @@ final class RegionDriver implements ModelSource {
                     m.slot(),
                     m.incarnation(),
                     m.sequence(),
-                    m.epoch(),
+                    m.generation(),
                     m.version(),
                     m.diverged(),
                     m.secondsPerStep()));

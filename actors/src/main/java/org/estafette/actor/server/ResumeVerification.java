@@ -22,10 +22,10 @@ final class ResumeVerification {
    *
    * @throws UncheckedIOException if they differ: this server must not start
    */
-  static void check(@Nullable ServerState from, long epoch, EventLog log, Server server) {
+  static void check(@Nullable ServerState from, long generation, EventLog log, Server server) {
     if (from == null) {
-      String anew = epoch == 1 ? "" : " anew: there is no checkpoint";
-      log.event(Metric.RunKind.NOTE, "server of epoch " + epoch + " begins" + anew);
+      String anew = generation == 1 ? "" : " anew: there is no checkpoint";
+      log.event(Metric.RunKind.NOTE, "server of epoch " + generation + " begins" + anew);
       return;
     }
     Map<String, String> saved = VectorDigests.of(from.vectors());
@@ -47,7 +47,7 @@ final class ResumeVerification {
         String.format(
             Locale.ROOT,
             "server of epoch %d goes on from version %d, counter %d: %s",
-            epoch,
+            generation,
             from.version(),
             from.counter(),
             !(from.model() instanceof Modules modules)

@@ -56,8 +56,8 @@ import org.jspecify.annotations.Nullable;
  * and checkpoints, answers commands, and ends the run. The model itself comes from a {@link
  * ModelSource}.
  *
- * <p>Runs as a cluster singleton. Its epoch is claimed in the checkpoint folder, so that writes of
- * an earlier instance are refused.
+ * <p>Runs as a cluster singleton. Its generation is claimed in the checkpoint folder, so that
+ * writes of an earlier instance are refused.
  */
 public final class RunActor extends AbstractBehavior<ServerMessage> {
   /**
@@ -73,7 +73,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
    * @param clock the run's clock
    * @param faults the fault injection of the run
    * @param origin name and folder of the run
-   * @param epoch claimed for this actor; writes and messages of earlier ones are refused
+   * @param generation claimed for this actor; writes and messages of earlier ones are refused
    * @param result completed when the run has ended and its last checkpoint is written
    * @param salvaging held while an actor that stops before the run has ended saves its state
    * @param hosts that hold parts of the model; the actor begins and closes this
@@ -89,7 +89,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
       PausableClock clock,
       FaultHooks faults,
       Origin origin,
-      long epoch,
+      long generation,
       CompletableFuture<RunResult> result,
       Object salvaging,
       Hosts hosts) {
@@ -105,7 +105,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
         PausableClock clock,
         FaultHooks faults,
         Origin origin,
-        long epoch,
+        long generation,
         CompletableFuture<RunResult> result,
         Object salvaging) {
       this(
@@ -119,7 +119,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
           clock,
           faults,
           origin,
-          epoch,
+          generation,
           result,
           salvaging,
           new Hosts(port));
@@ -203,7 +203,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     super(context);
     context.setLoggerName(RunActor.class); // Its parts write to the same log.
     this.setup = setup;
-    setup.hosts().begin(context, setup.epoch(), new HostEvents(setup, context.getSelf()));
+    setup.hosts().begin(context, setup.generation(), new HostEvents(setup, context.getSelf()));
     this.monitor = setup.monitor();
     this.log = setup.log();
     this.config = new LiveConfig(setup.config(), setup.origin(), log);
@@ -218,7 +218,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
         new WorkerRegistry(
             resume == null ? List.of() : resume.workers(),
             // No other node takes over a run without a server: the checkpoint has all incarnations.
-            withoutServer ? 1 : setup.epoch());
+            withoutServer ? 1 : setup.generation());
     this.nodes =
         new MemberMonitor(
             context, log, setup.config().cluster().quickDetection(), setup.hosts()::cameFrom);
@@ -244,7 +244,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     this.workerEvaluator =
         setup.parts().engine().scores()
             ? null
-            : new WorkerEvaluator(context, setup.run(), setup.epoch(), port, timeout, workers);
+            : new WorkerEvaluator(context, setup.run(), setup.generation(), port, timeout, workers);
     this.validations =
         new ValidationScheduler(
             context,
@@ -261,7 +261,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
         new CheckpointScheduler(
             context, timers, setup.checkpoints(), model, monitor, log, config, io);
     ModelHandover handover =
-        new ModelHandover(context, setup.run(), setup.epoch(), port, model, timeout);
+        new ModelHandover(context, setup.run(), setup.generation(), port, model, timeout);
     this.scripts =
         new ScriptEndings(
             context, setup.config().workers(), handover, workers, model, validations, this::excuse);

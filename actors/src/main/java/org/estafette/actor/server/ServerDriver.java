@@ -47,7 +47,7 @@ final class ServerDriver implements ModelSource {
   private final RunActor.Setup setup;
   private final WorkerRegistry workers;
   private final Server server;
-  private final long epoch;
+  private final long generation;
   private final Effects effects = new ServerEffects();
   private final @Nullable UpdateMessageQueue mailbox;
   private boolean unregisteredJoined;
@@ -61,14 +61,14 @@ final class ServerDriver implements ModelSource {
       PausableTimers<ServerMessage> timers,
       RunActor.Setup setup,
       WorkerRegistry workers) {
-    this(context, timers, setup, workers, newServer(setup), setup.resume(), setup.epoch());
+    this(context, timers, setup, workers, newServer(setup), setup.resume(), setup.generation());
   }
 
   /**
    * Drives a server that was made elsewhere.
    *
    * @param resume what the server was restored from; null if it is new
-   * @param epoch claimed for it
+   * @param generation claimed for it
    */
   ServerDriver(
       ActorContext<ServerMessage> context,
@@ -77,14 +77,14 @@ final class ServerDriver implements ModelSource {
       WorkerRegistry workers,
       Server server,
       @Nullable ServerState resume,
-      long epoch) {
+      long generation) {
     this.context = context;
     this.timers = timers;
     this.setup = setup;
     this.workers = workers;
     this.server = server;
-    this.epoch = epoch;
-    ResumeVerification.check(resume, epoch, setup.log(), server);
+    this.generation = generation;
+    ResumeVerification.check(resume, generation, setup.log(), server);
     if (PortPlan.builtIn(setup.config())) {
       server.shareParameters();
       if (resume != null) {
@@ -137,8 +137,10 @@ final class ServerDriver implements ModelSource {
   public void start() {
     setup
         .live()
-        .server(MemberMonitor.text(Cluster.get(context.getSystem()).selfMember().address()), epoch);
-    setup.port().history().serving(epoch, server.version());
+        .server(
+            MemberMonitor.text(Cluster.get(context.getSystem()).selfMember().address()),
+            generation);
+    setup.port().history().serving(generation, server.version());
     tell(new Event.Started(view(), now()));
   }
 
@@ -161,7 +163,7 @@ final class ServerDriver implements ModelSource {
             new WorkerMessage.Registered(
                 worker.id().slot(),
                 worker.incarnation(),
-                epoch,
+                generation,
                 setup.port().endpoint(),
                 setup.port().readable(),
                 true));
@@ -192,7 +194,7 @@ final class ServerDriver implements ModelSource {
                           PeerId.worker(m.slot()),
                           m.incarnation(),
                           m.sequence(),
-                          m.epoch(),
+                          m.generation(),
                           m.version(),
                           m.round()),
                       KeyMessage.Topic.valueOf(m.topic()),
@@ -227,7 +229,7 @@ final class ServerDriver implements ModelSource {
             PeerId.worker(m.slot()),
             m.incarnation(),
             m.sequence(),
-            m.epoch(),
+            m.generation(),
             m.version(),
             m.diverged());
     // Null from releases that do not report codecs.
@@ -242,7 +244,7 @@ final class ServerDriver implements ModelSource {
   private View view() {
     SortedSet<PeerId> live = new TreeSet<>();
     workers.all().forEach(w -> live.add(w.id()));
-    return new View(PeerId.SERVER, 1, epoch, live);
+    return new View(PeerId.SERVER, 1, generation, live);
   }
 
   private void tell(Event event) {
@@ -372,7 +374,7 @@ final class ServerDriver implements ModelSource {
     if (!server.atRest()) {
       // Nobody will complete the open round. Without workers to wait for, its pushes are applied.
       setup.port().history().turn();
-      View nobody = new View(PeerId.SERVER, 1, epoch, new TreeSet<>());
+      View nobody = new View(PeerId.SERVER, 1, generation, new TreeSet<>());
       handle(new Event.PeersChanged(nobody, now()));
     }
   }
@@ -411,7 +413,7 @@ final class ServerDriver implements ModelSource {
                   new WorkerMessage.Keys(
                       h.run(),
                       h.sequence(),
-                      h.epoch(),
+                      h.generation(),
                       h.version(),
                       h.round(),
                       keys.topic().name(),

@@ -34,7 +34,7 @@ final class WorkerEvaluator implements ModelEvaluator {
 
   private final ActorContext<ServerMessage> context;
   private final long run;
-  private final long epoch;
+  private final long generation;
   private final TensorPort port;
   private final Duration workerTimeout;
   private final WorkerRegistry workers;
@@ -56,13 +56,13 @@ final class WorkerEvaluator implements ModelEvaluator {
   WorkerEvaluator(
       ActorContext<ServerMessage> context,
       long run,
-      long epoch,
+      long generation,
       TensorPort port,
       Duration workerTimeout,
       WorkerRegistry workers) {
     this.context = context;
     this.run = run;
-    this.epoch = epoch;
+    this.generation = generation;
     this.port = port;
     this.workerTimeout = workerTimeout;
     this.workers = workers;
@@ -97,7 +97,7 @@ final class WorkerEvaluator implements ModelEvaluator {
     request =
         new Request(
             id, worker, parameters, result, context.scheduleOnce(timeout, context.getSelf(), none));
-    Header header = new Header(run, PeerId.SERVER, 0, id, epoch, id, 0);
+    Header header = new Header(run, PeerId.SERVER, 0, id, generation, id, 0);
     port.send(
         worker.endpoint(),
         TensorPort.evaluatorOf(worker.id()),

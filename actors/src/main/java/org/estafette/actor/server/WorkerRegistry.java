@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /** The workers that take part in a run, their slots and incarnations. */
 final class WorkerRegistry {
   /** Upper bound on the incarnations that one server assigns to a slot. */
-  private static final int PER_EPOCH = 1000;
+  private static final int PER_GENERATION = 1000;
 
   private static final int REMEMBERED = 1024;
 
@@ -45,13 +45,13 @@ final class WorkerRegistry {
 
   /**
    * A registry that never repeats an incarnation: neither one that was saved, nor one that a server
-   * of an earlier epoch may have assigned after its last checkpoint.
+   * of an earlier generation may have assigned after its last checkpoint.
    *
    * @param saved workers of the checkpoint that the run resumes from
-   * @param epoch of this server, 1 for the first
+   * @param generation of this server, 1 for the first
    */
-  WorkerRegistry(List<WorkerRecord> saved, long epoch) {
-    incarnationOffset = (int) Math.min(Integer.MAX_VALUE / 2, (epoch - 1) * PER_EPOCH);
+  WorkerRegistry(List<WorkerRecord> saved, long generation) {
+    incarnationOffset = (int) Math.min(Integer.MAX_VALUE / 2, (generation - 1) * PER_GENERATION);
     saved.forEach(w -> incarnations.put(w.slot(), Math.max(incarnationOffset, w.incarnation())));
   }
 

@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import org.estafette.actor.checkpoint.FencingEpochs;
+import org.estafette.actor.checkpoint.ServerGenerations;
 import org.estafette.actor.record.Metric;
 
 /**
@@ -20,13 +20,13 @@ final class FencedMetrics implements Consumer<Metric> {
   private final LongSupplier claimed;
   private final LongSupplier nanos;
   private final Consumer<Metric> sink;
-  private long epoch;
+  private long generation;
   private long checkedAt;
   private boolean superseded;
 
   /**
-   * @param checkpoints folder of the run's checkpoints, which also holds the servers' epochs
-   * @param claimed the latest epoch that this process has claimed
+   * @param checkpoints folder of the run's checkpoints, which also holds the servers' generations
+   * @param claimed the latest generation that this process has claimed
    * @param nanos a clock
    */
   FencedMetrics(Path checkpoints, LongSupplier claimed, LongSupplier nanos, Consumer<Metric> sink) {
@@ -38,25 +38,26 @@ final class FencedMetrics implements Consumer<Metric> {
 
   @Override
   public synchronized void accept(Metric metric) {
-    if (!superseded && (epoch == 0 || nanos.getAsLong() - checkedAt > CHECK_INTERVAL.toNanos())) {
-      checkEpoch();
+    if (!superseded
+        && (generation == 0 || nanos.getAsLong() - checkedAt > CHECK_INTERVAL.toNanos())) {
+      checkGeneration();
     }
     if (!superseded) {
       sink.accept(metric);
     }
   }
 
-  /** A server claims its epoch before it writes its first line. */
-  private void checkEpoch() {
+  /** A server claims its generation before it writes its first line. */
+  private void checkGeneration() {
     try {
-      long newest = FencingEpochs.newestIn(checkpoints);
-      if (epoch == 0) {
-        epoch = newest;
+      long newest = ServerGenerations.newestIn(checkpoints);
+      if (generation == 0) {
+        generation = newest;
       }
-      superseded = newest > Math.max(epoch, claimed.getAsLong());
+      superseded = newest > Math.max(generation, claimed.getAsLong());
       checkedAt = nanos.getAsLong();
     } catch (IOException e) {
-      // While the folder cannot be read, no other server can claim an epoch either.
+      // While the folder cannot be read, no other server can claim a generation either.
     }
   }
 }

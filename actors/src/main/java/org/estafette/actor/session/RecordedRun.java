@@ -71,7 +71,7 @@ public final class RecordedRun implements AutoCloseable {
               parts.config().tokens(),
               fenced
                   ? new FencedMetrics(
-                      folder.checkpoints(), checkpoints::claimedEpoch, System::nanoTime, sink)
+                      folder.checkpoints(), checkpoints::claimedGeneration, System::nanoTime, sink)
                   : sink);
       checkpoints.spare(monitor.doubts()::goodVersions);
       if (parts.budget().estimated()) {

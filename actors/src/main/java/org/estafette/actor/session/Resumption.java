@@ -84,7 +84,7 @@ public record Resumption(
             MetricsReplay.read(folder.metrics(), seconds, to);
           }
         },
-        new RunStatus.CheckpointStatus(from.path().toString(), from.version(), seconds),
+        new RunStatus.CheckpointStatus(from.folder().toString(), from.version(), seconds),
         folder::writeConfig);
   }
 }

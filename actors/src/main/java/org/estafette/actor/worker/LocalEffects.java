@@ -26,7 +26,7 @@ final class LocalEffects implements Effects, AutoCloseable {
   private final TrainingThread thread;
   private final WorkerSlot slot;
   private final PausableTimers<WorkerMessage> timers;
-  private final StagedVectors staged;
+  private final NextVectors next;
   private boolean roundUnderWay;
   private boolean training;
 
@@ -43,7 +43,7 @@ final class LocalEffects implements Effects, AutoCloseable {
     this.thread = thread;
     this.slot = slot;
     this.timers = timers;
-    this.staged = new StagedVectors(port::lease);
+    this.next = new NextVectors(port::lease);
   }
 
   /** Whether a round has been started whose answer has not arrived yet. */
@@ -76,17 +76,17 @@ final class LocalEffects implements Effects, AutoCloseable {
 
   @Override
   public void load(FlatVector parameters) {
-    staged.load(parameters);
+    next.load(parameters);
   }
 
   @Override
   public void loadShared(Lease parameters) {
-    staged.loadShared(parameters);
+    next.loadShared(parameters);
   }
 
   @Override
   public void loadMoments(List<FlatVector> moments) {
-    staged.loadMoments(moments);
+    next.loadMoments(moments);
   }
 
   @Override
@@ -107,15 +107,15 @@ final class LocalEffects implements Effects, AutoCloseable {
         round,
         order,
         overlapped,
-        staged.takeParameters("train"),
-        staged.takeMoments());
+        next.takeParameters("train"),
+        next.takeMoments());
   }
 
   @Override
   public void endOverlap(long round, @Nullable TrainOrder overlapped) {
     roundUnderWay = true;
     training = true;
-    thread.endOverlap(slot.registration(), round, overlapped, staged.takeParameters("endOverlap"));
+    thread.endOverlap(slot.registration(), round, overlapped, next.takeParameters("endOverlap"));
   }
 
   @Override
@@ -147,6 +147,6 @@ final class LocalEffects implements Effects, AutoCloseable {
   /** Releases the vectors that were loaded for a round that has not begun. */
   @Override
   public void close() {
-    staged.close();
+    next.close();
   }
 }

@@ -59,7 +59,7 @@ final class PeerExchange implements WorkerExchange {
   private final @Nullable UpdateMessageQueue mailbox;
   private long supersededReported;
   private Map<Integer, WorkerMessage.Address> addresses = Map.of();
-  private long epoch = -1;
+  private long generation = -1;
   private WorkerMessage.@Nullable PeerRegistered registered;
   private WorkerMessage.@Nullable LiveWorkers liveWorkers;
   private WorkerMessage.@Nullable ParametersWanted wanted;
@@ -131,7 +131,7 @@ final class PeerExchange implements WorkerExchange {
     }
     leave();
     registered = a;
-    epoch = -1;
+    generation = -1;
     PeerId id = PeerId.worker(a.slot());
     slot.assign(id, a.incarnation());
     setup.port().register(id, sink);
@@ -145,10 +145,10 @@ final class PeerExchange implements WorkerExchange {
         self != null
             && n.live().stream()
                 .anyMatch(a -> a.slot() == self.slot() && a.incarnation() == slot.incarnation());
-    if (!present || n.epoch() <= epoch) {
+    if (!present || n.generation() <= generation) {
       return;
     }
-    epoch = n.epoch();
+    generation = n.generation();
     liveWorkers = n;
     Map<Integer, WorkerMessage.Address> now = new HashMap<>();
     n.live().forEach(a -> now.put(a.slot(), a));
@@ -171,7 +171,7 @@ final class PeerExchange implements WorkerExchange {
   private View view(WorkerMessage.LiveWorkers n) {
     TreeSet<PeerId> live = new TreeSet<>();
     n.live().forEach(a -> live.add(PeerId.worker(a.slot())));
-    return new View(Objects.requireNonNull(slot.id()), slot.incarnation(), n.epoch(), live);
+    return new View(Objects.requireNonNull(slot.id()), slot.incarnation(), n.generation(), live);
   }
 
   /** Closes the streams to endpoints without a live worker. */
@@ -195,7 +195,7 @@ final class PeerExchange implements WorkerExchange {
   private void begin() {
     WorkerMessage.PeerRegistered a = registered;
     WorkerMessage.LiveWorkers n = liveWorkers;
-    if (a == null || n == null || epoch < 0 || peer != null || awaitsParameters(a)) {
+    if (a == null || n == null || generation < 0 || peer != null || awaitsParameters(a)) {
       return;
     }
     peer =
@@ -230,7 +230,7 @@ final class PeerExchange implements WorkerExchange {
             PeerId.worker(p.slot()),
             p.incarnation(),
             p.sequence(),
-            p.epoch(),
+            p.generation(),
             p.version(),
             p.round());
     onEvent(new Event.Received(new Pull(h, p.secondsPerStep()), clock.getAsDouble()));
@@ -337,7 +337,7 @@ final class PeerExchange implements WorkerExchange {
     Lease copy = setup.port().lease();
     copy.vector().copyFrom(p.parameters());
     Header header =
-        new Header(setup.run(), self, slot.incarnation(), w.id(), epoch, w.id(), p.round());
+        new Header(setup.run(), self, slot.incarnation(), w.id(), generation, w.id(), p.round());
     ActorRef<WorkerMessage> me = context.getSelf();
     setup
         .port()
@@ -410,7 +410,7 @@ final class PeerExchange implements WorkerExchange {
                         h.sender().slot(),
                         h.incarnation(),
                         h.sequence(),
-                        h.epoch(),
+                        h.generation(),
                         h.version(),
                         h.round(),
                         p.secondsPerStep()));
@@ -445,7 +445,7 @@ final class PeerExchange implements WorkerExchange {
                 new ServerMessage.Rewired(
                     self,
                     slot.incarnation(),
-                    r.epoch(),
+                    r.generation(),
                     r.neighbours().stream().map(PeerId::slot).toList()));
         default -> {}
       }
@@ -480,7 +480,7 @@ final class PeerExchange implements WorkerExchange {
           h.sender().slot(),
           h.incarnation(),
           h.sequence(),
-          h.epoch(),
+          h.generation(),
           h.version(),
           h.round(),
           r.reason(),

@@ -35,7 +35,7 @@ final class RegionActor extends AbstractBehavior<WorkerMessage> {
   private WorkerMessage.@Nullable Registered givenUp;
 
   /** Of the newest main server that has registered this one. */
-  private long epoch;
+  private long generation;
 
   /** Number of the latest pause. */
   private long pause;
@@ -124,7 +124,7 @@ final class RegionActor extends AbstractBehavior<WorkerMessage> {
   }
 
   private void onRegistered(WorkerMessage.Registered m) {
-    if (m.epoch() < epoch) {
+    if (m.generation() < generation) {
       return; // That server has been replaced.
     }
     if (m.equals(givenUp)) {
@@ -137,11 +137,11 @@ final class RegionActor extends AbstractBehavior<WorkerMessage> {
       return; // The answer to a repeated registration.
     }
     end();
-    if (m.epoch() > epoch) {
+    if (m.generation() > generation) {
       pause = 0; // Each main server counts its own pauses.
       pausable.resume();
     }
-    epoch = m.epoch();
+    generation = m.generation();
     setup.notices().accept("  region    this node is the server of " + setup.name());
     exchange = new RegionExchange(getContext(), setup, m, run, pausable, inbox, clock);
     exchange.start();

@@ -111,7 +111,7 @@ final class RegionExchange implements AutoCloseable {
                 new PeerId(m.slot()),
                 m.incarnation(),
                 m.sequence(),
-                m.epoch(),
+                m.generation(),
                 m.version(),
                 m.round());
         if (isMember(h)) {
@@ -215,7 +215,7 @@ final class RegionExchange implements AutoCloseable {
 
   private View view() {
     return new View(
-        self, registered.incarnation(), registered.epoch(), new TreeSet<>(members.keySet()));
+        self, registered.incarnation(), registered.generation(), new TreeSet<>(members.keySet()));
   }
 
   private double timeout() {

@@ -108,14 +108,14 @@ final class ServerExchange implements WorkerExchange {
   }
 
   private void onRegistered(WorkerMessage.Registered w) {
-    if (registered != null && w.epoch() < registered.epoch()) {
+    if (registered != null && w.generation() < registered.generation()) {
       context
           .getLog()
           .warn(
               "{}: registered by a server of epoch {} (expected >= {}), which has been replaced",
               setup.key(),
-              w.epoch(),
-              registered.epoch());
+              w.generation(),
+              registered.generation());
       return;
     }
     server.confirmed();
@@ -147,10 +147,10 @@ final class ServerExchange implements WorkerExchange {
             setup.key(),
             w.slot(),
             w.incarnation(),
-            w.epoch());
+            w.generation());
     onEvent(
         new Event.Started(
-            new View(id, w.incarnation(), w.epoch(), new TreeSet<>()), clock.getAsDouble()));
+            new View(id, w.incarnation(), w.generation(), new TreeSet<>()), clock.getAsDouble()));
   }
 
   private ServerWorker inRegion(ServerWorker worker) {
@@ -167,7 +167,7 @@ final class ServerExchange implements WorkerExchange {
         h.sender().slot(),
         h.incarnation(),
         h.sequence(),
-        h.epoch(),
+        h.generation(),
         h.version(),
         p.secondsPerStep(),
         p.diverged() ? h.round() : 0,
@@ -192,7 +192,8 @@ final class ServerExchange implements WorkerExchange {
   private void onKeys(WorkerMessage.Keys m) {
     if (participant != null) {
       Header header =
-          new Header(m.run(), PeerId.SERVER, 0, m.sequence(), m.epoch(), m.version(), m.round());
+          new Header(
+              m.run(), PeerId.SERVER, 0, m.sequence(), m.generation(), m.version(), m.round());
       KeyMessage.Topic topic = KeyMessage.Topic.valueOf(m.topic());
       onEvent(new Event.Received(KeyMessage.of(header, topic, m.values()), clock.getAsDouble()));
     }
@@ -307,7 +308,7 @@ final class ServerExchange implements WorkerExchange {
                     k.header().sender().slot(),
                     k.header().incarnation(),
                     k.header().sequence(),
-                    k.header().epoch(),
+                    k.header().generation(),
                     k.header().version(),
                     k.header().round(),
                     k.topic().name(),

@@ -29,12 +29,12 @@ import org.estafette.memory.VectorPool;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A server, created as on a real node, receives pushes from an earlier epoch. */
+/** A server, created as on a real node, receives pushes from an earlier generation. */
 final class FencingTest {
   private final List<Decision> decisions = new ArrayList<>();
 
   @Test
-  void shouldRefusePushesOfAnOldEpoch(@TempDir Path dir) throws Exception {
+  void shouldRefusePushesOfAnOldGeneration(@TempDir Path dir) throws Exception {
     try (RunParts parts = TinyRuns.parts(TinyRuns.text(dir));
         Server server = parts.servers().newServer(7, parts.model().initialParameters())) {
       VectorPool pool =
@@ -56,8 +56,8 @@ final class FencingTest {
     }
   }
 
-  private static Header header(long sequence, long epoch) {
-    return new Header(7, PeerId.worker(0), 1, sequence, epoch, 0, 1);
+  private static Header header(long sequence, long generation) {
+    return new Header(7, PeerId.worker(0), 1, sequence, generation, 0, 1);
   }
 
   private static PseudoGradient push(VectorPool pool, Header header) {

@@ -1,5 +1,6 @@
 package org.estafette.actor.gateway;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.lang.reflect.Array;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
@@ -102,7 +103,10 @@ public final class ControlFuzz {
     } else if (plain.isRecord()) {
       Map<String, Object> fields = new LinkedHashMap<>();
       for (RecordComponent component : plain.getRecordComponents()) {
-        fields.put(component.getName(), sample(component.getGenericType()));
+        JsonProperty released = component.getAccessor().getAnnotation(JsonProperty.class);
+        fields.put(
+            released == null ? component.getName() : released.value(),
+            sample(component.getGenericType()));
       }
       return fields;
     } else if (plain.isEnum()) {

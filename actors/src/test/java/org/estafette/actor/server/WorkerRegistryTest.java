@@ -30,12 +30,12 @@ class WorkerRegistryTest {
   void incarnationsGivenAfterTheLastCheckpointShouldNotBeRepeatedByTheNextServer() {
     Set<String> names = new HashSet<>();
     // Each server resumes from a checkpoint in which "a" had its first incarnation, and "b" none.
-    for (long epoch = 1; epoch <= 4; epoch++) {
+    for (long generation = 1; generation <= 4; generation++) {
       WorkerRegistry registry =
-          new WorkerRegistry(epoch == 1 ? List.of() : List.of(saved(0, 1)), epoch);
+          new WorkerRegistry(generation == 1 ? List.of() : List.of(saved(0, 1)), generation);
       for (int incarnation = 0; incarnation < 3; incarnation++) {
-        assertThat(names.add("a" + register(registry, "a"))).as("epoch %s", epoch).isTrue();
-        assertThat(names.add("b" + register(registry, "b"))).as("epoch %s", epoch).isTrue();
+        assertThat(names.add("a" + register(registry, "a"))).as("epoch %s", generation).isTrue();
+        assertThat(names.add("b" + register(registry, "b"))).as("epoch %s", generation).isTrue();
       }
     }
   }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.estafette.actor.checkpoint.FencingEpochs;
+import org.estafette.actor.checkpoint.ServerGenerations;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.record.MetricsLog;
 import org.junit.jupiter.api.Test;
@@ -23,11 +23,11 @@ final class FencedMetricsTest {
   void shouldDropMetricsAfterATakeoverDuringAFreeze() throws Exception {
     List<Metric> lines = new ArrayList<>();
     FencedMetrics own = new FencedMetrics(dir, () -> 0, () -> nanos, lines::add);
-    FencingEpochs.claim(dir, 1, "this one", 9);
+    ServerGenerations.claim(dir, 1, "this one", 9);
     own.accept(note("first"));
     nanos += 1_000_000_000L;
     own.accept(note("second"));
-    FencingEpochs.claim(dir, 1, "another", 9);
+    ServerGenerations.claim(dir, 1, "another", 9);
     nanos += 1_000_000_000L;
     own.accept(note("too late"));
     own.accept(note("and again"));

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * 16 size     long    maximum bytes of a push
  * 24 valid    long    the valid image: 1 or 2; 0 for none
  * 64 images:
- *      0 incarnation int, 8 epoch long, 16 sequence long, 24 bytes long    of the push; 0 for none
+ *      0 incarnation int, 8 generation long, 16 sequence long, 24 bytes long    of the push; 0 for none
  *     32 encoding, text
  *    256 push
  *        errors
@@ -34,7 +34,7 @@ final class ErrorJournal {
   private static final long MAX_BYTES = 16;
   private static final long VALID = 24;
   private static final long IMAGES = 64;
-  private static final long EPOCH = 8;
+  private static final long GENERATION = 8;
   private static final long SEQUENCE = 16;
   private static final long BYTES = 24;
   private static final long ENCODING = 32;
@@ -53,7 +53,7 @@ final class ErrorJournal {
    *
    * @param errors its error buffer
    * @param incarnation of the worker in its last push
-   * @param epoch of the server that the push was sent to
+   * @param generation of the server that the push was sent to
    * @param sequence its number
    * @param encoding of its bytes
    * @param push its bytes; none if its outcome was known
@@ -61,7 +61,7 @@ final class ErrorJournal {
   record Recovered(
       Float32Vector errors,
       int incarnation,
-      long epoch,
+      long generation,
       long sequence,
       String encoding,
       MemorySegment push) {}
@@ -140,7 +140,7 @@ final class ErrorJournal {
         new Recovered(
             errors(from, length, maxBytes),
             from.get(ValueLayout.JAVA_INT, 0),
-            from.get(ValueLayout.JAVA_LONG, EPOCH),
+            from.get(ValueLayout.JAVA_LONG, GENERATION),
             from.get(ValueLayout.JAVA_LONG, SEQUENCE),
             bytes == 0 ? "" : from.asSlice(ENCODING, PUSH - ENCODING).getString(0),
             from.asSlice(PUSH, bytes)));
@@ -192,7 +192,7 @@ final class ErrorJournal {
     }
     MemorySegment to = image(journal, 1);
     to.set(ValueLayout.JAVA_INT, 0, push.incarnation());
-    to.set(ValueLayout.JAVA_LONG, EPOCH, push.epoch());
+    to.set(ValueLayout.JAVA_LONG, GENERATION, push.generation());
     to.set(ValueLayout.JAVA_LONG, SEQUENCE, push.sequence());
     to.set(ValueLayout.JAVA_LONG, BYTES, bytes.byteSize());
     to.setString(ENCODING, encoding);

@@ -198,7 +198,8 @@ public final class PushEncoder implements PushPreparation {
       return; // Losing a push is better than a worker that can never start.
     }
     SentPush sent =
-        new SentPush(recovered.incarnation(), recovered.epoch(), recovered.sequence(), null, push);
+        new SentPush(
+            recovered.incarnation(), recovered.generation(), recovered.sequence(), null, push);
     unanswered.add(sent);
     journal.sent(sent, recovered.encoding(), recovered.push());
   }

@@ -8,12 +8,12 @@ import org.jspecify.annotations.Nullable;
  * restart, the decoded vector.
  *
  * @param incarnation of the worker that sent it
- * @param epoch of the server that it was sent to
+ * @param generation of the server that it was sent to
  * @param sequence number of the message
  */
 public record SentPush(
     int incarnation,
-    long epoch,
+    long generation,
     long sequence,
     EncodedVector.@Nullable Payload payload,
     @Nullable Float32Vector vector) {}

@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Delivers neighbours' messages round by round, regardless of the order of arrival: a round is
- * delivered once every neighbour's message for it has arrived. Epochs separate the trees before and
- * after a repair: after {@link #follow}, messages of earlier epochs are refused, and those of later
- * epochs wait.
+ * delivered once every neighbour's message for it has arrived. Generations separate the trees
+ * before and after a repair: after {@link #follow}, messages of earlier generations are refused,
+ * and those of later generations wait.
  *
  * <p>Before the first {@code follow}, and from {@link #release} until the next complete round,
  * messages are delivered in order of their rounds without waiting. Answers to a request for
@@ -36,7 +36,7 @@ public final class RelayQueue implements UpdateQueue {
   private final List<Update> waiting = new ArrayList<>();
   private final int capacity;
   private Set<PeerId> neighbours = Set.of();
-  private long epoch = Long.MIN_VALUE;
+  private long generation = Long.MIN_VALUE;
   private boolean released;
 
   /** The message of the latest round delivered so far; its vector may already be released. */
@@ -51,21 +51,21 @@ public final class RelayQueue implements UpdateQueue {
   }
 
   /**
-   * Follows the tree of an epoch. Call it again when the set of neighbours to wait for changes.
+   * Follows the tree of a generation. Call it again when the set of neighbours to wait for changes.
    *
    * @param sources neighbours whose messages a round needs: without newcomers that have not sent
    *     anything yet, and without those that have finished
-   * @return headers of the messages from earlier epochs, which are released
+   * @return headers of the messages from earlier generations, which are released
    */
-  public List<Header> follow(long newEpoch, Set<PeerId> sources) {
+  public List<Header> follow(long newGeneration, Set<PeerId> sources) {
     List<Header> refused = new ArrayList<>();
-    if (newEpoch > epoch) {
-      epoch = newEpoch;
+    if (newGeneration > generation) {
+      generation = newGeneration;
       released = false;
       deliverable = 0;
       latest = null;
       waiting.removeIf(u -> {
-        if (u.header().epoch() >= epoch || isAnswer(u)) {
+        if (u.header().generation() >= generation || isAnswer(u)) {
           return false;
         }
         refused.add(u.header());
@@ -78,7 +78,9 @@ public final class RelayQueue implements UpdateQueue {
     return refused;
   }
 
-  /** Stops waiting after the consumer's timeout: delivers this epoch's messages as they are. */
+  /**
+   * Stops waiting after the consumer's timeout: delivers this generation's messages as they are.
+   */
   public void release() {
     released = true;
   }
@@ -96,7 +98,7 @@ public final class RelayQueue implements UpdateQueue {
   @Override
   public Admission offer(Update update) {
     SendOrder.tag(update);
-    if (update.header().epoch() < epoch && !isAnswer(update)) {
+    if (update.header().generation() < generation && !isAnswer(update)) {
       update.discard();
       return new Admission.Refused(Refusal.OLD_EPOCH);
     }
@@ -166,7 +168,7 @@ public final class RelayQueue implements UpdateQueue {
     if (isAnswer(first)) {
       return 1;
     }
-    if (epoch != Long.MIN_VALUE && first.header().epoch() > epoch) {
+    if (generation != Long.MIN_VALUE && first.header().generation() > generation) {
       return 0; // The consumer does not know that tree yet.
     }
     Set<PeerId> senders = new TreeSet<>();
@@ -185,7 +187,7 @@ public final class RelayQueue implements UpdateQueue {
       released = false;
       return count;
     }
-    return released || epoch == Long.MIN_VALUE ? count : 0;
+    return released || generation == Long.MIN_VALUE ? count : 0;
   }
 
   @Override

@@ -22,11 +22,11 @@ final class SendOrder {
     return order;
   }
 
-  /** Compares epoch, round within the epoch, and exchange. */
+  /** Compares generation, round within the generation, and exchange. */
   static int compareRounds(Update a, Update b) {
     Header x = a.header();
     Header y = b.header();
-    int order = Long.compare(x.epoch(), y.epoch());
+    int order = Long.compare(x.generation(), y.generation());
     if (order == 0) {
       order = Long.compare(x.version(), y.version());
     }

@@ -21,8 +21,8 @@ public abstract class ForwardingPeerMethod implements PeerMethod {
   }
 
   @Override
-  public void rewire(Neighbourhood around, long epoch) {
-    inner.rewire(around, epoch);
+  public void rewire(Neighbourhood around, long generation) {
+    inner.rewire(around, generation);
   }
 
   @Override

@@ -20,8 +20,8 @@ public interface GraphView {
    * A worker's neighbourhood for one exchange.
    *
    * @param self a member of {@code live}
-   * @param live the live workers of one epoch
-   * @param round rounds since the epoch began, including this one: from 1
+   * @param live the live workers of one generation
+   * @param round rounds since the generation began, including this one: from 1
    * @param exchange index within that round, from 0
    */
   Neighbourhood around(PeerId self, SortedSet<PeerId> live, long round, int exchange);

@@ -34,7 +34,9 @@ final class Inbox {
   private final boolean async;
   private final Map<PeerId, IncomingEdge> edges = new TreeMap<>();
 
-  /** Workers that have finished all rounds, with the incarnation that did; kept across epochs. */
+  /**
+   * Workers that have finished all rounds, with the incarnation that did; kept across generations.
+   */
   private final Map<PeerId, Integer> finished = new HashMap<>();
 
   /** Workers that joined after this one and have not sent it anything yet. */
@@ -42,7 +44,7 @@ final class Inbox {
 
   private SortedSet<PeerId> live = new TreeSet<>();
   private @Nullable Neighbourhood around;
-  private long epoch = Long.MIN_VALUE;
+  private long generation = Long.MIN_VALUE;
   private int lookAhead = LOOK_AHEAD;
 
   /** Position of the messages needed for the next average. */
@@ -74,8 +76,8 @@ final class Inbox {
     return live;
   }
 
-  long epoch() {
-    return epoch;
+  long generation() {
+    return generation;
   }
 
   long need() {
@@ -87,30 +89,30 @@ final class Inbox {
   }
 
   /**
-   * Switches to the graph of a new epoch. Workers that were not live in the previous epoch become
-   * newcomers, except in the first epoch that this worker sees.
+   * Switches to the graph of a new generation. Workers that were not live in the previous
+   * generation become newcomers, except in the first generation that this worker sees.
    */
-  void rewire(Neighbourhood now, SortedSet<PeerId> nowLive, long newEpoch, Effects effects) {
+  void rewire(Neighbourhood now, SortedSet<PeerId> nowLive, long newGeneration, Effects effects) {
     boolean first = live.isEmpty();
     SortedSet<PeerId> before = live;
     live = nowLive;
-    epoch = newEpoch;
+    generation = newGeneration;
     lookAhead =
         now.undirected() && !graphView.varying()
             ? LOOK_AHEAD
             : Math.max(LOOK_AHEAD, live.size() + 1);
     for (IncomingEdge e : edges.values()) {
       e.forget();
-      while (!e.waiting.isEmpty() && e.waiting.getFirst().epoch() < epoch) {
+      while (!e.waiting.isEmpty() && e.waiting.getFirst().generation() < generation) {
         drop(
             e,
             0,
             Refusal.OLD_EPOCH,
-            "epoch=" + e.waiting.getFirst().epoch() + " (expected " + epoch + ")",
+            "epoch=" + e.waiting.getFirst().generation() + " (expected " + generation + ")",
             effects);
       }
       for (IncomingEdge.Waiting w : e.waiting) {
-        if (w.epoch() == epoch) {
+        if (w.generation() == generation) {
           e.note(w.tag().part(), w.header().version());
         }
       }
@@ -127,8 +129,8 @@ final class Inbox {
     newcomers.retainAll(nowLive);
     for (IncomingEdge e : edges.values()) {
       e.expected = !newcomers.contains(e.id);
-      if (!e.expected && !e.waiting.isEmpty() && e.waiting.getFirst().epoch() == epoch) {
-        // It learnt of this epoch earlier and has already sent something.
+      if (!e.expected && !e.waiting.isEmpty() && e.waiting.getFirst().generation() == generation) {
+        // It learnt of this generation earlier and has already sent something.
         e.expected = true;
         e.since = e.waiting.getFirst().position();
         newcomers.remove(e.id);
@@ -151,11 +153,11 @@ final class Inbox {
     }
   }
 
-  /** The new epoch does not include this worker: drops everything. */
-  void leave(long newEpoch, Effects effects) {
-    epoch = newEpoch;
+  /** The new generation does not include this worker: drops everything. */
+  void leave(long newGeneration, Effects effects) {
+    generation = newGeneration;
     live = new TreeSet<>();
-    dropAll(Refusal.OLD_EPOCH, "epoch=" + newEpoch + " does not include this worker", effects);
+    dropAll(Refusal.OLD_EPOCH, "epoch=" + newGeneration + " does not include this worker", effects);
     edges.clear();
   }
 
@@ -193,7 +195,7 @@ final class Inbox {
       }
       e.incarnation = h.incarnation();
     }
-    if (h.epoch() == epoch) {
+    if (h.generation() == generation) {
       if (firstMessage) {
         e.expected = true;
         e.since = w.position();
@@ -209,12 +211,12 @@ final class Inbox {
       // The newest message replaces older ones.
       for (int i = e.waiting.size() - 1; i >= 0; i--) {
         IncomingEdge.Waiting older = e.waiting.get(i);
-        if (older.tag().part() == part && older.epoch() == h.epoch()) {
+        if (older.tag().part() == part && older.generation() == h.generation()) {
           e.waiting.remove(i).lease().close();
           effects.ended(older.header(), Ending.SUPERSEDED);
         }
       }
-    } else if (h.epoch() == epoch && w.position() < need && !async) {
+    } else if (h.generation() == generation && w.position() < need && !async) {
       if (method.takesLate()) {
         deliver(e, w, effects);
       } else {
@@ -246,7 +248,9 @@ final class Inbox {
   /** Whether every message that the next average has to wait for has arrived. */
   boolean complete() {
     for (IncomingEdge e : edges.values()) {
-      if (awaited(e) && !arrived(e) && !((plan.ordered() || e.overrun) && e.ahead(epoch, need))) {
+      if (awaited(e)
+          && !arrived(e)
+          && !((plan.ordered() || e.overrun) && e.ahead(generation, need))) {
         return false;
       }
     }
@@ -272,7 +276,7 @@ final class Inbox {
   private boolean arrived(IncomingEdge e) {
     Neighbourhood here = around();
     for (int part = 0; part < method.parts(); part++) {
-      if (here.carries(e.id, part) && e.find(epoch, need, part) == null) {
+      if (here.carries(e.id, part) && e.find(generation, need, part) == null) {
         return false;
       }
     }
@@ -296,7 +300,7 @@ final class Inbox {
       boolean any = false;
       for (int i = 0; i < e.waiting.size(); ) {
         IncomingEdge.Waiting w = e.waiting.get(i);
-        if (w.epoch() != epoch || w.position() > need && !async) {
+        if (w.generation() != generation || w.position() > need && !async) {
           break;
         }
         if (method.takesLate() && w.position() < e.taken[w.tag().part()]) {
@@ -338,8 +342,8 @@ final class Inbox {
   }
 
   /**
-   * The next round of this epoch for a worker that has done {@code tick}: the following one, or the
-   * neighbours' newest if the worker has fallen behind.
+   * The next round of this generation for a worker that has done {@code tick}: the following one,
+   * or the neighbours' newest if the worker has fallen behind.
    *
    * @param behind whether it is known to have fallen behind
    */
@@ -347,7 +351,7 @@ final class Inbox {
     long next = tick + 1;
     for (IncomingEdge e : edges.values()) {
       if (!async && (behind || e.overrun)) {
-        next = Math.max(next, e.newestRound(epoch) + (plan.pace() == Pace.OVERLAPPED ? 1 : 0));
+        next = Math.max(next, e.newestRound(generation) + (plan.pace() == Pace.OVERLAPPED ? 1 : 0));
       }
       e.overrun = false;
     }
@@ -357,7 +361,7 @@ final class Inbox {
   /** Records from the header of a worker's parameters that it takes part from that round on. */
   void takesPartFrom(Header h) {
     IncomingEdge e = edges.get(h.sender());
-    if (e != null && h.epoch() == epoch && h.incarnation() >= e.incarnation) {
+    if (e != null && h.generation() == generation && h.incarnation() >= e.incarnation) {
       e.since = Math.max(e.since, IncomingEdge.position(h.version(), 0));
     }
   }

@@ -11,14 +11,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The messages queued from one neighbour, and a record of those already used. A message's position
- * combines its round within the graph's epoch and its exchange; an edge carries one message per
- * position and part.
+ * combines its round within the graph's generation and its exchange; an edge carries one message
+ * per position and part.
  */
 final class IncomingEdge {
   /** A queued message; it owns the lease. */
   record Waiting(Header header, ExchangeTag tag, Lease lease) {
-    long epoch() {
-      return header.epoch();
+    long generation() {
+      return header.generation();
     }
 
     long position() {
@@ -31,10 +31,10 @@ final class IncomingEdge {
 
   final PeerId id;
 
-  /** Sorted by epoch, position and part. */
+  /** Sorted by generation, position and part. */
   final List<Waiting> waiting = new ArrayList<>(2);
 
-  /** Newest position used in this epoch, for each part. */
+  /** Newest position used in this generation, for each part. */
   final long[] taken;
 
   /**
@@ -53,7 +53,7 @@ final class IncomingEdge {
   /** First position for which to wait. */
   long since;
 
-  /** Last round of this epoch in which the neighbour takes part, once it has finished. */
+  /** Last round of this generation in which the neighbour takes part, once it has finished. */
   long last;
 
   /** Whether it is a source in the current graph. */
@@ -84,7 +84,7 @@ final class IncomingEdge {
         && p.exchange() < 1 << EXCHANGE_BITS;
   }
 
-  /** Resets the record for a new epoch or a new incarnation of the neighbour. */
+  /** Resets the record for a new generation or a new incarnation of the neighbour. */
   void forget() {
     Arrays.fill(taken, NOTHING);
     Arrays.fill(newest, NOTHING);
@@ -94,30 +94,30 @@ final class IncomingEdge {
     last = Long.MAX_VALUE;
   }
 
-  @Nullable Waiting find(long epoch, long position, int part) {
+  @Nullable Waiting find(long generation, long position, int part) {
     for (Waiting w : waiting) {
-      if (w.position() == position && w.tag().part() == part && w.epoch() == epoch) {
+      if (w.position() == position && w.tag().part() == part && w.generation() == generation) {
         return w;
       }
     }
     return null;
   }
 
-  /** Whether a message of this epoch for a later position is queued. */
-  boolean ahead(long epoch, long position) {
+  /** Whether a message of this generation for a later position is queued. */
+  boolean ahead(long generation, long position) {
     for (Waiting w : waiting) {
-      if (w.epoch() == epoch && w.position() > position) {
+      if (w.generation() == generation && w.position() > position) {
         return true;
       }
     }
     return false;
   }
 
-  /** The newest queued round of this epoch; −1 for none. */
-  long newestRound(long epoch) {
+  /** The newest queued round of this generation; −1 for none. */
+  long newestRound(long generation) {
     long round = NOTHING;
     for (Waiting w : waiting) {
-      if (w.epoch() == epoch) {
+      if (w.generation() == generation) {
         round = Math.max(round, w.header().version());
       }
     }
@@ -134,8 +134,8 @@ final class IncomingEdge {
   }
 
   private static boolean before(Waiting a, Waiting b) {
-    if (a.epoch() != b.epoch()) {
-      return a.epoch() < b.epoch();
+    if (a.generation() != b.generation()) {
+      return a.generation() < b.generation();
     }
     return a.position() != b.position()
         ? a.position() < b.position()
@@ -148,7 +148,7 @@ final class IncomingEdge {
     for (int i = 0; i < waiting.size(); i++) {
       Waiting w = waiting.get(i);
       Waiting last = i == 0 ? null : waiting.get(i - 1);
-      if (last == null || last.position() != w.position() || last.epoch() != w.epoch()) {
+      if (last == null || last.position() != w.position() || last.generation() != w.generation()) {
         count++;
       }
     }

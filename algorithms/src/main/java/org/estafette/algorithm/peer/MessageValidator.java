@@ -99,21 +99,21 @@ final class MessageValidator {
                 + " contains NaN or infinity");
   }
 
-  /** Checks epoch, edge, incarnation and round; null if the message may be queued. */
+  /** Checks generation, edge, incarnation and round; null if the message may be queued. */
   Outcome.@Nullable Refused checkPosition(Header h, ExchangeTag p) {
-    if (h.epoch() < inbox.epoch()) {
+    if (h.generation() < inbox.generation()) {
       return new Outcome.Refused(
-          Refusal.OLD_EPOCH, "epoch=" + h.epoch() + " (expected " + inbox.epoch() + ")");
+          Refusal.OLD_EPOCH, "epoch=" + h.generation() + " (expected " + inbox.generation() + ")");
     }
     IncomingEdge e = inbox.known(h.sender());
-    if (h.epoch() == inbox.epoch() && !hasEdge(e, h, p)) {
+    if (h.generation() == inbox.generation() && !hasEdge(e, h, p)) {
       return new Outcome.Refused(
           Refusal.NOT_A_NEIGHBOUR,
           h.sender()
               + ", part="
               + p.part()
               + " (expected an edge to it in epoch "
-              + inbox.epoch()
+              + inbox.generation()
               + ")");
     }
     if (e == null || h.incarnation() > e.incarnation) {
@@ -124,7 +124,7 @@ final class MessageValidator {
           Refusal.OLD_INCARNATION,
           "incarnation=" + h.incarnation() + " (expected " + e.incarnation + ")");
     }
-    return h.epoch() == inbox.epoch() ? checkNotSeen(e, h, p) : checkNotQueued(e, h, p);
+    return h.generation() == inbox.generation() ? checkNotSeen(e, h, p) : checkNotQueued(e, h, p);
   }
 
   private boolean hasEdge(@Nullable IncomingEdge e, Header h, ExchangeTag p) {
@@ -144,7 +144,7 @@ final class MessageValidator {
 
   private Outcome.@Nullable Refused checkNotQueued(IncomingEdge e, Header h, ExchangeTag p) {
     long position = IncomingEdge.position(h.version(), p.exchange());
-    return e.find(h.epoch(), position, p.part()) == null ? null : duplicate(h);
+    return e.find(h.generation(), position, p.part()) == null ? null : duplicate(h);
   }
 
   private Outcome.@Nullable Refused checkNotSeen(IncomingEdge e, Header h, ExchangeTag p) {
@@ -171,7 +171,7 @@ final class MessageValidator {
         "round="
             + h.version()
             + " of epoch "
-            + h.epoch()
+            + h.generation()
             + " was already received from "
             + h.sender());
   }

@@ -9,10 +9,10 @@ import org.estafette.memory.FlatVector;
  * its neighbours in a graph that depends only on who is live.
  *
  * <p>A driver must send {@code Started} once, with the current view; {@code PeersChanged} with a
- * higher epoch after each change of the live set; {@code RoundTrained} after the requested steps;
- * and {@code Received} for each {@link org.estafette.algorithm.NeighbourModel}, {@link
+ * higher generation after each change of the live set; {@code RoundTrained} after the requested
+ * steps; and {@code Received} for each {@link org.estafette.algorithm.NeighbourModel}, {@link
  * org.estafette.algorithm.NeighbourShare} and {@link org.estafette.algorithm.Pull} that its mailbox
- * delivers. All peers in the same epoch must see the same live set.
+ * delivers. All peers in the same generation must see the same live set.
  */
 @API(status = API.Status.STABLE)
 public interface Peer extends Participant {

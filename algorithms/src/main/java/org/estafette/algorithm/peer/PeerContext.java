@@ -28,13 +28,13 @@ final class PeerContext {
   Phase phase = Phase.NEW;
   PeerId self = PeerId.SERVER;
   int incarnation;
-  long epoch = Long.MIN_VALUE;
+  long generation = Long.MIN_VALUE;
   SortedSet<PeerId> live = new TreeSet<>();
 
   /** Finished rounds. */
   long round;
 
-  /** Rounds exchanged in this epoch, including the current one while waiting. */
+  /** Rounds exchanged in this generation, including the current one while waiting. */
   long tick;
 
   /** Finished exchanges of the current round. */
@@ -54,8 +54,8 @@ final class PeerContext {
   }
 
   /** Switches to a new graph, whose rounds are counted from 0. */
-  Neighbourhood enter(long newEpoch, SortedSet<PeerId> nowLive) {
-    epoch = newEpoch;
+  Neighbourhood enter(long newGeneration, SortedSet<PeerId> nowLive) {
+    generation = newGeneration;
     live = graphView.shared(nowLive);
     tick = 0;
     Neighbourhood now = graphView.around(self, live, 1, 0);
@@ -72,11 +72,11 @@ final class PeerContext {
 
   /** A header without a sequence number, for decisions about its own round. */
   Header localHeader(long absoluteRound) {
-    return new Header(run, self, incarnation, 0, epoch, tick, absoluteRound);
+    return new Header(run, self, incarnation, 0, generation, tick, absoluteRound);
   }
 
   /** The header of its next message. */
   Header header(long absoluteRound) {
-    return new Header(run, self, incarnation, ++sequence, epoch, tick, absoluteRound);
+    return new Header(run, self, incarnation, ++sequence, generation, tick, absoluteRound);
   }
 }

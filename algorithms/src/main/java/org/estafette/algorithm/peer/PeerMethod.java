@@ -25,11 +25,11 @@ import org.estafette.memory.Lease;
 public interface PeerMethod extends AutoCloseable {
   /**
    * Sets the worker's neighbourhood for the next exchanges: at the start, after a change of the
-   * live set (with a higher {@code epoch}), and before each exchange of a time-varying graph (same
-   * epoch). With a higher epoch, drop what is held from the former graph if its mass would
-   * otherwise count twice.
+   * live set (with a higher {@code generation}), and before each exchange of a time-varying graph
+   * (same generation). With a higher generation, drop what is held from the former graph if its
+   * mass would otherwise count twice.
    */
-  void rewire(Neighbourhood around, long epoch);
+  void rewire(Neighbourhood around, long generation);
 
   /** Number of vectors sent to each neighbour in an exchange. */
   default int parts() {
@@ -37,7 +37,7 @@ public interface PeerMethod extends AutoCloseable {
   }
 
   /**
-   * Whether to send a message before the first local steps of a graph's epoch. In overlapped
+   * Whether to send a message before the first local steps of a graph's generation. In overlapped
    * rounds, the first average can then use the neighbours' initial parameters; otherwise it uses
    * only the worker's own.
    */

@@ -174,7 +174,7 @@ final class PeerRounds {
   private void selectNeighbours(long inRound) {
     if (graphView.varying()) {
       Neighbourhood around = context.neighbourhoodIn(inRound);
-      method.rewire(around, context.epoch);
+      method.rewire(around, context.generation);
       inbox.sources(around);
     }
   }

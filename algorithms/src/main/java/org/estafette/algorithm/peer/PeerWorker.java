@@ -28,13 +28,13 @@ import org.estafette.memory.Lease;
  * Runs a decentralised {@link PeerMethod}: rounds, waiting, membership, and matching messages to
  * rounds. The method decides what is averaged.
  *
- * <p><b>Matching rounds.</b> Messages are matched by (epoch, rounds since the epoch began,
- * exchange), not by the worker's own count: after a change of the live set all workers count from
- * zero, and an interrupted round is exchanged again in the new graph without losing its local
+ * <p><b>Matching rounds.</b> Messages are matched by (generation, rounds since the generation
+ * began, exchange), not by the worker's own count: after a change of the live set all workers count
+ * from zero, and an interrupted round is exchanged again in the new graph without losing its local
  * steps. The absolute count follows the highest one received, so that workers finish together.
  *
  * <p><b>Waiting.</b> In synchronous and overlapped rounds a worker waits for each neighbour that
- * was live in the previous epoch, too. It does not wait for a newcomer until that has sent its
+ * was live in the previous generation, too. It does not wait for a newcomer until that has sent its
  * first message, because the newcomer must first fetch parameters and take local steps. Nor does it
  * wait for a neighbour that has finished, or, over {@linkplain PeerPlan#ordered() ordered} links,
  * for a message if a later one has already arrived. After the timeout, missing messages count as
@@ -128,7 +128,7 @@ public final class PeerWorker implements Peer {
     context.incarnation = view.incarnation();
     SortedSet<PeerId> all = new TreeSet<>(view.live());
     all.add(context.self);
-    wire(view.epoch(), all, effects);
+    wire(view.generation(), all, effects);
     if (joins) {
       join(effects);
     } else {
@@ -137,20 +137,20 @@ public final class PeerWorker implements Peer {
   }
 
   private void changed(View view, Effects effects) {
-    if (view.epoch() <= context.epoch || context.phase == Phase.NEW) {
+    if (view.generation() <= context.generation || context.phase == Phase.NEW) {
       return;
     }
     if (!view.live().contains(context.self)) {
-      // The new epoch does not include this worker, so its messages would be refused.
+      // The new generation does not include this worker, so its messages would be refused.
       rounds.stopWaiting(effects);
       effects.cancelTimer(ASK);
-      context.epoch = view.epoch();
+      context.generation = view.generation();
       context.live = new TreeSet<>();
-      inbox.leave(context.epoch, effects);
+      inbox.leave(context.generation, effects);
       context.phase = context.phase == Phase.DONE ? Phase.DONE : Phase.OUT;
       return;
     }
-    wire(view.epoch(), view.live(), effects);
+    wire(view.generation(), view.live(), effects);
     switch (context.phase) {
       case OUT -> join(effects);
       case WAITING -> rounds.exchangeAgain(effects);
@@ -161,17 +161,17 @@ public final class PeerWorker implements Peer {
     }
   }
 
-  /** Switches to the graph of a new epoch. */
-  private void wire(long newEpoch, SortedSet<PeerId> nowLive, Effects effects) {
-    boolean first = !joins && context.epoch == Long.MIN_VALUE;
-    Neighbourhood now = context.enter(newEpoch, new TreeSet<>(nowLive));
-    method.rewire(now, context.epoch);
-    inbox.rewire(now, context.live, context.epoch, effects);
+  /** Switches to the graph of a new generation. */
+  private void wire(long newGeneration, SortedSet<PeerId> nowLive, Effects effects) {
+    boolean first = !joins && context.generation == Long.MIN_VALUE;
+    Neighbourhood now = context.enter(newGeneration, new TreeSet<>(nowLive));
+    method.rewire(now, context.generation);
+    inbox.rewire(now, context.live, context.generation, effects);
     rounds.rewired(first);
     bootstrap.candidates(now, context.live);
     TreeSet<PeerId> all = new TreeSet<>(now.from());
     all.addAll(now.to());
-    effects.decided(new Decision.Rewired(context.self, context.epoch, List.copyOf(all)));
+    effects.decided(new Decision.Rewired(context.self, context.generation, List.copyOf(all)));
   }
 
   // Joining.
@@ -214,7 +214,7 @@ public final class PeerWorker implements Peer {
     if (context.phase == Phase.JOINING) {
       x.copyFrom(answer.parameters().vector());
       context.round = h.round();
-      if (h.epoch() == context.epoch) {
+      if (h.generation() == context.generation) {
         context.tick = h.version();
       }
       rounds.fallBehind();
@@ -320,7 +320,7 @@ public final class PeerWorker implements Peer {
         "PeerWorker[%s, %s, epoch=%d, round=%d, tick=%d, exchange=%d, awaits %s]",
         context.self,
         context.phase,
-        context.epoch,
+        context.generation,
         context.round,
         context.tick,
         context.exchange,

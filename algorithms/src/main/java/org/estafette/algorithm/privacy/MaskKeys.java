@@ -61,8 +61,8 @@ final class MaskKeys {
   }
 
   /** The seed of this worker's own mask in a round. */
-  byte[] own(long epoch, long round) {
-    return derive(secret, "own", epoch, round);
+  byte[] own(long generation, long round) {
+    return derive(secret, "own", generation, round);
   }
 
   /**
@@ -71,7 +71,7 @@ final class MaskKeys {
    * @param other its public key
    * @throws IllegalArgumentException if the key is invalid
    */
-  byte[] shared(byte[] other, long epoch, long round) {
+  byte[] shared(byte[] other, long generation, long round) {
     byte[] known =
         agreed.computeIfAbsent(
             ByteBuffer.wrap(other.clone()),
@@ -87,15 +87,15 @@ final class MaskKeys {
                 throw new IllegalArgumentException("a worker's public key cannot be used", e);
               }
             });
-    return derive(known, "shared", epoch, round);
+    return derive(known, "shared", generation, round);
   }
 
-  private static byte[] derive(byte[] from, String use, long epoch, long round) {
+  private static byte[] derive(byte[] from, String use, long generation, long round) {
     byte[] info =
         ByteBuffer.allocate(64)
             .put("estafette mask ".getBytes(StandardCharsets.US_ASCII))
             .put(use.getBytes(StandardCharsets.US_ASCII))
-            .putLong(epoch)
+            .putLong(generation)
             .putLong(round)
             .array();
     try {

@@ -64,7 +64,7 @@ public final class MaskingServer extends ForwardingServer {
   /** Who came or went since then: the inner server must count the pushes that are in the sum. */
   private final List<Event> postponed = new ArrayList<>();
 
-  /** Identifies the current round: epoch, version, and a round number that is never reused. */
+  /** Identifies the current round: generation, version, and a round number that is never reused. */
   private Header round = new Header(0, PeerId.SERVER, 0, 0, 0, -1, 0);
 
   private long seedRequests;
@@ -117,7 +117,7 @@ public final class MaskingServer extends ForwardingServer {
         if (m.topic() == Topic.PUBLIC_KEY && m.values().containsKey(slot)) {
           publicKeys.put(slot, m.values().get(slot));
         } else if (m.topic() == Topic.SEEDS
-            && m.header().epoch() == round.epoch()
+            && m.header().generation() == round.generation()
             && m.header().sequence() == seedRequests) {
           seeds.put(slot, m.values());
         }
@@ -145,7 +145,7 @@ public final class MaskingServer extends ForwardingServer {
   private void pushed(PseudoGradient push, double at, AssignmentTracker tracker) {
     Header h = push.header();
     int slot = h.sender().slot();
-    if (h.epoch() == round.epoch()
+    if (h.generation() == round.generation()
         && h.version() == round.version()
         && participants.contains(slot)
         && !gone.contains(slot)
@@ -191,12 +191,18 @@ public final class MaskingServer extends ForwardingServer {
     Header h = tracker.latest;
     if (gone.containsAll(participants)
         || h.version() != round.version()
-        || h.epoch() != round.epoch()) {
+        || h.generation() != round.generation()) {
       clear();
       participants.addAll(tracker.assigned);
       round =
           new Header(
-              h.run(), PeerId.SERVER, 0, h.sequence(), h.epoch(), h.version(), round.round() + 1);
+              h.run(),
+              PeerId.SERVER,
+              0,
+              h.sequence(),
+              h.generation(),
+              h.version(),
+              round.round() + 1);
     }
     SortedMap<Integer, byte[]> keys = new TreeMap<>();
     participants.forEach(slot -> keys.put(slot, publicKeys.get(slot)));
@@ -237,7 +243,13 @@ public final class MaskingServer extends ForwardingServer {
 
   private Header aboutSeeds(PeerId sender, int incarnation, long sequence) {
     return new Header(
-        round.run(), sender, incarnation, sequence, round.epoch(), round.version(), round.round());
+        round.run(),
+        sender,
+        incarnation,
+        sequence,
+        round.generation(),
+        round.version(),
+        round.round());
   }
 
   /** Ends the round if all seeds have arrived, or if some never will. */

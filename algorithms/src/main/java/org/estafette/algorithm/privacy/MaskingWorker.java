@@ -34,8 +34,8 @@ public final class MaskingWorker extends ForwardingWorker {
   private final double clip;
   private int slot;
 
-  /** Epoch and version of the latest model. */
-  private long epoch;
+  /** Generation and version of the latest model. */
+  private long generation;
 
   private long version = -1;
 
@@ -86,7 +86,7 @@ public final class MaskingWorker extends ForwardingWorker {
       }
       default -> {
         if (event instanceof Event.Received e && e.message() instanceof GlobalModel model) {
-          epoch = model.header().epoch();
+          generation = model.header().generation();
           version = model.header().version();
         } else if (event instanceof Event.Started e) {
           slot = e.view().self().slot();
@@ -122,11 +122,11 @@ public final class MaskingWorker extends ForwardingWorker {
 
   private void onParticipants(KeyMessage m, Effects effects) {
     Header h = m.header();
-    if (h.epoch() < announced.epoch()
-        || h.epoch() == announced.epoch() && h.round() <= announced.round()) {
+    if (h.generation() < announced.generation()
+        || h.generation() == announced.generation() && h.round() <= announced.round()) {
       return;
     }
-    pushed = h.epoch() == announced.epoch() ? pushed : 0;
+    pushed = h.generation() == announced.generation() ? pushed : 0;
     participants = m.values();
     revealedFor = new TreeSet<>();
     announced = h;
@@ -137,7 +137,7 @@ public final class MaskingWorker extends ForwardingWorker {
   private void push(Effects effects) {
     Event.RoundTrained trained = pending;
     if (trained == null
-        || announced.epoch() != epoch
+        || announced.generation() != generation
         || announced.version() != version
         || announced.round() <= pushed) {
       return;
@@ -145,14 +145,14 @@ public final class MaskingWorker extends ForwardingWorker {
     pending = null;
     pushed = announced.round();
     FlatVector delta = trained.delta().vector();
-    byte[] own = keys.own(epoch, pushed);
+    byte[] own = keys.own(generation, pushed);
     byte[] rounding = own.clone();
     rounding[0] ^= 1;
     masks.encode(delta, participants.size(), clip, rounding);
     masks.mask(delta, own, true);
     participants.forEach((other, key) -> {
       if (other != slot) {
-        masks.mask(delta, keys.shared(key, epoch, announced.round()), slot < other);
+        masks.mask(delta, keys.shared(key, generation, announced.round()), slot < other);
       }
     });
     super.on(trained, effects);
@@ -168,7 +168,7 @@ public final class MaskingWorker extends ForwardingWorker {
   private void unmask(KeyMessage m, Effects effects) {
     Header h = m.header();
     SortedSet<Integer> claimed = new TreeSet<>(m.values().keySet());
-    if (h.epoch() != announced.epoch()
+    if (h.generation() != announced.generation()
         || h.round() != announced.round()
         || h.round() != pushed
         || !participants.keySet().containsAll(claimed)
@@ -190,15 +190,21 @@ public final class MaskingWorker extends ForwardingWorker {
     SortedMap<Integer, byte[]> seeds = new TreeMap<>();
     participants.forEach((other, key) -> {
       if (!claimed.contains(other)) {
-        seeds.put(other, keys.shared(key, announced.epoch(), announced.round()));
+        seeds.put(other, keys.shared(key, announced.generation(), announced.round()));
       }
     });
-    seeds.put(slot, keys.own(announced.epoch(), announced.round()));
+    seeds.put(slot, keys.own(announced.generation(), announced.round()));
     effects.send(
         PeerId.SERVER,
         new KeyMessage(
             new Header(
-                h.run(), PeerId.worker(slot), 0, h.sequence(), h.epoch(), h.version(), h.round()),
+                h.run(),
+                PeerId.worker(slot),
+                0,
+                h.sequence(),
+                h.generation(),
+                h.version(),
+                h.round()),
             Topic.SEEDS,
             seeds));
   }

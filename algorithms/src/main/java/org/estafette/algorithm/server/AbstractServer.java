@@ -22,7 +22,7 @@ import org.estafette.algorithm.Pull;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.Update;
 import org.estafette.algorithm.View;
-import org.estafette.algorithm.outer.StagedOuter;
+import org.estafette.algorithm.outer.PhasedOuter;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
@@ -43,9 +43,9 @@ abstract class AbstractServer implements Server {
   final WeighedWorkers crew;
 
   /** The outer optimizer, if a round takes several exchanges. */
-  final @Nullable StagedOuter staged;
+  final @Nullable PhasedOuter phased;
 
-  long epoch;
+  long generation;
   long version;
   long tokens;
   boolean finished;
@@ -55,10 +55,10 @@ abstract class AbstractServer implements Server {
    * @param model makes the shared model for this server's workers
    */
   AbstractServer(
-      ServerPlan plan, Function<KnownWorkers, SharedModel> model, @Nullable StagedOuter staged) {
+      ServerPlan plan, Function<KnownWorkers, SharedModel> model, @Nullable PhasedOuter phased) {
     this.plan = plan;
     this.model = model.apply(knownWorkers);
-    this.staged = staged;
+    this.phased = phased;
     this.crew = new WeighedWorkers(plan, knownWorkers);
     this.scheduler = new RoundScheduler(plan, crew, this.model);
     this.guard = new AdmissionGuard(plan, this.model, knownWorkers, bindsRounds());
@@ -72,7 +72,7 @@ abstract class AbstractServer implements Server {
   @Override
   public final void on(Event event, Effects effects) {
     switch (event) {
-      case Event.Started e -> started(e.view().epoch(), effects);
+      case Event.Started e -> started(e.view().generation(), effects);
       case Event.PeersChanged e -> {
         removeUnreachable(e.view(), effects);
         onMembersChanged(e.at(), effects);
@@ -115,16 +115,16 @@ abstract class AbstractServer implements Server {
 
   abstract void onTimer(String timer, double at, Effects effects);
 
-  /** Starts a new epoch, which voids all rounds in progress; the workers will pull again. */
-  private void started(long newEpoch, Effects effects) {
+  /** Starts a new generation, which voids all rounds in progress; the workers will pull again. */
+  private void started(long newGeneration, Effects effects) {
     model.start();
-    if (newEpoch != epoch) {
+    if (newGeneration != generation) {
       for (KnownWorkers.Member m : knownWorkers.all()) {
         leave(m, effects);
       }
       abandonRounds(effects);
     }
-    epoch = newEpoch;
+    generation = newGeneration;
   }
 
   /** Abandons the rounds in progress. */
@@ -167,7 +167,7 @@ abstract class AbstractServer implements Server {
     if (bindsRounds()) {
       // A worker may still be training a former server's round. If a round of other steps had its
       // number, the worker would push that work in its place.
-      member.round = Math.max(member.round, (epoch - 1) * ROUNDS_PER_SERVER);
+      member.round = Math.max(member.round, (generation - 1) * ROUNDS_PER_SERVER);
     }
     member.incarnation = h.incarnation();
     knownWorkers.live(member, true);
@@ -248,9 +248,10 @@ abstract class AbstractServer implements Server {
       Effects effects) {
     Assignment assignment = round;
     member.waiting = assignment == null;
-    Header header = new Header(plan.run(), PeerId.SERVER, 0, ++sent, epoch, version, member.round);
+    Header header =
+        new Header(plan.run(), PeerId.SERVER, 0, ++sent, generation, version, member.round);
     if (assignment != null) {
-      assignment = staged == null ? assignment : assignment.atStage(staged.stage());
+      assignment = phased == null ? assignment : assignment.atStage(phased.phase());
       effects.decided(new Decision.Assigned(member.id, assignment, version));
       scheduler.flagQuarantinedRound(member);
     }
@@ -322,7 +323,7 @@ abstract class AbstractServer implements Server {
 
     return new ServerState(
         ServerState.SCHEMA,
-        epoch,
+        generation,
         version,
         counter(),
         scheduler.localSteps(),
@@ -350,7 +351,7 @@ abstract class AbstractServer implements Server {
     scheduler.restoreOpenSteps(saved.open());
     guard.restore(saved.guard(), scheduler::rateBefore);
 
-    epoch = saved.epoch();
+    generation = saved.generation();
     version = saved.version();
     tokens = saved.tokens();
     sent = saved.sent();

@@ -111,15 +111,15 @@ final class AdmissionGuard {
 
   /** Null if the push may be applied. */
   Outcome.@Nullable Refused push(
-      PseudoGradient push, KnownWorkers.@Nullable Member member, long epoch, long version) {
+      PseudoGradient push, KnownWorkers.@Nullable Member member, long generation, long version) {
     Header h = push.header();
     Outcome.Refused origin = checkOrigin(h, member);
     if (origin != null) {
       return origin;
     }
-    if (h.epoch() != epoch) {
+    if (h.generation() != generation) {
       return new Outcome.Refused(
-          Refusal.OLD_EPOCH, "epoch=" + h.epoch() + " (expected " + epoch + ")");
+          Refusal.OLD_EPOCH, "epoch=" + h.generation() + " (expected " + generation + ")");
     }
     if (member == null || member.incarnation != h.incarnation()) {
       return new Outcome.Refused(

@@ -47,7 +47,7 @@ public final class EncodingWorker extends ForwardingWorker {
   private static final class LastAnswer {
     private @Nullable Lease parameters;
     private boolean kept;
-    private long epoch;
+    private long generation;
     private long answer;
 
     /** Sets whether to keep answers: the server encodes them only while pushes are encoded. */
@@ -66,20 +66,20 @@ public final class EncodingWorker extends ForwardingWorker {
     }
 
     /** Retains the lease: nobody changes an answer once it is complete. */
-    void set(Lease x, long sequence, long ofEpoch) {
+    void set(Lease x, long sequence, long ofGeneration) {
       if (kept) {
         drop();
         parameters = x.retain();
       }
       answer = sequence;
-      epoch = ofEpoch;
+      generation = ofGeneration;
     }
 
     /** Turns an encoded answer into whole parameters; returns the reason if that is impossible. */
     @Nullable String complete(GlobalModel model) {
       Header h = model.header();
-      if (h.epoch() < epoch) {
-        return "epoch=" + h.epoch() + " (expected >= " + epoch + ")";
+      if (h.generation() < generation) {
+        return "epoch=" + h.generation() + " (expected >= " + generation + ")";
       }
       if (model.base() != 0) {
         if (model.base() != answer || parameters == null) {
@@ -91,7 +91,7 @@ public final class EncodingWorker extends ForwardingWorker {
         }
         model.parameters().vector().axpy(1, parameters.vector());
       }
-      set(model.parameters(), h.sequence(), h.epoch());
+      set(model.parameters(), h.sequence(), h.generation());
       return null;
     }
   }
@@ -207,7 +207,7 @@ public final class EncodingWorker extends ForwardingWorker {
     EncodedVector.Payload kept =
         encoder.encode(delta, h.sender().slot(), h.incarnation(), h.sequence());
     if (kept != null) {
-      encoder.sent(new SentPush(h.incarnation(), h.epoch(), h.sequence(), kept, null));
+      encoder.sent(new SentPush(h.incarnation(), h.generation(), h.sequence(), kept, null));
     }
     if (received != null) {
       received.keep(EncodedVector.payload(delta) != null);
@@ -220,12 +220,12 @@ public final class EncodingWorker extends ForwardingWorker {
    * The answer to a pull says which pushes of the worker the server has, or found in a checkpoint.
    */
   private void answered(GlobalModel model) {
-    long epoch = model.header().epoch();
+    long generation = model.header().generation();
     Iterator<SentPush> pushes = encoder.unanswered().iterator();
     while (pushes.hasNext()) {
       SentPush push = pushes.next();
-      boolean sameSession = push.epoch() == epoch && push.incarnation() == incarnation;
-      if (epoch < push.epoch() || (sameSession && model.answers() < push.sequence())) {
+      boolean sameSession = push.generation() == generation && push.incarnation() == incarnation;
+      if (generation < push.generation() || (sameSession && model.answers() < push.sequence())) {
         return; // An answer to an earlier message, or from a former server.
       }
       if (sameSession && model.answers() == push.sequence()) {
@@ -264,11 +264,12 @@ public final class EncodingWorker extends ForwardingWorker {
     SequencedMap<String, FlatVector> codec = new LinkedHashMap<>(encoder.memory());
     for (SentPush push : encoder.unanswered()) {
       codec.put(
-          UNANSWERED + push.sequence() + "@" + push.epoch() + "@" + push.incarnation(),
+          UNANSWERED + push.sequence() + "@" + push.generation() + "@" + push.incarnation(),
           encoder.vector(push));
     }
     if (received != null && received.parameters != null) {
-      codec.put(RECEIVED + received.answer + "@" + received.epoch, received.parameters.vector());
+      codec.put(
+          RECEIVED + received.answer + "@" + received.generation, received.parameters.vector());
     }
     WorkerState wrapped = super.state();
     codec.putAll(wrapped.codec());

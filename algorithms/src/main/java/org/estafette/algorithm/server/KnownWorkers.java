@@ -137,10 +137,10 @@ final class KnownWorkers {
      * a former server may be part of this server's initial state, so the worker gets a welcome that
      * names its last applied push.
      *
-     * @param epoch of this server
+     * @param generation of this server
      */
-    Outcome outcomeOfRefusal(Header h, Outcome.Refused why, long epoch) {
-      if (h.epoch() != epoch) {
+    Outcome outcomeOfRefusal(Header h, Outcome.Refused why, long generation) {
+      if (h.generation() != generation) {
         return welcome();
       }
       if (why.reason() != Refusal.DUPLICATE) {

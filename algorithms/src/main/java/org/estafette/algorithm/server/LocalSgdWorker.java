@@ -44,8 +44,8 @@ import org.jspecify.annotations.Nullable;
  * instead of xᵣ₊₁ + S. Streaming DiLoCo (arXiv 2501.18512), which mixes old and new parameters, and
  * eager outer updates (arXiv 2502.12996) do something similar for synchronous rounds. The worker
  * overlaps one round at most: when the overlapped round's steps are done, it waits for the answer.
- * If the answer assigns any other round, or the epoch changes, the worker discards the overlapped
- * round ({@link Decision.Wasted}) and starts from the server's parameters.
+ * If the answer assigns any other round, or the generation changes, the worker discards the
+ * overlapped round ({@link Decision.Wasted}) and starts from the server's parameters.
  */
 @API(status = API.Status.STABLE)
 public sealed class LocalSgdWorker implements ServerWorker permits AsyncWorker {
@@ -57,7 +57,7 @@ public sealed class LocalSgdWorker implements ServerWorker permits AsyncWorker {
   private final double secondsPerStep;
   private PeerId self = PeerId.SERVER;
   private int incarnation;
-  private long epoch;
+  private long generation;
   private long version;
   private long sequence;
   private boolean answered;
@@ -93,7 +93,7 @@ public sealed class LocalSgdWorker implements ServerWorker permits AsyncWorker {
       case Event.Started e -> {
         self = e.view().self();
         incarnation = e.view().incarnation();
-        epoch = e.view().epoch();
+        generation = e.view().generation();
         pull(effects);
       }
       case Event.Received e -> received(e.message(), effects);
@@ -108,8 +108,8 @@ public sealed class LocalSgdWorker implements ServerWorker permits AsyncWorker {
         }
       }
       case Event.PeersChanged e -> {
-        if (e.view().epoch() > epoch) {
-          newServer(e.view().epoch(), effects);
+        if (e.view().generation() > generation) {
+          newServer(e.view().generation(), effects);
         }
       }
       case Event.Rejected e -> {}
@@ -119,14 +119,14 @@ public sealed class LocalSgdWorker implements ServerWorker permits AsyncWorker {
   @Override
   public WorkerState state() {
     return new WorkerState(
-        self.slot(), incarnation, epoch, version, sequence, waiting, current, List.of());
+        self.slot(), incarnation, generation, version, sequence, waiting, current, List.of());
   }
 
   @Override
   public void restore(WorkerState state) {
     self = PeerId.worker(state.slot());
     incarnation = state.incarnation();
-    epoch = state.epoch();
+    generation = state.generation();
     version = state.version();
     sequence = state.sequence();
     waiting = state.waiting();
@@ -153,28 +153,30 @@ public sealed class LocalSgdWorker implements ServerWorker permits AsyncWorker {
       return;
     }
     Header h = model.header();
-    if (h.run() != run || h.epoch() < epoch || !waiting) {
+    if (h.run() != run || h.generation() < generation || !waiting) {
       // A late second answer is normal and dropped silently.
       if (h.run() != run) {
         effects.decided(
             new Decision.Refused(
                 h, Refusal.WRONG_RUN, "run=" + h.run() + " (expected " + run + ")"));
-      } else if (h.epoch() < epoch) {
+      } else if (h.generation() < generation) {
         effects.decided(
             new Decision.Refused(
-                h, Refusal.OLD_EPOCH, "epoch=" + h.epoch() + " (expected >= " + epoch + ")"));
+                h,
+                Refusal.OLD_EPOCH,
+                "epoch=" + h.generation() + " (expected >= " + generation + ")"));
       }
       model.discard();
       return;
     }
-    if (h.epoch() == epoch && model.answers() != sequence) {
+    if (h.generation() == generation && model.answers() != sequence) {
       model.discard(); // It answers an earlier message; the answer to the latest is still due.
       return;
     }
-    Assignment begun = h.epoch() == epoch ? overlappedRound : null;
+    Assignment begun = h.generation() == generation ? overlappedRound : null;
     boolean abandons = overlappedRound != null;
     overlappedRound = null;
-    epoch = h.epoch();
+    generation = h.generation();
     version = h.version();
     dropUnanswered();
     divergedRound = 0;
@@ -209,7 +211,9 @@ public sealed class LocalSgdWorker implements ServerWorker permits AsyncWorker {
     }
   }
 
-  /** The round number is unique within an epoch; the other checks guard against a faulty server. */
+  /**
+   * The round number is unique within a generation; the other checks guard against a faulty server.
+   */
   private static boolean sameWork(Assignment begun, Assignment assigned) {
     return begun.round() == assigned.round()
         && begun.order().steps() == assigned.order().steps()
@@ -300,11 +304,11 @@ public sealed class LocalSgdWorker implements ServerWorker permits AsyncWorker {
   }
 
   /** Drops the former server's rounds and pulls from the new one. */
-  private void newServer(long newEpoch, Effects effects) {
-    epoch = newEpoch;
+  private void newServer(long newGeneration, Effects effects) {
+    generation = newGeneration;
     if (overlappedRound != null || (current != null && current.overlapped() != null)) {
       overlappedRound = null;
-      effects.giveUp("a server of epoch " + newEpoch + " has taken over");
+      effects.giveUp("a server of epoch " + newGeneration + " has taken over");
     }
     current = null;
     pull(effects);
@@ -318,6 +322,6 @@ public sealed class LocalSgdWorker implements ServerWorker permits AsyncWorker {
   }
 
   private Header header(long number, long round) {
-    return new Header(run, self, incarnation, number, epoch, version, round);
+    return new Header(run, self, incarnation, number, generation, version, round);
   }
 }

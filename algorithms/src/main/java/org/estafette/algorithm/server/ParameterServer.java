@@ -13,7 +13,7 @@ import org.estafette.algorithm.Pull;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.codec.EncodedVector;
 import org.estafette.algorithm.outer.OuterOptimizer;
-import org.estafette.algorithm.outer.StagedOuter;
+import org.estafette.algorithm.outer.PhasedOuter;
 import org.estafette.algorithm.path.PathModel;
 import org.estafette.algorithm.path.SharedModules;
 import org.estafette.memory.FlatVector;
@@ -57,7 +57,7 @@ public final class ParameterServer extends AbstractServer {
    */
   public ParameterServer(ServerPlan plan, FlatVector parameters, OuterOptimizer outer) {
     super(plan, known -> WholeModel.asynchronous(plan, known, parameters, outer), null);
-    if (outer instanceof StagedOuter) {
+    if (outer instanceof PhasedOuter) {
       throw new IllegalArgumentException(
           "multi-exchange rounds (expected a RoundCoordinator: such rounds are synchronous)");
     }
@@ -190,7 +190,7 @@ public final class ParameterServer extends AbstractServer {
     double weight = plan.weighsBySpeed() ? knownWorkers.shareOfFastest() : plan.weight();
     for (PseudoGradient push : members) {
       KnownWorkers.Member member = knownWorkers.find(push.header().sender());
-      Outcome.Refused refused = guard.push(push, member, epoch, version);
+      Outcome.Refused refused = guard.push(push, member, generation, version);
       if (refused == null && finished) {
         refused = new Outcome.Refused(Refusal.RUN_OVER, "version=" + version);
       }
@@ -288,12 +288,14 @@ public final class ParameterServer extends AbstractServer {
     if (held.stream().anyMatch(r -> r.member() == member)) {
       return; // One of its pushes was applied; the answer follows when the window closes.
     }
-    if (h.epoch() == epoch && h.sequence() > member.lastSequence && h.round() == member.round) {
+    if (h.generation() == generation
+        && h.sequence() > member.lastSequence
+        && h.round() == member.round) {
       // Only a new push for the current round ends that round, not a late or repeated one.
       passOn(member, at, effects);
     }
     member.lastSequence = Math.max(member.lastSequence, h.sequence());
-    reply(member, h.sequence(), member.outcomeOfRefusal(h, why, epoch), at, effects);
+    reply(member, h.sequence(), member.outcomeOfRefusal(h, why, generation), at, effects);
   }
 
   /** After pushes were applied: opens, keeps or closes the window, or answers at once. */
@@ -411,7 +413,7 @@ public final class ParameterServer extends AbstractServer {
   public void restore(ServerState state) {
     super.restore(state);
     windowEnds = state.windowEnds();
-    // A simulation restores its timers; any other run begins a new epoch.
+    // A simulation restores its timers; any other run begins a new generation.
     watchesLateRounds = !finished && knownWorkers.all().stream().anyMatch(m -> m.waiting);
     held.clear();
     for (ServerState.HeldAnswer h : state.held()) {

@@ -42,7 +42,7 @@ public final class RegionServer implements ServerWorker {
   private final FlatVector base;
   private final List<Message> early = new ArrayList<>();
   private final Progress progress = new Progress();
-  private long epoch;
+  private long generation;
   private boolean begun;
 
   /**
@@ -213,14 +213,14 @@ public final class RegionServer implements ServerWorker {
     Effects toWorkers = new RegionEffects(effects);
     switch (event) {
       case Event.Started e -> {
-        epoch = e.view().epoch();
+        generation = e.view().generation();
         region.on(e, toWorkers);
         toUpstream(e, effects);
       }
       case Event.PeersChanged e -> {
-        boolean newServer = e.view().epoch() > epoch;
-        epoch = e.view().epoch();
-        // The region's workers see the new epoch too, and will pull again.
+        boolean newServer = e.view().generation() > generation;
+        generation = e.view().generation();
+        // The region's workers see the new generation too, and will pull again.
         region.on(newServer ? new Event.Started(e.view(), e.at()) : e, toWorkers);
         toUpstream(e, effects);
       }
@@ -415,7 +415,7 @@ public final class RegionServer implements ServerWorker {
             ? stepsBefore + own.scheduleStep()
             : scheduleStep + (own.scheduleStep() - stepsAtMerge) * scheduleStride,
         perShard ? own.scheduleStride() : own.scheduleStride() * scheduleStride,
-        own.stage());
+        own.phase());
   }
 
   /** The upstream worker's state; the region's own parameters are not part of it. */

@@ -19,7 +19,7 @@ import org.estafette.algorithm.Pull;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.outer.OuterOptimizer;
-import org.estafette.algorithm.outer.StagedOuter;
+import org.estafette.algorithm.outer.PhasedOuter;
 import org.estafette.algorithm.robust.Aggregation;
 import org.estafette.algorithm.robust.Mean;
 import org.estafette.memory.FlatVector;
@@ -65,8 +65,8 @@ public final class RoundCoordinator extends AbstractServer {
   /** Outcome of each worker's latest message, sent with its next round. */
   private final Map<PeerId, Outcome> outcomes = new HashMap<>();
 
-  /** Workers that answered the latest exchange: only they can take part in later stages. */
-  private final TreeSet<PeerId> stageParticipants = new TreeSet<>();
+  /** Workers that answered the latest exchange: only they can take part in later phases. */
+  private final TreeSet<PeerId> phaseParticipants = new TreeSet<>();
 
   private boolean running;
   private boolean awaitingQuorum = true;
@@ -102,7 +102,7 @@ public final class RoundCoordinator extends AbstractServer {
     this(
         plan,
         known -> WholeModel.synchronous(plan, known, parameters, outer, aggregation),
-        outer instanceof StagedOuter several ? several : null,
+        outer instanceof PhasedOuter several ? several : null,
         averaging,
         aggregation,
         workers,
@@ -122,12 +122,12 @@ public final class RoundCoordinator extends AbstractServer {
   private RoundCoordinator(
       ServerPlan plan,
       Function<KnownWorkers, SharedModel> model,
-      @Nullable StagedOuter staged,
+      @Nullable PhasedOuter phased,
       Averaging averaging,
       Aggregation aggregation,
       int workers,
       double quorumTimeout) {
-    super(plan, model, staged);
+    super(plan, model, phased);
     if (plan.overlaps()) {
       throw new IllegalArgumentException(
           "overlapped rounds (expected none: a synchronous round begins when all have"
@@ -135,8 +135,8 @@ public final class RoundCoordinator extends AbstractServer {
     }
     scheduler.synchronous = true;
 
-    if (staged != null) {
-      scheduler.stageSteps = staged::steps;
+    if (phased != null) {
+      scheduler.phaseSteps = phased::steps;
     }
     this.roundWeights = new PlannedRoundWeights(plan, averaging);
     this.aggregation = aggregation;
@@ -162,7 +162,7 @@ public final class RoundCoordinator extends AbstractServer {
     arrived.values().forEach(PseudoGradient::discard);
     arrived.clear();
     running = false;
-    restartStages();
+    restartPhases();
     // All workers will pull soon; a round with only the first one would make the others wait.
     awaitingQuorum = true;
   }
@@ -206,7 +206,7 @@ public final class RoundCoordinator extends AbstractServer {
   private void pushed(PseudoGradient push, double at, Effects effects) {
     Header h = push.header();
     KnownWorkers.Member member = knownWorkers.find(h.sender());
-    Outcome.Refused refused = guard.push(push, member, epoch, version);
+    Outcome.Refused refused = guard.push(push, member, generation, version);
     if (refused == null && (!running || h.version() != version || !expected.contains(h.sender()))) {
       refused =
           new Outcome.Refused(
@@ -220,7 +220,7 @@ public final class RoundCoordinator extends AbstractServer {
         boolean older = h.sequence() < member.lastSequence;
         askedAgain(
             member,
-            older ? member.lastOutcome() : member.outcomeOfRefusal(h, why, epoch),
+            older ? member.lastOutcome() : member.outcomeOfRefusal(h, why, generation),
             at,
             effects);
       } else if (why.reason() != Refusal.WRONG_RUN && why.reason() != Refusal.OLD_INCARNATION) {
@@ -245,13 +245,13 @@ public final class RoundCoordinator extends AbstractServer {
   void onRefused(Header h, Outcome.Refused why, double at, Effects effects) {
     KnownWorkers.Member member = knownWorkers.find(h.sender());
     boolean late = member != null && member.live() && h.sequence() <= member.lastSequence;
-    if (late || (member != null && member.live() && h.epoch() != epoch)) {
+    if (late || (member != null && member.live() && h.generation() != generation)) {
       return; // The worker has sent a newer message, which is answered instead.
     }
     member = join(h, effects);
     member.lastSequence = Math.max(member.lastSequence, h.sequence());
     scheduler.reclaim(member);
-    outcomes.put(member.id, member.outcomeOfRefusal(h, why, epoch));
+    outcomes.put(member.id, member.outcomeOfRefusal(h, why, generation));
     member.waiting = true;
     expected.remove(member.id);
     advance(at, effects);
@@ -298,16 +298,16 @@ public final class RoundCoordinator extends AbstractServer {
   }
 
   /** Aborts a multi-exchange round that cannot continue. */
-  private void restartStages() {
-    if (staged != null) {
-      staged.restart();
+  private void restartPhases() {
+    if (phased != null) {
+      phased.restart();
       model.dropCopies();
     }
   }
 
   /** Whether a worker can take part in the next exchange. */
   private boolean takesPart(KnownWorkers.Member m) {
-    return waits(m) && (staged == null || staged.stage() == 0 || stageParticipants.contains(m.id));
+    return waits(m) && (phased == null || phased.phase() == 0 || phaseParticipants.contains(m.id));
   }
 
   private void begin(double at, Effects effects) {
@@ -317,8 +317,8 @@ public final class RoundCoordinator extends AbstractServer {
     if (ends) {
       scheduler.end();
     }
-    if (staged != null && knownWorkers.all().stream().noneMatch(this::takesPart)) {
-      restartStages();
+    if (phased != null && knownWorkers.all().stream().noneMatch(this::takesPart)) {
+      restartPhases();
     }
     scheduler.unassignedWorkers = (int) knownWorkers.all().stream().filter(this::takesPart).count();
     if (scheduler.splitsEvenly && scheduler.unassigned() < 2) {
@@ -363,9 +363,9 @@ public final class RoundCoordinator extends AbstractServer {
   private void close(Effects effects) {
     int n = arrived.size();
     running = false;
-    if (staged != null) {
-      stageParticipants.clear();
-      stageParticipants.addAll(arrived.keySet());
+    if (phased != null) {
+      phaseParticipants.clear();
+      phaseParticipants.addAll(arrived.keySet());
     }
     if (n == 0 && !aggregation.aggregatesEmptyRounds()) {
       return;
@@ -416,7 +416,7 @@ public final class RoundCoordinator extends AbstractServer {
     for (KnownWorkers.Member m : knownWorkers.all()) {
       if (m.live() && m.busySteps > 0) {
         expected.add(m.id);
-        stageParticipants.add(m.id);
+        phaseParticipants.add(m.id);
       }
     }
     running = !expected.isEmpty();

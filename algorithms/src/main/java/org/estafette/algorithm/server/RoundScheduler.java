@@ -37,8 +37,8 @@ final class RoundScheduler {
 
   private boolean ended;
 
-  /** Maps a round's steps to those of its current stage. */
-  IntUnaryOperator stageSteps = steps -> steps;
+  /** Maps a round's steps to those of its current phase. */
+  IntUnaryOperator phaseSteps = steps -> steps;
 
   /** Workers that have yet to be assigned the current round; 0 in asynchronous runs. */
   int unassignedWorkers;
@@ -179,7 +179,7 @@ final class RoundScheduler {
   private int scheduledSteps(KnownWorkers.Member member, TrainOrder first) {
     long left = Math.max(0, unassigned());
     double assigned = Math.min(1.0, (double) (done + outstanding) / budget);
-    return stageSteps.applyAsInt(
+    return phaseSteps.applyAsInt(
         plan.localSteps()
             .steps(
                 new LocalSteps.Situation(

@@ -310,4 +310,9 @@ public record ServerState(
         open,
         model);
   }
+
+  /** The generation of the server or graph, which was released as {@link #epoch}. */
+  public long generation() {
+    return epoch;
+  }
 }

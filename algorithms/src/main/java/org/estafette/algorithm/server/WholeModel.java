@@ -12,7 +12,7 @@ import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.outer.OuterOptimizer;
-import org.estafette.algorithm.outer.StagedOuter;
+import org.estafette.algorithm.outer.PhasedOuter;
 import org.estafette.algorithm.robust.Aggregation;
 import org.estafette.algorithm.robust.Mean;
 import org.estafette.algorithm.robust.RobustBuffer;
@@ -54,7 +54,7 @@ final class WholeModel implements SharedModel {
     this.snapshots =
         new ParameterSnapshots(
             this.parameters,
-            x -> outer instanceof StagedOuter staged ? staged.question(x) : x,
+            x -> outer instanceof PhasedOuter phased ? phased.question(x) : x,
             compensates);
   }
 
@@ -101,7 +101,7 @@ final class WholeModel implements SharedModel {
 
   @Override
   public boolean takesParts() {
-    return !(outer instanceof StagedOuter || outer instanceof RobustBuffer)
+    return !(outer instanceof PhasedOuter || outer instanceof RobustBuffer)
         && aggregation instanceof Mean;
   }
 

@@ -74,4 +74,9 @@ public record WorkerState(
     return new WorkerState(
         slot, incarnation, epoch, version, sequence, waiting, current, vectors, ofCodec);
   }
+
+  /** The generation of the server or graph, which was released as {@link #epoch}. */
+  public long generation() {
+    return epoch;
+  }
 }

@@ -231,7 +231,7 @@ public final class DeviceTrainer implements LocalTrainer {
 
   /** Returns the round if the optimizer has taken it on its own; otherwise steps must follow. */
   @Nullable TrainedRound beginRound(TrainOrder order, BooleanSupplier interrupted) {
-    if (options.resetEachRound() && order.stage() == 0) {
+    if (options.resetEachRound() && order.phase() == 0) {
       resetOptimizer();
     }
     shard = order.shard();
@@ -241,7 +241,7 @@ public final class DeviceTrainer implements LocalTrainer {
     tally.set(0, 0, Double.NaN, Double.NaN);
     figures.clear();
     losses.begin(shard, shardStep);
-    if (order.stage() == 0) {
+    if (order.phase() == 0) {
       showStart(order, interrupted);
     }
     TrainedRound exchanged = step.exchange(order);
@@ -250,8 +250,8 @@ public final class DeviceTrainer implements LocalTrainer {
       resetIfDiverged(exchanged.meanLoss());
       return withTokens(exchanged);
     }
-    if (order.stage() > 0) {
-      startOverlap(); // The optimizer has replaced the stage's input with parameters.
+    if (order.phase() > 0) {
+      startOverlap(); // The optimizer has replaced the phase's input with parameters.
     }
     step.beginRound();
     return null;

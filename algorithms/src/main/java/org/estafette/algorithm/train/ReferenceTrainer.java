@@ -122,7 +122,7 @@ public final class ReferenceTrainer implements LocalTrainer {
     if (exchanged != null) {
       return exchanged;
     }
-    if (order.stage() > 0) {
+    if (order.phase() > 0) {
       startOverlap();
     }
     step.beginRound();

@@ -10,8 +10,8 @@ import org.apiguardian.api.API;
  * @param shardStep steps taken on that shard before, which is where the round starts in the data
  * @param scheduleStep position of the first local step in the learning-rate schedule
  * @param scheduleStride how far one local step advances the schedule
- * @param stage for rounds of several exchanges: what the server has sent, see {@link RoundStages};
- *     otherwise 0
+ * @param stage the phase, for rounds of several exchanges: what the server has sent, see {@link
+ *     RoundStages}; otherwise 0
  */
 @API(status = API.Status.STABLE)
 public record TrainOrder(
@@ -22,7 +22,12 @@ public record TrainOrder(
     this(steps, shard, shardStep, scheduleStep, scheduleStride, 0);
   }
 
-  /** The same work at another stage. */
+  /** The phase of its round, which was released as {@link #stage}. */
+  public int phase() {
+    return stage;
+  }
+
+  /** The same work in another phase. */
   public TrainOrder atStage(int other) {
     return new TrainOrder(steps, shard, shardStep, scheduleStep, scheduleStride, other);
   }

@@ -34,15 +34,15 @@ class NeighbourQueuesTest {
   }
 
   private NeighbourModel model(
-      PeerId from, int incarnation, long sequence, long epoch, long round) {
+      PeerId from, int incarnation, long sequence, long generation, long round) {
     return new NeighbourModel(
-        new Header(1, from, incarnation, sequence, epoch, round, round),
+        new Header(1, from, incarnation, sequence, generation, round, round),
         ExchangeTag.MODEL,
         pool.lease());
   }
 
-  private NeighbourModel model(PeerId from, long epoch, long round) {
-    return model(from, 1, round, epoch, round);
+  private NeighbourModel model(PeerId from, long generation, long round) {
+    return model(from, 1, round, generation, round);
   }
 
   private NeighbourShare share(PeerId from, long round) {
@@ -54,7 +54,7 @@ class NeighbourQueuesTest {
     List<String> out = new ArrayList<>();
     for (Update u = queue.poll(); u != null; u = queue.poll()) {
       Header h = u.header();
-      out.add(h.sender().slot() + ":" + h.epoch() + "." + h.version());
+      out.add(h.sender().slot() + ":" + h.generation() + "." + h.version());
       u.discard();
     }
     return out;
@@ -131,13 +131,15 @@ class NeighbourQueuesTest {
   }
 
   @Test
-  void shouldFenceTheEpochsOfTheTree() {
+  void shouldFenceTheGenerationsOfTheTree() {
     relay.follow(1, Set.of(ONE, TWO));
     relay.offer(model(ONE, 1, 7));
     relay.offer(model(ONE, 2, 1));
     relay.offer(model(TWO, 2, 1));
     assertThat(relay.ready()).as("the tree of epoch 2 is not known yet").isFalse();
-    assertThat(relay.follow(2, Set.of(ONE, TWO))).extracting(Header::epoch).containsExactly(1L);
+    assertThat(relay.follow(2, Set.of(ONE, TWO)))
+        .extracting(Header::generation)
+        .containsExactly(1L);
     assertThat(relay.offer(model(TWO, 1, 7))).isEqualTo(new Admission.Refused(Refusal.OLD_EPOCH));
     assertThat(drain(relay)).containsExactly("1:2.1", "2:2.1");
   }

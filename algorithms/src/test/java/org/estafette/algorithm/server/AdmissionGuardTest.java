@@ -336,9 +336,9 @@ class AdmissionGuardTest {
       for (int i = 0; i < 10; i++) {
         PseudoGradient late = rig.push(3, sequence[3], 1);
         rig.give(late); // Twice.
-        rig.epoch = 0;
-        rig.give(rig.push(rig.header(3, 1, ++sequence[3], 0, 1), 1, 1)); // Of another epoch.
-        rig.epoch = 1;
+        rig.generation = 0;
+        rig.give(rig.push(rig.header(3, 1, ++sequence[3], 0, 1), 1, 1)); // Of another generation.
+        rig.generation = 1;
         rig.server.on(
             new org.estafette.algorithm.Event.Rejected(
                 rig.header(3, 1, ++sequence[3], 0, 1), Refusal.BACKLOG, 0),
@@ -435,7 +435,7 @@ class AdmissionGuardTest {
       ServerState old =
           new ServerState(
               s.schema(),
-              s.epoch(),
+              s.generation(),
               s.version(),
               s.counter(),
               s.localSteps(),

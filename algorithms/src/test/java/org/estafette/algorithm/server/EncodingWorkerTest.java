@@ -61,22 +61,22 @@ class EncodingWorkerTest {
     assertThat(pool.outstanding()).isZero();
   }
 
-  private static View view(long epoch) {
-    return new View(PeerId.worker(0), 1, epoch, new TreeSet<>());
+  private static View view(long generation) {
+    return new View(PeerId.worker(0), 1, generation, new TreeSet<>());
   }
 
-  private void answer(long epoch, Outcome outcome) {
-    answer(epoch, effects.sent.getLast().message().header().sequence(), outcome);
+  private void answer(long generation, Outcome outcome) {
+    answer(generation, effects.sent.getLast().message().header().sequence(), outcome);
   }
 
-  private void answer(long epoch, long question, Outcome outcome) {
-    worker.on(received(epoch, question, outcome), effects);
+  private void answer(long generation, long question, Outcome outcome) {
+    worker.on(received(generation, question, outcome), effects);
   }
 
-  private Event received(long epoch, long question, Outcome outcome) {
+  private Event received(long generation, long question, Outcome outcome) {
     return new Event.Received(
         new GlobalModel(
-            new Header(7, PeerId.SERVER, 0, 1, epoch, 5, 1),
+            new Header(7, PeerId.SERVER, 0, 1, generation, 5, 1),
             pool.lease(),
             question,
             outcome,

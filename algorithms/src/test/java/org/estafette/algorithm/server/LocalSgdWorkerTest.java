@@ -40,16 +40,16 @@ class LocalSgdWorkerTest {
     assertThat(pool.outstanding()).isZero();
   }
 
-  private static View view(long epoch) {
-    return new View(PeerId.worker(0), 1, epoch, new TreeSet<>());
+  private static View view(long generation) {
+    return new View(PeerId.worker(0), 1, generation, new TreeSet<>());
   }
 
-  private void answer(long run, long epoch, long answers, long round, boolean work) {
+  private void answer(long run, long generation, long answers, long round, boolean work) {
     Assignment a = work ? new Assignment(round, new TrainOrder(4, 0, 0, 0, 1), "test") : null;
     worker.on(
         new Event.Received(
             new GlobalModel(
-                new Header(run, PeerId.SERVER, 0, 1, epoch, 5, round),
+                new Header(run, PeerId.SERVER, 0, 1, generation, 5, round),
                 pool.lease(),
                 answers,
                 new Outcome.Welcome(),
@@ -123,11 +123,11 @@ class LocalSgdWorkerTest {
   }
 
   @Test
-  void shouldPullAgainUnderANewEpochAndDropTheFormerServersRound() {
+  void shouldPullAgainUnderANewGenerationAndDropTheFormerServersRound() {
     answer(7, 1, 1, 1, true);
     worker.on(new Event.PeersChanged(view(2), 2), effects);
     assertThat(effects.sent.getLast().message()).isInstanceOf(Pull.class);
-    assertThat(last().epoch()).isEqualTo(2);
+    assertThat(last().generation()).isEqualTo(2);
     int sent = effects.sent.size();
     trained(1, 4);
     assertThat(effects.sent).hasSize(sent);
@@ -140,7 +140,7 @@ class LocalSgdWorkerTest {
   }
 
   @Test
-  void aKnownOrOldEpochShouldChangeNothing() {
+  void aKnownOrOldGenerationShouldChangeNothing() {
     int sent = effects.sent.size();
     worker.on(new Event.PeersChanged(view(1), 2), effects);
     assertThat(effects.sent).hasSize(sent);

@@ -201,7 +201,7 @@ class OverlappedOrdersTest {
               outer());
       heir.restore(state);
       try (ServerRig next = new ServerRig(heir)) {
-        next.epoch = 2;
+        next.generation = 2;
         next.start(0);
         next.pull(0, 9);
         assertThat(of(next, 0).order()).isEqualTo(order(10, 0, 10));

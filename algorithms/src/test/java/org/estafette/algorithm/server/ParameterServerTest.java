@@ -382,7 +382,7 @@ class ParameterServerTest {
       PseudoGradient push = rig.push(0, 2, 1);
       rig.give(push);
       double[] applied = rig.parameters();
-      rig.epoch = 2;
+      rig.generation = 2;
       rig.server.on(
           new Event.Started(new View(PeerId.SERVER, 1, 2, new TreeSet<>()), 0), rig.effects);
       rig.give(rig.push(push.header(), 10, 1));
@@ -554,17 +554,17 @@ class ParameterServerTest {
   }
 
   @Test
-  void afterAFailOverRoundsOfTheFormerEpochShouldBeVoidAndTheBudgetStillExact() {
+  void afterAFailOverRoundsOfTheFormerGenerationShouldBeVoidAndTheBudgetStillExact() {
     try (ServerRig one = rig(ServerRig.plan(20), 2);
         ServerRig other = new ServerRig(server(ServerRig.plan(20)))) {
       PseudoGradient old = one.push(0, 2, 1);
       other.server.restore(one.server.state());
-      other.epoch = 2;
+      other.generation = 2;
       other.start(0);
       other.give(old);
       assertThat(other.effects.decisions(Decision.Refused.class).getFirst().reason())
           .isEqualTo(Refusal.OLD_EPOCH);
-      assertThat(other.effects.lastTo(0).model().header().epoch()).isEqualTo(2);
+      assertThat(other.effects.lastTo(0).model().header().generation()).isEqualTo(2);
       assertThat(other.server.state().workers().getFirst().live()).isTrue();
       other.pull(1, 2);
       other.give(other.push(0, 3, 1));
@@ -583,7 +583,7 @@ class ParameterServerTest {
       one.give(one.push(0, 2, 1));
       assertThat(one.server.finished()).isFalse();
       other.server.restore(one.server.state());
-      other.epoch = 2;
+      other.generation = 2;
       other.start(0);
       assertThat(other.effects.decisions(Decision.Finished.class)).hasSize(1);
     }

@@ -280,7 +280,7 @@ class RoundCoordinatorTest {
       one.give(one.push(0, 2, 0.1));
       one.give(one.push(1, 2, 0.2));
       other.server.restore(one.server.state());
-      other.epoch = 2;
+      other.generation = 2;
       other.start(0);
       other.pull(0, 3);
       assertThat(other.effects.sent).isEmpty();
@@ -290,7 +290,7 @@ class RoundCoordinatorTest {
       assertThat(other.effects.decisions(Decision.Refused.class).getFirst().reason())
           .isEqualTo(Refusal.OLD_EPOCH);
       assertThat(other.effects.sent).as("the second worker is back").hasSize(2);
-      assertThat(other.effects.lastTo(1).model().header().epoch()).isEqualTo(2);
+      assertThat(other.effects.lastTo(1).model().header().generation()).isEqualTo(2);
     }
   }
 

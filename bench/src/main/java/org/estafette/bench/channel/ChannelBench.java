@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ChannelBench {
   /** Read before this JVM is pinned; afterwards it would be 1. */
-  private static final int CORES = Runtime.getRuntime().availableProcessors();
+  private static final int PROCESSORS = Runtime.getRuntime().availableProcessors();
 
   private static final int SOCKET_BUFFER = 4 << 20;
 
@@ -64,8 +64,8 @@ public final class ChannelBench {
     double idle;
     Measurements unpinned;
     Measurements pinned = null;
-    try (ChannelPath ipc = new ChannelPath(settings.ipc(), source, answer);
-        ChannelPath udp = new ChannelPath(settings.udp("bench-udp"), source, answer)) {
+    try (ChannelRoute ipc = new ChannelRoute(settings.ipc(), source, answer);
+        ChannelRoute udp = new ChannelRoute(settings.udp("bench-udp"), source, answer)) {
       Process peer = startPeer(ipc.endpoint(), udp.endpoint());
       try (BufferedReader lines = peer.inputReader(StandardCharsets.UTF_8)) {
         ipc.connect(Settings.decode(readEndpoint(lines, "ipc")));
@@ -73,15 +73,15 @@ public final class ChannelBench {
         InetSocketAddress tcp =
             new InetSocketAddress(
                 InetAddress.getLoopbackAddress(), Integer.parseInt(readEndpoint(lines, "tcp")));
-        try (TcpPath auto = new TcpPath(tcp, source, 0, false);
-            TcpPath fixed = new TcpPath(tcp, source, SOCKET_BUFFER, false)) {
+        try (TcpRoute auto = new TcpRoute(tcp, source, 0, false);
+            TcpRoute fixed = new TcpRoute(tcp, source, SOCKET_BUFFER, false)) {
           Map<String, Route> paths = new LinkedHashMap<>();
           paths.put("ipc", ipc);
           paths.put("udp", udp);
           paths.put("tcp", auto);
           paths.put("tcp-4m", fixed);
           paths.put("tcp-polling", new PollingTcp(tcp, source));
-          paths.put("ring", new RingPath(source, copy));
+          paths.put("ring", new RingRoute(source, copy));
           paths.keySet().retainAll(List.of(settings.text("--paths").split(",", -1)));
           unpinned = measure("placed by the system", paths, source, copy);
           // The ring's two threads would have to share this JVM's core.
@@ -126,14 +126,15 @@ public final class ChannelBench {
   }
 
   /** Pins a JVM to a core; returns false if that is not possible. */
-  private static boolean pin(long pid, int core) throws IOException, InterruptedException {
-    if (core >= CORES) {
-      System.out.println("not pinned: there is no core " + core);
+  private static boolean pin(long pid, int processor) throws IOException, InterruptedException {
+    if (processor >= PROCESSORS) {
+      System.out.println("not pinned: there is no core " + processor);
       return false;
     }
     try {
       Process taskset =
-          new ProcessBuilder("taskset", "-a", "-c", "-p", String.valueOf(core), String.valueOf(pid))
+          new ProcessBuilder(
+                  "taskset", "-a", "-c", "-p", String.valueOf(processor), String.valueOf(pid))
               .redirectOutput(ProcessBuilder.Redirect.DISCARD)
               .redirectError(ProcessBuilder.Redirect.INHERIT)
               .start();

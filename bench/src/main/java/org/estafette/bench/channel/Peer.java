@@ -78,7 +78,7 @@ final class Peer {
                 .send(
                     parent,
                     header,
-                    ChannelPath.NO_META,
+                    ChannelRoute.NO_META,
                     back == 0 ? null : payload,
                     back,
                     SendCallback.IGNORE);
@@ -110,19 +110,19 @@ final class Peer {
   private void answer(SocketChannel socket) {
     try (socket) {
       ByteBuffer hello = ByteBuffer.allocate(5);
-      TcpPath.readFully(socket, hello);
-      TcpPath.tune(socket, hello.getInt(0));
+      TcpRoute.readFully(socket, hello);
+      TcpRoute.tune(socket, hello.getInt(0));
       socket.configureBlocking(hello.get(4) == 0);
-      ByteBuffer header = ByteBuffer.allocateDirect(TcpPath.HEADER_BYTES);
+      ByteBuffer header = ByteBuffer.allocateDirect(TcpRoute.HEADER_BYTES);
       ByteBuffer ack = ByteBuffer.allocateDirect(1);
       ByteBuffer body = target.segment().asByteBuffer();
-      while (TcpPath.readFully(socket, header.clear())) {
+      while (TcpRoute.readFully(socket, header.clear())) {
         int bytes = (int) header.getLong(0);
-        TcpPath.readFully(socket, body.clear().limit(bytes));
+        TcpRoute.readFully(socket, body.clear().limit(bytes));
         if (header.getLong(8) == 0) {
-          TcpPath.writeFully(socket, ack.clear());
+          TcpRoute.writeFully(socket, ack.clear());
         } else {
-          TcpPath.writeFully(socket, header.rewind(), body.rewind());
+          TcpRoute.writeFully(socket, header.rewind(), body.rewind());
         }
       }
     } catch (IOException e) {

@@ -19,7 +19,7 @@ final class PollingTcp implements Route {
 
   @Override
   public long send() {
-    try (TcpPath path = new TcpPath(to, source, 0, true)) {
+    try (TcpRoute path = new TcpRoute(to, source, 0, true)) {
       path.send();
       return path.send();
     }
@@ -27,7 +27,7 @@ final class PollingTcp implements Route {
 
   @Override
   public long[] pingPong(int bytes, int count) {
-    try (TcpPath path = new TcpPath(to, source, 0, true)) {
+    try (TcpRoute path = new TcpRoute(to, source, 0, true)) {
       path.pingPong(bytes, count / 4 + 1);
       return path.pingPong(bytes, count);
     }

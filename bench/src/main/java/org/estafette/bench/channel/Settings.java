@@ -84,7 +84,7 @@ record Settings(Map<String, String> values) {
   }
 
   private ChannelConfig.Builder base(String name) {
-    return ChannelConfig.builder(name + "-" + ProcessHandle.current().pid(), ChannelPath.RUN)
+    return ChannelConfig.builder(name + "-" + ProcessHandle.current().pid(), ChannelRoute.RUN)
         .termLength(number("--term"))
         .expectedLinks(2)
         .key(Boolean.parseBoolean(text("--key")) ? KEY : null)

@@ -15,7 +15,7 @@ final class SgemmRate {
 
   /** Operations per second on the clock, in the fastest of several products. */
   @SuppressWarnings("try")
-  static double onAllCores() {
+  static double onAllProcessors() {
     long size = (long) SIDE * SIDE;
     try (ComputeThreads.Scope all = ComputeThreads.use(Runtime.getRuntime().availableProcessors());
         Device device = Devices.open("cpu");

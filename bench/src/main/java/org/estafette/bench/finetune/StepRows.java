@@ -54,7 +54,7 @@ final class StepRows {
         trained + "-one-core",
         row -> {
           List<String> command = command(row, 1, options);
-          command.addAll(0, List.of("taskset", "--cpu-list", firstCore()));
+          command.addAll(0, List.of("taskset", "--cpu-list", firstProcessor()));
           return ours(row, command, 1);
         });
     rows.put(trained + "-two-workers", row -> ours(row, command(row, 2, options), 2));
@@ -136,7 +136,7 @@ final class StepRows {
     Workspace.set(command, "model.base=q4_0", "compute.memory=6GB", "model.recompute=" + recompute);
     List<String> limit = memoryLimit();
     command.addAll(0, limit);
-    double sgemm = SgemmRate.onAllCores();
+    double sgemm = SgemmRate.onAllProcessors();
     ObjectNode figures = ours(row, command, 1).put(Results.SGEMM, sgemm);
     String how =
         limit.isEmpty() ? "only the peak was measured, without a cgroup" : "in a cgroup of 6 GB";
@@ -186,7 +186,7 @@ final class StepRows {
   }
 
   /** A container need not have core 0. */
-  private static String firstCore() throws IOException {
+  private static String firstProcessor() throws IOException {
     return Files.readString(Path.of("/proc/self/status"))
         .replaceAll("(?s).*Cpus_allowed_list:\\s*(\\d+).*", "$1");
   }

@@ -81,16 +81,17 @@ final class StepTrace {
   }
 
   /** What these cores would wait for the last piece of each operation, on average. */
-  long waitingNanos(int cores) {
-    return shared.stream().mapToLong(s -> span(s.pieces(), cores)).sum() - sharedNanos() / cores;
+  long waitingNanos(int processors) {
+    return shared.stream().mapToLong(s -> span(s.pieces(), processors)).sum()
+        - sharedNanos() / processors;
   }
 
   /** The time until all pieces are done, if each goes to the first core that is free. */
-  private static long span(long[] pieces, int cores) {
+  private static long span(long[] pieces, int processors) {
     PriorityQueue<Long> free = new PriorityQueue<>();
     long end = 0;
     for (long piece : pieces) {
-      long done = (free.size() < cores ? 0 : free.remove()) + piece;
+      long done = (free.size() < processors ? 0 : free.remove()) + piece;
       free.add(done);
       end = Math.max(end, done);
     }
@@ -98,10 +99,11 @@ final class StepTrace {
   }
 
   /** The time of all hand-overs, if each helper had to be asked in turn. */
-  long handOverNanos(int cores, HandOver cost) {
+  long handOverNanos(int processors, HandOver cost) {
     return shared.stream()
         .mapToLong(s ->
-            cost.after(s.gap()) + (Math.min(cores, s.pieces().length) - 2L) * cost.spinningNanos())
+            cost.after(s.gap())
+                + (Math.min(processors, s.pieces().length) - 2L) * cost.spinningNanos())
         .sum();
   }
 }

@@ -20,7 +20,7 @@ final class CpuUse {
 
   private Map<Long, Long> before = Map.of();
   private long processBefore;
-  private final Map<String, Double> cores = new LinkedHashMap<>();
+  private final Map<String, Double> processors = new LinkedHashMap<>();
 
   /** Starts counting. */
   void begin() {
@@ -45,11 +45,11 @@ final class CpuUse {
       }
     }
     used.put(JVM, Math.max(0, rest) / seconds);
-    cores.clear();
+    processors.clear();
     used.entrySet().stream()
         .filter(e -> e.getValue() >= 0.0005 && e.getValue() < 0.5)
         .sorted(Map.Entry.<String, Double>comparingByValue().reversed())
-        .forEach(e -> cores.put(e.getKey(), e.getValue()));
+        .forEach(e -> processors.put(e.getKey(), e.getValue()));
   }
 
   private static Map<Long, Long> now() {
@@ -66,12 +66,12 @@ final class CpuUse {
   }
 
   /** Fraction of a core by thread group, without the training threads. */
-  Map<String, Double> cores() {
-    return Map.copyOf(cores);
+  Map<String, Double> processors() {
+    return Map.copyOf(processors);
   }
 
   void print() {
-    cores.forEach(
+    processors.forEach(
         (name, share) -> System.out.printf(Locale.ROOT, "  %-50s %.4f of a core%n", name, share));
   }
 }

@@ -190,7 +190,7 @@ public final class WholeBench implements Callable<Integer> {
     result.put("train_with_first_round", cluster.stream().map(Rates::overall).toList());
     result.put(
         "train_of_bare_with_first_round", sum(cluster, Rates::overall) / sum(bare, Rates::overall));
-    result.put("cores_used_beside_training", use.cores());
+    result.put("cores_used_beside_training", use.processors());
     Benchmarks.write(out, result);
     return 0;
   }

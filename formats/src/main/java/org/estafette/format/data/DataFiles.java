@@ -42,7 +42,7 @@ public final class DataFiles {
   /** The path in {@code data.validation}; null if that is a share, or the data has no such key. */
   public static @Nullable Path validation(DatasetProvider provider, DatasetRequest request) {
     return provider instanceof TextProvider || provider instanceof TableProvider
-        ? TextProvider.validationPath(request)
+        ? TextProvider.validationLocation(request)
         : null;
   }
 

@@ -73,7 +73,7 @@ public final class TableProvider implements DatasetProvider {
       int shards = Math.min(request.shards(), all.rows());
       return TableDataset.of(run.schema(), all, all, shards, new Partition.Iid(), request.seed());
     }
-    Path other = TextProvider.validationPath(request);
+    Path other = TextProvider.validationLocation(request);
     RowTable training = some(all, row -> !heldOut.get(row));
     if (training.rows() < request.shards()) {
       throw new UnreadableDataException(
@@ -191,7 +191,7 @@ public final class TableProvider implements DatasetProvider {
   }
 
   private static BitSet heldOut(DatasetRequest request, LabelledTable table) {
-    return TextProvider.validationPath(request) == null
+    return TextProvider.validationLocation(request) == null
         ? table.heldOut(TextProvider.share(request))
         : new BitSet();
   }

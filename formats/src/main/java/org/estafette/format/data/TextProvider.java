@@ -124,7 +124,7 @@ public final class TextProvider implements DatasetProvider {
       Path path = named.isEmpty() ? CorpusReader.jdkSources() : Path.of(named);
       String folder = request.get(TOKENIZER);
       Tokenizer tokenizer = tokenizer(folder, request.get(RULES));
-      Path heldOut = validationPath(request, path);
+      Path heldOut = validationLocation(request, path);
       if (request.get(RULES) == 1) {
         return inMemory(request, path, request.get(MAX_BYTES).orElse(IN_MEMORY));
       }
@@ -164,7 +164,7 @@ public final class TextProvider implements DatasetProvider {
     String named = request.text("path", "");
     Path path = Path.of(named);
     if (!named.isEmpty() && byNames(request)) {
-      Path heldOut = validationPath(request, path);
+      Path heldOut = validationLocation(request, path);
       TokenSplits tokens = tokenFiles(request, path, heldOut, use(request, heldOut));
       if (tokens.all().isEmpty()
           || (request.get(TOKENIZER).isEmpty() && !tokens.all().equals(List.of(path)))) {
@@ -202,7 +202,7 @@ public final class TextProvider implements DatasetProvider {
     if (request.get(RULES) == 1) {
       return DataFiles.names(FolderScanner.of(folder, false, Set.of()).candidates());
     }
-    Path heldOut = validationPath(request);
+    Path heldOut = validationLocation(request);
     SplitFiles.Use use = validation ? SplitFiles.Use.MEASURING : use(request, heldOut);
     TokenSplits tokens = tokenFiles(request, folder, validation ? null : heldOut, use);
     if (!tokens.all().isEmpty() && !request.get(TOKENIZER).isEmpty()) {
@@ -219,7 +219,7 @@ public final class TextProvider implements DatasetProvider {
   static List<DocumentCandidate> entries(
       DatasetRequest request, ZipScanner zip, boolean validation) {
     SplitFiles.Use use =
-        validation ? SplitFiles.Use.MEASURING : use(request, validationPath(request));
+        validation ? SplitFiles.Use.MEASURING : use(request, validationLocation(request));
     return DataFiles.used(zip.candidates(request.get(RULES) == 1), fileOptions(request), use, true);
   }
 
@@ -242,14 +242,14 @@ public final class TextProvider implements DatasetProvider {
   }
 
   /** The path in data.validation; null if it is a share, or if all data is for validation. */
-  static @Nullable Path validationPath(DatasetRequest request) {
+  static @Nullable Path validationLocation(DatasetRequest request) {
     String given = request.get(VALIDATION);
     return request.measuring() || SHARE.read(given) != null ? null : Path.of(given);
   }
 
   /** The same, checked against the path of the data. */
-  private static @Nullable Path validationPath(DatasetRequest request, Path data) {
-    Path path = validationPath(request);
+  private static @Nullable Path validationLocation(DatasetRequest request, Path data) {
+    Path path = validationLocation(request);
     if (path == null) {
       return null;
     }

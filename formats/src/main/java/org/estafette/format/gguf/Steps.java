@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The steps of a stage in a tokenizer.json, which has none, one or a sequence of them. */
+/** The steps of a part of a tokenizer.json, which has none, one or a sequence of them. */
 final class Steps {
   private Steps() {}
 
@@ -30,11 +30,11 @@ final class Steps {
   }
 
   /** The refusal of a step that llama.cpp cannot take. */
-  static IllegalArgumentException unknown(String stage, Object seen, String expected) {
+  static IllegalArgumentException unknown(String part, Object seen, String expected) {
     String text = seen.toString();
     return new IllegalArgumentException(
         "tokenizer.json has the "
-            + stage
+            + part
             + " "
             + (text.length() > 500 ? text.substring(0, 500) + "…" : text)
             + ", so llama.cpp would find other tokens (expected "

@@ -18,8 +18,8 @@ abstract class BuggyMethod implements PeerMethod {
   }
 
   @Override
-  public void rewire(Neighbourhood around, long epoch) {
-    good.rewire(around, epoch);
+  public void rewire(Neighbourhood around, long generation) {
+    good.rewire(around, generation);
   }
 
   @Override

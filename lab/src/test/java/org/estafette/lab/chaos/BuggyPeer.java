@@ -96,27 +96,33 @@ abstract class BuggyPeer implements Peer {
   }
 
   /** Treats messages of the previous graph as current. */
-  static final class IgnoringEpochs extends BuggyPeer {
+  static final class IgnoringGenerations extends BuggyPeer {
     private final Set<String> seen = new HashSet<>();
-    private long epoch;
+    private long generation;
 
-    IgnoringEpochs(Peer good) {
+    IgnoringGenerations(Peer good) {
       super(good);
     }
 
     @Override
     public void on(Event event, Effects effects) {
       if (event instanceof Event.PeersChanged e) {
-        epoch = e.view().epoch();
+        generation = e.view().generation();
       }
       if (event instanceof Event.Received(NeighbourModel m, double at)
           && seen.add(m.header().sender() + "#" + m.header().sequence())
-          && m.header().epoch() < epoch
+          && m.header().generation() < generation
           && !m.tag().isAnswer()) {
         Header h = m.header();
         Header now =
             new Header(
-                h.run(), h.sender(), h.incarnation(), h.sequence(), epoch, h.version(), h.round());
+                h.run(),
+                h.sender(),
+                h.incarnation(),
+                h.sequence(),
+                generation,
+                h.version(),
+                h.round());
         super.on(new Event.Received(new NeighbourModel(now, m.tag(), m.parameters()), at), effects);
       } else {
         super.on(event, effects);
@@ -148,7 +154,7 @@ abstract class BuggyPeer implements Peer {
                         h.sender(),
                         h.incarnation(),
                         h.sequence(),
-                        h.epoch(),
+                        h.generation(),
                         h.version() - 2,
                         h.round());
                 super.send(peer, new NeighbourModel(back, m.tag(), m.parameters()));

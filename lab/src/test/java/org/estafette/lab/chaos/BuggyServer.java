@@ -35,7 +35,7 @@ abstract class BuggyServer extends ForwardingServer {
                 h.sender(),
                 h.incarnation(),
                 h.sequence() + 1000,
-                h.epoch(),
+                h.generation(),
                 h.version(),
                 h.round());
         push.delta().retain();
@@ -102,7 +102,7 @@ abstract class BuggyServer extends ForwardingServer {
       return new Lying(good, a -> List.of(a, a));
     }
 
-    /** Reports applied pushes with the previous epoch. */
+    /** Reports applied pushes with the previous generation. */
     static Lying old(Server good) {
       return new Lying(
           good,
@@ -114,7 +114,7 @@ abstract class BuggyServer extends ForwardingServer {
                     h.sender(),
                     h.incarnation(),
                     h.sequence(),
-                    h.epoch() - 1,
+                    h.generation() - 1,
                     h.version(),
                     h.round());
             return List.of(

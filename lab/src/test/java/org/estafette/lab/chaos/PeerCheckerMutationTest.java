@@ -124,7 +124,7 @@ class PeerCheckerMutationTest {
 
   @Test
   void anOldEpochThatComesBackShouldBeDetected() {
-    assertThat(broken("dp-sgd", Mutation.peer(BuggyPeer.IgnoringEpochs::new)))
+    assertThat(broken("dp-sgd", Mutation.peer(BuggyPeer.IgnoringGenerations::new)))
         .containsExactly(Guarantee.EPOCHS_FENCE);
   }
 

@@ -68,9 +68,9 @@ final class EvenOddGossip implements PeerMethod {
   }
 
   @Override
-  public void rewire(Neighbourhood around, long epoch) {
-    even.rewire(aroundEven, epoch);
-    odd.rewire(aroundOdd, epoch);
+  public void rewire(Neighbourhood around, long generation) {
+    even.rewire(aroundEven, generation);
+    odd.rewire(aroundOdd, generation);
   }
 
   @Override

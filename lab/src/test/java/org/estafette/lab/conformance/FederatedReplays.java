@@ -12,8 +12,8 @@ import org.estafette.algorithm.outer.AveragingOuter;
 import org.estafette.algorithm.outer.LinearOuter;
 import org.estafette.algorithm.outer.OuterOptimizer;
 import org.estafette.algorithm.outer.OuterRule;
+import org.estafette.algorithm.outer.PhasedOuter;
 import org.estafette.algorithm.outer.Rules;
-import org.estafette.algorithm.outer.StagedOuter;
 import org.estafette.algorithm.train.EstimatedGradients;
 import org.estafette.algorithm.train.GradientNoise;
 import org.estafette.algorithm.train.InnerOptimizer;
@@ -152,7 +152,7 @@ final class FederatedReplays {
   private static final class Clients {
     private final Quadratics task;
     private final Float64Vector x = Float64Vector.zeros(64);
-    private final StagedOuter server;
+    private final PhasedOuter server;
     private final List<ReferenceTrainer> workers = new ArrayList<>();
 
     Clients(Quadratics task, JsonNode start, LocalNewton newton) {
@@ -161,7 +161,7 @@ final class FederatedReplays {
         x.set(i, start.get(i).asDouble());
       }
       this.server =
-          new StagedOuter(
+          new PhasedOuter(
               newton.server(x.length(), Precision.FLOAT64).orElseThrow(),
               new LinearOuter(new Rules.Sgd(1), x.length(), Precision.FLOAT64));
       for (int k = 0; k < task.b().length; k++) {
@@ -174,7 +174,7 @@ final class FederatedReplays {
       Float64Vector mean = Float64Vector.zeros(x.length());
       for (int k = 0; k < workers.size(); k++) {
         workers.get(k).load(server.question(x));
-        workers.get(k).train(new TrainOrder(1, k, 0, 0, 1, server.stage()), () -> false);
+        workers.get(k).train(new TrainOrder(1, k, 0, 0, 1, server.phase()), () -> false);
         workers.get(k).pseudoGradient(answer);
         mean.axpy(1.0 / workers.size(), answer);
       }

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Locale;
 import org.estafette.algorithm.outer.LinearOuter;
 import org.estafette.algorithm.outer.OuterOptimizer;
+import org.estafette.algorithm.outer.PhasedOuter;
 import org.estafette.algorithm.outer.Rules;
-import org.estafette.algorithm.outer.StagedOuter;
 import org.estafette.algorithm.train.AdamW;
 import org.estafette.algorithm.train.DirectionalSharpness;
 import org.estafette.algorithm.train.InnerOptimizer;
@@ -50,7 +50,7 @@ final class LocalMethodReplays {
     Quadratics task = Quadratics.of(in.get("A"), in.get("b"));
     int n = task.dimension();
     OuterOptimizer mean = new LinearOuter(new Rules.Sgd(1), n, Precision.FLOAT64);
-    StagedOuter staged = new StagedOuter(savic.server(n, Precision.FLOAT64), mean);
+    PhasedOuter phased = new PhasedOuter(savic.server(n, Precision.FLOAT64), mean);
     ReferenceTrainer[] workers = new ReferenceTrainer[task.b().length];
     for (int k = 0; k < workers.length; k++) {
       workers[k] = new ReferenceTrainer(n, task, s -> rate, savic);
@@ -61,12 +61,12 @@ final class LocalMethodReplays {
     for (JsonNode expected : t.outputs()) {
       String at = "round " + expected.get("round");
       if (global) {
-        answers(workers, x, new TrainOrder(1, 0, batch++, 0, 1), staged, x);
+        answers(workers, x, new TrainOrder(1, 0, batch++, 0, 1), phased, x);
       }
-      FlatVector sent = global ? staged.question(x) : x;
+      FlatVector sent = global ? phased.question(x) : x;
       TrainOrder order = new TrainOrder(localSteps, 0, batch, 0, 1, global ? 1 : 0);
       Float64Vector start = Float64Vector.of(x.toArray());
-      Float64Vector[] deltas = answers(workers, sent, order, global ? staged : mean, x);
+      Float64Vector[] deltas = answers(workers, sent, order, global ? phased : mean, x);
       batch += localSteps;
       for (int k = 0; k < workers.length; k++) {
         double[] d = ((Float64Vector) workers[k].state().moments().getFirst()).toArray();
@@ -95,7 +95,7 @@ final class LocalMethodReplays {
     for (int k = 0; k < workers.length; k++) {
       workers[k].load(sent);
       workers[k].train(
-          new TrainOrder(order.steps(), k, order.shardStep(), 0, 1, order.stage()), () -> false);
+          new TrainOrder(order.steps(), k, order.shardStep(), 0, 1, order.phase()), () -> false);
       answers[k] = Float64Vector.zeros(x.length());
       workers[k].pseudoGradient(answers[k]);
       mean.axpy(1.0 / workers.length, answers[k]);

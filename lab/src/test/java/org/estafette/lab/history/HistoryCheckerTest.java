@@ -44,12 +44,12 @@ class HistoryCheckerTest {
     return new PseudoGradient(header(sequence, 1), lease, REPORT);
   }
 
-  private static Header header(long sequence, long epoch) {
-    return new Header(7, PeerId.worker(0), 1, sequence, epoch, 0, sequence);
+  private static Header header(long sequence, long generation) {
+    return new Header(7, PeerId.worker(0), 1, sequence, generation, 0, sequence);
   }
 
-  private static Decision.Applied applied(long sequence, long epoch, long version) {
-    return new Decision.Applied(header(sequence, epoch), REPORT, 0, 1, version, false);
+  private static Decision.Applied applied(long sequence, long generation, long version) {
+    return new Decision.Applied(header(sequence, generation), REPORT, 0, 1, version, false);
   }
 
   private void sent(long sequence, double value) {
@@ -139,7 +139,7 @@ class HistoryCheckerTest {
   }
 
   @Test
-  void aServerUnderAnOldEpochShouldBeDetected() {
+  void aServerUnderAnOldGenerationShouldBeDetected() {
     history.serverStarted(0, 3, 0);
     history.died(1, PeerId.SERVER, 1);
     history.serverStarted(2, 3, 0);
@@ -147,7 +147,7 @@ class HistoryCheckerTest {
   }
 
   @Test
-  void aPushOfAnotherEpochShouldBeDetected() {
+  void aPushOfAnotherGenerationShouldBeDetected() {
     history.serverStarted(0, 2, 0);
     sent(1, 1);
     received(1, 1);

@@ -67,14 +67,14 @@ public record LocalNewton(
     return grid;
   }
 
-  private int stages() {
+  private int phases() {
     return 1 + (globalDirection ? 1 : 0) + (search == Search.GLOBAL ? 1 : 0);
   }
 
   /** The parameters at the start of a round that takes several exchanges. */
   @Override
   public int moments() {
-    return stages() > 1 ? 1 : 0;
+    return phases() > 1 ? 1 : 0;
   }
 
   @Override
@@ -135,13 +135,13 @@ public record LocalNewton(
     public TrainedRound exchange(TrainOrder order) {
       long batch = order.shardStep();
       double loss;
-      if (order.stage() == 0) {
+      if (order.phase() == 0) {
         start.copyFrom(x);
         begun[0] = 1;
         loss = globalDirection ? meanGradient(batch, order.steps()) : newtonSteps(order);
       } else if (begun[0] == 0) {
         loss = Double.NaN; // A reset has discarded this round's starting point.
-      } else if (order.stage() == 1 && globalDirection) {
+      } else if (order.phase() == 1 && globalDirection) {
         loss = solveForMeanGradient(batch);
       } else {
         loss = evaluateGrid(batch);
@@ -285,13 +285,13 @@ public record LocalNewton(
 
     @Override
     public int count() {
-      return stages();
+      return phases();
     }
 
     @Override
-    public int steps(int stage, int localSteps) {
-      boolean searches = search == Search.GLOBAL && stage == stages() - 1;
-      boolean solves = globalDirection && stage == 1;
+    public int steps(int phase, int localSteps) {
+      boolean searches = search == Search.GLOBAL && phase == phases() - 1;
+      boolean solves = globalDirection && phase == 1;
       // A loss takes about half as long as a gradient.
       return searches
           ? Math.min(localSteps, grid.length / 2)
@@ -299,13 +299,13 @@ public record LocalNewton(
     }
 
     @Override
-    public FlatVector broadcast(int stage) {
+    public FlatVector broadcast(int phase) {
       return question;
     }
 
     @Override
-    public FlatVector reduce(int stage, long round, FlatVector parameters, FlatVector mean) {
-      if (stage == stages() - 1 && search == Search.GLOBAL) {
+    public FlatVector reduce(int phase, long round, FlatVector parameters, FlatVector mean) {
+      if (phase == phases() - 1 && search == Search.GLOBAL) {
         int best = 0;
         for (int i = 1; i < grid.length; i++) {
           best = mean.get(i) < mean.get(best) ? i : best;
@@ -327,7 +327,7 @@ public record LocalNewton(
 
   /** The server's side; empty if a round is one exchange. */
   public Optional<RoundStages> server(long length, Precision precision) {
-    return stages() > 1 ? Optional.of(new Server(length, precision)) : Optional.empty();
+    return phases() > 1 ? Optional.of(new Server(length, precision)) : Optional.empty();
   }
 
   /** {@code inner.optimizer = "newton"}. */

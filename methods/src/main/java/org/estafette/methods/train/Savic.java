@@ -233,7 +233,7 @@ public record Savic(
         return null;
       }
       FlatVector start = v.moments().get(1);
-      if (order.stage() == 0) {
+      if (order.phase() == 0) {
         start.copyFrom(x);
         rounds[0] = 1;
         FlatVector h = v.scratch().getFirst();
@@ -266,18 +266,18 @@ public record Savic(
     }
 
     @Override
-    public int steps(int stage, int localSteps) {
-      return stage == 0 ? Math.min(batches, localSteps) : localSteps;
+    public int steps(int phase, int localSteps) {
+      return phase == 0 ? Math.min(batches, localSteps) : localSteps;
     }
 
     @Override
-    public FlatVector broadcast(int stage) {
+    public FlatVector broadcast(int phase) {
       return d;
     }
 
     @Override
-    public FlatVector reduce(int stage, long round, FlatVector parameters, FlatVector mean) {
-      if (stage == 0) {
+    public FlatVector reduce(int phase, long round, FlatVector parameters, FlatVector mean) {
+      if (phase == 0) {
         updateDiagonal(each, d, mean, round);
       }
       return mean;

@@ -28,14 +28,19 @@ import org.estafette.memory.FlatVector;
  *
  * @param reduction of the variance
  * @param components n; SAGA keeps n vectors
- * @param epoch m
+ * @param period m
  * @param directions random directions whose mean is an estimate; 0 for all coordinates, which is
  *     exact for quadratics and costs two losses per parameter
  * @param smoothing μ, the distance at which losses are compared
  * @param choice i, for the shard's n-th step from 0 on
  */
 public record ZerothOrder(
-    Reduction reduction, int components, int epoch, int directions, double smoothing, Choice choice)
+    Reduction reduction,
+    int components,
+    int period,
+    int directions,
+    double smoothing,
+    Choice choice)
     implements PortableOptimizer {
   /** How the variance is reduced. */
   public enum Reduction {
@@ -61,7 +66,7 @@ public record ZerothOrder(
   /** Checks the ranges. */
   public ZerothOrder {
     InnerOptimizers.aboveZero("components", components);
-    InnerOptimizers.aboveZero("epoch", epoch);
+    InnerOptimizers.aboveZero("epoch", period);
     InnerOptimizers.atLeastZero("directions", directions);
     InnerOptimizers.aboveZero("smoothing", smoothing);
   }
@@ -136,7 +141,7 @@ public record ZerothOrder(
       latest = step;
       switch (reduction) {
         case PLAIN -> estimate(i, x, gradient, n);
-        case SVRG -> svrg(i, n, begins && (step - 1) % epoch == 0);
+        case SVRG -> svrg(i, n, begins && (step - 1) % period == 0);
         case SAGA -> saga((int) i, n, begins && step == 1);
       }
       return losses.loss(i, x);
@@ -246,12 +251,12 @@ public record ZerothOrder(
           "Distance at which losses are compared; float32 needs about 0.01.");
 
   private static Optional<PortableOptimizer> create(
-      Reduction reduction, int epoch, OptionValues options) {
+      Reduction reduction, int period, OptionValues options) {
     return Optional.of(
         new ZerothOrder(
             reduction,
             options.get(COMPONENTS),
-            epoch,
+            period,
             options.get(DIRECTIONS),
             options.get(SMOOTHING),
             RANDOM));
@@ -275,7 +280,7 @@ public record ZerothOrder(
   /** {@code inner.gradient.source = "zo-svrg"}. */
   @AutoService(GradientSource.class)
   public static final class Svrg implements GradientSource {
-    private static final Option<Integer> EPOCH =
+    private static final Option<Integer> PERIOD =
         Option.integer("epoch", 16, Range.atLeast(1), "Steps between two snapshots.");
 
     @Override
@@ -286,12 +291,12 @@ public record ZerothOrder(
           COMPONENTS,
           DIRECTIONS,
           SMOOTHING,
-          EPOCH);
+          PERIOD);
     }
 
     @Override
     public Optional<PortableOptimizer> create(OptionValues options) {
-      return ZerothOrder.create(Reduction.SVRG, options.get(EPOCH), options);
+      return ZerothOrder.create(Reduction.SVRG, options.get(PERIOD), options);
     }
   }
 

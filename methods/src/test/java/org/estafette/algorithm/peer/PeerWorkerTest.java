@@ -64,10 +64,10 @@ class PeerWorkerTest {
     return w;
   }
 
-  private static View view(long epoch, Integer... slots) {
+  private static View view(long generation, Integer... slots) {
     TreeSet<PeerId> live = new TreeSet<>();
     List.of(slots).forEach(s -> live.add(PeerId.worker(s)));
-    return new View(PeerId.worker(1), 1, epoch, live);
+    return new View(PeerId.worker(1), 1, generation, live);
   }
 
   private void train(PeerWorker w, double delta) {
@@ -78,11 +78,12 @@ class PeerWorkerTest {
         effects);
   }
 
-  private NeighbourModel model(int slot, int incarnation, long epoch, long round, double value) {
+  private NeighbourModel model(
+      int slot, int incarnation, long generation, long round, double value) {
     Lease lease = pool.lease();
     lease.vector().fill(value);
     return new NeighbourModel(
-        new Header(1, PeerId.worker(slot), incarnation, round, epoch, round, round),
+        new Header(1, PeerId.worker(slot), incarnation, round, generation, round, round),
         ExchangeTag.MODEL,
         lease);
   }
@@ -251,7 +252,7 @@ class PeerWorkerTest {
   }
 
   @Test
-  void shouldQueueAMessageOfALaterEpochUntilThatEpochBegins() {
+  void shouldQueueAMessageOfALaterGenerationUntilThatGenerationBegins() {
     PeerWorker w = started(PeerPlan.of(1, 1, 10));
     train(w, 0);
     receive(w, model(0, 1, 2, 1, 8));

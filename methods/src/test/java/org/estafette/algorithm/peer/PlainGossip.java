@@ -25,7 +25,7 @@ final class PlainGossip implements PeerMethod {
   }
 
   @Override
-  public void rewire(Neighbourhood now, long epoch) {
+  public void rewire(Neighbourhood now, long generation) {
     around = now;
   }
 

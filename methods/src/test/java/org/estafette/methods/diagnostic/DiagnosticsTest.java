@@ -84,7 +84,7 @@ class DiagnosticsTest {
     Float32Vector to = random(model, 2);
     List<Double> first = measure(new DropoutStability(), model.config(), from).losses();
     List<Double> second = measure(new DropoutStability(), model.config(), to).losses();
-    Finding path = measure(new PathBarrier(), model.config(), from, to);
+    Finding path = measure(new LossBarrier(), model.config(), from, to);
 
     List<Double> losses = path.losses();
     assertThat(losses)
@@ -126,7 +126,7 @@ class DiagnosticsTest {
         .hasMessageContaining("expected model.kind = mlp");
     assertThatThrownBy(() -> new DropoutStability().check(mlp(32, 2)))
         .hasMessageContaining("hidden = []");
-    assertThatThrownBy(() -> new PathBarrier().check(mlp(32, 4, 4, 2)))
+    assertThatThrownBy(() -> new LossBarrier().check(mlp(32, 4, 4, 2)))
         .hasMessageContaining("2 hidden layers");
   }
 }

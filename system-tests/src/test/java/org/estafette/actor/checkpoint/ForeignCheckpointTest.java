@@ -36,7 +36,7 @@ final class ForeignCheckpointTest {
     RunFolder run = RunFolder.create(disk.folder(), "a:b?", LocalDateTime.of(2026, 1, 2, 3, 4));
     run.writeConfig("first");
     run.writeConfig("second");
-    FencingEpochs.Claim claim = FencingEpochs.claim(run.checkpoints(), 1, "host:1", 7);
+    ServerGenerations.Claim claim = ServerGenerations.claim(run.checkpoints(), 1, "host:1", 7);
     CheckpointStore store = new CheckpointStore(run.checkpoints(), 2);
     try (MetricsLog metrics = MetricsLog.open(run.metrics())) {
       for (int version = 1; version <= 4; version++) {
@@ -48,7 +48,7 @@ final class ForeignCheckpointTest {
     }
     assertThat(names(run.checkpoints()))
         .containsExactly("epochs", "version-00000003", "version-00000004");
-    assertThat(FencingEpochs.run(run.checkpoints())).hasValue(7);
+    assertThat(ServerGenerations.run(run.checkpoints())).hasValue(7);
     assertThat(Files.readString(RunFolder.open(run.path()).config())).isEqualTo("second");
   }
 

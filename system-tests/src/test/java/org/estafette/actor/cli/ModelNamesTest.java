@@ -88,7 +88,7 @@ final class ModelNamesTest {
     run(START + " --model org/tiny --set model.lora.rank=2");
     assertThat(recorded().model().init()).isEqualTo(pinned);
     assertThat(BaseSettings.tokenizer(recorded())).isEqualTo(pinned);
-    Path checkpoint = CheckpointLocator.open(dir.resolve("run")).path();
+    Path checkpoint = CheckpointLocator.open(dir.resolve("run")).folder();
     JsonNode adapter =
         new ObjectMapper().readTree(checkpoint.resolve("adapter_config.json").toFile());
     assertThat(adapter.get("base_model_name_or_path").asText()).isEqualTo("org/tiny");
@@ -124,7 +124,7 @@ final class ModelNamesTest {
     String revision = hub.publish("org/whole", "main", whole);
     run(START + " --model org/whole --set model.lora.rank=2");
     try (WeightFiles adapter =
-        WeightFiles.open(CheckpointLocator.open(dir.resolve("run")).path())) {
+        WeightFiles.open(CheckpointLocator.open(dir.resolve("run")).folder())) {
       assertThat(adapter.names()).allMatch(name -> name.contains(".language_model."));
     }
     run("checkpoint export #/run #/tuned.gguf --dtype f32");

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.estafette.actor.checkpoint.CheckpointStore;
-import org.estafette.actor.checkpoint.FencingEpochs;
+import org.estafette.actor.checkpoint.ServerGenerations;
 import org.estafette.actor.run.TinyRuns;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -167,7 +167,7 @@ final class ModuleProcessesTest {
     Process train = train("--standby", "0");
     long saved = save();
 
-    long server = FencingEpochs.process(run().resolve("checkpoints")).orElseThrow();
+    long server = ServerGenerations.process(run().resolve("checkpoints")).orElseThrow();
     assertThat(ProcessHandle.of(server).orElseThrow().destroyForcibly()).isTrue();
 
     awaitPushesAfter("server of epoch 2 goes on from version " + saved);

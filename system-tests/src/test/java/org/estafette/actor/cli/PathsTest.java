@@ -138,7 +138,7 @@ class PathsTest {
 
   @Test
   void earlierReleasesShouldFindASchemaThatTheyRefuse() throws IOException {
-    Path newest = CheckpointLocator.open(run).path();
+    Path newest = CheckpointLocator.open(run).folder();
     assertThat(newest.resolve("manifest.json")).content().contains("\"schema\" : 2");
     assertThat(newest.resolve("model.safetensors")).doesNotExist();
   }

@@ -130,7 +130,7 @@ final class PreferencesTest {
     succeed(train("simulate", adapted, run, ADAPTERS + " --set inner.rate=1e-7"));
     assertThat(evaluate(run).get("validation_loss").asDouble())
         .isCloseTo(Math.log(2), within(1e-3));
-    Path other = CheckpointLocator.open(run).path();
+    Path other = CheckpointLocator.open(run).folder();
     refuse(
         call("--json", "evaluate", run, "--set", "model.adapter=" + other), "has another adapter");
   }

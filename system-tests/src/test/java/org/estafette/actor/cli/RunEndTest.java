@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import org.estafette.actor.checkpoint.FencingEpochs;
 import org.estafette.actor.checkpoint.HeartbeatFile;
+import org.estafette.actor.checkpoint.ServerGenerations;
 import org.estafette.actor.cli.client.ManagementFile;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
@@ -109,7 +109,7 @@ final class RunEndTest {
     long pid = ProcessHandle.current().pid();
     new ManagementFile("1", "http://127.0.0.1:1", pid, null, "u", null).write(folder().path());
     Path checkpoints = folder().checkpoints();
-    Files.createDirectories(checkpoints.resolve(FencingEpochs.FOLDER));
+    Files.createDirectories(checkpoints.resolve(ServerGenerations.FOLDER));
     HeartbeatFile.beat(checkpoints);
     String recorded = Files.readString(folder().config());
     try (ScheduledExecutorService server = Executors.newSingleThreadScheduledExecutor()) {

@@ -58,7 +58,7 @@ class TableCommandsTest {
   }
 
   private static String schema(Path run) throws IOException {
-    return Files.readString(CheckpointLocator.open(run).path().resolve("table.json"));
+    return Files.readString(CheckpointLocator.open(run).folder().resolve("table.json"));
   }
 
   @Test
@@ -99,7 +99,7 @@ class TableCommandsTest {
 
   @Test
   void aRunFromTrainedWeightsKeepsTheirColumnsAndScales() throws IOException {
-    Path weights = CheckpointLocator.open(trained()).path().resolve("model.safetensors");
+    Path weights = CheckpointLocator.open(trained()).folder().resolve("model.safetensors");
     Path run = folder.resolve("run");
     ok(
         simulate(
@@ -140,7 +140,7 @@ class TableCommandsTest {
   @Test
   void aRunFromTrainedWeightsRefusesOtherColumns() throws IOException {
     String init =
-        "model.init=" + CheckpointLocator.open(trained()).path().resolve("model.safetensors");
+        "model.init=" + CheckpointLocator.open(trained()).folder().resolve("model.safetensors");
     Path run = folder.resolve("run");
     Path table = Files.writeString(folder.resolve("b.csv"), "pulse,outcome\n60,home\n90,admitted");
     String columns = ok(call("data", "columns", "--data", table, "--label", "outcome")).out();

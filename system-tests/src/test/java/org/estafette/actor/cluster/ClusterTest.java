@@ -328,7 +328,7 @@ final class ClusterTest {
     try (RunParts parts = TinyRuns.parts(text, "tokens", "100000000")) {
       StateCheckpoints store = checkpoints(parts);
       ServerState saved = store.read(CheckpointStore.open(checkpoint));
-      assertThat(saved.epoch()).isEqualTo(1);
+      assertThat(saved.generation()).isEqualTo(1);
       assertThat(saved.vectors().keySet()).contains(ServerState.PARAMETERS, "momentum", "buffer");
       try (Coordinator coordinator = Coordinator.start(plan(parts, saved, 0, 1))) {
         // Nobody trains: what would be written again is what was read.
@@ -348,8 +348,8 @@ final class ClusterTest {
         again = store.read(CheckpointStore.open(verified(end(coordinator))));
         assertThat(coordinator.now().restarts()).as("a resumed run has restarted nobody").isZero();
       }
-      // The second server had epoch 2, though it saved nothing new.
-      assertThat(again.epoch()).isEqualTo(3);
+      // The second server had generation 2, though it saved nothing new.
+      assertThat(again.generation()).isEqualTo(3);
       assertThat(again.version()).isGreaterThan(saved.version());
       assertThat(again.localSteps()).isGreaterThan(saved.localSteps());
     }

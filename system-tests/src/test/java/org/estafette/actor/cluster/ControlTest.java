@@ -466,7 +466,7 @@ final class ControlTest {
                       "tiny-1",
                       "test",
                       List.copyOf(metrics)::forEach,
-                      new RunStatus.CheckpointStatus(saved.path().toString(), 8, before),
+                      new RunStatus.CheckpointStatus(saved.folder().toString(), 8, before),
                       savedConfigs::add)))) {
         assertThat(coordinator.view().status().checkpoint()).isNotNull();
         assertThat(end(coordinator).finished()).isTrue();

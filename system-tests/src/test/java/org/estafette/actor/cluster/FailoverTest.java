@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.agrona.IoUtil;
 import org.estafette.actor.checkpoint.CheckpointStore;
-import org.estafette.actor.checkpoint.FencingEpochs;
+import org.estafette.actor.checkpoint.ServerGenerations;
 import org.estafette.actor.checkpoint.StoredCheckpoint;
 import org.estafette.actor.control.Origin;
 import org.estafette.actor.discovery.JoinException;
@@ -87,7 +87,8 @@ final class FailoverTest {
       try (Coordinator former = Coordinator.start(plan(parts, own))) {
         await().atMost(TIMEOUT).until(() -> former.now().version() > 2);
         // A successor's first action, which a frozen or partitioned server does not hear about.
-        assertThat(FencingEpochs.claim(checkpoints(), 1, "successor", 9).epoch()).isEqualTo(2);
+        assertThat(ServerGenerations.claim(checkpoints(), 1, "successor", 9).generation())
+            .isEqualTo(2);
         assertThatThrownBy(() -> former.result().get(40, TimeUnit.SECONDS))
             .hasMessageContaining("epoch=1 (expected 2): another server has taken this run over");
       }
@@ -169,7 +170,7 @@ final class FailoverTest {
   private StandbyRole.Successor successor(RunParts parts, StateCheckpoints checkpoints) {
     return new StandbyRole.Successor() {
       @Override
-      public StandbyRole.TakeoverState succeed(long epoch) throws IOException {
+      public StandbyRole.TakeoverState succeed(long generation) throws IOException {
         StoredCheckpoint from = checkpoints.latest().checkpoint();
         return new StandbyRole.TakeoverState(
             new RunMonitor(parts.config().tokens(), metrics::add),
@@ -283,7 +284,7 @@ final class FailoverTest {
         assertThat(takenOver(standby).isDone()).isFalse();
         former.close();
         await().atMost(TIMEOUT).until(() -> takenOver(standby).isDone());
-        assertThat(takenOver(standby).get().epoch()).isEqualTo(2);
+        assertThat(takenOver(standby).get().generation()).isEqualTo(2);
         await().atMost(TIMEOUT).until(() -> logged("server of epoch 2 goes on from version"));
         long saved = takenOver(standby).get().monitor().now().version();
         await()

@@ -193,7 +193,7 @@ final class JoinStormTest {
       RunResult ended = coordinator.result().get(200, TimeUnit.SECONDS);
       ServerState end =
           checkpoints("checkpoints", one).read(CheckpointStore.open(ended.checkpoint()));
-      assertThat(end.epoch()).isEqualTo(saved.epoch() + 1);
+      assertThat(end.generation()).isEqualTo(saved.generation() + 1);
       assertThat(end.version()).isGreaterThan(saved.version());
     }
   }

@@ -93,7 +93,7 @@ class ModuleServersTest {
     assertThat(own.files().stream().filter(name -> name.startsWith("module-")))
         .hasSizeGreaterThanOrEqualTo(8)
         .allSatisfy(name ->
-            assertThat(Files.mismatch(own.path().resolve(name), spread.path().resolve(name)))
+            assertThat(Files.mismatch(own.folder().resolve(name), spread.folder().resolve(name)))
                 .as(name)
                 .isEqualTo(-1));
   }

@@ -204,7 +204,7 @@ final class PeerClusterTest {
         await().atMost(Duration.ofSeconds(30)).until(() -> rounds("worker-3") > 2);
         long before = rounds("worker-0");
         await().atMost(Duration.ofSeconds(20)).until(() -> rounds("worker-0") > before + 2);
-        assertThat(exchanges(coordinator).epoch()).isEqualTo(2);
+        assertThat(exchanges(coordinator).generation()).isEqualTo(2);
         node.close();
         await().atMost(Duration.ofSeconds(20)).until(() -> exchanges(coordinator).repairs() == 1);
         long survivors = rounds("worker-0");

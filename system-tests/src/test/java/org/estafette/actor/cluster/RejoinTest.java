@@ -23,7 +23,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
-import org.estafette.actor.checkpoint.FencingEpochs;
+import org.estafette.actor.checkpoint.ServerGenerations;
 import org.estafette.actor.checkpoint.StoredCheckpoint;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.monitor.RunMonitor;
@@ -224,7 +224,7 @@ final class RejoinTest {
     StandbyRole.Successor never =
         new StandbyRole.Successor() {
           @Override
-          public StandbyRole.TakeoverState succeed(long epoch) throws IOException {
+          public StandbyRole.TakeoverState succeed(long generation) throws IOException {
             throw new IOException("it has taken over");
           }
 
@@ -251,7 +251,7 @@ final class RejoinTest {
       cutOff(coordinator);
       assertThatThrownBy(() -> standby.result().get(60, TimeUnit.SECONDS))
           .hasMessageContaining("this node is no longer in the cluster");
-      assertThat(FencingEpochs.newestIn(dir.resolve("run"))).isOne();
+      assertThat(ServerGenerations.newestIn(dir.resolve("run"))).isOne();
       assertThat(coordinator.result()).isNotDone();
     }
   }

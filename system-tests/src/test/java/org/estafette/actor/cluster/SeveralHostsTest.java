@@ -246,7 +246,7 @@ final class SeveralHostsTest {
       }
       assertThat(again.localSteps()).isEqualTo(steps + more);
       assertThat(again.version()).isEqualTo(saved.version() + applied);
-      assertThat(again.epoch()).isEqualTo(saved.epoch() + 1);
+      assertThat(again.generation()).isEqualTo(saved.generation() + 1);
     }
   }
 

@@ -217,7 +217,7 @@ final class WorkerMachinesTest {
         standIn.expectMessageClass(WorkerMessage.Registered.class, TIMEOUT);
     server.tell(
         new ServerMessage.PullRequest(
-            run, as.slot(), as.incarnation(), 1, as.epoch(), 0, Double.NaN, 0, null));
+            run, as.slot(), as.incarnation(), 1, as.generation(), 0, Double.NaN, 0, null));
     awaitWorker(WorkerStatus::live);
     server.tell(
         new ServerMessage.Deregister(as.slot(), as.incarnation(), "no sign of life for 20 s"));

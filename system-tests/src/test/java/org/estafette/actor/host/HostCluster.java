@@ -76,7 +76,7 @@ final class HostCluster implements AutoCloseable {
   private final List<Host> started = new ArrayList<>();
   private volatile Gateway gateway;
   private ActorRef<String> runActor;
-  private int epoch;
+  private int generation;
 
   record Node(ActorSystem<?> system, TensorPort port) {}
 
@@ -116,14 +116,14 @@ final class HostCluster implements AutoCloseable {
     opened.push(tls);
   }
 
-  /** Ends the coordinator's end without a word, and starts that of the next epoch. */
+  /** Ends the coordinator's end without a word, and starts that of the next generation. */
   void nextCoordinator() {
     if (runActor != null) {
       hosts.close();
       runActor.tell("stop");
     }
     Hosts next = new Hosts(coordinator.port());
-    int own = ++epoch;
+    int own = ++generation;
     heard = new Inbox();
     next.subscribe(HostPurpose.STAGE, heard);
     hosts = next;

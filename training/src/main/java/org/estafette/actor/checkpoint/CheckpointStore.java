@@ -39,8 +39,8 @@ import org.slf4j.LoggerFactory;
  * checkpoints are reported but never loaded or deleted; the newest intact one is never deleted
  * either. A checkpoint that contains NaN or infinity is refused before anything is written.
  *
- * <p>Only one process should write to a store at a time, which {@link FencingEpochs} ensures. If
- * two do, each checkpoint comes entirely from one of them. Thread-safe.
+ * <p>Only one process should write to a store at a time, which {@link ServerGenerations} ensures.
+ * If two do, each checkpoint comes entirely from one of them. Thread-safe.
  */
 public final class CheckpointStore {
   private static final Pattern FOLDER = Pattern.compile("version-(\\d{8,18})");
@@ -355,8 +355,8 @@ public final class CheckpointStore {
    * Renames and keeps a checkpoint whose version a newer server has reached with different updates.
    */
   public synchronized void setAside(StoredCheckpoint superseded) throws IOException {
-    verified.remove(superseded.path());
-    setAside(superseded.path(), "superseded-");
+    verified.remove(superseded.folder());
+    setAside(superseded.folder(), "superseded-");
   }
 
   /** Frees the name of a corrupt checkpoint but keeps its folder for analysis. */

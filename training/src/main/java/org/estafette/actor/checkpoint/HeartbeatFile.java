@@ -45,7 +45,7 @@ public final class HeartbeatFile {
   }
 
   private static Path file(Path checkpoints) {
-    return checkpoints.resolve(FencingEpochs.FOLDER).resolve("alive");
+    return checkpoints.resolve(ServerGenerations.FOLDER).resolve("alive");
   }
 
   /** Writes a heartbeat. It is written in place, which works on a full disk, too. */

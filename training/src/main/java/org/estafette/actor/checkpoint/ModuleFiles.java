@@ -116,9 +116,9 @@ public final class ModuleFiles {
   public SafetensorsFile open(int module, String vector) throws IOException {
     String name = fileName(shape, module, vector);
     if (!checkpoint.files().contains(name)) {
-      throw new CheckpointException(checkpoint.path() + ": no file " + name);
+      throw new CheckpointException(checkpoint.folder() + ": no file " + name);
     }
-    return SafetensorsFile.open(checkpoint.path().resolve(name));
+    return SafetensorsFile.open(checkpoint.folder().resolve(name));
   }
 
   /**
@@ -137,7 +137,7 @@ public final class ModuleFiles {
     }
     if (!same) {
       throw new CheckpointException(
-          checkpoint.path()
+          checkpoint.folder()
               + " has other modules than this run (expected --paths "
               + shape
               + " with the model and the paths.layers that it was trained with)");
@@ -191,7 +191,7 @@ public final class ModuleFiles {
         if (!index.adapters()) {
           Platform.current()
               .files()
-              .link(folder.resolve(name), checkpoint.path().resolve(name).toAbsolutePath());
+              .link(folder.resolve(name), checkpoint.folder().resolve(name).toAbsolutePath());
         }
       }
       if (index.adapters()) {

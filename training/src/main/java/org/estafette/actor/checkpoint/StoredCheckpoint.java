@@ -15,17 +15,17 @@ import org.estafette.memory.Layout;
 /** A checkpoint on disk that was intact when it was opened. Each method reads from disk. */
 public final class StoredCheckpoint {
 
-  private final Path path;
+  private final Path folder;
   private final Manifest manifest;
 
-  StoredCheckpoint(Path path, Manifest manifest) {
-    this.path = path;
+  StoredCheckpoint(Path folder, Manifest manifest) {
+    this.folder = folder;
     this.manifest = manifest;
   }
 
   /** The checkpoint's folder. */
-  public Path path() {
-    return path;
+  public Path folder() {
+    return folder;
   }
 
   /** The run's id. */
@@ -63,7 +63,7 @@ public final class StoredCheckpoint {
 
   /** Opens the files with the model's parameters; the caller closes them. */
   public WeightFiles openModel() throws IOException {
-    return WeightFiles.open(path);
+    return WeightFiles.open(folder);
   }
 
   /**
@@ -72,7 +72,7 @@ public final class StoredCheckpoint {
    * @throws CheckpointException if there is no such vector with that layout
    */
   public void readVector(String name, Layout layout, FlatVector vector) throws IOException {
-    try (SafetensorsFile file = SafetensorsFile.open(path.resolve(Checkpoint.STATE))) {
+    try (SafetensorsFile file = SafetensorsFile.open(folder.resolve(Checkpoint.STATE))) {
       file.readInto(layout, vector, Checkpoint.stateNames(name));
     }
   }
@@ -85,8 +85,8 @@ public final class StoredCheckpoint {
   public byte[] file(String name) throws IOException {
     if (!files().contains(name)) {
       throw new CheckpointException(
-          path + ": no file " + name + " (expected one of " + files() + ")");
+          folder + ": no file " + name + " (expected one of " + files() + ")");
     }
-    return Files.readAllBytes(path.resolve(name));
+    return Files.readAllBytes(folder.resolve(name));
   }
 }

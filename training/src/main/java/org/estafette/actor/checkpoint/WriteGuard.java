@@ -22,8 +22,10 @@ public interface WriteGuard {
    */
   void before(String step, Path path) throws IOException;
 
-  /** Checks the server's epoch before a checkpoint is started and again before it is published. */
-  static WriteGuard of(FencingEpochs.Claim claim) {
+  /**
+   * Checks the server's generation before a checkpoint is started and again before it is published.
+   */
+  static WriteGuard of(ServerGenerations.Claim claim) {
     return (step, path) -> {
       if (step.equals("make-folder") || step.equals("rename")) {
         claim.check();

@@ -82,7 +82,7 @@ final class ChangedRun {
   static Config withFile(Config run, Config file) {
     Config all = run.withFallback(Reference.CONFIG);
     Config defaults = Reference.defaults(all).withFallback(Reference.CONFIG);
-    var chosen = Tuning.chosenPaths(all);
+    var chosen = Tuning.chosenKeys(all);
     Config rest = run;
     for (Map.Entry<String, ConfigValue> e : run.entrySet()) {
       String path = e.getKey();

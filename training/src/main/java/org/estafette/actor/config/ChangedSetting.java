@@ -31,7 +31,7 @@ public record ChangedSetting(String key, String value, String defaultValue, bool
     Config reference = Reference.CONFIG;
     Config now = ShortForms.expand(RenamedKeys.ALL.current(own), "ms");
     Config defaults = Reference.defaults(now.withFallback(reference)).withFallback(reference);
-    Set<String> chosen = Tuning.chosenPaths(now);
+    Set<String> chosen = Tuning.chosenKeys(now);
     List<ChangedSetting> changed = new ArrayList<>();
     for (Map.Entry<String, ConfigValue> e : now.withOnlyPath(ROOT).entrySet()) {
       String path = e.getKey();

@@ -142,7 +142,7 @@ public final class ConfigReader {
 
   /** The keys whose values tuning has chosen, relative to {@code estafette}. */
   public static Set<String> chosenKeys(RunConfig config) {
-    Set<String> usual = Tuning.chosenPaths(config.source());
+    Set<String> usual = Tuning.chosenKeys(config.source());
     return config.source().entrySet().stream()
         .filter(e -> usual.contains(e.getKey()) || Tuning.isChosen(e.getValue()))
         .map(e -> e.getKey().substring(ROOT.length() + 1))
@@ -350,7 +350,7 @@ public final class ConfigReader {
 
   private static Config value(String key, String text) {
     String origin = TYPED + key.replaceFirst("^estafette\\.", "");
-    checkPath(key, origin + "=" + text);
+    checkKeySyntax(key, origin + "=" + text);
     // Paths and other plain words with special characters are taken literally: HOCON would treat
     // "//" and "#" as the beginning of a comment and drop the rest.
     if (text.matches("[^\"{\\[].*(//|#).*")) {
@@ -370,7 +370,7 @@ public final class ConfigReader {
     return ConfigValueFactory.fromAnyRef(text, origin).atPath(key);
   }
 
-  private static void checkPath(String key, String given) {
+  private static void checkKeySyntax(String key, String given) {
     try {
       ConfigUtil.splitPath(key);
     } catch (com.typesafe.config.ConfigException e) {

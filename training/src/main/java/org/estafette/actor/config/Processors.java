@@ -73,13 +73,13 @@ public record Processors(
   }
 
   /** The threads of each worker, if that many of them share these cores. */
-  public int threadsOfEach(int workers, int cores) {
-    return threads > 0 ? threads : Math.max(1, cores / Math.max(1, workers));
+  public int threadsOfEach(int workers, int processors) {
+    return threads > 0 ? threads : Math.max(1, processors / Math.max(1, workers));
   }
 
   /** The threads for what is done once for all workers, such as the outer step and validation. */
-  public int threadsOfAll(int workers, int cores) {
-    return threads > 0 ? Math.max(threads, Math.min(cores, threads * workers)) : cores;
+  public int threadsOfAll(int workers, int processors) {
+    return threads > 0 ? Math.max(threads, Math.min(processors, threads * workers)) : processors;
   }
 
   /** The same with that many threads for each worker. */

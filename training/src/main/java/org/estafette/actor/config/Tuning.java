@@ -146,7 +146,7 @@ final class Tuning {
    * The paths of a complete configuration whose values were chosen for the run. A run's folder does
    * not record that, so a value counts as chosen if it is the usual choice.
    */
-  static Set<String> chosenPaths(Config all) {
+  static Set<String> chosenKeys(Config all) {
     Set<String> paths = new TreeSet<>();
     if (all.hasPath(KEY) && all.getString(KEY).equals("on")) {
       Config usual = usual(all);
@@ -170,7 +170,7 @@ final class Tuning {
    */
   static List<String> reasons(Config all, boolean usualToo) {
     Config usual = usual(all);
-    Set<String> recorded = chosenPaths(all);
+    Set<String> recorded = chosenKeys(all);
     List<String> lines = new ArrayList<>();
     for (TuningRule rule : TuningRules.ALL) {
       String path = ROOT + rule.key();
@@ -197,7 +197,7 @@ final class Tuning {
    * @param changes the settings that differ from it
    */
   static Config refit(Config run, Config changes) {
-    Set<String> chosen = chosenPaths(run);
+    Set<String> chosen = chosenKeys(run);
     Config typed = changes.withoutPath(ROOT + "workers").withoutPath(ROOT + "model");
     if (chosen.isEmpty() || typed.entrySet().isEmpty()) {
       return ConfigFactory.empty();

@@ -149,7 +149,7 @@ final class TuningRules {
               "exchange.codec",
               run -> run.values().get(PrivacySection.MASKED),
               "masked pushes cannot be compressed"),
-          keep("exchange.codec", TuningRules::mayExchangeInStages, ""),
+          keep("exchange.codec", TuningRules::mayHavePhases, ""),
           choose("exchange.codec", "auto", TuningRules::hasServer, "compresses only on slow links"),
           keep(
               "exchange.overlap",
@@ -237,7 +237,7 @@ final class TuningRules {
         && (isAsync(run) || strategy(run, "sync"))
         && !isPrivate(run)
         && !run.values().get(PrivacySection.MASKED)
-        && !mayExchangeInStages(run)
+        && !mayHavePhases(run)
         && !run.is(SCHEDULE, "global-batch")
         && Stream.of(
                 "rule", "rate", "momentum", "period", "spread", "averaging", "aggregation.rule")
@@ -291,7 +291,7 @@ final class TuningRules {
   }
 
   /** Such vectors cannot be compressed. A user's class is not loaded to find out. */
-  private static boolean mayExchangeInStages(TuningDraft run) {
+  private static boolean mayHavePhases(TuningDraft run) {
     if (!strategy(run, "sync")) {
       return false;
     }

@@ -14,7 +14,7 @@ public final class CrashInjection {
   /** Exit status of a process that was killed with signal 9. */
   private static final int KILLED = 137;
 
-  /** The server's epoch has been claimed, but no checkpoint read. */
+  /** The server's generation has been claimed, but no checkpoint read. */
   public static final String CLAIMED = "claimed";
 
   /** The server's state has been restored, but no worker registered. */

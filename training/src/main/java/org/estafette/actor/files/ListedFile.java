@@ -12,7 +12,7 @@ record ListedFile(String name, long size, String sha256) {
   /** Far more than a disk holds, and small enough that no sum of sizes overflows. */
   static final long MAX_SIZE = 1L << 45;
 
-  private static final int MAX_PATH_BYTES = 1024;
+  private static final int MAX_LOCATION_BYTES = 1024;
   private static final int MAX_NAME_BYTES = 255;
   private static final Pattern DIGEST = Pattern.compile("[0-9a-f]{64}");
 
@@ -30,8 +30,8 @@ record ListedFile(String name, long size, String sha256) {
   }
 
   /** Whether a path stays below the folder that it is resolved in. */
-  static boolean isPath(String path) {
-    if (path.getBytes(StandardCharsets.UTF_8).length > MAX_PATH_BYTES) {
+  static boolean isLocation(String path) {
+    if (path.getBytes(StandardCharsets.UTF_8).length > MAX_LOCATION_BYTES) {
       return false;
     }
     for (String name : path.split("/", -1)) {

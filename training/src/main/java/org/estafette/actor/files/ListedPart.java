@@ -87,7 +87,7 @@ record ListedPart(
   private static void checkNames(List<ListedFile> files) {
     Set<String> names = new HashSet<>();
     for (ListedFile file : files) {
-      if (!ListedFile.isPath(file.name()) || !names.add(file.name())) {
+      if (!ListedFile.isLocation(file.name()) || !names.add(file.name())) {
         throw new IllegalArgumentException(
             "the name " + file.name() + " (expected a path below a folder, once)");
       }

@@ -289,7 +289,7 @@ public final class ServedFiles implements FileSource, AutoCloseable {
       if (part.isData() && isSecret(file.path())) {
         return "it contains " + files.nameOf(file) + ", which is a key or the run's own output";
       }
-      if (!ListedFile.isPath(files.nameOf(file)) || !ListedFile.isName(files.name())) {
+      if (!ListedFile.isLocation(files.nameOf(file)) || !ListedFile.isName(files.name())) {
         return "the name of " + files.nameOf(file) + " is too long, or has special characters";
       }
       length += 110 + 3L * file.name().length();

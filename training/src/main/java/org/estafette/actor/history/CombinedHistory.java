@@ -19,8 +19,8 @@ import org.estafette.history.Violation;
 /**
  * The histories of all processes of a run, combined. The clocks of different processes are not
  * compared: what a push's sender recorded comes before what its receiver recorded, and servers are
- * ordered by their epochs. A sender whose link breaks cannot know whether its push got through, so
- * such a loss counts only if that copy did not arrive.
+ * ordered by their generations. A sender whose link breaks cannot know whether its push got
+ * through, so such a loss counts only if that copy did not arrive.
  *
  * <p><b>After a crash.</b> If a sender's file was not closed, its last lines may be missing: a
  * received push that is newer than all in the file counts as sent. If a server's file was not
@@ -252,21 +252,21 @@ public final class CombinedHistory {
   /**
    * The part of a file that one server wrote.
    *
-   * @param epoch of the server
+   * @param generation of the server
    * @param events in order
    * @param ended whether the end of the server was recorded
    */
-  private record Session(long epoch, List<HistoryEvent> events, boolean ended) {
+  private record Session(long generation, List<HistoryEvent> events, boolean ended) {
     static List<Session> of(List<ProcessHistory> processes) {
       List<Session> all = new ArrayList<>();
       for (ProcessHistory p : processes) {
         List<HistoryEvent> now = new ArrayList<>();
-        long epoch = 0;
+        long generation = 0;
         for (HistoryEvent f : p.events()) {
           if (f instanceof HistoryEvent.Serving s) {
-            add(all, epoch, now);
+            add(all, generation, now);
             now = new ArrayList<>();
-            epoch = s.epoch();
+            generation = s.generation();
           }
           boolean ofSender = f instanceof HistoryEvent.Sent || f instanceof HistoryEvent.Duplicated;
           boolean ofServer = !ofSender && !HistoryRecorder.notSent(f);
@@ -274,22 +274,27 @@ public final class CombinedHistory {
             now.add(f instanceof HistoryEvent.Applied a ? withUniqueTurn(a, all.size()) : f);
           }
         }
-        add(all, epoch, now);
+        add(all, generation, now);
       }
-      all.sort(Comparator.comparingLong(Session::epoch));
+      all.sort(Comparator.comparingLong(Session::generation));
       return all;
     }
 
     /** Each server counts its turns from 0, so the session makes them unique. */
     private static HistoryEvent withUniqueTurn(HistoryEvent.Applied a, int session) {
       return new HistoryEvent.Applied(
-          a.at(), a.name(), a.epoch(), a.version(), a.weight(), a.turn() + ((long) session << 40));
+          a.at(),
+          a.name(),
+          a.generation(),
+          a.version(),
+          a.weight(),
+          a.turn() + ((long) session << 40));
     }
 
-    private static void add(List<Session> all, long epoch, List<HistoryEvent> events) {
+    private static void add(List<Session> all, long generation, List<HistoryEvent> events) {
       if (!events.isEmpty()) {
         boolean ended = events.stream().anyMatch(f -> f instanceof HistoryEvent.ServerGone);
-        all.add(new Session(epoch, List.copyOf(events), ended));
+        all.add(new Session(generation, List.copyOf(events), ended));
       }
     }
 

@@ -26,13 +26,13 @@ final class EventFormat {
       case HistoryEvent.Received f -> named(o, "received", f.name()).put("digest", hex(f.digest()));
       case HistoryEvent.Applied f ->
           named(o, "applied", f.name())
-              .put("epoch", f.epoch())
+              .put("epoch", f.generation())
               .put("version", f.version())
               .put("weight", f.weight())
               .put("turn", f.turn());
       case HistoryEvent.Refused f -> named(o, "refused", f.name()).put("reason", f.reason().key());
       case HistoryEvent.Serving f ->
-          o.put("fact", "serving").put("epoch", f.epoch()).put("version", f.version());
+          o.put("fact", "serving").put("epoch", f.generation()).put("version", f.version());
       case HistoryEvent.ServerGone f -> o.put("fact", "server_gone");
     }
     return o;

@@ -135,7 +135,8 @@ public final class HistoryRecorder implements AutoCloseable {
         Header h = a.header();
         decided(PushId.of(h));
         append(
-            new HistoryEvent.Applied(at, PushId.of(h), h.epoch(), a.version(), a.weight(), turn));
+            new HistoryEvent.Applied(
+                at, PushId.of(h), h.generation(), a.version(), a.weight(), turn));
       }
       case Decision.Refused r -> {
         decided(PushId.of(r.header()));
@@ -149,9 +150,9 @@ public final class HistoryRecorder implements AutoCloseable {
     undecided.computeIfPresent(name, (n, copies) -> copies == 1 ? null : copies - 1);
   }
 
-  /** Records that a server with this epoch starts accepting pushes at this version. */
-  public synchronized void serving(double at, long epoch, long version) {
-    append(new HistoryEvent.Serving(at, epoch, version));
+  /** Records that a server with this generation starts accepting pushes at this version. */
+  public synchronized void serving(double at, long generation, long version) {
+    append(new HistoryEvent.Serving(at, generation, version));
   }
 
   /** Records that the server has stopped. Its unsaved state and its undecided pushes are lost. */

@@ -16,8 +16,8 @@ public final class ConfiguredThreads {
   }
 
   /** The cores of the machine, or those that its container may use. */
-  public static int cores() {
-    return Platform.current().machine().cores();
+  public static int processors() {
+    return Platform.current().machine().processors();
   }
 
   /**
@@ -33,8 +33,8 @@ public final class ConfiguredThreads {
   public void divide(WorkerChoice choice) {
     int workers = choice.count();
     this.workers = choice;
-    this.each = config.threadsOfEach(workers, cores());
-    ComputeThreads.setDefault(config.threadsOfAll(workers, cores()));
+    this.each = config.threadsOfEach(workers, processors());
+    ComputeThreads.setDefault(config.threadsOfAll(workers, processors()));
   }
 
   /** The same for stages, which take the place of workers. */

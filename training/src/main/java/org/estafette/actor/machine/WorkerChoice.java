@@ -53,7 +53,7 @@ public record WorkerChoice(int count, String reason) {
    * @param gpus that the configuration selects
    * @param sharedMatrixUnits whether the cores share the units that multiply matrices
    */
-  record Machine(int cores, int gpus, boolean sharedMatrixUnits) {
+  record Machine(int processors, int gpus, boolean sharedMatrixUnits) {
     static Machine of(RunConfig config) {
       try {
         long gpus =
@@ -61,7 +61,7 @@ public record WorkerChoice(int count, String reason) {
                 .filter(name -> name.equals("auto") ? hasGpu() : !name.equals("cpu"))
                 .count();
         return new Machine(
-            ConfiguredThreads.cores(), (int) gpus, GemmProviders.sharesMatrixUnits());
+            ConfiguredThreads.processors(), (int) gpus, GemmProviders.sharesMatrixUnits());
       } catch (IllegalArgumentException e) {
         throw new ConfigException("estafette.device: " + e.getMessage());
       }
@@ -121,7 +121,7 @@ public record WorkerChoice(int count, String reason) {
     if (isLarge(config)) {
       return new WorkerChoice(1, "threads share a large model's work without copies of it");
     }
-    int room = Math.max(1, machine.cores() / Math.max(1, config.device().threads()));
+    int room = Math.max(1, machine.processors() / Math.max(1, config.device().threads()));
     return room <= most
         ? new WorkerChoice(
             room,

@@ -30,7 +30,7 @@ public record HostRoom(RunConfig config, MemoryPlan.Machine machine) {
    */
   public long forStage(long streams, long table) {
     return machine.gpus() == 0
-        ? main(config.device().threadsOfEach(1, machine.cores())) - streams
+        ? main(config.device().threadsOfEach(1, machine.processors())) - streams
         : machine.gpuFree() - table;
   }
 

@@ -62,11 +62,11 @@ public final class MemoryPlan {
    * @param gpus among which the workers are divided; 0 on the CPU
    * @param gpuFree bytes that are free on one of them
    */
-  public record Machine(int cores, long held, long available, int gpus, long gpuFree) {
+  public record Machine(int processors, long held, long available, int gpus, long gpuFree) {
     public static Machine here(WorkerDevices devices) {
       Device first = devices.of(0);
       return new Machine(
-          ConfiguredThreads.cores(),
+          ConfiguredThreads.processors(),
           HostMemory.held(),
           HostMemory.available(),
           first.name().equals("cpu") ? 0 : devices.count(),
@@ -211,8 +211,8 @@ public final class MemoryPlan {
   private Footprint fixed(int workers, Holders parts) {
     int children = placement.processes() ? workers : 0;
     int threads =
-        processors.threadsOfAll(workers, machine.cores())
-            + children * processors.threadsOfEach(workers, machine.cores());
+        processors.threadsOfAll(workers, machine.processors())
+            + children * processors.threadsOfEach(workers, machine.processors());
     int servers = children > 0 && placement.server() ? parts.exchange().serverProcesses() : 0;
     return jvms(
         machine, 1 + children + servers + placement.moreJvms(), threads, parts.parameters());
@@ -277,7 +277,7 @@ public final class MemoryPlan {
 
   /** A container with little memory may see all cores of a large machine. */
   private OptionalInt threadsThatFit(RunSize size) {
-    int now = processors.threadsOfEach(size.workers(), machine.cores());
+    int now = processors.threadsOfEach(size.workers(), machine.processors());
     return IntStream.iterate(now / 2, threads -> threads > 0, threads -> threads / 2)
         .filter(threads ->
             new MemoryPlan(

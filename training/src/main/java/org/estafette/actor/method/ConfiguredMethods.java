@@ -17,7 +17,7 @@ import org.estafette.algorithm.method.StrategyKind;
 import org.estafette.algorithm.outer.AveragingOuter;
 import org.estafette.algorithm.outer.OuterOptimizer;
 import org.estafette.algorithm.outer.OuterProvider;
-import org.estafette.algorithm.outer.StagedOuter;
+import org.estafette.algorithm.outer.PhasedOuter;
 import org.estafette.algorithm.outer.StalenessPolicy;
 import org.estafette.algorithm.pace.LocalSteps;
 import org.estafette.algorithm.pace.ShardChoice;
@@ -43,17 +43,17 @@ public final class ConfiguredMethods {
   /** The outer optimizer, with the phases of a round if the inner optimizer needs several. */
   public static OuterOptimizer outer(RunConfig config, long length, Precision precision) {
     OuterOptimizer rule = rule(config, length, precision, config.outer().workers());
-    return stages(config, length, precision)
-        .<OuterOptimizer>map(stages -> new StagedOuter(stages, rule))
+    return phases(config, length, precision)
+        .<OuterOptimizer>map(phases -> new PhasedOuter(phases, rule))
         .orElse(rule);
   }
 
   /** Whether a round takes several exchanges. */
   public static boolean hasPhases(RunConfig config) {
-    return stages(config, 1, Precision.FLOAT32).isPresent();
+    return phases(config, 1, Precision.FLOAT32).isPresent();
   }
 
-  private static Optional<RoundStages> stages(RunConfig config, long length, Precision precision) {
+  private static Optional<RoundStages> phases(RunConfig config, long length, Precision precision) {
     MethodChoice inner = config.inner().optimizer();
     return MethodKind.INNER.make(
         inner,

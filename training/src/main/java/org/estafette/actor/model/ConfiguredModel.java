@@ -309,7 +309,7 @@ public final class ConfiguredModel implements AutoCloseable {
    */
   public void openBase() {
     if (frozen != null) {
-      int threads = config.device().threadsOfAll(1, Platform.current().machine().cores());
+      int threads = config.device().threadsOfAll(1, Platform.current().machine().processors());
       try (var _ = ComputeThreads.use(Math.max(threads, ComputeThreads.limit()))) {
         frozen.weights().open();
       }

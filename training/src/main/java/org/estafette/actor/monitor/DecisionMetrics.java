@@ -106,7 +106,7 @@ public final class DecisionMetrics {
         "neighbours are now "
             + r.neighbours().stream().map(PeerId::toString).collect(Collectors.joining(", "))
             + " (epoch "
-            + r.epoch()
+            + r.generation()
             + ")");
   }
 

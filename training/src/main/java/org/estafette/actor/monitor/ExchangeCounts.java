@@ -15,7 +15,7 @@ final class ExchangeCounts {
   private long fresh;
   private long held;
   private long superseded;
-  private long epoch;
+  private long generation;
   private int repairs;
   private @Nullable Double consensus;
 
@@ -38,9 +38,9 @@ final class ExchangeCounts {
     superseded += messages;
   }
 
-  void graph(long newEpoch, boolean lost) {
+  void graph(long newGeneration, boolean lost) {
     withoutServer = true;
-    epoch = newEpoch;
+    generation = newGeneration;
     repairs += lost ? 1 : 0;
   }
 
@@ -56,7 +56,9 @@ final class ExchangeCounts {
 
   /** Null in a run with a server. */
   @Nullable Exchanges exchanges() {
-    return withoutServer ? new Exchanges(fresh, held, superseded, epoch, repairs, consensus) : null;
+    return withoutServer
+        ? new Exchanges(fresh, held, superseded, generation, repairs, consensus)
+        : null;
   }
 
   void forget(PeerId worker) {

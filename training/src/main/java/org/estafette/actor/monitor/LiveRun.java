@@ -78,7 +78,7 @@ public final class LiveRun implements RunView, Consumer<Metric> {
 
   private String config;
   private String server = "";
-  private long epoch;
+  private long generation;
   private double rate;
   private String paused = "";
   private String stopping = "";
@@ -232,16 +232,16 @@ public final class LiveRun implements RunView, Consumer<Metric> {
     workers.stream().map(statistics::get).filter(Objects::nonNull).forEach(w -> w.idle(at));
   }
 
-  /** Sets a worker's neighbours in the graph of that epoch. */
-  public synchronized void exchanges(String worker, List<String> with, long graphEpoch) {
+  /** Sets a worker's neighbours in the graph of that generation. */
+  public synchronized void exchanges(String worker, List<String> with, long graphGeneration) {
     neighbours.put(worker, List.copyOf(with));
-    epoch = Math.max(epoch, graphEpoch);
+    generation = Math.max(generation, graphGeneration);
   }
 
-  /** Sets the server's address and its fencing epoch. */
+  /** Sets the server's address and its fencing generation. */
   public synchronized void server(String address, long fencing) {
     server = address;
-    epoch = fencing;
+    generation = fencing;
   }
 
   /** Sets whether a node is reachable. A removed node no longer counts as unreachable. */
@@ -421,7 +421,7 @@ public final class LiveRun implements RunView, Consumer<Metric> {
 
   @Override
   public synchronized TopologyStatus topology() {
-    return TopologyStatus.of(identity, epoch, server, statistics, neighbours);
+    return TopologyStatus.of(identity, generation, server, statistics, neighbours);
   }
 
   @Override

@@ -488,10 +488,11 @@ public final class RunMonitor {
   }
 
   /**
-   * A run without a server has a new graph with that epoch; {@code lost} if a worker has left it.
+   * A run without a server has a new graph with that generation; {@code lost} if a worker has left
+   * it.
    */
-  public void graph(double at, long newEpoch, boolean lost) {
-    exchanges.graph(newEpoch, lost);
+  public void graph(double at, long newGeneration, boolean lost) {
+    exchanges.graph(newGeneration, lost);
     beginIfFirst(at);
     snapshot = takeSnapshot(at);
   }

@@ -1,5 +1,6 @@
 package org.estafette.actor.monitor;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -10,13 +11,17 @@ import java.util.SequencedSet;
  * Which participants exchange with each other now.
  *
  * @param kind "server" for a run with a server, else the name of the graph
- * @param epoch of the graph, or the server's fencing epoch
+ * @param generation of the graph, or the server's fencing generation
  * @param nodes the server, if there is one, and every worker that ever took part
  * @param links between live nodes
  * @param directed whether links are directed
  */
 public record TopologyStatus(
-    String kind, long epoch, List<Node> nodes, List<Link> links, boolean directed) {
+    String kind,
+    @JsonProperty("epoch") long generation,
+    List<Node> nodes,
+    List<Link> links,
+    boolean directed) {
   private static final String SERVER = "server";
 
   /**
@@ -32,7 +37,7 @@ public record TopologyStatus(
   /** Derives the current topology from the workers' reports. */
   static TopologyStatus of(
       LiveRun.Identity identity,
-      long epoch,
+      long generation,
       String server,
       Map<String, WorkerStatistics> workers,
       Map<String, List<String>> neighbours) {
@@ -59,7 +64,7 @@ public record TopologyStatus(
               .forEach(links::add));
     }
     return new TopologyStatus(
-        identity.topology(), epoch, nodes, List.copyOf(links), identity.directed());
+        identity.topology(), generation, nodes, List.copyOf(links), identity.directed());
   }
 
   private static boolean live(Map<String, WorkerStatistics> workers, String worker) {

@@ -21,8 +21,8 @@ public record ProcessShare(int workers, int threads, String devices) {
 
   /** The share of that many workers on this machine. */
   public static ProcessShare of(Processors config, int workers) {
-    int cores = Runtime.getRuntime().availableProcessors();
-    return new ProcessShare(workers, config.threadsOfEach(workers, cores), config.names());
+    int processors = Runtime.getRuntime().availableProcessors();
+    return new ProcessShare(workers, config.threadsOfEach(workers, processors), config.names());
   }
 
   /**

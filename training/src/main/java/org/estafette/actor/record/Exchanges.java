@@ -17,4 +17,10 @@ import org.jspecify.annotations.Nullable;
 @API(status = API.Status.STABLE)
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record Exchanges(
-    long fresh, long held, long superseded, long epoch, int repairs, @Nullable Double consensus) {}
+    long fresh, long held, long superseded, long epoch, int repairs, @Nullable Double consensus) {
+
+  /** The generation of the server or graph, which was released as {@link #epoch}. */
+  public long generation() {
+    return epoch;
+  }
+}

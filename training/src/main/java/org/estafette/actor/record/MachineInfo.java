@@ -18,6 +18,6 @@ public record MachineInfo(String os, String architecture, int processors, long m
   public static MachineInfo here() {
     Machine machine = Platform.current().machine();
     long memory = Platform.current().memory().total().orElse(0);
-    return new MachineInfo(machine.system(), machine.architecture(), machine.cores(), memory);
+    return new MachineInfo(machine.system(), machine.architecture(), machine.processors(), memory);
   }
 }

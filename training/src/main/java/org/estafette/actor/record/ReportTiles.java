@@ -96,7 +96,7 @@ final class ReportTiles {
             + " superseded, "
             + NumberFormats.count(pushes().refusals())
             + " refused");
-    tile(page, "Repairs", NumberFormats.count(e.repairs()), "graph epoch " + e.epoch());
+    tile(page, "Repairs", NumberFormats.count(e.repairs()), "graph epoch " + e.generation());
   }
 
   /** Null for a run with a server. */

@@ -1,6 +1,7 @@
 package org.estafette.actor.run;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,8 +18,8 @@ import java.util.function.Supplier;
 import org.estafette.actor.checkpoint.Checkpoint;
 import org.estafette.actor.checkpoint.CheckpointException;
 import org.estafette.actor.checkpoint.CheckpointStore;
-import org.estafette.actor.checkpoint.FencingEpochs;
 import org.estafette.actor.checkpoint.ModuleFiles;
+import org.estafette.actor.checkpoint.ServerGenerations;
 import org.estafette.actor.checkpoint.StoredCheckpoint;
 import org.estafette.actor.checkpoint.VectorDigests;
 import org.estafette.actor.checkpoint.Verification;
@@ -54,7 +55,7 @@ public final class StateCheckpoints {
   private static final String SIMULATION_VECTOR = "simulation-";
   private static final String LENGTHS = "simulation_lengths";
   private static final String DIGESTS = "digests";
-  private static final String EPOCH = "epoch";
+  private static final String GENERATION = "epoch";
   private static final ObjectMapper JSON =
       new ObjectMapper().addMixIn(WorkerRecord.class, SimulationCodec.SavedWorker.class);
 
@@ -71,18 +72,18 @@ public final class StateCheckpoints {
   private volatile @Nullable Path resumedFrom;
 
   private volatile long firstRun;
-  private volatile long epoch;
+  private volatile long generation;
   private volatile WriteGuard guard = WriteGuard.NONE;
 
   private final Object claiming = new Object();
   private volatile @Nullable Held held;
 
-  private record Held(FencingEpochs.Claim claim, String holder, long number) {}
+  private record Held(ServerGenerations.Claim claim, String holder, long number) {}
 
   /** The part of a {@link ServerState} that is not a vector. */
   private record Scalars(
       int schema,
-      long epoch,
+      @JsonProperty("epoch") long generation,
       long version,
       long counter,
       long localSteps,
@@ -196,65 +197,66 @@ public final class StateCheckpoints {
   }
 
   /**
-   * Claims the next epoch, above those of all earlier servers and checkpoints. This object can then
-   * write until another server claims a later epoch.
+   * Claims the next generation, above those of all earlier servers and checkpoints. This object can
+   * then write until another server claims a later generation.
    *
    * @param holder name of the claiming server, for log messages
    * @param number of the run
    */
-  public FencingEpochs.Claim claim(String holder, long number) throws IOException {
+  public ServerGenerations.Claim claim(String holder, long number) throws IOException {
     long saved = 0;
-    if (FencingEpochs.newestIn(store.folder()) == 0) {
+    if (ServerGenerations.newestIn(store.folder()) == 0) {
       // Written by a release without claims, or copied without them.
       StoredCheckpoint newest = store.latest().checkpoint();
-      saved = newest == null ? 0 : JSON.readValue(newest.file(STATE), Scalars.class).epoch();
+      saved = newest == null ? 0 : JSON.readValue(newest.file(STATE), Scalars.class).generation();
     }
-    FencingEpochs.Claim claim = FencingEpochs.claim(store.folder(), saved + 1, holder, number);
+    ServerGenerations.Claim claim =
+        ServerGenerations.claim(store.folder(), saved + 1, holder, number);
     CrashInjection.reached(CrashInjection.CLAIMED);
     guard = WriteGuard.of(claim).and(extraGuard);
     store.guard(guard);
-    firstRun = FencingEpochs.firstRun(store.folder()).orElse(number);
-    epoch = claim.epoch();
+    firstRun = ServerGenerations.firstRun(store.folder()).orElse(number);
+    generation = claim.generation();
     held = new Held(claim, holder, number);
     return claim;
   }
 
   /**
-   * Claims another epoch for a server that goes back to a checkpoint, and returns it.
+   * Claims another generation for a server that goes back to a checkpoint, and returns it.
    *
-   * @throws FencingEpochs.SupersededException if another server has taken over
+   * @throws ServerGenerations.SupersededException if another server has taken over
    */
   public long claimNext() throws IOException {
     synchronized (claiming) {
       Held former = Objects.requireNonNull(held, "the first claim");
       former.claim().check();
-      return claim(former.holder(), former.number()).epoch();
+      return claim(former.holder(), former.number()).generation();
     }
   }
 
   /**
    * Shows that the server with this object's latest claim is alive.
    *
-   * @throws FencingEpochs.SupersededException if another server has taken over
+   * @throws ServerGenerations.SupersededException if another server has taken over
    */
   public void renewClaim() throws IOException {
     synchronized (claiming) {
-      FencingEpochs.Claim claim = Objects.requireNonNull(held, "the first claim").claim();
+      ServerGenerations.Claim claim = Objects.requireNonNull(held, "the first claim").claim();
       claim.check();
       claim.alive();
     }
   }
 
-  /** The latest epoch that this object has claimed; 0 if none. */
-  public long claimedEpoch() {
+  /** The latest generation that this object has claimed; 0 if none. */
+  public long claimedGeneration() {
     synchronized (claiming) {
-      return epoch;
+      return generation;
     }
   }
 
   /** Whether {@link #claim} was called, and no other server has made a later claim. */
   public boolean isNewestServer() throws IOException {
-    return epoch > 0 && FencingEpochs.newestIn(store.folder()) == epoch;
+    return generation > 0 && ServerGenerations.newestIn(store.folder()) == generation;
   }
 
   /** The number that the run had at its first start; 0 before {@link #claim}. */
@@ -274,13 +276,13 @@ public final class StateCheckpoints {
     if (newest == null || newest.version() != state.version()) {
       return null;
     }
-    Object epoch = newest.attributes().get(EPOCH);
+    Object generation = newest.attributes().get(GENERATION);
     Object digests = newest.attributes().get(DIGESTS);
-    boolean formerServer = epoch instanceof Number n && n.longValue() != state.epoch();
+    boolean formerServer = generation instanceof Number n && n.longValue() != state.generation();
     boolean differs =
         formerServer
             && (state.model() != null
-                ? !newest.path().equals(resumedFrom)
+                ? !newest.folder().equals(resumedFrom)
                 : digests != null && !digests.equals(VectorDigests.of(state.vectors())));
     if (differs) {
       // The previous server's last pushes were lost with it, so this version now has different
@@ -288,7 +290,7 @@ public final class StateCheckpoints {
       store.setAside(newest);
       return null;
     }
-    return newest.path();
+    return newest.folder();
   }
 
   /** Writes a whole simulation; the server's parameters are the model. */
@@ -355,7 +357,7 @@ public final class StateCheckpoints {
         JSON.writeValueAsBytes(
             new Scalars(
                 state.schema(),
-                state.epoch(),
+                state.generation(),
                 state.version(),
                 state.counter(),
                 state.localSteps(),
@@ -369,7 +371,7 @@ public final class StateCheckpoints {
     b.attribute("tokens", state.tokens()).attribute("local_steps", state.localSteps());
     b.attribute("vectors", new ArrayList<>(state.vectors().keySet()));
     b.attribute(DIGESTS, VectorDigests.of(state.vectors()));
-    b.attribute(EPOCH, state.epoch());
+    b.attribute(GENERATION, state.generation());
     return b;
   }
 
@@ -398,7 +400,7 @@ public final class StateCheckpoints {
     Scalars s = JSON.readValue(checkpoint.file(STATE), Scalars.class);
     SequencedMap<String, FlatVector> vectors = new LinkedHashMap<>();
     ModelState modules = modules(checkpoint);
-    resumedFrom = checkpoint.path();
+    resumedFrom = checkpoint.folder();
     for (Object name : vectorNames(checkpoint)) {
       FlatVector vector = Float32Vector.allocate(layout.length());
       if (name.equals(ServerState.PARAMETERS)) {
@@ -412,11 +414,11 @@ public final class StateCheckpoints {
     Map<String, String> seen = VectorDigests.of(vectors);
     if (saved != null && !saved.equals(seen)) {
       throw new CheckpointException(
-          checkpoint.path() + ": vectors are " + seen + " (expected " + saved + ")");
+          checkpoint.folder() + ": vectors are " + seen + " (expected " + saved + ")");
     }
     return new ServerState(
         s.schema(),
-        s.epoch(),
+        s.generation(),
         s.version(),
         s.counter(),
         s.localSteps(),
@@ -453,7 +455,7 @@ public final class StateCheckpoints {
       throws IOException {
     if (ModuleFiles.areIn(checkpoint) != (paths != null)) {
       throw new CheckpointException(
-          checkpoint.path()
+          checkpoint.folder()
               + (paths == null ? " has paths, and the run has none" : " has no paths")
               + " (expected the paths.modules that the run began with); to change them, start a new"
               + " run with --model");
@@ -465,7 +467,7 @@ public final class StateCheckpoints {
     Modules modules = files.modules(paths.plan(), model.names());
     if (!files.router().encode().equals(paths.router().encode())) {
       throw new CheckpointException(
-          checkpoint.path()
+          checkpoint.folder()
               + " was trained with another router, so its paths would get other documents"
               + " (expected the paths.router that the run began with)");
     }
@@ -502,7 +504,7 @@ public final class StateCheckpoints {
       throws IOException {
     if (!simulated(checkpoint)) {
       throw new IOException(
-          checkpoint.path()
+          checkpoint.folder()
               + " was written by a cluster, not by a simulation; resume it with `estafette train`");
     }
     int count = (Integer) Objects.requireNonNull(checkpoint.attributes().get("simulation_vectors"));
@@ -526,6 +528,6 @@ public final class StateCheckpoints {
     if (names instanceof List<?> list) {
       return list;
     }
-    throw new IOException(checkpoint.path() + ": the manifest does not list the vectors");
+    throw new IOException(checkpoint.folder() + ": the manifest does not list the vectors");
   }
 }

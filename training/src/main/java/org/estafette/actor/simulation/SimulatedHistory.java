@@ -82,8 +82,8 @@ public final class SimulatedHistory implements HistoryListener, AutoCloseable {
   }
 
   @Override
-  public void serverStarted(double at, long epoch, long version) {
-    recorder.serving(at, epoch, version);
+  public void serverStarted(double at, long generation, long version) {
+    recorder.serving(at, generation, version);
   }
 
   @Override

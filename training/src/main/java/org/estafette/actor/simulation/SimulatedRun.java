@@ -381,8 +381,8 @@ public final class SimulatedRun implements AutoCloseable {
       }
       case Decision.Refused r -> monitor.decided(at, r);
       case Decision.Rewired r -> {
-        if (r.epoch() > graph) {
-          graph = r.epoch();
+        if (r.generation() > graph) {
+          graph = r.generation();
           monitor.graph(at, graph, false);
           workers().filter(w -> !simulator.live(w.slot())).forEach(paces::left);
         }

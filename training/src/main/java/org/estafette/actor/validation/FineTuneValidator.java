@@ -267,7 +267,7 @@ final class FineTuneValidator implements Validator {
             : new FineTuneResult.Best(
                 loss(lowest.scores(), count),
                 lowest.tokens(),
-                RunFolder.BEST + "/" + lowest.checkpoint().path().getFileName()),
+                RunFolder.BEST + "/" + lowest.checkpoint().folder().getFileName()),
         batches.describe(count),
         last,
         samples.ofChats(),

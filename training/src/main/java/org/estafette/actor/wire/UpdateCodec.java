@@ -57,7 +57,7 @@ public final class UpdateCodec {
   private static final byte TWO_ROUNDS = 2;
 
   /** A later exchange of a round that takes several. */
-  private static final byte STAGE = 3;
+  private static final byte PHASE = 3;
 
   /** A reason that earlier releases know, and the start of the detail that tells the real one. */
   private record Disguise(Refusal reason, String prefix) {}
@@ -243,7 +243,7 @@ public final class UpdateCodec {
 
   private static void header(ByteBuffer b, Header h) {
     b.putLong(h.run()).putInt(h.sender().slot()).putInt(h.incarnation()).putLong(h.sequence());
-    b.putLong(h.epoch()).putLong(h.version()).putLong(h.round());
+    b.putLong(h.generation()).putLong(h.version()).putLong(h.round());
   }
 
   private static @Nullable Encoding encoding(ByteBuffer b) throws UnreadableUpdateException {
@@ -306,15 +306,15 @@ public final class UpdateCodec {
   private static byte kind(@Nullable Assignment a) {
     return a == null
         ? NO_WORK
-        : a.order().stage() > 0 ? STAGE : a.overlapped() == null ? ONE_ROUND : TWO_ROUNDS;
+        : a.order().phase() > 0 ? PHASE : a.overlapped() == null ? ONE_ROUND : TWO_ROUNDS;
   }
 
   private static void assignment(ByteBuffer b, Assignment a) {
     b.putLong(a.round());
     order(b, a.order());
     text(b, a.reason());
-    if (a.order().stage() > 0) {
-      b.putInt(a.order().stage());
+    if (a.order().phase() > 0) {
+      b.putInt(a.order().phase());
     } else if (a.overlapped() != null) {
       order(b, a.overlapped());
     }
@@ -330,12 +330,12 @@ public final class UpdateCodec {
     if (rounds == NO_WORK) {
       return null;
     }
-    if (rounds != ONE_ROUND && rounds != TWO_ROUNDS && rounds != STAGE) {
+    if (rounds != ONE_ROUND && rounds != TWO_ROUNDS && rounds != PHASE) {
       throw new UnreadableUpdateException("rounds=" + rounds + " (expected 0 … 3)");
     }
     Assignment round =
         new Assignment(b.getLong(), order(b), text(b), rounds == TWO_ROUNDS ? order(b) : null);
-    return rounds == STAGE ? round.atStage(b.getInt()) : round;
+    return rounds == PHASE ? round.atStage(b.getInt()) : round;
   }
 
   private static TrainOrder order(ByteBuffer b) {

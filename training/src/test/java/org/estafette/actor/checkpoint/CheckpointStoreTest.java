@@ -285,9 +285,9 @@ class CheckpointStoreTest {
       Locale.setDefault(Locale.forLanguageTag("ar-EG"));
       Path written = new CheckpointStore(folder, 3).write(checkpoint(7));
       assertThat(written).hasFileName("version-00000007");
-      FencingEpochs.claim(folder, 1, "somebody", 3);
-      assertThat(FencingEpochs.newestIn(folder)).isEqualTo(1);
-      assertThat(FencingEpochs.run(folder)).hasValue(3);
+      ServerGenerations.claim(folder, 1, "somebody", 3);
+      assertThat(ServerGenerations.newestIn(folder)).isEqualTo(1);
+      assertThat(ServerGenerations.run(folder)).hasValue(3);
     } finally {
       Locale.setDefault(before);
     }

@@ -17,7 +17,8 @@ final class HeartbeatFileTest {
   void silenceShouldLastUntilTheNextHeartbeat(@TempDir Path checkpoints) throws Exception {
     HeartbeatFile sign = new HeartbeatFile(checkpoints, () -> now);
     assertThat(sign.silence()).as("a server of a release without heartbeats").isEmpty();
-    FencingEpochs.Claim claim = FencingEpochs.claim(checkpoints, 1, "10.0.0.7:25520, process 3", 9);
+    ServerGenerations.Claim claim =
+        ServerGenerations.claim(checkpoints, 1, "10.0.0.7:25520, process 3", 9);
     assertThat(sign.silence()).isEmpty();
     claim.alive();
     now += 3_000_000_000L;
@@ -26,14 +27,14 @@ final class HeartbeatFileTest {
     assertThat(sign.silence()).contains(Duration.ofSeconds(4));
     claim.alive();
     assertThat(sign.silence()).contains(Duration.ZERO);
-    assertThat(FencingEpochs.node(checkpoints)).contains("10.0.0.7:25520");
-    assertThat(FencingEpochs.newestIn(checkpoints)).isOne();
+    assertThat(ServerGenerations.node(checkpoints)).contains("10.0.0.7:25520");
+    assertThat(ServerGenerations.newestIn(checkpoints)).isOne();
   }
 
   @Test
   void nothingShouldBeConcludedWhileTheFolderCannotBeRead(@TempDir Path checkpoints)
       throws Exception {
-    FencingEpochs.claim(checkpoints, 1, "a", 9).alive();
+    ServerGenerations.claim(checkpoints, 1, "a", 9).alive();
     HeartbeatFile sign = new HeartbeatFile(checkpoints, () -> now);
     sign.silence();
     now += 20_000_000_000L;
@@ -48,7 +49,7 @@ final class HeartbeatFileTest {
     AtomicLong time = new AtomicLong();
     LongSupplier fast = () -> time.addAndGet(1_000_000_000);
     assertThat(new HeartbeatFile(copy, fast).awaitBeat()).isFalse();
-    Files.createDirectories(copy.resolve(FencingEpochs.FOLDER));
+    Files.createDirectories(copy.resolve(ServerGenerations.FOLDER));
     HeartbeatFile.beat(copy);
     assertThat(new HeartbeatFile(copy, fast).awaitBeat()).isFalse();
   }

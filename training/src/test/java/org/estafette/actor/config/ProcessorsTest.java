@@ -20,10 +20,10 @@ class ProcessorsTest {
     "2, 0, 16, 2, 2",
     "4, 2, 2, 4, 4",
   })
-  void coresAreDividedAmongTheWorkers(String set, int workers, int cores, int each, int all) {
+  void coresAreDividedAmongTheWorkers(String set, int workers, int processors, int each, int all) {
     Processors config = ConfigReader.read(null, Map.of("compute.threads", set)).device();
-    assertThat(config.threadsOfEach(workers, cores)).isEqualTo(each);
-    assertThat(config.threadsOfAll(workers, cores)).isEqualTo(all);
+    assertThat(config.threadsOfEach(workers, processors)).isEqualTo(each);
+    assertThat(config.threadsOfAll(workers, processors)).isEqualTo(all);
   }
 
   @Test

@@ -38,8 +38,8 @@ class CombinedHistoryTest {
     return new PseudoGradient(header(slot, sequence, 1), Lease.unpooled(delta), REPORT);
   }
 
-  private static Header header(int slot, long sequence, long epoch) {
-    return new Header(7, PeerId.worker(slot), 1, sequence, epoch, 0, sequence);
+  private static Header header(int slot, long sequence, long generation) {
+    return new Header(7, PeerId.worker(slot), 1, sequence, generation, 0, sequence);
   }
 
   private static void applies(HistoryRecorder server, PseudoGradient push, long version) {
@@ -174,7 +174,7 @@ class CombinedHistoryTest {
   }
 
   @Test
-  void aServerThatWasKilledShouldBeFollowedByTheNextEpoch() throws IOException {
+  void aServerThatWasKilledShouldBeFollowedByTheNextGeneration() throws IOException {
     try (HistoryRecorder first = process("first");
         HistoryRecorder second = process("second");
         HistoryRecorder one = process("one")) {

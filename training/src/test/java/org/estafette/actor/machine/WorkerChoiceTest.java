@@ -59,10 +59,11 @@ class WorkerChoiceTest {
           data.partition=dirichlet                | 16 | 0 | 2
           model.kind=process data.kind=process    | 16 | 0 | 2
           """)
-  void theCoordinatorChoosesByModelAndMachine(String settings, int cores, int gpus, int workers) {
+  void theCoordinatorChoosesByModelAndMachine(
+      String settings, int processors, int gpus, int workers) {
     assertThat(
             WorkerChoice.ofCoordinator(
-                    config(settings), () -> new WorkerChoice.Machine(cores, gpus, false))
+                    config(settings), () -> new WorkerChoice.Machine(processors, gpus, false))
                 .count())
         .isEqualTo(workers);
   }
@@ -81,10 +82,11 @@ class WorkerChoiceTest {
           tokens=100M strategy=gossip             | 16 | 1
           tokens=100M tuning=off                  | 16 | 1
           """)
-  void aNodeLeavesRoomForTheOthersThatTheRunExpects(String settings, int cores, int workers) {
+  void aNodeLeavesRoomForTheOthersThatTheRunExpects(String settings, int processors, int workers) {
     RunConfig sent =
         ConfigReader.parse(ConfigReader.renderForNodes(config(settings)), Map.of(), _ -> {});
-    assertThat(WorkerChoice.ofNode(sent, () -> new WorkerChoice.Machine(cores, 0, false)).count())
+    assertThat(
+            WorkerChoice.ofNode(sent, () -> new WorkerChoice.Machine(processors, 0, false)).count())
         .isEqualTo(workers);
   }
 }

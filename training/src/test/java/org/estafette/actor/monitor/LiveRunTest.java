@@ -381,7 +381,7 @@ final class LiveRunTest {
     monitor.decided(2, new Decision.Left(PeerId.worker(1), 1, 0));
     TopologyStatus star = live.topology();
     assertThat(star.kind()).isEqualTo("server");
-    assertThat(star.epoch()).isEqualTo(3);
+    assertThat(star.generation()).isEqualTo(3);
     assertThat(star.nodes())
         .containsExactly(
             new TopologyStatus.Node("server", "host:1", true),
@@ -401,7 +401,7 @@ final class LiveRunTest {
       ring.exchanges("worker-0", List.of("worker-1", "worker-2"), 1);
       ring.exchanges("worker-1", List.of("worker-0"), 1);
       assertThat(ring.topology().links()).hasSize(directed ? 3 : 2);
-      assertThat(ring.topology().epoch()).isEqualTo(1);
+      assertThat(ring.topology().generation()).isEqualTo(1);
       other.decided(2, new Decision.Left(PeerId.worker(1), 1, 0));
       assertThat(ring.topology().links())
           .containsExactly(new TopologyStatus.Link("worker-0", "worker-2"));

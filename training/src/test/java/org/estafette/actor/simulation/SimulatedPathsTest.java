@@ -102,7 +102,7 @@ class SimulatedPathsTest {
         SimulatedRun run = start(parts)) {
       assertThat(finish(run)).allMatch(Double::isFinite);
       Modules modules = run.model().modules();
-      assertThat(run.model().epoch()).isEqualTo(2);
+      assertThat(run.model().generation()).isEqualTo(2);
       assertThat(modules.version(0) + modules.version(1)).isEqualTo(run.server().version());
     }
   }

@@ -93,7 +93,7 @@ final class SimulatedPeerRunTest {
             "topology.kind", "chain",
             "simulation.deaths", "[{ at = 22, slot = 1, downtime = 30 }]");
     assertThat(run.end().exchanges()).isNotNull();
-    assertThat(run.end().exchanges().epoch()).isGreaterThan(1);
+    assertThat(run.end().exchanges().generation()).isGreaterThan(1);
     assertThat(run.metrics())
         .anyMatch(m ->
             m instanceof Metric.WorkerEvent e

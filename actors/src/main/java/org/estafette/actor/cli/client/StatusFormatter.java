@@ -89,7 +89,7 @@ public final class StatusFormatter {
               e.fresh(),
               e.held(),
               e.superseded(),
-              e.epoch(),
+              e.generation(),
               e.repairs(),
               NumberFormats.loss(e.consensus())));
     }

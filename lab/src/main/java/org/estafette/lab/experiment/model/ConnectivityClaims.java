@@ -28,7 +28,7 @@ import org.estafette.memory.Float32Vector;
 import org.estafette.memory.TensorSpec;
 import org.estafette.methods.diagnostic.DropoutStability;
 import org.estafette.methods.diagnostic.LineBarrier;
-import org.estafette.methods.diagnostic.PathBarrier;
+import org.estafette.methods.diagnostic.LossBarrier;
 
 /**
  * Two solutions of a mean-field network f = (1/N)·Σ aᵢ·σ(wᵢ·x) on one mixture task, from different
@@ -95,7 +95,7 @@ public final class ConnectivityClaims implements ModelClaims {
       Subject subject = new Subject(model, solutions, loss, POINTS);
       return new Rises(
           new DropoutStability().measure(subject).value(),
-          new PathBarrier().measure(subject).value(),
+          new LossBarrier().measure(subject).value(),
           new LineBarrier().measure(subject).value());
     }
   }

@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.estafette.algorithm.outer.LinearOuter;
 import org.estafette.algorithm.outer.OuterOptimizer;
+import org.estafette.algorithm.outer.PhasedOuter;
 import org.estafette.algorithm.outer.Rules;
-import org.estafette.algorithm.outer.StagedOuter;
 import org.estafette.algorithm.train.InnerOptimizer;
 import org.estafette.algorithm.train.Sgd;
 import org.estafette.lab.experiment.Experiment.Effort;
@@ -73,7 +73,7 @@ public final class NewtonClaims implements OptimizerClaims {
         inner instanceof LocalNewton newton
             ? newton
                 .server(n, Precision.FLOAT64)
-                .<OuterOptimizer>map(stages -> new StagedOuter(stages, mean))
+                .<OuterOptimizer>map(phases -> new PhasedOuter(phases, mean))
                 .orElse(mean)
             : mean;
     Rounds run = new Rounds(Float64Vector.zeros(n), CLIENTS, task, inner, rate, GRADIENTS, outer);

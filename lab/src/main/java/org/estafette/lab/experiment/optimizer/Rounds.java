@@ -4,8 +4,8 @@ import java.util.Arrays;
 import java.util.Locale;
 import org.estafette.algorithm.outer.LinearOuter;
 import org.estafette.algorithm.outer.OuterOptimizer;
+import org.estafette.algorithm.outer.PhasedOuter;
 import org.estafette.algorithm.outer.Rules;
-import org.estafette.algorithm.outer.StagedOuter;
 import org.estafette.algorithm.random.Permutations;
 import org.estafette.algorithm.train.InnerOptimizer;
 import org.estafette.algorithm.train.ReferenceTrainer;
@@ -84,20 +84,20 @@ final class Rounds {
 
   /** A round of some workers, with all its exchanges. */
   void round(int... participants) {
-    if (!(outer instanceof StagedOuter staged)) {
+    if (!(outer instanceof PhasedOuter phased)) {
       exchange(x, 0, localSteps, participants);
       return;
     }
     do {
-      exchange(staged.question(x), staged.stage(), staged.steps(localSteps), participants);
-    } while (staged.stage() != 0);
+      exchange(phased.question(x), phased.phase(), phased.steps(localSteps), participants);
+    } while (phased.phase() != 0);
   }
 
-  private void exchange(FlatVector sent, int stage, int count, int... participants) {
+  private void exchange(FlatVector sent, int phase, int count, int... participants) {
     mean[0].fill(0);
     for (int k : participants) {
       workers[k].load(sent);
-      workers[k].train(new TrainOrder(count, k, steps[k], steps[k], 1, stage), () -> false);
+      workers[k].train(new TrainOrder(count, k, steps[k], steps[k], 1, phase), () -> false);
       steps[k] += count;
       workers[k].pseudoGradient(delta);
       mean[0].axpy(1.0 / participants.length, delta);

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Locale;
 import org.estafette.algorithm.outer.LinearOuter;
 import org.estafette.algorithm.outer.OuterOptimizer;
+import org.estafette.algorithm.outer.PhasedOuter;
 import org.estafette.algorithm.outer.Rules;
-import org.estafette.algorithm.outer.StagedOuter;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.train.InnerOptimizer;
 import org.estafette.algorithm.train.Sgd;
@@ -69,7 +69,7 @@ public final class SavicClaims implements OptimizerClaims {
     for (int k = -20; k <= 2; k++) {
       OuterOptimizer mean = new LinearOuter(new Rules.Sgd(1), n, Precision.FLOAT64);
       OuterOptimizer outer =
-          global ? new StagedOuter(((Savic) inner).server(n, Precision.FLOAT64), mean) : mean;
+          global ? new PhasedOuter(((Savic) inner).server(n, Precision.FLOAT64), mean) : mean;
       Float64Vector start = Float64Vector.zeros(n);
       Rounds run = new Rounds(start, WORKERS, task, inner, Math.pow(2, k / 2.0), 5, outer);
       for (int round = 0; round < ROUNDS; round++) {

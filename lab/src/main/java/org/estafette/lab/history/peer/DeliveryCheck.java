@@ -133,7 +133,7 @@ final class DeliveryCheck implements PeerHistoryCheck {
     return new Edge(s.messageId().name().slot(), by, s.tag().part());
   }
 
-  /** Whether the first belongs to a later incarnation, epoch, round or exchange. */
+  /** Whether the first belongs to a later incarnation, generation, round or exchange. */
   private static boolean newer(PeerHistoryEvent.Sent a, PeerHistoryEvent.Sent b) {
     long[] x = position(a);
     long[] y = position(b);
@@ -143,7 +143,7 @@ final class DeliveryCheck implements PeerHistoryCheck {
   private static long[] position(PeerHistoryEvent.Sent s) {
     return new long[] {
       s.header().incarnation(),
-      s.header().epoch(),
+      s.header().generation(),
       s.header().version(),
       s.tag().exchange(),
       s.header().round(),

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Checks synchronous rounds with doubly stochastic weights: an exchange in which no message was
  * missed preserves the mean of all models. With corrections this holds only if nothing was missed
- * since the start of the epoch.
+ * since the start of the generation.
  */
 final class MixingCheck implements PeerHistoryCheck {
   private final Findings findings;
@@ -21,12 +21,12 @@ final class MixingCheck implements PeerHistoryCheck {
   private final Map<WorkerIncarnation, Worker> workers = new HashMap<>();
   private final Map<Position, Exchange> exchanges = new HashMap<>();
 
-  /** The last round up to which nothing was missed, per epoch. */
+  /** The last round up to which nothing was missed, per generation. */
   private final Map<Long, Long> complete = new HashMap<>();
 
-  private record Position(long epoch, long round, int exchange) {
+  private record Position(long generation, long round, int exchange) {
     String describe() {
-      return "round " + round + " of epoch " + epoch;
+      return "round " + round + " of epoch " + generation;
     }
   }
 
@@ -81,7 +81,8 @@ final class MixingCheck implements PeerHistoryCheck {
       }
       case PeerHistoryEvent.Sent f when !f.tag().isAnswer() -> {
         Worker w = worker(f.who());
-        w.position = new Position(f.header().epoch(), f.header().version(), f.tag().exchange());
+        w.position =
+            new Position(f.header().generation(), f.header().version(), f.tag().exchange());
         if (f.tag().part() == 1) {
           w.tracker = f.vector();
         } else {
@@ -93,7 +94,8 @@ final class MixingCheck implements PeerHistoryCheck {
         MessageId ended = deliveries.lastEnded();
         if (ended != null && deliveries.known(ended)) {
           PeerHistoryEvent.Sent s = deliveries.sending(ended);
-          Position p = new Position(s.header().epoch(), s.header().version(), s.tag().exchange());
+          Position p =
+              new Position(s.header().generation(), s.header().version(), s.tag().exchange());
           if (p.equals(w.position)) {
             w.received.add(key(f.from(), f.part()));
           }
@@ -111,7 +113,10 @@ final class MixingCheck implements PeerHistoryCheck {
   private void averaged(PeerHistoryEvent.Averaged f, Worker w) {
     Position position = w.position;
     FlatVector in = w.in;
-    if (w.graph != null && position != null && in != null && position.epoch() == w.graph.epoch()) {
+    if (w.graph != null
+        && position != null
+        && in != null
+        && position.generation() == w.graph.generation()) {
       Exchange e = exchanges.computeIfAbsent(position, k -> new Exchange(f.x()));
       if (e.who.add(f.who())) {
         e.in.axpy(1, in);
@@ -140,7 +145,8 @@ final class MixingCheck implements PeerHistoryCheck {
 
   private void closed(Position position, Exchange e, double at) {
     exchanges.remove(position);
-    boolean completeSoFar = complete.getOrDefault(position.epoch(), 0L) == position.round() - 1;
+    boolean completeSoFar =
+        complete.getOrDefault(position.generation(), 0L) == position.round() - 1;
     if (!e.complete || invariant.corrected() && !completeSoFar) {
       return;
     }
@@ -159,7 +165,7 @@ final class MixingCheck implements PeerHistoryCheck {
         at,
         () -> position.describe() + ", sum of all models: ");
     if (completeSoFar && position.exchange() == 0) {
-      complete.put(position.epoch(), position.round());
+      complete.put(position.generation(), position.round());
     }
   }
 

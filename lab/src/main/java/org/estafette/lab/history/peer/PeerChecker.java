@@ -45,7 +45,7 @@ public final class PeerChecker {
     List<PeerHistoryCheck> checks = new ArrayList<>();
     checks.add(deliveries);
     if (!pairs) {
-      checks.add(new EpochCheck(findings, deliveries));
+      checks.add(new GenerationCheck(findings, deliveries));
       checks.add(new TakenCheck(findings, deliveries));
     }
     switch (run.invariant()) {

@@ -69,7 +69,7 @@ public sealed interface PeerHistoryEvent {
   record Began(double at, WorkerIncarnation who, FlatVector x) implements OfWorker {}
 
   /** The method's graph. */
-  record Wired(double at, WorkerIncarnation who, long epoch, Neighbourhood around)
+  record Wired(double at, WorkerIncarnation who, long generation, Neighbourhood around)
       implements OfWorker {}
 
   /**

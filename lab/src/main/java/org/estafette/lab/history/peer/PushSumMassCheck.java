@@ -16,11 +16,11 @@ final class PushSumMassCheck implements PeerHistoryCheck {
   private final Invariant.PushSum invariant;
   private final Map<WorkerIncarnation, Account> accounts = new HashMap<>();
 
-  /** A worker's mass, and the mass sent over its edges in this epoch. */
+  /** A worker's mass, and the mass sent over its edges in this generation. */
   private static final class Account {
     final FlatVector x;
     double weight = 1;
-    long epoch = Long.MIN_VALUE;
+    long generation = Long.MIN_VALUE;
     final Map<Integer, PeerHistoryEvent.Sent> given = new HashMap<>();
     final Map<Integer, PeerHistoryEvent.Sent> taken = new HashMap<>();
 
@@ -50,7 +50,7 @@ final class PushSumMassCheck implements PeerHistoryCheck {
       case PeerHistoryEvent.Began f -> {
         Account former = accounts.put(f.who(), new Account(f.x()));
         if (former != null) {
-          accounts.get(f.who()).epoch = former.epoch;
+          accounts.get(f.who()).generation = former.generation;
         }
       }
       case PeerHistoryEvent.Wired f -> wired(f);
@@ -75,8 +75,8 @@ final class PushSumMassCheck implements PeerHistoryCheck {
 
   private void wired(PeerHistoryEvent.Wired f) {
     Account a = accounts.get(f.who());
-    if (a != null && f.epoch() > a.epoch) {
-      a.epoch = f.epoch();
+    if (a != null && f.generation() > a.generation) {
+      a.generation = f.generation();
       a.given.clear();
       a.taken.clear();
     }

@@ -20,9 +20,9 @@ final class RecordingPeerMethod extends ForwardingPeerMethod {
   }
 
   @Override
-  public void rewire(Neighbourhood around, long epoch) {
-    history.write(at -> new PeerHistoryEvent.Wired(at, self, epoch, around));
-    inner.rewire(around, epoch);
+  public void rewire(Neighbourhood around, long generation) {
+    history.write(at -> new PeerHistoryEvent.Wired(at, self, generation, around));
+    inner.rewire(around, generation);
   }
 
   @Override

@@ -54,7 +54,7 @@ final class RelaySumCheck implements PeerHistoryCheck {
     switch (event) {
       case PeerHistoryEvent.Wired f -> {
         Worker w = worker(f.who());
-        if (w.graph == null || f.epoch() > w.graph.epoch()) {
+        if (w.graph == null || f.generation() > w.graph.generation()) {
           w.held.clear();
         }
         w.graph = f;

@@ -12,8 +12,8 @@ import org.estafette.memory.FlatVector;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks RelaySum of pseudo-gradients: within an epoch each is forwarded to each neighbour once,
- * and applied once by every worker that it reaches.
+ * Checks RelaySum of pseudo-gradients: within a generation each is forwarded to each neighbour
+ * once, and applied once by every worker that it reaches.
  */
 final class RelayedGradientsCheck implements PeerHistoryCheck {
   private final Findings findings;
@@ -47,7 +47,7 @@ final class RelayedGradientsCheck implements PeerHistoryCheck {
     switch (event) {
       case PeerHistoryEvent.Wired f -> {
         Worker w = worker(f.who());
-        if (w.graph == null || f.epoch() > w.graph.epoch()) {
+        if (w.graph == null || f.generation() > w.graph.generation()) {
           w.toPass.clear();
           w.passed.clear();
           w.toApply.clear();

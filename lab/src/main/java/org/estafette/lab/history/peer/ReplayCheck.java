@@ -58,7 +58,7 @@ final class ReplayCheck implements PeerHistoryCheck {
       return;
     }
     switch (event) {
-      case PeerHistoryEvent.Wired f -> of(f.who()).method.rewire(f.around(), f.epoch());
+      case PeerHistoryEvent.Wired f -> of(f.who()).method.rewire(f.around(), f.generation());
       case PeerHistoryEvent.Began f -> {
         FlatVector x = PeerHistory.copy(f.x());
         of(f.who()).x = x;

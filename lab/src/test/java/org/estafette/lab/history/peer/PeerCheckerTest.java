@@ -42,14 +42,14 @@ class PeerCheckerTest {
     return new Neighbourhood(self.id(), 2, there, there, 0.5, List.of(0.5), List.of(0.5));
   }
 
-  private void graph(long epoch) {
-    facts.add(new PeerHistoryEvent.Wired(0, ZERO, epoch, around(ZERO, ONE)));
-    facts.add(new PeerHistoryEvent.Wired(0, ONE, epoch, around(ONE, ZERO)));
+  private void graph(long generation) {
+    facts.add(new PeerHistoryEvent.Wired(0, ZERO, generation, around(ZERO, ONE)));
+    facts.add(new PeerHistoryEvent.Wired(0, ONE, generation, around(ONE, ZERO)));
   }
 
   /** Worker 1 sends worker 0 half of what it has. */
-  private MessageId sent(long sequence, long epoch, long round, boolean model) {
-    Header h = new Header(1, ONE.id(), 1, sequence, epoch, round, round);
+  private MessageId sent(long sequence, long generation, long round, boolean model) {
+    Header h = new Header(1, ONE.id(), 1, sequence, generation, round, round);
     MessageId messageId = MessageId.of(h, ZERO.id());
     facts.add(
         new PeerHistoryEvent.Sent(1, messageId, h, new ExchangeTag(0, 0, 0.5), model, vector(2)));
@@ -136,7 +136,7 @@ class PeerCheckerTest {
   }
 
   @Test
-  void aMessageOfAnotherEpochOrOfNoNeighbourShouldBeDetected() {
+  void aMessageOfAnotherGenerationOrOfNoNeighbourShouldBeDetected() {
     begin();
     MessageId messageId = sent(1, 1, 1, true);
     received(messageId);

@@ -50,7 +50,7 @@ public final class AsyncPushSum extends AbstractPushSum {
   private final FlatVector composed;
 
   private double leaving;
-  private long epoch = NONE;
+  private long generation = NONE;
 
   /** For vectors of that length and precision. */
   public AsyncPushSum(long length, Precision precision, PushSum.Step step) {
@@ -66,14 +66,14 @@ public final class AsyncPushSum extends AbstractPushSum {
   }
 
   @Override
-  public void rewire(Neighbourhood to, long newEpoch) {
+  public void rewire(Neighbourhood to, long newGeneration) {
     settle();
     around = to;
-    if (epoch != NONE && newEpoch > epoch) {
+    if (generation != NONE && newGeneration > generation) {
       restart(outgoing);
       restart(incoming);
     }
-    epoch = newEpoch;
+    generation = newGeneration;
     // Edges are created here, so that rounds allocate no vectors.
     to.to().forEach(peer -> edge(outgoing, peer));
     to.from().forEach(peer -> edge(incoming, peer));

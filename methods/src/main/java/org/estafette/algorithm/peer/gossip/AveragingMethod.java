@@ -25,7 +25,7 @@ abstract class AveragingMethod implements PeerMethod {
   }
 
   @Override
-  public void rewire(Neighbourhood around, long epoch) {
+  public void rewire(Neighbourhood around, long generation) {
     averaging.rewire(around);
   }
 

@@ -46,7 +46,7 @@ public final class ConsensusControl extends ForwardingPeerMethod {
   private final int maxExchanges;
   private final Set<PeerId> requesting = new HashSet<>();
   private Neighbourhood around = Neighbourhood.NONE;
-  private long epoch;
+  private long generation;
   private List<PeerId> open = List.of();
 
   /** The running mean of ‖Δ‖, 0 before the first round. */
@@ -76,11 +76,11 @@ public final class ConsensusControl extends ForwardingPeerMethod {
   }
 
   @Override
-  public void rewire(Neighbourhood to, long newEpoch) {
+  public void rewire(Neighbourhood to, long newGeneration) {
     around = to;
-    epoch = newEpoch;
+    generation = newGeneration;
     openAll();
-    inner.rewire(to, newEpoch);
+    inner.rewire(to, newGeneration);
   }
 
   private void openAll() {
@@ -104,7 +104,7 @@ public final class ConsensusControl extends ForwardingPeerMethod {
     int all = open.size();
     openAll();
     if (open.size() != all) {
-      inner.rewire(around, epoch);
+      inner.rewire(around, generation);
     }
     inner.trained(x, delta, rate);
   }
@@ -146,7 +146,7 @@ public final class ConsensusControl extends ForwardingPeerMethod {
     }
     if (next.size() != open.size()) {
       open = next;
-      inner.rewire(NeighbourhoodWeights.only(around, next), epoch);
+      inner.rewire(NeighbourhoodWeights.only(around, next), generation);
     }
     return true;
   }

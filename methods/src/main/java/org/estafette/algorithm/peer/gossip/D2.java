@@ -27,7 +27,7 @@ public final class D2 extends AveragingMethod {
 
   private final boolean lazy;
   private final FlatVector correction;
-  private long epoch = NONE;
+  private long generation = NONE;
   private boolean begun;
 
   /**
@@ -47,15 +47,15 @@ public final class D2 extends AveragingMethod {
   }
 
   @Override
-  public void rewire(Neighbourhood around, long newEpoch) {
+  public void rewire(Neighbourhood around, long newGeneration) {
     averaging.rewire(lazy ? NeighbourhoodWeights.lazy(around) : around);
-    if (epoch != NONE && newEpoch > epoch) {
+    if (generation != NONE && newGeneration > generation) {
       if (begun) {
         own.axpy(-1, correction);
       }
       correction.fill(0);
     }
-    epoch = newEpoch;
+    generation = newGeneration;
   }
 
   @Override

@@ -28,7 +28,7 @@ public final class GradientTracking extends AveragingMethod {
   private final FlatVector correction;
   private final FlatVector tracker;
   private final FlatVector step;
-  private long epoch = NONE;
+  private long generation = NONE;
   private boolean first;
 
   /** For vectors of that length and precision. */
@@ -45,9 +45,9 @@ public final class GradientTracking extends AveragingMethod {
   }
 
   @Override
-  public void rewire(Neighbourhood around, long newEpoch) {
+  public void rewire(Neighbourhood around, long newGeneration) {
     averaging.rewire(around);
-    if (epoch != NONE && newEpoch > epoch) {
+    if (generation != NONE && newGeneration > generation) {
       if (first) {
         own.axpy(-1, correction);
       }
@@ -55,7 +55,7 @@ public final class GradientTracking extends AveragingMethod {
       tracker.scale(-1);
       correction.fill(0);
     }
-    epoch = newEpoch;
+    generation = newGeneration;
   }
 
   @Override

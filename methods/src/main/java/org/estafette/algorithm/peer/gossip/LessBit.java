@@ -54,7 +54,7 @@ public final class LessBit implements PeerMethod {
   private final Map<PeerId, Lease> received = new HashMap<>();
   private final Map<PeerId, Integer> turns = new HashMap<>();
   private Neighbourhood around = Neighbourhood.NONE;
-  private long epoch = NONE;
+  private long generation = NONE;
 
   /** Exchanges so far, which determine the offset. */
   private long exchanges;
@@ -92,12 +92,12 @@ public final class LessBit implements PeerMethod {
   }
 
   @Override
-  public void rewire(Neighbourhood to, long newEpoch) {
-    if (epoch != NONE && newEpoch > epoch) {
+  public void rewire(Neighbourhood to, long newGeneration) {
+    if (generation != NONE && newGeneration > generation) {
       dual.fill(0);
       warmup = parts;
     }
-    epoch = newEpoch;
+    generation = newGeneration;
     around = to;
     close();
     shifts.keySet().retainAll(to.from());

@@ -91,7 +91,7 @@ public final class PairwiseWorker implements Peer {
 
   private PeerId self = PeerId.SERVER;
   private int incarnation;
-  private long epoch = Long.MIN_VALUE;
+  private long generation = Long.MIN_VALUE;
   private SortedSet<PeerId> live = new TreeSet<>();
   private List<PeerId> passive = List.of();
   private boolean joining;
@@ -179,7 +179,7 @@ public final class PairwiseWorker implements Peer {
   // Membership.
 
   private void changed(View view, Effects effects) {
-    if (view.epoch() <= epoch) {
+    if (view.generation() <= generation) {
       return;
     }
     wire(view, effects);
@@ -195,7 +195,7 @@ public final class PairwiseWorker implements Peer {
   }
 
   private void wire(View view, Effects effects) {
-    epoch = view.epoch();
+    generation = view.generation();
     live = new TreeSet<>(view.live());
     if (!live.contains(self)) {
       passive = List.of();
@@ -206,7 +206,7 @@ public final class PairwiseWorker implements Peer {
     boolean active = order.indexOf(self) % 2 == 0;
     passive =
         active ? around.to().stream().filter(p -> order.indexOf(p) % 2 == 1).toList() : List.of();
-    effects.decided(new Decision.Rewired(self, epoch, around.to()));
+    effects.decided(new Decision.Rewired(self, generation, around.to()));
   }
 
   private void forget(PeerId worker) {
@@ -294,7 +294,7 @@ public final class PairwiseWorker implements Peer {
       }
       if (e.diverged()) {
         DivergenceCheck.discardRound(
-            e, new Header(plan.run(), self, incarnation, 0, epoch, 0, round + 1), effects);
+            e, new Header(plan.run(), self, incarnation, 0, generation, 0, round + 1), effects);
       }
       model.trained(delta.vector());
     }
@@ -447,7 +447,7 @@ public final class PairwiseWorker implements Peer {
   }
 
   private Header header(long version, long number) {
-    return new Header(plan.run(), self, incarnation, ++sequence, epoch, version, number);
+    return new Header(plan.run(), self, incarnation, ++sequence, generation, version, number);
   }
 
   private void refused(Header h, Refusal why, String detail, Effects effects) {

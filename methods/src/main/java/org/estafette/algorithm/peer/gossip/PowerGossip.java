@@ -45,7 +45,7 @@ public final class PowerGossip implements PeerMethod {
   private final Map<PeerId, Lease> received = new HashMap<>();
   private final Map<PeerId, Double> counts = new HashMap<>();
   private Neighbourhood around = Neighbourhood.NONE;
-  private long epoch = NONE;
+  private long generation = NONE;
   private boolean firstRound = true;
   private int exchange;
   private long composed;
@@ -76,11 +76,11 @@ public final class PowerGossip implements PeerMethod {
   }
 
   @Override
-  public void rewire(Neighbourhood to, long newEpoch) {
-    if (epoch != NONE && newEpoch > epoch) {
+  public void rewire(Neighbourhood to, long newGeneration) {
+    if (generation != NONE && newGeneration > generation) {
       edges.clear();
     }
-    epoch = newEpoch;
+    generation = newGeneration;
     around = to;
     close();
     for (PeerId peer : to.from()) {

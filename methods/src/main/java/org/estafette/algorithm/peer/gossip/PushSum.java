@@ -48,7 +48,7 @@ public final class PushSum extends AbstractPushSum {
   }
 
   @Override
-  public void rewire(Neighbourhood to, long epoch) {
+  public void rewire(Neighbourhood to, long generation) {
     settle(); // Shares composed for the previous graph count as sent.
     around = to;
   }

@@ -30,7 +30,7 @@ import org.estafette.topology.advice.GraphRequirements;
 public final class RelayGrad implements PeerMethod {
   private final RelaySums tree = new RelaySums();
   private final FlatVector delta;
-  private long epoch = Long.MIN_VALUE;
+  private long generation = Long.MIN_VALUE;
   private int workers = 1;
   private double mass = 1;
   private boolean composed;
@@ -46,15 +46,15 @@ public final class RelayGrad implements PeerMethod {
   }
 
   @Override
-  public void rewire(Neighbourhood around, long newEpoch) {
-    if (newEpoch == epoch) {
+  public void rewire(Neighbourhood around, long newGeneration) {
+    if (newGeneration == generation) {
       return;
     }
     if (!around.partners().isEmpty()) {
       throw new IllegalArgumentException(
           "trees=" + around.partners().size() + " (expected 1 for relayed gradients)");
     }
-    epoch = newEpoch;
+    generation = newGeneration;
     workers = around.workers();
     composed = false;
     tree.rewire(around.from());

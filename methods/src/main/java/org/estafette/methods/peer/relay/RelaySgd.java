@@ -44,7 +44,7 @@ public final class RelaySgd implements PeerMethod {
   private final FlatVector half;
   private final FlatVector scratch;
   private final @Nullable FlatVector start;
-  private long epoch = Long.MIN_VALUE;
+  private long generation = Long.MIN_VALUE;
   private int workers = 1;
   private double mass = 1;
   private double spread = Double.NaN;
@@ -77,11 +77,11 @@ public final class RelaySgd implements PeerMethod {
   }
 
   @Override
-  public void rewire(Neighbourhood around, long newEpoch) {
-    if (newEpoch == epoch) {
+  public void rewire(Neighbourhood around, long newGeneration) {
+    if (newGeneration == generation) {
       return;
     }
-    epoch = newEpoch;
+    generation = newGeneration;
     workers = around.workers();
     if (around.partners().size() == 2 && trees.length == 1) {
       trees = new RelaySums[] {trees[0], new RelaySums()};

@@ -48,7 +48,7 @@ public final class CoreEngine extends JavaEngine {
 
   private final Core trained;
   private final @Nullable LoraLayout adapters;
-  private final JavaModels cores;
+  private final JavaModels processors;
 
   /**
    * @throws ConfigException if the model has no such core
@@ -69,7 +69,8 @@ public final class CoreEngine extends JavaEngine {
       checkCoverage(trained.coverage());
     }
     // A loss that compares with the initial model compares the core with that one's core.
-    this.cores = models().ofPart(this::create, () -> cutAndFree(setup.model().initialParameters()));
+    this.processors =
+        models().ofPart(this::create, () -> cutAndFree(setup.model().initialParameters()));
   }
 
   /** The size of the core of a run that has one. */
@@ -108,7 +109,7 @@ public final class CoreEngine extends JavaEngine {
 
   /** A new scorer of the core, which takes the core's parameters. */
   public DeviceValidator newCoreScorer() {
-    return newScorer(cores);
+    return newScorer(processors);
   }
 
   @Override
@@ -125,9 +126,9 @@ public final class CoreEngine extends JavaEngine {
     return switch (training) {
       case FULL -> newDeviceTrainer(index, encoder);
       case CORE ->
-          new CoreTrainer(trained, newTrainer(cores, index, null, copiesDuringSteps(index)));
+          new CoreTrainer(trained, newTrainer(processors, index, null, copiesDuringSteps(index)));
       case ALTERNATE -> {
-        DeviceTrainer ofCore = newTrainer(cores, index, null, false);
+        DeviceTrainer ofCore = newTrainer(processors, index, null, false);
         try {
           yield new AlternatingTrainer(
               setup.devices().of(index), trained, newDeviceTrainer(index, encoder), ofCore);
@@ -154,8 +155,8 @@ public final class CoreEngine extends JavaEngine {
   protected Footprint workerFootprint() {
     return switch (config.core().training()) {
       case FULL -> super.workerFootprint();
-      case ALTERNATE -> super.workerFootprint().plus(trainerFootprint(cores, false));
-      case CORE -> trainerFootprint(cores, copiesDuringSteps(0)).plus(ofCoreAlone());
+      case ALTERNATE -> super.workerFootprint().plus(trainerFootprint(processors, false));
+      case CORE -> trainerFootprint(processors, copiesDuringSteps(0)).plus(ofCoreAlone());
     };
   }
 
@@ -170,7 +171,7 @@ public final class CoreEngine extends JavaEngine {
 
   @Override
   protected Footprint scorerFootprint() {
-    try (Model probe = cores.inspectValidated()) {
+    try (Model probe = processors.inspectValidated()) {
       long bytes = Float.BYTES * probe.layout().length();
       return super.scorerFootprint()
           .plus(DeviceValidator.footprint(VALIDATION, setup.devices().of(0), probe))
@@ -231,7 +232,7 @@ public final class CoreEngine extends JavaEngine {
 
   @Override
   public void close() {
-    cores.close();
+    processors.close();
     super.close();
   }
 }

@@ -69,7 +69,7 @@ public final class StageMemoryPlan {
     this.chains = config.stages().fixed() ? config.workers().count() : 1;
     this.length = Math.max(2, config.stages().count());
     this.hosts = placement.workers().count() == 0 ? 0 : plan.othersCanJoin() ? 1 : chains * length;
-    int threads = config.device().threadsOfEach(hosts, machine.cores());
+    int threads = config.device().threadsOfEach(hosts, machine.processors());
     long streams = ChainSettings.streams(config, false);
     this.own = own(parts, threads, streams);
     long each = share();
@@ -101,7 +101,7 @@ public final class StageMemoryPlan {
             MemoryPlan.jvms(
                 machine,
                 1 + placement.moreJvms(),
-                config.device().threadsOfAll(hosts, machine.cores()),
+                config.device().threadsOfAll(hosts, machine.processors()),
                 parts.parameters()))
         .plus(Footprint.of("JVM", "processes of the stages", Place.HOST, children * child));
   }

@@ -109,7 +109,7 @@ public final class StageParts implements AutoCloseable {
     Device device = devices.of(0);
     DividedModel model = DividedModel.withoutData(config, device, facts);
     StageBase.Loader loader = model.loader(source, notices);
-    int threads = config.device().threadsOfEach(1, ConfiguredThreads.cores());
+    int threads = config.device().threadsOfEach(1, ConfiguredThreads.processors());
     double speed = DeviceSpeed.measure(device, model.width(), threads);
     HostRoom room = new HostRoom(config, MemoryPlan.Machine.here(devices));
     long memory =

@@ -14,7 +14,7 @@ import org.estafette.memory.Float32Vector;
  * the loss is convex. So the loss never exceeds that of a solution with all or half of its units.
  */
 @AutoService(Diagnostic.class)
-public final class PathBarrier implements Diagnostic {
+public final class LossBarrier implements Diagnostic {
   @Override
   public MethodInfo methodInfo() {
     return MethodInfo.of(

@@ -6,53 +6,53 @@ import org.estafette.algorithm.train.RoundStages;
 import org.estafette.memory.FlatVector;
 
 /**
- * Runs rounds of several stages: each push is the workers' answer to one of them, and only the last
+ * Runs rounds of several phases: each push is the workers' answer to one of them, and only the last
  * moves the parameters, through the wrapped outer optimizer.
  */
-public final class StagedOuter implements OuterOptimizer {
+public final class PhasedOuter implements OuterOptimizer {
   private static final double[] ONE = {1};
 
-  private final RoundStages stages;
+  private final RoundStages phases;
   private final OuterOptimizer delegate;
   private final FlatVector[] result = new FlatVector[1];
   private long counter;
 
-  /** Starts at stage 0 of the first round. */
-  public StagedOuter(RoundStages stages, OuterOptimizer delegate) {
-    this.stages = stages;
+  /** Starts at phase 0 of the first round. */
+  public PhasedOuter(RoundStages phases, OuterOptimizer delegate) {
+    this.phases = phases;
     this.delegate = delegate;
   }
 
-  /** The stage that the next push answers. */
-  public int stage() {
-    return (int) (counter % stages.count());
+  /** The phase that the next push answers. */
+  public int phase() {
+    return (int) (counter % phases.count());
   }
 
-  /** The vector sent to the workers at the current stage. */
+  /** The vector sent to the workers at the current phase. */
   public FlatVector question(FlatVector parameters) {
-    int stage = stage();
-    return stage == 0 ? parameters : stages.broadcast(stage);
+    int phase = phase();
+    return phase == 0 ? parameters : phases.broadcast(phase);
   }
 
-  /** Local steps that the current stage is charged. */
+  /** Local steps that the current phase is charged. */
   public int steps(int localSteps) {
-    return stages.steps(stage(), localSteps);
+    return phases.steps(phase(), localSteps);
   }
 
-  /** Aborts the round; the next push is the answer to stage 0. */
+  /** Aborts the round; the next push is the answer to phase 0. */
   public void restart() {
-    counter -= stage();
+    counter -= phase();
   }
 
   @Override
   public void apply(FlatVector parameters, FlatVector[] pushes, double[] weights, int count) {
     for (int j = 0; j < count; j++) {
-      int stage = stage();
-      long round = counter / stages.count();
+      int phase = phase();
+      long round = counter / phases.count();
       pushes[j].scale(weights[j]);
-      result[0] = stages.reduce(stage, round, parameters, pushes[j]);
+      result[0] = phases.reduce(phase, round, parameters, pushes[j]);
       counter++;
-      if (stage == stages.count() - 1) {
+      if (phase == phases.count() - 1) {
         delegate.apply(parameters, result, ONE, 1);
       }
     }
@@ -66,14 +66,14 @@ public final class StagedOuter implements OuterOptimizer {
   @Override
   public SequencedMap<String, FlatVector> vectors() {
     SequencedMap<String, FlatVector> map = new LinkedHashMap<>(delegate.vectors());
-    map.putAll(stages.vectors());
+    map.putAll(phases.vectors());
     return map;
   }
 
   @Override
   public void restoreCounter(long saved) {
     counter = saved;
-    delegate.restoreCounter(saved / stages.count());
+    delegate.restoreCounter(saved / phases.count());
   }
 
   @Override

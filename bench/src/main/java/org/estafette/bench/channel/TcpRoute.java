@@ -13,7 +13,7 @@ import org.estafette.memory.Float32Vector;
  * directly into the other vector's memory, without heap copies or checksums. Sockets either block,
  * or poll and yield like the channel.
  */
-final class TcpPath implements Route {
+final class TcpRoute implements Route {
   static final int HEADER_BYTES = 32;
 
   private final SocketChannel socket;
@@ -21,7 +21,7 @@ final class TcpPath implements Route {
   private final ByteBuffer header = ByteBuffer.allocateDirect(HEADER_BYTES);
   private final ByteBuffer ack = ByteBuffer.allocateDirect(1);
 
-  TcpPath(InetSocketAddress to, Float32Vector source, int bufferBytes, boolean polling) {
+  TcpRoute(InetSocketAddress to, Float32Vector source, int bufferBytes, boolean polling) {
     this.source = source;
     try {
       socket = SocketChannel.open();

@@ -8,7 +8,7 @@ import org.estafette.algorithm.Header;
 import org.estafette.history.Violation.Guarantee;
 
 /** Checks that averaged messages belong to the current graph, and that rounds never go back. */
-final class EpochCheck implements PeerHistoryCheck {
+final class GenerationCheck implements PeerHistoryCheck {
   private final Findings findings;
   private final DeliveryCheck deliveries;
   private final Map<WorkerIncarnation, PeerHistoryEvent.Wired> graphs = new HashMap<>();
@@ -17,7 +17,7 @@ final class EpochCheck implements PeerHistoryCheck {
 
   private record Edge(int from, WorkerIncarnation to, int part) {}
 
-  EpochCheck(Findings findings, DeliveryCheck deliveries) {
+  GenerationCheck(Findings findings, DeliveryCheck deliveries) {
     this.findings = findings;
     this.deliveries = deliveries;
   }
@@ -28,13 +28,13 @@ final class EpochCheck implements PeerHistoryCheck {
       case PeerHistoryEvent.Wired f -> {
         PeerHistoryEvent.Wired before = graphs.put(f.who(), f);
         findings.check(
-            before == null || f.epoch() >= before.epoch(),
+            before == null || f.generation() >= before.generation(),
             Guarantee.EPOCHS_FENCE,
             f.at(),
-            () -> f.who() + " went to epoch " + f.epoch() + " after a later one");
+            () -> f.who() + " went to epoch " + f.generation() + " after a later one");
       }
       case PeerHistoryEvent.Sent f when !f.tag().isAnswer() -> {
-        long[] now = {f.header().epoch(), f.header().version(), f.tag().exchange()};
+        long[] now = {f.header().generation(), f.header().version(), f.tag().exchange()};
         long[] before = positions.put(f.who(), now);
         findings.check(
             before == null || Arrays.compare(before, now) <= 0,
@@ -55,15 +55,15 @@ final class EpochCheck implements PeerHistoryCheck {
     PeerHistoryEvent.Wired graph = graphs.get(f.by());
     boolean fenced =
         findings.check(
-            graph != null && graph.epoch() == h.epoch(),
+            graph != null && graph.generation() == h.generation(),
             Guarantee.EPOCHS_FENCE,
             f.at(),
             () ->
                 f.messageId()
                     + " of epoch "
-                    + h.epoch()
+                    + h.generation()
                     + " was averaged (expected epoch "
-                    + (graph == null ? "none" : graph.epoch())
+                    + (graph == null ? "none" : graph.generation())
                     + ")");
     if (!fenced) {
       return;
@@ -77,7 +77,7 @@ final class EpochCheck implements PeerHistoryCheck {
         () -> f.messageId() + " was averaged, and there is no such edge in the graph");
     if (s.conflatable()) {
       Edge edge = new Edge(h.sender().slot(), f.by(), s.tag().part());
-      long[] now = {h.epoch(), h.incarnation(), h.version(), s.tag().exchange()};
+      long[] now = {h.generation(), h.incarnation(), h.version(), s.tag().exchange()};
       long[] before = averaged.put(edge, now);
       findings.check(
           before == null || Arrays.compare(before, now) < 0,

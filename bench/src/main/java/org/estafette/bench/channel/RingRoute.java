@@ -9,7 +9,7 @@ import org.estafette.memory.Float32Vector;
  * A lower bound for any transport that copies data into a shared buffer and out of it on another
  * core: two spinning threads and two ring buffers, without protocol or checksum.
  */
-final class RingPath implements Route {
+final class RingRoute implements Route {
   private static final int CHUNK = 64 << 10;
   private static final long RING = 4L << 20;
 
@@ -21,7 +21,7 @@ final class RingPath implements Route {
   private final AtomicLong read = new AtomicLong();
   private final AtomicLong answered = new AtomicLong();
 
-  RingPath(Float32Vector source, Float32Vector target) {
+  RingRoute(Float32Vector source, Float32Vector target) {
     this.source = source.segment();
     this.target = target.segment();
     forward.fill((byte) 1);

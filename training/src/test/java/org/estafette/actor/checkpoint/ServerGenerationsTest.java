@@ -19,38 +19,38 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two servers compete for one folder. */
-class FencingEpochsTest {
+class ServerGenerationsTest {
   @TempDir Path folder;
 
   @Test
-  void shouldGiveEachServerAHigherEpochThanAllBefore() throws IOException {
-    assertThat(FencingEpochs.newestIn(folder)).isZero();
-    assertThat(FencingEpochs.claim(folder, 1, "a", 9).epoch()).isEqualTo(1);
-    assertThat(FencingEpochs.claim(folder, 1, "b", 9).epoch()).isEqualTo(2);
-    assertThat(FencingEpochs.claim(folder, 7, "of a checkpoint of epoch 6", 9).epoch())
+  void shouldGiveEachServerAHigherGenerationThanAllBefore() throws IOException {
+    assertThat(ServerGenerations.newestIn(folder)).isZero();
+    assertThat(ServerGenerations.claim(folder, 1, "a", 9).generation()).isEqualTo(1);
+    assertThat(ServerGenerations.claim(folder, 1, "b", 9).generation()).isEqualTo(2);
+    assertThat(ServerGenerations.claim(folder, 7, "of a checkpoint of epoch 6", 9).generation())
         .isEqualTo(7);
-    assertThat(FencingEpochs.claim(folder, 3, "c", 9).epoch()).isEqualTo(8);
-    assertThat(FencingEpochs.newestIn(folder)).isEqualTo(8);
+    assertThat(ServerGenerations.claim(folder, 3, "c", 9).generation()).isEqualTo(8);
+    assertThat(ServerGenerations.newestIn(folder)).isEqualTo(8);
   }
 
   @Test
-  void shouldReportTheRunAndTheProcessOfTheHighestEpoch() throws IOException {
-    assertThat(FencingEpochs.process(folder)).isEmpty();
-    assertThat(FencingEpochs.run(folder)).isEmpty();
-    FencingEpochs.claim(folder, 1, "of this process 1", 9);
-    assertThat(FencingEpochs.process(folder)).hasValue(ProcessHandle.current().pid());
-    assertThat(FencingEpochs.run(folder)).hasValue(9);
+  void shouldReportTheRunAndTheProcessOfTheHighestGeneration() throws IOException {
+    assertThat(ServerGenerations.process(folder)).isEmpty();
+    assertThat(ServerGenerations.run(folder)).isEmpty();
+    ServerGenerations.claim(folder, 1, "of this process 1", 9);
+    assertThat(ServerGenerations.process(folder)).hasValue(ProcessHandle.current().pid());
+    assertThat(ServerGenerations.run(folder)).hasValue(9);
     Path claim = folder.resolve("epochs").resolve("epoch-00000002");
     Files.writeString(claim, "one on another machine, process 5\nrun 9\nprocess 4711\n");
-    assertThat(FencingEpochs.process(folder)).hasValue(4711);
+    assertThat(ServerGenerations.process(folder)).hasValue(4711);
     Files.writeString(claim, "of a release that did not say it\nrun 9\n");
-    assertThat(FencingEpochs.process(folder)).isEmpty();
+    assertThat(ServerGenerations.process(folder)).isEmpty();
   }
 
   @Test
-  void shouldGiveConcurrentClaimsDistinctEpochs() throws Exception {
+  void shouldGiveConcurrentClaimsDistinctGenerations() throws Exception {
     int claimers = 16;
-    Set<Long> epochs = new ConcurrentSkipListSet<>();
+    Set<Long> generations = new ConcurrentSkipListSet<>();
     CountDownLatch go = new CountDownLatch(1);
     try (ExecutorService all = Executors.newFixedThreadPool(claimers)) {
       List<Future<?>> claims =
@@ -58,7 +58,8 @@ class FencingEpochsTest {
               .<Future<?>>mapToObj(i ->
                   all.submit(() -> {
                     go.await();
-                    return epochs.add(FencingEpochs.claim(folder, 1, "claimer " + i, 9).epoch());
+                    return generations.add(
+                        ServerGenerations.claim(folder, 1, "claimer " + i, 9).generation());
                   }))
               .toList();
       go.countDown();
@@ -66,16 +67,17 @@ class FencingEpochsTest {
         assertThat(claim.get()).isEqualTo(true);
       }
     }
-    assertThat(epochs).hasSize(claimers).contains(1L, (long) claimers);
+    assertThat(generations).hasSize(claimers).contains(1L, (long) claimers);
   }
 
   @Test
   void shouldTellAServerThatItWasSuperseded() throws IOException {
-    FencingEpochs.Claim former = FencingEpochs.claim(folder, 1, "10.0.0.1:25520, process 12", 9);
+    ServerGenerations.Claim former =
+        ServerGenerations.claim(folder, 1, "10.0.0.1:25520, process 12", 9);
     former.check();
-    FencingEpochs.claim(folder, 1, "10.0.0.2:25520, process 34", 9).check();
+    ServerGenerations.claim(folder, 1, "10.0.0.2:25520, process 34", 9).check();
     assertThatThrownBy(former::check)
-        .isInstanceOf(FencingEpochs.SupersededException.class)
+        .isInstanceOf(ServerGenerations.SupersededException.class)
         .hasMessageContaining("epoch=1 (expected 2)")
         .hasMessageContaining("10.0.0.2:25520, process 34")
         .hasMessageContaining("10.0.0.1:25520, process 12, must stop");
@@ -84,11 +86,11 @@ class FencingEpochsTest {
   @Test
   void shouldRefuseWritesOfASupersededServer() throws IOException {
     CheckpointStore store = new CheckpointStore(folder, 3);
-    store.guard(WriteGuard.of(FencingEpochs.claim(folder, 1, "former", 9)));
+    store.guard(WriteGuard.of(ServerGenerations.claim(folder, 1, "former", 9)));
     store.write(checkpoint(1));
-    FencingEpochs.claim(folder, 1, "successor", 9);
+    ServerGenerations.claim(folder, 1, "successor", 9);
     assertThatThrownBy(() -> store.write(checkpoint(2)))
-        .isInstanceOf(FencingEpochs.SupersededException.class);
+        .isInstanceOf(ServerGenerations.SupersededException.class);
     assertThat(store.latest().checkpoint().version()).isEqualTo(1);
     try (var files = Files.list(folder)) {
       assertThat(files.map(p -> p.getFileName().toString()))
@@ -99,17 +101,17 @@ class FencingEpochsTest {
   @Test
   void shouldNotPublishACheckpointWhoseServerIsSupersededWhileItIsWritten() throws IOException {
     CheckpointStore store = new CheckpointStore(folder, 3);
-    FencingEpochs.Claim former = FencingEpochs.claim(folder, 1, "former", 9);
+    ServerGenerations.Claim former = ServerGenerations.claim(folder, 1, "former", 9);
     int[] writes = {0};
     store.guard(
         WriteGuard.of(former)
             .and((step, path) -> {
               if (step.equals("write") && writes[0]++ == 3) {
-                FencingEpochs.claim(folder, 1, "successor", 9);
+                ServerGenerations.claim(folder, 1, "successor", 9);
               }
             }));
     assertThatThrownBy(() -> store.write(checkpoint(5)))
-        .isInstanceOf(FencingEpochs.SupersededException.class);
+        .isInstanceOf(ServerGenerations.SupersededException.class);
     assertThat(writes[0]).isGreaterThan(3);
     assertThat(store.list()).isEmpty();
   }

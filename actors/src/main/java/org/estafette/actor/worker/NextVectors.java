@@ -12,12 +12,12 @@ import org.jspecify.annotations.Nullable;
  * The vectors that a participant has loaded for its next round, kept until the training thread
  * takes them.
  */
-final class StagedVectors implements AutoCloseable {
+final class NextVectors implements AutoCloseable {
   private final Supplier<Lease> leases;
   private final List<Lease> moments = new ArrayList<>();
   private @Nullable Lease parameters;
 
-  StagedVectors(Supplier<Lease> leases) {
+  NextVectors(Supplier<Lease> leases) {
     this.leases = leases;
   }
 

@@ -21,15 +21,15 @@ import java.util.regex.Pattern;
 
 /**
  * Decides which server may write to a run's folder. Each server, before it registers any worker,
- * claims the next epoch by creating a file that does not exist yet: {@code epochs/epoch-00000002}.
- * The highest epoch wins. A server with a lower epoch has been replaced; it may write nothing more
- * and must stop. This is how a server that was only frozen or disconnected learns that another has
- * taken over.
+ * claims the next generation by creating a file that does not exist yet: {@code
+ * epochs/epoch-00000002}. The highest generation wins. A server with a lower generation has been
+ * replaced; it may write nothing more and must stop. This is how a server that was only frozen or
+ * disconnected learns that another has taken over.
  *
  * <p>Creating a file exclusively is atomic on local file systems and on NFS since version 3. There
  * is no lock that a killed process could leave behind.
  */
-public final class FencingEpochs {
+public final class ServerGenerations {
   /** The folder of the claims, within that of the checkpoints. */
   public static final String FOLDER = "epochs";
 
@@ -37,33 +37,33 @@ public final class FencingEpochs {
   private static final String PROCESS = "process ";
   private static final Pattern CLAIM = Pattern.compile("epoch-(\\d{8,18})");
 
-  private FencingEpochs() {}
+  private ServerGenerations() {}
 
   /**
-   * A server's claim to an epoch.
+   * A server's claim to a generation.
    *
    * @param folder of the claims
-   * @param epoch of the server
+   * @param generation of the server
    * @param holder the server, for messages
    */
-  public record Claim(Path folder, long epoch, String holder) {
+  public record Claim(Path folder, long generation, String holder) {
     /** Tells standby nodes on other machines that the server is alive. */
     public void alive() throws IOException {
       HeartbeatFile.beat(folder.resolveSibling(""));
     }
 
     /**
-     * Checks that no later epoch has been claimed.
+     * Checks that no later generation has been claimed.
      *
      * @throws SupersededException if one has; the message says by whom
      * @throws IOException if the folder cannot be read
      */
     public void check() throws IOException {
       long newest = newest(folder);
-      if (newest > epoch) {
+      if (newest > generation) {
         throw new SupersededException(
             "epoch="
-                + epoch
+                + generation
                 + " (expected "
                 + newest
                 + "): another server has taken this run over, "
@@ -85,10 +85,10 @@ public final class FencingEpochs {
   }
 
   /**
-   * Claims the next epoch. The claim is on disk when this method returns.
+   * Claims the next generation. The claim is on disk when this method returns.
    *
    * @param checkpoints folder of the checkpoints
-   * @param atLeast lowest acceptable epoch: one above that of the newest checkpoint
+   * @param atLeast lowest acceptable generation: one above that of the newest checkpoint
    * @param holder address and process of the claiming server, for messages
    * @param run number of the run, which other processes with access to the folder need to take part
    */
@@ -97,8 +97,8 @@ public final class FencingEpochs {
     Path folder = checkpoints.resolve(FOLDER);
     Files.createDirectories(folder);
     while (true) {
-      long epoch = Math.max(atLeast, newest(folder) + 1);
-      Path file = folder.resolve(name(epoch));
+      long generation = Math.max(atLeast, newest(folder) + 1);
+      Path file = folder.resolve(name(generation));
       try (FileChannel channel =
           FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
         ByteBuffer text =
@@ -110,16 +110,16 @@ public final class FencingEpochs {
         }
         channel.force(true);
       } catch (FileAlreadyExistsException e) {
-        continue; // Another server was faster: try the next epoch.
+        continue; // Another server was faster: try the next generation.
       }
       DurableFiles disk = new DurableFiles(CrashPoints.NONE);
       disk.forceFolder(folder);
       disk.forceFolder(checkpoints);
-      return new Claim(folder, epoch, holder);
+      return new Claim(folder, generation, holder);
     }
   }
 
-  /** The highest claimed epoch; 0 if there is none. */
+  /** The highest claimed generation; 0 if there is none. */
   public static long newestIn(Path checkpoints) throws IOException {
     Path folder = checkpoints.resolve(FOLDER);
     return Files.isDirectory(folder) ? newest(folder) : 0;
@@ -143,10 +143,12 @@ public final class FencingEpochs {
     return all;
   }
 
-  /** Number of the run, as stored with the lowest epoch that has one. Call this after a claim. */
+  /**
+   * Number of the run, as stored with the lowest generation that has one. Call this after a claim.
+   */
   public static OptionalLong firstRun(Path checkpoints) throws IOException {
-    for (long epoch : claimed(checkpoints.resolve(FOLDER))) {
-      OptionalLong run = number(checkpoints, epoch, RUN);
+    for (long generation : claimed(checkpoints.resolve(FOLDER))) {
+      OptionalLong run = number(checkpoints, generation, RUN);
       if (run.isPresent()) {
         return run;
       }
@@ -154,22 +156,23 @@ public final class FencingEpochs {
     return OptionalLong.empty();
   }
 
-  /** Number of the run, as stored with the highest epoch; empty if there is none. */
+  /** Number of the run, as stored with the highest generation; empty if there is none. */
   public static OptionalLong run(Path checkpoints) throws IOException {
     return number(checkpoints, newestIn(checkpoints), RUN);
   }
 
   /**
-   * Process id of the server with the highest epoch, on whichever machine it runs; empty if there
-   * is none.
+   * Process id of the server with the highest generation, on whichever machine it runs; empty if
+   * there is none.
    */
   public static OptionalLong process(Path checkpoints) throws IOException {
     return number(checkpoints, newestIn(checkpoints), PROCESS);
   }
 
-  private static OptionalLong number(Path checkpoints, long epoch, String key) throws IOException {
-    if (epoch > 0) {
-      Path claim = checkpoints.resolve(FOLDER).resolve(name(epoch));
+  private static OptionalLong number(Path checkpoints, long generation, String key)
+      throws IOException {
+    if (generation > 0) {
+      Path claim = checkpoints.resolve(FOLDER).resolve(name(generation));
       for (String line : Files.readAllLines(claim)) {
         if (line.startsWith(key)) {
           return OptionalLong.of(Long.parseLong(line.substring(key.length())));
@@ -180,8 +183,8 @@ public final class FencingEpochs {
   }
 
   /**
-   * Address, {@code host:port}, of the node that has claimed the highest epoch; empty if there is
-   * none.
+   * Address, {@code host:port}, of the node that has claimed the highest generation; empty if there
+   * is none.
    */
   public static Optional<String> node(Path checkpoints) throws IOException {
     long newest = newestIn(checkpoints);
@@ -190,7 +193,7 @@ public final class FencingEpochs {
         : Optional.of(nameOf(checkpoints.resolve(FOLDER), newest).replaceFirst(",.*", ""));
   }
 
-  /** When the highest epoch was claimed; empty if there is none. */
+  /** When the highest generation was claimed; empty if there is none. */
   public static Optional<FileTime> claimedAt(Path checkpoints) throws IOException {
     long newest = newestIn(checkpoints);
     return newest == 0
@@ -198,15 +201,15 @@ public final class FencingEpochs {
         : Optional.of(Files.getLastModifiedTime(checkpoints.resolve(FOLDER).resolve(name(newest))));
   }
 
-  private static String nameOf(Path folder, long epoch) {
+  private static String nameOf(Path folder, long generation) {
     try {
-      return Files.readAllLines(folder.resolve(name(epoch))).getFirst();
+      return Files.readAllLines(folder.resolve(name(generation))).getFirst();
     } catch (IOException | NoSuchElementException e) {
       return "name unknown";
     }
   }
 
-  private static String name(long epoch) {
-    return String.format(Locale.ROOT, "epoch-%08d", epoch);
+  private static String name(long generation) {
+    return String.format(Locale.ROOT, "epoch-%08d", generation);
   }
 }

@@ -10,7 +10,7 @@ import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Precision;
 import org.junit.jupiter.api.Test;
 
-class StagedOuterTest {
+class PhasedOuterTest {
   /** Two exchanges, of which the second counts. */
   private static final RoundStages TWO =
       new RoundStages() {
@@ -20,12 +20,12 @@ class StagedOuterTest {
         }
 
         @Override
-        public FlatVector broadcast(int stage) {
+        public FlatVector broadcast(int phase) {
           return Float64Vector.zeros(1);
         }
 
         @Override
-        public FlatVector reduce(int stage, long round, FlatVector parameters, FlatVector mean) {
+        public FlatVector reduce(int phase, long round, FlatVector parameters, FlatVector mean) {
           return mean;
         }
 
@@ -35,24 +35,24 @@ class StagedOuterTest {
         }
       };
 
-  private static StagedOuter outer() {
-    return new StagedOuter(TWO, new AdamOuter(0.1, 0.5, 0.9, 1e-8, 0, 1, Precision.FLOAT64));
+  private static PhasedOuter outer() {
+    return new PhasedOuter(TWO, new AdamOuter(0.1, 0.5, 0.9, 1e-8, 0, 1, Precision.FLOAT64));
   }
 
-  private static void push(StagedOuter outer, Float64Vector x, double value) {
+  private static void push(PhasedOuter outer, Float64Vector x, double value) {
     outer.apply(x, new FlatVector[] {Float64Vector.of(value)}, new double[] {1}, 1);
   }
 
   @Test
   void aRoundThatWasAbortedShouldNotCountAfterASave() {
-    StagedOuter whole = outer();
+    PhasedOuter whole = outer();
     Float64Vector x = Float64Vector.of(1);
     push(whole, x, 5);
     whole.restart();
-    assertThat(whole.stage()).isZero();
+    assertThat(whole.phase()).isZero();
     push(whole, x, 5);
     push(whole, x, 1);
-    StagedOuter resumed = outer();
+    PhasedOuter resumed = outer();
     resumed.restoreCounter(whole.counter());
     whole.vectors().forEach((name, saved) -> resumed.vectors().get(name).copyFrom(saved));
     Float64Vector there = Float64Vector.of(x.get(0));

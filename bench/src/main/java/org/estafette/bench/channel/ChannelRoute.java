@@ -15,7 +15,7 @@ import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
 
 /** The tensor channel as a node uses it, with checksums, header checks and a listener. */
-final class ChannelPath implements Route, ChannelListener {
+final class ChannelRoute implements Route, ChannelListener {
   static final long RUN = 1;
   static final byte[] NO_META = {};
   private static final long TIMEOUT_SECONDS = 60;
@@ -36,7 +36,7 @@ final class ChannelPath implements Route, ChannelListener {
   private long finished;
   private int pingBytes;
 
-  ChannelPath(ChannelConfig config, Float32Vector source, Float32Vector answer) {
+  ChannelRoute(ChannelConfig config, Float32Vector source, Float32Vector answer) {
     this.source = Lease.unpooled(source);
     this.sourceBytes = source.length() * Float.BYTES;
     this.answer = Lease.unpooled(answer);
