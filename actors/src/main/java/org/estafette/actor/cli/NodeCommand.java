@@ -189,18 +189,15 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
         NodeDisplay display = NodeDisplay.start(plain)) {
       WorkerRole.Plan plan =
           new WorkerRole.Plan(
-              where,
-              host,
-              port,
-              name,
-              workers(),
-              index,
-              overrides,
-              display::message,
-              program.given() ? run -> processes(name, log, run, overrides) : run -> null,
-              // A launcher shows the progress of its children itself, and quotes their last lines
-              // if they fail.
-              parent == null ? display : WorkerListener.NONE);
+                  where, host, port, name, workers(), index, overrides, display::message)
+              .training(
+                  program.given()
+                      ? run -> processes(name, log, run, overrides)
+                      : run ->
+                          null, // A launcher shows the progress of its children itself, and quotes
+                  // their last lines
+                  // if they fail.
+                  parent == null ? display : WorkerListener.NONE);
       plan = plan.routed(new RouteRequest(route.mode, target.invitation()));
       plan = modules ? plan.forModules() : plan;
       System.out.println("  joining   " + where + " as " + name);

@@ -166,8 +166,8 @@ final class ProgressPrinter {
     private @Nullable Double validation;
 
     Metric.ProgressPoint next(RunMonitor.Snapshot now, double at) {
-      boolean isNew = !Objects.equals(validation, now.validationLoss());
-      validation = now.validationLoss();
+      boolean isNew = !Objects.equals(validation, now.validated().validationLoss());
+      validation = now.validated().validationLoss();
       return now.point(at, isNew);
     }
   }

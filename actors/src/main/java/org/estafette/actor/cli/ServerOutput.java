@@ -45,7 +45,7 @@ final class ServerOutput {
       return;
     }
     new ManagementFile(
-            view.status().run(),
+            view.status().identity().run(),
             url,
             ProcessHandle.current().pid(),
             KeyFolder.forManagement(config.security()).map(k -> k.path().toString()).orElse(null),

@@ -152,7 +152,7 @@ final class ClusterSearch {
     List<HostPort> targets = addresses;
     String problem = lookupProblem;
     AddressProbe probe =
-        new AddressProbe(plan.host(), !config.security().keys().isEmpty(), PROBE_MILLIS);
+        new AddressProbe(plan.access().host(), !config.security().keys().isEmpty(), PROBE_MILLIS);
     Cluster cluster = Cluster.get(context.getSystem());
     boolean up = cluster.selfMember().status() == MemberStatus.up();
     if (owner.rejoins() && orphaned(up)) {

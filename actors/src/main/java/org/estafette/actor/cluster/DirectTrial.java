@@ -74,7 +74,10 @@ final class DirectTrial {
     InetAddress seen;
     try {
       seen = InetAddress.ofLiteral(String.valueOf(offer.seen()).replaceFirst("%.*", ""));
-      host = plan.host().equals("auto") ? LocalAddress.towards(cluster) : plan.host();
+      host =
+          plan.access().host().equals("auto")
+              ? LocalAddress.towards(cluster)
+              : plan.access().host();
       InetAddress address = InetAddress.getByName(host);
       boolean sameMachine =
           seen.isLoopbackAddress() && address.equals(InetAddress.getByName(cluster.host()));
@@ -98,7 +101,7 @@ final class DirectTrial {
         .reaches()) {
       return new Guest(PacketSize.unanswered(offer.udp()).note(), true);
     }
-    DirectCalls.Verdict verdict = dialBack(gateway, offer.run(), seen, plan.port(), own);
+    DirectCalls.Verdict verdict = dialBack(gateway, offer.run(), seen, plan.access().port(), own);
     if (verdict.refusal() != null) {
       return new Guest(verdict.refusal(), DirectCalls.isUnanswered(verdict.refusal()));
     }

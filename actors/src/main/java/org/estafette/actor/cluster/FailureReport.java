@@ -35,7 +35,7 @@ final class FailureReport {
       return "only its own screen says why, as the reason may quote the data that it brings";
     }
     String reason = Objects.requireNonNullElse(why.getMessage(), why.toString());
-    if (plan.route().invitation() != null) {
+    if (plan.access().route().invitation() != null) {
       for (String place : places(plan)) {
         reason = reason.replace(place, "...");
       }

@@ -64,7 +64,7 @@ public final class GuestNode implements JoinedNode {
         new GuestLink(
             system,
             dialer,
-            new GuestLink.Plan(run, plan.key(), own.cluster().rejoinWithin(), Gateway.TICK),
+            new GuestLink.Plan(run, plan.offer().key(), own.cluster().rejoinWithin(), Gateway.TICK),
             new Notices());
     link.outcome()
         .whenComplete((reason, failure) -> {
@@ -84,7 +84,7 @@ public final class GuestNode implements JoinedNode {
    * @throws ConfigException if a setting is invalid
    */
   public static GuestNode start(WorkerRole.Plan plan, Dialer dialer) {
-    WorkerRole.checkKey(plan.key());
+    WorkerRole.checkKey(plan.offer().key());
     RunDescription run;
     try {
       run = GuestLink.describe(dialer);
@@ -116,7 +116,7 @@ public final class GuestNode implements JoinedNode {
       NodeResources open =
           NodeResources.withPort(
               run.run(),
-              plan.key(),
+              plan.offer().key(),
               work,
               (name, faults) ->
                   new TensorPort(

@@ -93,19 +93,29 @@ public final class JoinCheck {
   private void asMember(WorkerRole.Plan plan) {
     step = "coordinator";
     Map<String, String> settings = new HashMap<>(plan.overrides());
-    settings.put("cluster.host", ConfigUtil.quoteString(plan.host()));
+    settings.put("cluster.host", ConfigUtil.quoteString(plan.access().host()));
     RunConfig own = ConfigReader.read(null, settings);
     ActorSystem<Void> system =
         NodeActorSystem.start(
-            Behaviors.empty(), own, plan.host(), plan.port(), List.of(WorkerRole.CLUSTER_ROLE));
+            Behaviors.empty(),
+            own,
+            plan.access().host(),
+            plan.access().port(),
+            List.of(WorkerRole.CLUSTER_ROLE));
     try {
       RunDescription run =
-          describe(system, HostPort.parse(plan.join()).orElseThrow(), plan.host(), own);
+          describe(
+              system,
+              HostPort.parse(plan.access().join()).orElseThrow(),
+              plan.access().host(),
+              own);
       entered = true;
-      report(true, run.title() + " answers as " + run.address() + " and reaches " + plan.host());
+      report(
+          true,
+          run.title() + " answers as " + run.address() + " and reaches " + plan.access().host());
       release(run);
       step = "keys";
-      String keys = KeyDifference.between(run.keys(), own.security(), plan.join());
+      String keys = KeyDifference.between(run.keys(), own.security(), plan.access().join());
       if (!keys.isEmpty()) {
         throw new ConfigException(keys);
       }
@@ -113,10 +123,10 @@ public final class JoinCheck {
           true,
           own.security().keys().isEmpty() ? "the run has none either" : "the run accepts them");
       step = "route";
-      MemberRoute.Found route = MemberRoute.find(system, run, plan.route(), own);
+      MemberRoute.Found route = MemberRoute.find(system, run, plan.access().route(), own);
       report(true, route.text());
       step = "tensors";
-      report(true, TensorTrial.run(run, route.channel(run, settings, plan.key()), own));
+      report(true, TensorTrial.run(run, route.channel(run, settings, plan.offer().key()), own));
       step = "files";
       FileSource files = MemberFiles.find(system, () -> Objects.requireNonNull(run.address()));
       parts(run, plan.with(settings), files, route.packet() > 0);

@@ -52,7 +52,7 @@ final class JoinedParts {
       RunDescription run, WorkerRole.Plan plan, @Nullable FileSource source, boolean ownDriver) {
     RunConfig config = config(run, plan, plan.notices());
     RegionPlacement.checkNode(config);
-    if (plan.modules()) {
+    if (plan.offer().modules()) {
       return plan.joined().host(run, () -> new NodeModules(config));
     }
     if (hasProgram(run, plan)) {
@@ -73,7 +73,7 @@ final class JoinedParts {
   }
 
   private static boolean hasProgram(RunDescription run, WorkerRole.Plan plan) {
-    try (Processes unstarted = plan.processes().apply(run.run())) {
+    try (Processes unstarted = plan.offer().processes().apply(run.run())) {
       return unstarted != null;
     }
   }
@@ -125,7 +125,7 @@ final class JoinedParts {
       config =
           ConfigReader.parse(run.config(), TableSettings.forOtherFile(plan.overrides()), _ -> {});
     }
-    return plan.route().invitation() == null ? config : InvitedFiles.confine(config);
+    return plan.access().route().invitation() == null ? config : InvitedFiles.confine(config);
   }
 
   private static Consumer<String> cautions(Consumer<String> notices) {
@@ -135,12 +135,12 @@ final class JoinedParts {
   private static RunParts load(
       RunDescription run, WorkerRole.Plan plan, @Nullable FileSource source, boolean ownDriver) {
     RunConfig config = config(run, plan, _ -> {});
-    Processes processes = plan.processes().apply(run.run());
+    Processes processes = plan.offer().processes().apply(run.run());
     if (processes == null && EngineKind.of(config) == EngineKind.SCRIPT) {
       throw new ConfigException(
           "the workers of this run are external training processes (expected the command that"
               + " starts one: estafette node --join "
-              + plan.join()
+              + plan.access().join()
               + " -- python3 train.py)");
     }
     NodeFiles files;
@@ -249,9 +249,9 @@ final class JoinedParts {
   }
 
   private static Placement placement(RunConfig config, WorkerRole.Plan plan) {
-    boolean open = plan.workers() == 0;
+    boolean open = plan.offer().workers() == 0;
     return new Placement(
-        open ? WorkerChoice.ofNode(config) : new WorkerChoice(plan.workers(), ""),
+        open ? WorkerChoice.ofNode(config) : new WorkerChoice(plan.offer().workers(), ""),
         false,
         false,
         0,

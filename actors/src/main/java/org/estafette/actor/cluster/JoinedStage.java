@@ -33,7 +33,9 @@ record JoinedStage(
       checkCount();
       return Optional.of(open(files().orElseThrow(() -> ChainSettings.undivided(config))));
     }
-    if (!ChainSettings.automatic(config) || plan.workers() > 1 || plan.joined().keepsParts(run)) {
+    if (!ChainSettings.automatic(config)
+        || plan.offer().workers() > 1
+        || plan.joined().keepsParts(run)) {
       return Optional.empty();
     }
     Optional<StageFiles> files = files();
@@ -46,7 +48,7 @@ record JoinedStage(
 
   /** A stage in place of workers that were refused; throws their refusal if it cannot be. */
   NodeWork insteadOf(ConfigException refusal) {
-    if (plan.workers() > 1 || !StageParts.wouldHelp(config, refusal)) {
+    if (plan.offer().workers() > 1 || !StageParts.wouldHelp(config, refusal)) {
       throw refusal;
     }
     return forLackOfMemory(files().orElseThrow(() -> refusal));
@@ -58,10 +60,10 @@ record JoinedStage(
   }
 
   private void checkCount() {
-    if (plan.workers() > 1) {
+    if (plan.offer().workers() > 1) {
       throw new ConfigException(
           "--workers "
-              + plan.workers()
+              + plan.offer().workers()
               + " on a node that is one stage (expected none); start a node for each stage, or add"
               + " --stages 1 for workers with the whole model");
     }

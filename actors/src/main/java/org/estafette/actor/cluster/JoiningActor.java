@@ -242,7 +242,7 @@ final class JoiningActor extends AbstractBehavior<NodeMessage> {
       contactCheck =
           ContactCheck.start(
               getContext().getSystem(),
-              plan.host(),
+              plan.access().host(),
               () -> Objects.requireNonNull(server),
               why -> self.tell(new NodeMessage.ContactLost(why)));
     }
@@ -353,7 +353,7 @@ final class JoiningActor extends AbstractBehavior<NodeMessage> {
   /** Tells the run too, which would otherwise never hear of this node. */
   private Behavior<NodeMessage> cannotTakePart(Throwable cause) {
     if (server != null && !(cause.getCause() instanceof RouteChange)) {
-      server.tell(FailureReport.of(plan.key(), plan, cause));
+      server.tell(FailureReport.of(plan.offer().key(), plan, cause));
     }
     return fail(cause);
   }

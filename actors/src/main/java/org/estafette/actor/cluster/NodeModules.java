@@ -57,7 +57,7 @@ final class NodeModules implements NodeWork {
         ModuleHost.start(
             context.getSystem(),
             port,
-            new ModuleHost.Setup(plan.key(), config, facts, room, plan.notices()));
+            new ModuleHost.Setup(plan.offer().key(), config, facts, room, plan.notices()));
     host = started;
     ModuleActor.spawn(context, started);
     return 1;

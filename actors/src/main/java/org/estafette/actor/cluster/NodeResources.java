@@ -27,12 +27,12 @@ record NodeResources(long run, NodeWork work, TensorPort port) implements AutoCl
       RunConfig own,
       @Nullable FileSource files,
       Consumer<String> lost) {
-    MemberRoute.Found route = MemberRoute.find(system, run, plan.route(), own);
+    MemberRoute.Found route = MemberRoute.find(system, run, plan.access().route(), own);
     plan.notices().accept("  route     " + route.text());
     NodeWork work = JoinedParts.work(run, plan, files, !run.server().onThisMachine());
     return withPort(
         run.run(),
-        plan.key(),
+        plan.offer().key(),
         work,
         (name, faults) ->
             new TensorPort(

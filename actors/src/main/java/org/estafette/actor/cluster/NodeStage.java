@@ -52,7 +52,13 @@ final class NodeStage implements NodeWork {
         StageActor.spawn(
             context,
             new StageSetup(
-                plan.key(), facts, parts, port, threads, plan.notices(), plan.listener()));
+                plan.offer().key(),
+                facts,
+                parts,
+                port,
+                threads,
+                plan.notices(),
+                plan.offer().listener()));
     return 1;
   }
 

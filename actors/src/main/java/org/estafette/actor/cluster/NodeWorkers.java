@@ -61,10 +61,17 @@ final class NodeWorkers implements NodeWork {
   public int start(
       ActorContext<?> context, WorkerRole.Plan plan, long run, TensorPort port, NodeFacts facts) {
     for (int i = 0; i < count; i++) {
-      String key = count == 1 ? plan.key() : plan.key() + "-" + i;
+      String key = count == 1 ? plan.offer().key() : plan.offer().key() + "-" + i;
       WorkerSetup worker =
           new WorkerSetup(
-                  key, plan.firstIndex() + i, run, parts, port, threads, facts, plan.listener())
+                  key,
+                  plan.offer().firstIndex() + i,
+                  run,
+                  parts,
+                  port,
+                  threads,
+                  facts,
+                  plan.offer().listener())
               .in(RegionPlacement.ofNode(config()));
       workers.add(WorkerSpawner.spawn(context, worker));
     }
@@ -74,7 +81,8 @@ final class NodeWorkers implements NodeWork {
     String region = RegionPlacement.ofNode(config());
     ActorRef<WorkerMessage> server =
         WorkerSpawner.start(
-            context, RegionSetup.of(plan.key(), region, run, parts, port, facts, plan.notices()));
+            context,
+            RegionSetup.of(plan.offer().key(), region, run, parts, port, facts, plan.notices()));
     context.watch(server);
     context.spawnAnonymous(AfterWorkers.stop(List.copyOf(workers), server));
     return count + 1;

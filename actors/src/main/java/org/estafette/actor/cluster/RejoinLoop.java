@@ -74,8 +74,9 @@ public final class RejoinLoop implements AutoCloseable {
     this.plan = plan.keeping(JoinedRun.repeatedly(stays));
     this.own = ConfigReader.read(null, plan.overrides());
     this.stays = stays;
-    this.invited = plan.route().invitation() != null;
-    this.hostWasOwn = !plan.host().equals("auto") && LocalAddress.isOwn(plan.host());
+    this.invited = plan.access().route().invitation() != null;
+    this.hostWasOwn =
+        !plan.access().host().equals("auto") && LocalAddress.isOwn(plan.access().host());
   }
 
   /** A loop that ends with its first run, or has lost it for {@code cluster.rejoin-within}. */
@@ -227,7 +228,7 @@ public final class RejoinLoop implements AutoCloseable {
     if (own.management().enabled() && !own.management().host().equals("127.0.0.1")) {
       return; // Only a running node answers the probes of Kubernetes.
     }
-    try (AddressSource source = AddressSources.parse(plan.join(), own.source())) {
+    try (AddressSource source = AddressSources.parse(plan.access().join(), own.source())) {
       while (!left() && !overdue() && !answers(source)) {
         leaveRequested.await(PAUSE.toMillis(), TimeUnit.MILLISECONDS);
       }
@@ -235,7 +236,7 @@ public final class RejoinLoop implements AutoCloseable {
   }
 
   private boolean answers(AddressSource source) {
-    if (hostWasOwn && !LocalAddress.isOwn(plan.host())) {
+    if (hostWasOwn && !LocalAddress.isOwn(plan.access().host())) {
       return false; // That of a VPN, for example, comes back later than the network.
     }
     List<HostPort> all = new ArrayList<>(plan.joined().servers());

@@ -97,7 +97,7 @@ public final class RouteChoice implements AutoCloseable {
    */
   private WorkerRole.Plan guestPlan() {
     Duration patience = ConfigReader.read(null, plan.overrides()).cluster().rejoinWithin();
-    if (plan.route().invitation() != null || patience.compareTo(ON_DEMAND_PATIENCE) <= 0) {
+    if (plan.access().route().invitation() != null || patience.compareTo(ON_DEMAND_PATIENCE) <= 0) {
       return plan;
     }
     Map<String, String> settings = new HashMap<>(plan.overrides());
@@ -110,7 +110,7 @@ public final class RouteChoice implements AutoCloseable {
 
   /** The way to try first. With an invitation it waits for the gateway. */
   Way choose() {
-    Invitation invitation = plan.route().invitation();
+    Invitation invitation = plan.access().route().invitation();
     if (invitation == null) {
       return new AsMember(plan);
     }
@@ -143,13 +143,13 @@ public final class RouteChoice implements AutoCloseable {
         Thread.sleep(redials.next(Duration.ofNanos(System.nanoTime() - attempt)));
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
-        throw JoinException.temporary("interrupted while dialing " + plan.join());
+        throw JoinException.temporary("interrupted while dialing " + plan.access().join());
       }
     }
   }
 
   private Way invited(Dialer gateway, RunConfig own) throws IOException {
-    RouteRequest.Mode mode = plan.route().mode();
+    RouteRequest.Mode mode = plan.access().route().mode();
     if (mode == RouteRequest.Mode.TLS) {
       gateway.call(DirectCalls.OFFER, new byte[0]); // Only to see that it answers.
       return new AsGuest(gateway, MemberRoute.FORCED);
@@ -183,7 +183,7 @@ public final class RouteChoice implements AutoCloseable {
    * @throws RuntimeException if there is none
    */
   Way after(AsMember member, boolean entered, RuntimeException failure) {
-    Invitation own = plan.route().invitation();
+    Invitation own = plan.access().route().invitation();
     if (failure instanceof RouteChange change) {
       String reason = String.valueOf(change.getMessage());
       Invitation invitation = change.invitation();
@@ -208,10 +208,11 @@ public final class RouteChoice implements AutoCloseable {
     }
     if (own != null
         && !entered
-        && plan.route().mode() == RouteRequest.Mode.AUTO
+        && plan.access().route().mode() == RouteRequest.Mode.AUTO
         && failure instanceof JoinException e
         && !e.isPermanent()) {
-      return new AsGuest(dial(own), "the cluster at " + member.plan().join() + " does not answer");
+      return new AsGuest(
+          dial(own), "the cluster at " + member.plan().access().join() + " does not answer");
     }
     throw failure;
   }

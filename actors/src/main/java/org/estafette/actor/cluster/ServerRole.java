@@ -172,19 +172,13 @@ final class ServerRole extends Role {
   Behavior<ServerMessage> runActor(Hosted hosted, @Nullable ServerState resume, long generation) {
     return RunActor.create(
         new RunActor.Setup(
-            run,
+            new RunActor.Setup.Start(run, resume, hosted.origin(), generation),
             parts,
             port,
-            hosted.monitor(),
+            new EventLog(hosted.monitor(), hosted.live(), hosted.clock()),
             checkpoints,
-            resume,
-            hosted.live(),
-            hosted.clock(),
             faults == null ? FaultHooks.NONE : faults,
-            hosted.origin(),
-            generation,
-            result,
-            salvaging,
+            new RunActor.Setup.Ending(result, salvaging),
             hosts));
   }
 

@@ -109,7 +109,9 @@ final class TensorWatch implements AutoCloseable {
         warnOfSilence();
         return passed();
       }
-      return failed(found.note()) ? MemberRoute.blocked(system, run, plan.route(), found) : null;
+      return failed(found.note())
+          ? MemberRoute.blocked(system, run, plan.access().route(), found)
+          : null;
     } catch (IOException | ExecutionException | IllegalStateException e) {
       String why = "the connection to " + server + " carries only heartbeats";
       return failed(why) ? new RouteChange(why, null) : null;

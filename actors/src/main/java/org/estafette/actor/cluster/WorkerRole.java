@@ -47,118 +47,47 @@ public final class WorkerRole extends Role {
   /**
    * How a node joins.
    *
-   * @param join address of any cluster node; see {@link AddressSources}. With an invitation it is
-   *     the gateway's, for messages only.
-   * @param host address of this node; "auto" for the one from which the cluster is reached
-   * @param port its port, 0 for a free one
-   * @param key identifies its workers across restarts: a replacement under the same key takes their
-   *     slots
-   * @param workers number of workers; 0 to choose it when the run is known
-   * @param firstIndex index of its first worker in the configuration
    * @param overrides node-local settings, for example {@code data.path}
    * @param notices receives messages for the user
-   * @param processes the training processes for a run number; null if this JVM trains
-   * @param listener follows the progress of its workers
    * @param joined what it keeps from one attempt to join to the next
-   * @param route its invitation, and the routes that it may take
-   * @param modules whether it is a module server, and has no workers
    */
   public record Plan(
-      String join,
-      String host,
-      int port,
-      String key,
-      int workers,
-      int firstIndex,
+      Access access,
+      Offer offer,
       Map<String, String> overrides,
       Consumer<String> notices,
-      LongFunction<@Nullable Processes> processes,
-      WorkerListener listener,
-      JoinedRun joined,
-      RouteRequest route,
-      boolean modules) {
-    /** For a node that is no module server. */
-    public Plan(
-        String join,
-        String host,
-        int port,
+      JoinedRun joined) {
+    /**
+     * How it reaches the run.
+     *
+     * @param join address of any cluster node; see {@link AddressSources}. With an invitation it is
+     *     the gateway's, for messages only.
+     * @param host address of this node; "auto" for the one from which the cluster is reached
+     * @param port its port, 0 for a free one
+     * @param route its invitation, and the routes that it may take
+     */
+    public record Access(String join, String host, int port, RouteRequest route) {}
+
+    /**
+     * What it does for the run.
+     *
+     * @param key identifies its workers across restarts: a replacement under the same key takes
+     *     their slots
+     * @param workers number of workers; 0 to choose it when the run is known
+     * @param firstIndex index of its first worker in the configuration
+     * @param processes the training processes for a run number; null if this JVM trains
+     * @param listener follows the progress of its workers
+     * @param modules whether it is a module server, and has no workers
+     */
+    public record Offer(
         String key,
         int workers,
         int firstIndex,
-        Map<String, String> overrides,
-        Consumer<String> notices,
         LongFunction<@Nullable Processes> processes,
         WorkerListener listener,
-        JoinedRun joined,
-        RouteRequest route) {
-      this(
-          join,
-          host,
-          port,
-          key,
-          workers,
-          firstIndex,
-          overrides,
-          notices,
-          processes,
-          listener,
-          joined,
-          route,
-          false);
-    }
+        boolean modules) {}
 
-    /** For a node that has not joined yet. */
-    public Plan(
-        String join,
-        String host,
-        int port,
-        String key,
-        int workers,
-        int firstIndex,
-        Map<String, String> overrides,
-        Consumer<String> notices,
-        LongFunction<@Nullable Processes> processes,
-        WorkerListener listener) {
-      this(
-          join,
-          host,
-          port,
-          key,
-          workers,
-          firstIndex,
-          overrides,
-          notices,
-          processes,
-          listener,
-          JoinedRun.once(),
-          RouteRequest.DEFAULT);
-    }
-
-    /** For workers that nobody follows. */
-    public Plan(
-        String join,
-        String host,
-        int port,
-        String key,
-        int workers,
-        int firstIndex,
-        Map<String, String> overrides,
-        Consumer<String> notices,
-        LongFunction<@Nullable Processes> processes) {
-      this(
-          join,
-          host,
-          port,
-          key,
-          workers,
-          firstIndex,
-          overrides,
-          notices,
-          processes,
-          WorkerListener.NONE);
-    }
-
-    /** For workers that train in this JVM. */
+    /** For workers that train in this JVM, that nobody follows, and that have not joined yet. */
     public Plan(
         String join,
         String host,
@@ -168,88 +97,74 @@ public final class WorkerRole extends Role {
         int firstIndex,
         Map<String, String> overrides,
         Consumer<String> notices) {
-      this(join, host, port, key, workers, firstIndex, overrides, notices, run -> null);
+      this(
+          new Access(join, host, port, RouteRequest.DEFAULT),
+          new Offer(key, workers, firstIndex, run -> null, WorkerListener.NONE, false),
+          overrides,
+          notices,
+          JoinedRun.once());
     }
 
     /** A copy with different overrides. */
     Plan with(Map<String, String> others) {
-      return at(host, others);
+      return at(access.host(), others);
     }
 
     private Plan at(String address, Map<String, String> others) {
-      return via(join, address, others);
+      return via(access.join(), address, others);
     }
 
     /** A copy that joins the cluster at another address. */
     Plan via(String cluster, String address, Map<String, String> others) {
       return new Plan(
-          cluster,
-          address,
-          port,
-          key,
-          workers,
-          firstIndex,
+          new Access(cluster, address, access.port(), access.route()),
+          offer,
           others,
           notices,
-          processes,
-          listener,
-          joined,
-          route,
-          modules);
+          joined);
     }
 
     /** A copy with an invitation, or with fewer routes to choose from. */
     public Plan routed(RouteRequest request) {
       return new Plan(
-          join,
-          host,
-          port,
-          key,
-          workers,
-          firstIndex,
+          new Access(access.join(), access.host(), access.port(), request),
+          offer,
           overrides,
           notices,
-          processes,
-          listener,
-          joined,
-          request,
-          modules);
+          joined);
+    }
+
+    /** A copy whose workers train in those processes, and are followed by that listener. */
+    public Plan training(LongFunction<@Nullable Processes> processes, WorkerListener listener) {
+      return offering(
+          new Offer(
+              offer.key(),
+              offer.workers(),
+              offer.firstIndex(),
+              processes,
+              listener,
+              offer.modules()));
     }
 
     /** A copy for a module server. */
     public Plan forModules() {
-      return new Plan(
-          join,
-          host,
-          port,
-          key,
-          workers,
-          firstIndex,
-          overrides,
-          notices,
-          processes,
-          listener,
-          joined,
-          route,
-          true);
+      return offering(
+          new Offer(
+              offer.key(),
+              offer.workers(),
+              offer.firstIndex(),
+              offer.processes(),
+              offer.listener(),
+              true));
+    }
+
+    private Plan offering(Offer other) {
+      return new Plan(access, other, overrides, notices, joined);
     }
 
     /** A copy for a node that makes several attempts. */
     Plan keeping(JoinedRun run) {
-      return new Plan(
-          join,
-          host,
-          port,
-          key,
-          workers,
-          firstIndex,
-          overrides,
-          notices,
-          processes,
-          listener,
-          run,
-          route,
-          modules);
+      return new Plan(access, offer, overrides, notices, run);
     }
   }
 
@@ -276,20 +191,20 @@ public final class WorkerRole extends Role {
    * @param rejoins whether it is started again when it ends
    */
   static Node start(Plan plan, boolean rejoins) {
-    AddressSources.check(plan.join());
-    checkKey(plan.key());
+    AddressSources.check(plan.access().join());
+    checkKey(plan.offer().key());
     Map<String, String> settings = new HashMap<>(plan.overrides());
     RunConfig first = ConfigReader.read(null, settings);
-    AddressSource source = AddressSources.parse(plan.join(), first.source());
+    AddressSource source = AddressSources.parse(plan.access().join(), first.source());
     try {
       String host =
-          plan.host().equals("auto")
+          plan.access().host().equals("auto")
               ? AdvertisedAddress.find(source, first.cluster().timeout(), plan.notices())
-              : plan.host();
+              : plan.access().host();
       settings.put("cluster.host", '"' + host + '"');
       RunConfig own = ConfigReader.read(null, settings);
       WorkerRole role = new WorkerRole(plan.at(host, settings), own, source, rejoins);
-      return Node.start(own, host, plan.port(), role.result, List.of(role));
+      return Node.start(own, host, plan.access().port(), role.result, List.of(role));
     } catch (RuntimeException e) {
       source.close();
       throw e;
@@ -315,11 +230,13 @@ public final class WorkerRole extends Role {
 
   @Override
   List<String> clusterRoles() {
-    Invitation invitation = plan.route().invitation();
+    Invitation invitation = plan.access().route().invitation();
     return invitation == null
-        ? List.of(CLUSTER_ROLE, clusterRole(plan.key()))
+        ? List.of(CLUSTER_ROLE, clusterRole(plan.offer().key()))
         : List.of(
-            CLUSTER_ROLE, clusterRole(plan.key()), RevokedMembers.clusterRole(invitation.id()));
+            CLUSTER_ROLE,
+            clusterRole(plan.offer().key()),
+            RevokedMembers.clusterRole(invitation.id()));
   }
 
   @Override

@@ -65,7 +65,7 @@ final class EventStream {
         .withEntity(
             HttpEntities.createChunked(
                 MediaTypes.TEXT_EVENT_STREAM.toContentType(),
-                Source.single(hello(status.run(), next))
+                Source.single(hello(status.identity().run(), next))
                     .concat(events)
                     .keepAlive(HEARTBEAT, () -> BEAT)
                     .via(readers.untilShutdown())

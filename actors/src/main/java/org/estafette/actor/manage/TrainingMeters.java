@@ -93,8 +93,8 @@ final class TrainingMeters implements AutoCloseable {
   private void gauges() {
     Gauge.builder("estafette.release", () -> 1)
         .description("Release and strategy of this run")
-        .tag("release", status.release())
-        .tag("strategy", status.strategy())
+        .tag("release", status.identity().release())
+        .tag("strategy", status.identity().strategy())
         .register(registry);
     for (RunState state : RunState.values()) {
       Gauge.builder("estafette.run.state", this, m -> m.status.state() == state ? 1 : 0)
@@ -102,22 +102,29 @@ final class TrainingMeters implements AutoCloseable {
           .tag("state", state.json())
           .register(registry);
     }
-    gauge("run.seconds", "Time since the run began", RunStatus::seconds);
+    gauge("run.seconds", "Time since the run began", r -> r.progress().seconds());
     gauge(
         "run.eta.seconds",
         "Time until the budget is used up at the current throughput",
-        s -> orNaN(s.etaSeconds()));
+        s -> orNaN(s.progress().etaSeconds()));
     gauge("run.warnings", "Active warnings", s -> s.warnings().size());
-    counter("tokens", "Tokens trained on by all workers", RunStatus::tokens);
-    gauge("tokens.budget", "Length of the run", RunStatus::budgetTokens);
-    gauge("tokens.per.second", "Throughput over the last few points", RunStatus::tokensPerSecond);
-    counter("local.steps", "Local steps of all workers", RunStatus::localSteps);
-    gauge("train.loss", "Mean training loss of the latest rounds, nats", s -> orNaN(s.trainLoss()));
-    gauge("validation.loss", "Latest validation loss, nats", s -> orNaN(s.validationLoss()));
+    counter("tokens", "Tokens trained on by all workers", r -> r.progress().tokens());
+    gauge("tokens.budget", "Length of the run", r -> r.progress().budgetTokens());
+    gauge(
+        "tokens.per.second",
+        "Throughput over the last few points",
+        r -> r.progress().tokensPerSecond());
+    counter("local.steps", "Local steps of all workers", r -> r.progress().localSteps());
+    gauge(
+        "train.loss",
+        "Mean training loss of the latest rounds, nats",
+        s -> orNaN(s.scores().trainLoss()));
+    gauge(
+        "validation.loss", "Latest validation loss, nats", s -> orNaN(s.scores().validationLoss()));
     gauge(
         "validation.accuracy.ratio",
         "Latest validation accuracy, 0 to 1",
-        s -> orNaN(s.validationAccuracy()));
+        s -> orNaN(s.scores().validationAccuracy()));
     gauge(
         "learning.rate",
         "Learning rate, mean over the workers' latest rounds",
@@ -151,9 +158,9 @@ final class TrainingMeters implements AutoCloseable {
         s -> s.checkpoint() == null ? Double.NaN : s.checkpoint().version());
     gauge("staleness.mean", "Mean staleness of the applied pushes", s -> s.staleness().mean());
     gauge("staleness.max", "Maximum staleness of the applied pushes", s -> s.staleness().max());
-    gauge("workers.live", "Live workers", RunStatus::workers);
-    gauge("workers.expected", "Configured number of workers", RunStatus::workersExpected);
-    counter("restarts", "Workers that rejoined after being lost", RunStatus::restarts);
+    gauge("workers.live", "Live workers", r -> r.crew().workers());
+    gauge("workers.expected", "Configured number of workers", r -> r.crew().workersExpected());
+    counter("restarts", "Workers that rejoined after being lost", r -> r.crew().restarts());
     pushes("accepted", "", s -> s.pushes().accepted());
     pushes("merged", "", s -> s.pushes().merged());
   }
@@ -182,7 +189,7 @@ final class TrainingMeters implements AutoCloseable {
   }
 
   private static double age(RunStatus s) {
-    return s.seconds() - (s.checkpoint() == null ? 0 : s.checkpoint().seconds());
+    return s.progress().seconds() - (s.checkpoint() == null ? 0 : s.checkpoint().seconds());
   }
 
   private static double orNaN(RunStatus s, Function<Telemetry, @Nullable Number> value) {
@@ -258,7 +265,7 @@ final class TrainingMeters implements AutoCloseable {
         .keySet()
         .forEach(reason ->
             pushes("refused", reason, s -> s.pushes().refused().getOrDefault(reason, 0L)));
-    workers.refresh(view.workers(), status.seconds());
+    workers.refresh(view.workers(), status.progress().seconds());
     List<MultiGauge.Row<?>> rows = new ArrayList<>();
     for (StageStatus s : Objects.requireNonNullElse(status.stages(), List.<StageStatus>of())) {
       Tags tags = Tags.of("chain", s.chain(), "stage", String.valueOf(s.stage()));

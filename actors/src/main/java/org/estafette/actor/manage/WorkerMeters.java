@@ -40,28 +40,36 @@ final class WorkerMeters {
 
   private void register(String worker) {
     gauge(worker, "live", "1 while the worker is active", w -> w.live() ? 1 : 0);
-    gauge(worker, "quarantined", "1 while its pushes are refused", w -> w.quarantined() ? 1 : 0);
+    gauge(
+        worker,
+        "quarantined",
+        "1 while its pushes are refused",
+        w -> w.standing().quarantined() ? 1 : 0);
     gauge(
         worker,
         "outlier",
         "1 while its pushes deviate from the others'",
-        w -> w.outlier() == null ? 0 : 1);
+        w -> w.standing().outlier() == null ? 0 : 1);
     counter(worker, "restarts", "Times it was restarted", w -> w.restarts().size());
-    counter(worker, "rounds", "Rounds that it finished", WorkerStatus::rounds);
-    counter(worker, "local.steps", "Local steps of its rounds", WorkerStatus::localSteps);
-    counter(worker, "tokens", "Tokens of its rounds", WorkerStatus::tokens);
-    gauge(worker, "steps.per.second", "Speed in its latest round", w -> orNaN(w.stepsPerSecond()));
+    counter(worker, "rounds", "Rounds that it finished", w -> w.work().rounds());
+    counter(worker, "local.steps", "Local steps of its rounds", w -> w.work().localSteps());
+    counter(worker, "tokens", "Tokens of its rounds", w -> w.work().tokens());
+    gauge(
+        worker,
+        "steps.per.second",
+        "Speed in its latest round",
+        w -> orNaN(w.work().stepsPerSecond()));
     gauge(worker, "loss", "Loss in its latest round, nats", w -> orNaN(w.loss()));
     gauge(
         worker,
         "staleness.mean",
         "Mean staleness of its applied pushes",
-        w -> w.staleness().mean());
+        w -> w.outcomes().staleness().mean());
     gauge(
         worker,
         "contribution.ratio",
         "Its share of all that was applied",
-        WorkerStatus::contribution);
+        w -> w.outcomes().contribution());
     gauge(
         worker,
         "silence.seconds",
@@ -72,9 +80,12 @@ final class WorkerMeters {
         "round.seconds",
         "How long its newest round took",
         w -> roundSeconds.getOrDefault(worker, Double.NaN));
-    pushes(worker, "accepted", WorkerStatus::accepted);
-    pushes(worker, "merged", WorkerStatus::merged);
-    pushes(worker, "refused", w -> w.refused().values().stream().mapToLong(Long::longValue).sum());
+    pushes(worker, "accepted", w -> w.outcomes().accepted());
+    pushes(worker, "merged", w -> w.outcomes().merged());
+    pushes(
+        worker,
+        "refused",
+        w -> w.outcomes().refused().values().stream().mapToLong(Long::longValue).sum());
   }
 
   private static double orNaN(@Nullable Double value) {

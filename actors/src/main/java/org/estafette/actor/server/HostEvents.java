@@ -13,6 +13,6 @@ record HostEvents(RunActor.Setup setup, ActorRef<ServerMessage> run) implements 
 
   @Override
   public void failed(Throwable cause) {
-    setup.result().completeExceptionally(cause);
+    setup.ending().result().completeExceptionally(cause);
   }
 }

@@ -85,23 +85,23 @@ final class MeanModel implements ModelSource {
     this.pausable = pausable;
     this.setup = setup;
     this.config = setup.config();
-    this.monitor = setup.monitor();
+    this.monitor = setup.log().monitor();
     this.workers = workers;
     this.peers =
         new PeerGroup(
             context,
             timers,
             pausable,
-            setup.run(),
+            setup.start().run(),
             setup.port(),
-            setup.clock(),
+            setup.log().clock(),
             config,
             monitor,
-            setup.resume(),
+            setup.start().resume(),
             workers);
     this.paces = setup.parts().peers().newPaces();
     this.budget = setup.budget().steps();
-    ServerState resume = setup.resume();
+    ServerState resume = setup.start().resume();
     if (resume != null) {
       FlatVector saved = Objects.requireNonNull(resume.vectors().get(ServerState.PARAMETERS));
       setMean(VectorPool.adopt("resumed model", saved));
@@ -194,7 +194,7 @@ final class MeanModel implements ModelSource {
     if (ending.isEmpty()) {
       Header h =
           new Header(
-              setup.run(),
+              setup.start().run(),
               new PeerId(m.sender()),
               m.senderIncarnation(),
               m.sequence(),
@@ -210,6 +210,7 @@ final class MeanModel implements ModelSource {
     if (ending.isEmpty() && workers.holds(worker, m.incarnation())) {
       List<PeerId> neighbours = m.neighbours().stream().map(PeerId::worker).toList();
       setup
+          .log()
           .live()
           .exchanges(
               worker.toString(),
@@ -437,6 +438,6 @@ final class MeanModel implements ModelSource {
   }
 
   private double now() {
-    return setup.clock().getAsDouble();
+    return setup.log().clock().getAsDouble();
   }
 }

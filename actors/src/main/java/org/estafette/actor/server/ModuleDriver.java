@@ -116,15 +116,15 @@ final class ModuleDriver implements ModelSource {
     this.exchange = exchange;
     this.workers = workers;
     this.run = run;
-    this.generation = setup.generation();
-    this.phase = new Waiting(setup.resume());
+    this.generation = setup.start().generation();
+    this.phase = new Waiting(setup.start().resume());
     this.servers =
         new ModuleServers(
             setup.hosts(),
             exchange.paths().placement(),
             exchange.servers(),
             this::wake,
-            setup.live()::awaiting);
+            setup.log().live()::awaiting);
   }
 
   private void wake() {
@@ -175,7 +175,7 @@ final class ModuleDriver implements ModelSource {
     }
     map.lines().forEach(this::say);
     awaited = "";
-    setup.live().awaiting("sending the modules to their servers");
+    setup.log().live().awaiting("sending the modules to their servers");
     ModuleStore store = servers.open(map);
     ServerState from = waiting.from();
     return new Filling(
@@ -183,7 +183,7 @@ final class ModuleDriver implements ModelSource {
   }
 
   private void await(String what) {
-    setup.live().awaiting(what);
+    setup.log().live().awaiting(what);
     if (!what.equals(awaited)) {
       awaited = what;
       say(what);
@@ -208,7 +208,7 @@ final class ModuleDriver implements ModelSource {
     }
     generationUsed = true;
     timers.cancel(PATIENCE);
-    setup.live().awaiting("");
+    setup.log().live().awaiting("");
     ServerDriver driver =
         new ServerDriver(context, pausable, setup, workers, server, filled.from(), generation);
     phase = new Serving(driver);
@@ -220,7 +220,7 @@ final class ModuleDriver implements ModelSource {
   private Phase save(ServerDriver driver) {
     CompletableFuture<Reply> saved = new CompletableFuture<>();
     guarded(driver::closeRound);
-    if (setup.monitor().now().version() == 0) {
+    if (setup.log().monitor().now().version() == 0) {
       saved.complete(new Reply.Done("nothing to save"));
     } else {
       run.save(saved);
@@ -241,12 +241,14 @@ final class ModuleDriver implements ModelSource {
     for (RegisteredWorker worker : List.copyOf(workers.all())) {
       run.sendAway(worker, "it waits until the modules are placed anew");
       setup
+          .log()
           .monitor()
           .decided(
-              setup.clock().getAsDouble(), new Decision.Left(worker.id(), worker.incarnation(), 0));
+              setup.log().clock().getAsDouble(),
+              new Decision.Left(worker.id(), worker.incarnation(), 0));
     }
     registrations.putAll(kept);
-    setup.live().awaiting("going back to the newest checkpoint");
+    setup.log().live().awaiting("going back to the newest checkpoint");
     startPatience();
     return phase;
   }
@@ -258,7 +260,7 @@ final class ModuleDriver implements ModelSource {
 
   private Phase goBack(Waiting next) {
     ServerState to = next.from();
-    RunMonitor.Snapshot now = setup.monitor().now();
+    RunMonitor.Snapshot now = setup.log().monitor().now();
     long version = to == null ? 0 : to.version();
     long tokens = to == null ? 0 : to.tokens();
     String where = to == null ? "the initial model" : "the checkpoint of version " + version;
@@ -272,8 +274,10 @@ final class ModuleDriver implements ModelSource {
                 where,
                 now.tokens() - tokens));
     setup
+        .log()
         .monitor()
-        .goBack(setup.clock().getAsDouble(), tokens, to == null ? 0 : to.localSteps(), version);
+        .goBack(
+            setup.log().clock().getAsDouble(), tokens, to == null ? 0 : to.localSteps(), version);
     run.wentBack();
     return next;
   }
@@ -378,7 +382,7 @@ final class ModuleDriver implements ModelSource {
 
   @Override
   public long tokens() {
-    RunMonitor.Snapshot now = setup.monitor().now();
+    RunMonitor.Snapshot now = setup.log().monitor().now();
     return setup.budget().spent(now.localSteps(), now.tokens());
   }
 
@@ -420,7 +424,7 @@ final class ModuleDriver implements ModelSource {
   @Override
   public void end(String reason) {
     ended = true;
-    setup.live().awaiting("");
+    setup.log().live().awaiting("");
     ServerDriver driver = driver();
     if (driver != null) {
       guarded(() -> driver.end(reason));

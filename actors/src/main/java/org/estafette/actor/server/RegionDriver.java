@@ -148,8 +148,10 @@ final class RegionDriver implements ModelSource {
     }
     region.members.put(worker.id(), worker);
     setup
+        .log()
         .live()
-        .exchanges(worker.id().toString(), List.of(region.id.toString()), setup.generation());
+        .exchanges(
+            worker.id().toString(), List.of(region.id.toString()), setup.start().generation());
     RegisteredWorker server = Objects.requireNonNull(workers.find(region.id));
     worker
         .actor()
@@ -157,7 +159,7 @@ final class RegionDriver implements ModelSource {
             new WorkerMessage.Registered(
                 worker.id().slot(),
                 worker.incarnation(),
-                setup.generation(),
+                setup.start().generation(),
                 server.endpoint(),
                 List.of(),
                 true));
@@ -166,7 +168,7 @@ final class RegionDriver implements ModelSource {
   @Override
   public void joined(RegisteredWorker worker) {
     if (!worker.id().isRegion()) {
-      setup.monitor().decided(now(), new Decision.Joined(worker.id(), worker.incarnation()));
+      setup.log().monitor().decided(now(), new Decision.Joined(worker.id(), worker.incarnation()));
     }
   }
 
@@ -183,7 +185,10 @@ final class RegionDriver implements ModelSource {
           sendAway(member, "region " + region.name + " has lost its server");
         }
       } else if (region.members.remove(worker.id()) != null) {
-        setup.monitor().decided(now(), new Decision.Left(worker.id(), worker.incarnation(), 0));
+        setup
+            .log()
+            .monitor()
+            .decided(now(), new Decision.Left(worker.id(), worker.incarnation(), 0));
         tellMembers(region);
       }
     }
@@ -229,7 +234,7 @@ final class RegionDriver implements ModelSource {
                   new WorkerMessage.Address(
                       w.id().slot(), w.incarnation(), w.actor(), w.endpoint()))
               .toList();
-      server.actor().tell(new WorkerMessage.LiveWorkers(setup.generation(), live));
+      server.actor().tell(new WorkerMessage.LiveWorkers(setup.start().generation(), live));
     }
   }
 
@@ -251,7 +256,7 @@ final class RegionDriver implements ModelSource {
                 + region.name);
       }
     }
-    setup.live().awaiting(String.join("; ", awaited));
+    setup.log().live().awaiting(String.join("; ", awaited));
     changed = false;
   }
 
@@ -318,12 +323,14 @@ final class RegionDriver implements ModelSource {
       if (worker == null) {
         continue;
       }
-      Header h = new Header(setup.run(), worker.id(), worker.incarnation(), 0, 0, 0, p.round());
+      Header h =
+          new Header(setup.start().run(), worker.id(), worker.incarnation(), 0, 0, 0, p.round());
       if (p.refusal() != null) {
-        setup.monitor().decided(now(), new Decision.Refused(h, p.refusal(), p.detail()));
+        setup.log().monitor().decided(now(), new Decision.Refused(h, p.refusal(), p.detail()));
       } else {
         RoundReport report = new RoundReport(p.steps(), p.tokens(), p.seconds(), p.meanLoss(), 0);
         setup
+            .log()
             .monitor()
             .appliedInRegion(
                 now(),
@@ -334,12 +341,14 @@ final class RegionDriver implements ModelSource {
       PeerId worker = new PeerId(note.worker());
       if (region.members.containsKey(worker)) {
         setup
+            .log()
             .monitor()
             .noted(new Metric.WorkerEvent(now(), worker.toString(), note.kind(), note.text()));
       }
     }
     ServerMessage.OpenRound open = m.open();
     setup
+        .log()
         .monitor()
         .stepped(
             region.id,
@@ -348,7 +357,7 @@ final class RegionDriver implements ModelSource {
   }
 
   private double now() {
-    return setup.clock().getAsDouble();
+    return setup.log().clock().getAsDouble();
   }
 
   @Override

@@ -32,7 +32,6 @@ import org.estafette.actor.feed.StepBudget;
 import org.estafette.actor.host.Hosts;
 import org.estafette.actor.machine.ProcessUsage;
 import org.estafette.actor.model.ConfiguredModel;
-import org.estafette.actor.monitor.LiveRun;
 import org.estafette.actor.monitor.RunControl.Reply;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.monitor.UnpushedSteps;
@@ -41,7 +40,6 @@ import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.record.PlainText;
-import org.estafette.actor.run.PausableClock;
 import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.transport.TensorPort;
@@ -63,67 +61,39 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
   /**
    * What the actor needs.
    *
-   * @param run number of the run
    * @param parts of the run, with the configuration that it started with
    * @param port for tensors
-   * @param monitor tracks the run's progress
+   * @param log the progress, status and clock of the run
    * @param checkpoints of the run
-   * @param resume state to resume from, whose vectors the actor takes over; null for a new run
-   * @param live status of the run, for display
-   * @param clock the run's clock
    * @param faults the fault injection of the run
-   * @param origin name and folder of the run
-   * @param generation claimed for this actor; writes and messages of earlier ones are refused
-   * @param result completed when the run has ended and its last checkpoint is written
-   * @param salvaging held while an actor that stops before the run has ended saves its state
    * @param hosts that hold parts of the model; the actor begins and closes this
    */
   public record Setup(
-      long run,
+      Start start,
       RunParts parts,
       TensorPort port,
-      RunMonitor monitor,
+      EventLog log,
       StateCheckpoints checkpoints,
-      @Nullable ServerState resume,
-      LiveRun live,
-      PausableClock clock,
       FaultHooks faults,
-      Origin origin,
-      long generation,
-      CompletableFuture<RunResult> result,
-      Object salvaging,
+      Ending ending,
       Hosts hosts) {
-    /** For a run in which nobody else needs the hosts. */
-    public Setup(
-        long run,
-        RunParts parts,
-        TensorPort port,
-        RunMonitor monitor,
-        StateCheckpoints checkpoints,
-        @Nullable ServerState resume,
-        LiveRun live,
-        PausableClock clock,
-        FaultHooks faults,
-        Origin origin,
-        long generation,
-        CompletableFuture<RunResult> result,
-        Object salvaging) {
-      this(
-          run,
-          parts,
-          port,
-          monitor,
-          checkpoints,
-          resume,
-          live,
-          clock,
-          faults,
-          origin,
-          generation,
-          result,
-          salvaging,
-          new Hosts(port));
-    }
+    /**
+     * Which run the actor serves, and from where.
+     *
+     * @param run number of the run
+     * @param resume state to resume from, whose vectors the actor takes over; null for a new run
+     * @param origin name and folder of the run
+     * @param generation claimed for this actor; writes and messages of earlier ones are refused
+     */
+    public record Start(long run, @Nullable ServerState resume, Origin origin, long generation) {}
+
+    /**
+     * How it hands over at its end.
+     *
+     * @param result completed when the run has ended and its last checkpoint is written
+     * @param salvaging held while an actor that stops before the run has ended saves its state
+     */
+    public record Ending(CompletableFuture<RunResult> result, Object salvaging) {}
 
     RunConfig config() {
       return parts.config();
@@ -137,15 +107,12 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
       return parts.budget();
     }
 
-    /** Records events of the run. */
-    EventLog log() {
-      return new EventLog(monitor, live, clock);
-    }
-
     /** Fails the run if the actor's constructor throws. */
     void fail(RuntimeException e) {
       hosts.close();
-      result.completeExceptionally(e instanceof UncheckedIOException io ? io.getCause() : e);
+      ending
+          .result()
+          .completeExceptionally(e instanceof UncheckedIOException io ? io.getCause() : e);
     }
   }
 
@@ -203,14 +170,16 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     super(context);
     context.setLoggerName(RunActor.class); // Its parts write to the same log.
     this.setup = setup;
-    setup.hosts().begin(context, setup.generation(), new HostEvents(setup, context.getSelf()));
-    this.monitor = setup.monitor();
+    setup
+        .hosts()
+        .begin(context, setup.start().generation(), new HostEvents(setup, context.getSelf()));
+    this.monitor = setup.log().monitor();
     this.log = setup.log();
-    this.config = new LiveConfig(setup.config(), setup.origin(), log);
-    PausableTimers<ServerMessage> pausable = new PausableTimers<>(timers, setup.clock());
+    this.config = new LiveConfig(setup.config(), setup.start().origin(), log);
+    PausableTimers<ServerMessage> pausable = new PausableTimers<>(timers, setup.log().clock());
     this.pauses = new PauseController(timers, pausable, log);
     boolean withoutServer = setup.parts().exchange() instanceof DecentralizedExchange;
-    ServerState resume = setup.resume();
+    ServerState resume = setup.start().resume();
     if (resume != null) {
       monitor.resume(resume.tokens(), resume.localSteps(), resume.version());
     }
@@ -218,11 +187,11 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
         new WorkerRegistry(
             resume == null ? List.of() : resume.workers(),
             // No other node takes over a run without a server: the checkpoint has all incarnations.
-            withoutServer ? 1 : setup.generation());
+            withoutServer ? 1 : setup.start().generation());
     this.nodes =
         new MemberMonitor(
             context, log, setup.config().cluster().quickDetection(), setup.hosts()::cameFrom);
-    this.links = new LinkMonitor(monitor.machines(), setup.live(), System::nanoTime);
+    this.links = new LinkMonitor(monitor.machines(), setup.log().live(), System::nanoTime);
     timers.startTimerWithFixedDelay(new ServerMessage.PingDue(), LinkMonitor.INTERVAL);
     this.model =
         switch (setup.parts().exchange()) {
@@ -244,13 +213,14 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     this.workerEvaluator =
         setup.parts().engine().scores()
             ? null
-            : new WorkerEvaluator(context, setup.run(), setup.generation(), port, timeout, workers);
+            : new WorkerEvaluator(
+                context, setup.start().run(), setup.start().generation(), port, timeout, workers);
     this.validations =
         new ValidationScheduler(
             context,
             model,
             monitor,
-            setup.clock(),
+            setup.log().clock(),
             config,
             workerEvaluator == null
                 ? new Evaluator(
@@ -261,7 +231,8 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
         new CheckpointScheduler(
             context, timers, setup.checkpoints(), model, monitor, log, config, io);
     ModelHandover handover =
-        new ModelHandover(context, setup.run(), setup.generation(), port, model, timeout);
+        new ModelHandover(
+            context, setup.start().run(), setup.start().generation(), port, model, timeout);
     this.scripts =
         new ScriptEndings(
             context, setup.config().workers(), handover, workers, model, validations, this::excuse);
@@ -340,7 +311,8 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
       case ServerMessage.CheckpointDue m -> checkpoints.intervalOver();
       case ServerMessage.CheckpointDone m -> checkpoints.done(m);
       case ServerMessage.FaultReport m -> setup.faults().reported(m);
-      case ServerMessage.FaultOccurred m -> monitor.fault(setup.clock().getAsDouble(), m.event());
+      case ServerMessage.FaultOccurred m ->
+          monitor.fault(setup.log().clock().getAsDouble(), m.event());
       case ServerMessage.FreezeServer m -> setup.faults().freeze(m.seconds());
       case ServerMessage.CrashServer m -> setup.faults().crash();
       case ServerMessage.MailboxFailed m -> throw m.cause();
@@ -420,7 +392,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     }
     CrashInjection.reached(CrashInjection.HELLO);
     if (m.facts() != null) { // Older releases, which send none, do not know the message.
-      m.worker().tell(new WorkerMessage.RunNamed(setup.origin().name()));
+      m.worker().tell(new WorkerMessage.RunNamed(setup.start().origin().name()));
     }
     RegisteredWorker known = workers.find(m.worker());
     if (known != null) {
@@ -440,7 +412,10 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     getContext().watchWith(m.worker(), new ServerMessage.Gone(worker.id(), worker.incarnation()));
     setup.faults().joined(worker);
     String key = PlainText.line(worker.key(), PlainText.REASON);
-    setup.live().registered(worker.id().toString(), key, nodes.node(worker), worker.incarnation());
+    setup
+        .log()
+        .live()
+        .registered(worker.id().toString(), key, nodes.node(worker), worker.incarnation());
     monitor.machines().registered(worker.id(), nodes.registered(worker, m.facts()));
     model.welcome(worker);
     pauses.tell(worker);
@@ -546,14 +521,14 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
       String node = nodes.node(worker);
       monitor.trained(worker.id(), node, m.learningRate(), m.gradientNorm());
       if (m.figures() != null) {
-        monitor.figures(setup.clock().getAsDouble(), worker.id(), m.figures());
+        monitor.figures(setup.log().clock().getAsDouble(), worker.id(), m.figures());
       }
       ProcessUsage.Reading own = setup.parts().usage().now();
       monitor.resourceUsage(nodes.self(), own.memoryBytes(), own.processors(), own.gpus());
       monitor.resourceUsage(node, m.memoryBytes(), m.processors(), m.gpus());
       ServerMessage.OpenRound open = m.open();
       if (open != null) {
-        double at = setup.clock().getAsDouble();
+        double at = setup.log().clock().getAsDouble();
         monitor.stepped(
             worker.id(),
             open.round(),
@@ -564,7 +539,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
 
   private RunDescription description() {
     return RunDescription.of(
-        setup.run(),
+        setup.start().run(),
         setup.checkpoints().firstRun(),
         // The initial configuration, so that late joiners use the same learning-rate schedule.
         setup.config(),
@@ -689,15 +664,15 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
       over = true;
       workers.dismissAll(ending);
       setup.hosts().end(ending);
-      setup.live().ended(ending);
-      setup.result().complete(checkpoints.result(ending));
+      setup.log().live().ended(ending);
+      setup.ending().result().complete(checkpoints.result(ending));
     }
   }
 
   private Behavior<ServerMessage> onPostStop() {
     sink.close(); // It stays registered: updates may still arrive, and are discarded.
     if (!over) {
-      synchronized (setup.salvaging()) {
+      synchronized (setup.ending().salvaging()) {
         checkpoints.salvage();
       }
     }
@@ -706,7 +681,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     validations.close();
     scripts.close();
     DownedNode.ended(
-        setup.result(),
+        setup.ending().result(),
         failure != null
             ? failure
             : new IllegalStateException("the run's actor ended before the run did"),

@@ -61,7 +61,14 @@ final class ServerDriver implements ModelSource {
       PausableTimers<ServerMessage> timers,
       RunActor.Setup setup,
       WorkerRegistry workers) {
-    this(context, timers, setup, workers, newServer(setup), setup.resume(), setup.generation());
+    this(
+        context,
+        timers,
+        setup,
+        workers,
+        newServer(setup),
+        setup.start().resume(),
+        setup.start().generation());
   }
 
   /**
@@ -97,12 +104,16 @@ final class ServerDriver implements ModelSource {
   }
 
   private static Server newServer(RunActor.Setup setup) {
-    ServerState resume = setup.resume();
+    ServerState resume = setup.start().resume();
     if (resume == null) {
-      return setup.parts().servers().newServer(setup.run(), setup.model().initialParameters());
+      return setup
+          .parts()
+          .servers()
+          .newServer(setup.start().run(), setup.model().initialParameters());
     }
     setup.budget().measured(resume.localSteps(), resume.tokens());
-    return restored(setup, resume, setup.parts().servers().newServer(setup.run(), empty(setup)));
+    return restored(
+        setup, resume, setup.parts().servers().newServer(setup.start().run(), empty(setup)));
   }
 
   /**
@@ -113,8 +124,8 @@ final class ServerDriver implements ModelSource {
   static Server onModules(
       RunActor.Setup setup, PathExchange paths, @Nullable ServerState resume, ModuleStore store) {
     return resume == null
-        ? paths.filledServer(setup.run(), setup.model().initialParameters(), store)
-        : restored(setup, resume, paths.newServer(setup.run(), empty(setup), store));
+        ? paths.filledServer(setup.start().run(), setup.model().initialParameters(), store)
+        : restored(setup, resume, paths.newServer(setup.start().run(), empty(setup), store));
   }
 
   private static Float32Vector empty(RunActor.Setup setup) {
@@ -136,6 +147,7 @@ final class ServerDriver implements ModelSource {
   @Override
   public void start() {
     setup
+        .log()
         .live()
         .server(
             MemberMonitor.text(Cluster.get(context.getSystem()).selfMember().address()),
@@ -147,6 +159,7 @@ final class ServerDriver implements ModelSource {
   @Override
   public void tick() {
     setup
+        .log()
         .live()
         .idle(
             server.state().workers().stream()
@@ -208,6 +221,7 @@ final class ServerDriver implements ModelSource {
       }
       case ServerMessage.Wasted m ->
           setup
+              .log()
               .monitor()
               .decided(
                   now(),
@@ -289,7 +303,7 @@ final class ServerDriver implements ModelSource {
 
   @Override
   public void budget(long tokens) {
-    long done = setup.monitor().now().localSteps();
+    long done = setup.log().monitor().now().localSteps();
     server.budget(
         setup.budget().measuresTokens()
             ? Math.max(done + 1, setup.budget().steps(tokens))
@@ -396,7 +410,7 @@ final class ServerDriver implements ModelSource {
   }
 
   private double now() {
-    return setup.clock().getAsDouble();
+    return setup.log().clock().getAsDouble();
   }
 
   /** Turns the participant's effects into frames, timers and records. */
@@ -468,9 +482,9 @@ final class ServerDriver implements ModelSource {
     public void decided(Decision decision) {
       if (decision instanceof Decision.Applied) {
         CrashInjection.reached(CrashInjection.APPLIED);
-        setup.monitor().exchanged(setup.port().pushBytes(), setup.port().answerBytes());
+        setup.log().monitor().exchanged(setup.port().pushBytes(), setup.port().answerBytes());
       }
-      setup.monitor().decided(now(), decision);
+      setup.log().monitor().decided(now(), decision);
       setup.port().history().decided(decision);
       switch (decision) {
         case Decision.Joined j -> {

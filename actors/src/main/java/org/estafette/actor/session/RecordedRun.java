@@ -191,7 +191,7 @@ public final class RecordedRun implements AutoCloseable {
     FineTuneResult whole = fineTune != null && fineTune.complete() ? fineTune : null;
     Long estimate = parts.memory().map(MemoryEstimate::bytes).orElse(null);
     OptionalLong peak = HostMemory.peak();
-    Score core = end.core();
+    Score core = end.validated().core();
     Summary summary =
         new Summary(
             config.strategy(),
@@ -201,17 +201,17 @@ public final class RecordedRun implements AutoCloseable {
             end.totalSeconds(),
             end.totalTokensPerSecond(),
             end.trainLoss(),
-            whole != null ? whole.after() : end.validationLoss(),
-            whole != null ? whole.accuracy() : end.validationAccuracy(),
-            end.pushes(),
-            end.staleness(),
+            whole != null ? whole.after() : end.validated().validationLoss(),
+            whole != null ? whole.accuracy() : end.validated().validationAccuracy(),
+            end.updates().pushes(),
+            end.updates().staleness(),
             ConfiguredMethods.gain(config),
             checkpoint == null ? null : relative(folder, checkpoint),
             config.seed(),
             end.version(),
             end.restarts(),
-            end.exchanges(),
-            end.wasted(),
+            end.updates().exchanges(),
+            end.updates().wasted(),
             monitor.workerLosses(),
             privacy(config, end),
             Summary.versions(SoftwareVersions.all()),

@@ -41,13 +41,13 @@ final class LiveRunFactoryTest {
 
   @Test
   void anOutlierMarkShouldBeKeptIfDetectionIsOn() throws Exception {
-    assertThat(resumed().outlier()).isEqualTo("against the others");
+    assertThat(resumed().standing().outlier()).isEqualTo("against the others");
   }
 
   @Test
   void anOutlierMarkShouldBeClearedIfDetectionIsOff() throws Exception {
     WorkerStatus worker = resumed("guard.outliers", "false");
     assertThat(worker.live()).isTrue();
-    assertThat(worker.outlier()).isNull();
+    assertThat(worker.standing().outlier()).isNull();
   }
 }

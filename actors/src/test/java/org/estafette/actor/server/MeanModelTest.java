@@ -20,8 +20,10 @@ import java.util.concurrent.TimeUnit;
 import org.estafette.actor.checkpoint.CheckpointStore;
 import org.estafette.actor.cluster.LiveRunFactory;
 import org.estafette.actor.cluster.NodeActorSystem;
+import org.estafette.actor.control.EventLog;
 import org.estafette.actor.control.Origin;
 import org.estafette.actor.exchange.PortPlan;
+import org.estafette.actor.host.Hosts;
 import org.estafette.actor.monitor.LiveRun;
 import org.estafette.actor.monitor.RunControl;
 import org.estafette.actor.monitor.RunMonitor;
@@ -96,19 +98,14 @@ final class MeanModelTest {
     LiveRun live = LiveRunFactory.begin(run, parts.config(), monitor, home, 2, clock, result);
     RunActor.Setup setup =
         new RunActor.Setup(
-            run,
+            new RunActor.Setup.Start(run, resume, home, 1),
             parts,
             port,
-            monitor,
+            new EventLog(monitor, live, clock),
             checkpoints,
-            resume,
-            live,
-            clock,
             FaultHooks.NONE,
-            home,
-            1,
-            result,
-            new Object());
+            new RunActor.Setup.Ending(result, new Object()),
+            new Hosts(port));
     return system.systemActorOf(RunActor.create(setup), "run", Props.empty());
   }
 

@@ -57,9 +57,9 @@ record VirtualRun(
         run.start();
         run.run(() -> false, at -> {});
         run.validate();
-        BytesPerToken bytes = monitor.now().pushes().bytesPerToken();
+        BytesPerToken bytes = monitor.now().updates().pushes().bytesPerToken();
         return new VirtualRun(
-            Objects.requireNonNull(monitor.now().validationLoss()),
+            Objects.requireNonNull(monitor.now().validated().validationLoss()),
             run.now(),
             bytes == null ? Double.NaN : bytes.pushes() + bytes.answers(),
             new Series(name, seconds, losses),

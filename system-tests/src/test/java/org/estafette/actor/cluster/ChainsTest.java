@@ -68,7 +68,7 @@ final class ChainsTest {
     for (String stages : List.of("1", "3")) {
       try (Run run = new Run(true, "stages.count", stages, "tokens", "1280")) {
         run.finish();
-        losses.add(run.coordinator.now().validationLoss());
+        losses.add(run.coordinator.now().validated().validationLoss());
       }
     }
     assertThat(losses.getFirst()).isLessThan(5);
@@ -85,7 +85,7 @@ final class ChainsTest {
   void shouldCombineWithOtherFeatures(String settings) throws Exception {
     try (Run run = new Run(true, (settings + " tokens 2560").split(" ", -1))) {
       run.finish();
-      assertThat(run.coordinator.now().validationLoss()).isLessThan(5);
+      assertThat(run.coordinator.now().validated().validationLoss()).isLessThan(5);
       assertThat(run.losses()).isEmpty();
     }
   }

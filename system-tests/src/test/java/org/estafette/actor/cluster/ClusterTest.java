@@ -124,7 +124,7 @@ final class ClusterTest {
     assertThat(steps).as("steps in the statistics").isEqualTo(400).isEqualTo(s.localSteps());
     assertThat(s.tokens()).isEqualTo(12_800);
     assertThat(s.trainLoss()).isLessThan(first - 0.2);
-    assertThat(s.validationLoss()).isNotNull().isLessThan(first - 0.2);
+    assertThat(s.validated().validationLoss()).isNotNull().isLessThan(first - 0.2);
     assertThat(s.restarts()).isZero();
   }
 
@@ -290,7 +290,7 @@ final class ClusterTest {
       assertThat(shown.version()).isZero();
       assertThat(shown.tokens()).isEqualTo(32 * shown.localSteps());
       assertThat(shown.trainLoss()).isBetween(1.0, 7.0);
-      assertThat(coordinator.view().status().etaSeconds()).isPositive();
+      assertThat(coordinator.view().status().progress().etaSeconds()).isPositive();
       coordinator.stop(RunActor.INTERRUPTED);
       verified(end(coordinator));
       assertThat(said("interrupted: saving a checkpoint, without the ")).isTrue();

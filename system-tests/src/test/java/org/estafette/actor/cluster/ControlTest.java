@@ -157,13 +157,16 @@ final class ControlTest {
   private void assertStatisticsAreThePushes(Coordinator coordinator) {
     List<WorkerStatus> statistics = coordinator.view().workers();
     RunMonitor.Snapshot s = coordinator.now();
-    assertThat(statistics.stream().mapToLong(WorkerStatus::localSteps).sum())
+    assertThat(statistics.stream().mapToLong(w -> w.work().localSteps()).sum())
         .isEqualTo(accepted().stream().mapToLong(Metric.PushRecord::steps).sum())
         .isEqualTo(s.localSteps());
-    assertThat(statistics.stream().mapToLong(w -> w.accepted() + w.merged()).sum())
+    assertThat(
+            statistics.stream()
+                .mapToLong(w -> w.outcomes().accepted() + w.outcomes().merged())
+                .sum())
         .isEqualTo(accepted().size())
-        .isEqualTo(s.pushes().accepted() + s.pushes().merged());
-    assertThat(statistics.stream().mapToDouble(WorkerStatus::contribution).sum())
+        .isEqualTo(s.updates().pushes().accepted() + s.updates().pushes().merged());
+    assertThat(statistics.stream().mapToDouble(w -> w.outcomes().contribution()).sum())
         .isCloseTo(1, org.assertj.core.data.Offset.offset(1e-9));
   }
 
@@ -205,9 +208,9 @@ final class ControlTest {
         assertThat(paused.state()).isEqualTo(RunState.PAUSED);
         assertThat(paused.reason()).isEqualTo("paused by ada");
         assertIdle(LONG);
-        assertThat(coordinator.view().status().seconds())
+        assertThat(coordinator.view().status().progress().seconds())
             .as("a pause takes no time")
-            .isEqualTo(paused.seconds());
+            .isEqualTo(paused.progress().seconds());
         Reply saved = outcome(coordinator.control().checkpoint("ada"));
         if (strategy.equals("sync") && saved instanceof Reply.Conflict c) {
           assertThat(c.detail()).contains("within a round");
@@ -224,7 +227,7 @@ final class ControlTest {
       assertThat(ended.failure()).isEmpty();
       assertStatisticsAreThePushes(coordinator);
       RunMonitor.Snapshot s = coordinator.now();
-      assertThat(s.pushes().refused()).as("nobody asked twice").isEmpty();
+      assertThat(s.updates().pushes().refused()).as("nobody asked twice").isEmpty();
       if (strategy.equals("async") || strategy.equals("sync")) {
         assertThat(s.localSteps()).isEqualTo(280);
         assertThat(CountingModel.steps(counter)).as("no step was in vain").isEqualTo(280);
@@ -381,7 +384,7 @@ final class ControlTest {
       assertThat(ConfigReader.parse(savedConfigs.element(), Map.of(), key -> {}).tokens())
           .isEqualTo(6400);
       assertThat(coordinator.view().config()).isEqualTo(savedConfigs.element());
-      assertThat(coordinator.view().status().budgetTokens()).isEqualTo(6400);
+      assertThat(coordinator.view().status().progress().budgetTokens()).isEqualTo(6400);
       CountingModel.release(counter);
       assertThat(end(coordinator).finished()).isTrue();
       assertThat(coordinator.now().tokens()).isGreaterThanOrEqualTo(6400);

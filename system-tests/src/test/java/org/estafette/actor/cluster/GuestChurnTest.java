@@ -177,10 +177,10 @@ final class GuestChurnTest {
       }
       WorkerStatus now = run.worker(guest.key()).orElse(null);
       if (now != null && now.incarnation() > before) {
-        if (now.accepted() > accepted) {
+        if (now.outcomes().accepted() > accepted) {
           return guest;
         }
-        accepted = now.accepted();
+        accepted = now.outcomes().accepted();
       }
     }
   }

@@ -133,7 +133,7 @@ final class InvitingRun implements AutoCloseable {
   }
 
   private long rounds(String key) {
-    return worker(key).map(WorkerStatus::rounds).orElse(0L);
+    return worker(key).map(w -> w.work().rounds()).orElse(0L);
   }
 
   /** Stops the run and its guests, and checks the history of them all. */

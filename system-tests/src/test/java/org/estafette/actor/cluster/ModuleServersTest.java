@@ -147,7 +147,7 @@ class ModuleServersTest {
       assertThat(awaitNote("holds 0-0, 0-1, 1-0, 1-1")).startsWith("modules: c (");
       run.awaitRounds("local-0");
 
-      assertThat(run.coordinator.now().wasted()).isNotNull();
+      assertThat(run.coordinator.now().updates().wasted()).isNotNull();
       assertThat(run.coordinator.now().restarts()).isZero();
       run.history();
       Path last = run.coordinator.result().get().checkpoint();

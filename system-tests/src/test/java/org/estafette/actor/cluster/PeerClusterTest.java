@@ -89,7 +89,7 @@ final class PeerClusterTest {
   }
 
   private static Exchanges exchanges(Coordinator coordinator) {
-    Exchanges e = coordinator.now().exchanges();
+    Exchanges e = coordinator.now().updates().exchanges();
     assertThat(e).isNotNull();
     return e;
   }
@@ -128,7 +128,7 @@ final class PeerClusterTest {
       RunMonitor.Snapshot s = coordinator.now();
       double first = rounds().findFirst().orElseThrow().loss();
       assertThat(s.trainLoss()).isLessThan(first - 0.2);
-      assertThat(s.validationLoss()).isNotNull().isLessThan(first - 0.2);
+      assertThat(s.validated().validationLoss()).isNotNull().isLessThan(first - 0.2);
       assertThat(s.tokens()).isGreaterThanOrEqualTo(tokens);
       assertThat(rounds().mapToLong(Metric.PushRecord::tokens).sum()).isEqualTo(s.tokens());
       for (int i = 0; i < 4; i++) {
@@ -139,7 +139,7 @@ final class PeerClusterTest {
       assertThat(e.fresh()).isPositive();
       assertThat(e.repairs()).isZero();
       assertThat(s.restarts()).isZero();
-      assertThat(s.pushes().refused()).doesNotContainKeys("not_finite", "wrong_shape");
+      assertThat(s.updates().pushes().refused()).doesNotContainKeys("not_finite", "wrong_shape");
       assertThat(coordinator.port().leased()).as("leased vectors").isZero();
     }
   }

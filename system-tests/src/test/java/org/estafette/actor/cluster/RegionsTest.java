@@ -96,7 +96,7 @@ class RegionsTest {
           await()
               .pollInterval(Duration.ofMillis(5))
               .atMost(LONG)
-              .until(() -> coordinator.now().validationLoss(), Objects::nonNull);
+              .until(() -> coordinator.now().validated().validationLoss(), Objects::nonNull);
       assertThat(loss).isLessThan(2);
     }
   }

@@ -118,16 +118,8 @@ final class WorkerMachinesTest {
   private Node join(String key, Map<String, String> overrides, WorkerListener listener) {
     return WorkerRole.start(
         new WorkerRole.Plan(
-            coordinator.address(),
-            "127.0.0.1",
-            0,
-            key,
-            1,
-            0,
-            overrides,
-            notice -> {},
-            id -> null,
-            listener));
+                coordinator.address(), "127.0.0.1", 0, key, 1, 0, overrides, notice -> {})
+            .training(id -> null, listener));
   }
 
   private WorkerStatus awaitWorker(Predicate<WorkerStatus> condition) {
@@ -148,7 +140,8 @@ final class WorkerMachinesTest {
   void shouldCountTheSameWorkAndBytesOnBothSides() throws Exception {
     Recorded seen = new Recorded();
     try (Node node = join("attic", Map.of("management.port", "0"), seen)) {
-      awaitWorker(w -> w.rounds() >= 3 && w.link() != null && w.link().roundTripSeconds() != null);
+      awaitWorker(
+          w -> w.work().rounds() >= 3 && w.link() != null && w.link().roundTripSeconds() != null);
       node.stop("interrupted");
       node.result().get();
     }
@@ -160,7 +153,7 @@ final class WorkerMachinesTest {
             WorkerListener.Phase.TRAINING,
             WorkerListener.Phase.AWAITING_SERVER,
             WorkerListener.Phase.ENDED);
-    assertThat(seen.steps).hasValue(worker.localSteps());
+    assertThat(seen.steps).hasValue(worker.work().localSteps());
     assertThat(worker.machine().host()).isEqualTo(LocalFacts.hostName());
     assertThat(worker.machine().hardware()).containsPattern("^\\d+ cores?, [\\d.]+ GB");
     assertThat(worker.machine().local()).isFalse();

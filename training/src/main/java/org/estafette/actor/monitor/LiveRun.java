@@ -297,29 +297,30 @@ public final class LiveRun implements RunView, Consumer<Metric> {
     double speed = rate > 0 ? rate : latest.tokensPerSecond();
     long left = Math.max(0, s.budgetTokens() - latest.tokens());
     return new RunStatus(
-        Long.toHexString(identity.run()),
-        identity.name(),
-        identity.release(),
-        identity.strategy(),
+        new RunStatus.Identity(
+            Long.toHexString(identity.run()),
+            identity.name(),
+            identity.release(),
+            identity.strategy()),
         state,
         reason(state, s),
-        Math.max(clock.getAsDouble(), s.seconds()),
-        s.tokens(),
-        s.budgetTokens(),
-        state == RunState.TRAINING && speed > 0 ? (Double) (left / speed) : null,
-        speed,
-        s.localSteps(),
-        Double.isNaN(latest.trainLoss()) ? null : (Double) latest.trainLoss(),
-        s.validationLoss(),
-        s.validationAccuracy(),
+        new RunStatus.Progress(
+            Math.max(clock.getAsDouble(), s.seconds()),
+            s.tokens(),
+            s.budgetTokens(),
+            state == RunState.TRAINING && speed > 0 ? (Double) (left / speed) : null,
+            speed,
+            s.localSteps()),
+        new RunStatus.Scores(
+            Double.isNaN(latest.trainLoss()) ? null : (Double) latest.trainLoss(),
+            s.validated().validationLoss(),
+            s.validated().validationAccuracy()),
         s.version(),
-        s.workers(),
-        identity.workers(),
-        s.restarts(),
+        new RunStatus.Crew(s.workers(), identity.workers(), s.restarts()),
         identity.gain(),
-        s.pushes(),
-        s.staleness(),
-        s.exchanges(),
+        s.updates().pushes(),
+        s.updates().staleness(),
+        s.updates().exchanges(),
         checkpoint,
         warnings(state),
         s.telemetry(),
@@ -339,7 +340,7 @@ public final class LiveRun implements RunView, Consumer<Metric> {
       return RunState.PAUSED;
     }
     boolean stalled = !awaited.isEmpty() && s.workers() == 0;
-    return stalled || Double.isNaN(s.beganAt()) ? RunState.WAITING : RunState.TRAINING;
+    return stalled || Double.isNaN(s.start().beganAt()) ? RunState.WAITING : RunState.TRAINING;
   }
 
   private String reason(RunState state, RunMonitor.Snapshot s) {

@@ -91,44 +91,63 @@ public final class RunMonitor {
    * A run's counts at one moment.
    *
    * @param seconds of the newest decision, since the run began, without pauses
-   * @param beganAt when the first round was assigned, on the same scale; NaN before that
-   * @param tokensBefore tokens trained before the resume, which do not count towards the throughput
    * @param trainLoss moving average over rounds; NaN before the first
-   * @param validationLoss the newest; null before the first
-   * @param validationAccuracy the newest; null before the first, and if the model is not a
-   *     classifier
    * @param workers live workers
    * @param restarts workers that have returned after a loss
-   * @param exchanges of a run without a server; null with a server
-   * @param trainedBefore training seconds before the resume
-   * @param wasted training in discarded rounds; null if there was none
    * @param telemetry the newest; null if there is none
    * @param epsilon privacy budget spent so far; null without differential privacy
    * @param unpushed steps that the other counts lack; null if none were reported
-   * @param core the newest score of the model's core; null if there is none
    */
   public record Snapshot(
       double seconds,
-      double beganAt,
+      Start start,
       long tokens,
-      long tokensBefore,
       long budgetTokens,
       long localSteps,
       double trainLoss,
-      @Nullable Double validationLoss,
-      @Nullable Double validationAccuracy,
+      Validated validated,
       long version,
       int workers,
       int restarts,
-      Pushes pushes,
-      Staleness staleness,
-      @Nullable Exchanges exchanges,
-      double trainedBefore,
-      @Nullable DiscardedWork wasted,
+      Updates updates,
       @Nullable Telemetry telemetry,
       @Nullable Double epsilon,
-      @Nullable UnpushedSteps unpushed,
-      @Nullable Score core) {
+      @Nullable UnpushedSteps unpushed) {
+    /**
+     * Where this part of the run began, which is not at zero after a resume.
+     *
+     * @param beganAt when the first round was assigned, on the scale of the seconds; NaN before
+     *     that
+     * @param tokensBefore tokens trained before the resume, which do not count towards the
+     *     throughput
+     * @param trainedBefore training seconds before the resume
+     */
+    public record Start(double beganAt, long tokensBefore, double trainedBefore) {}
+
+    /**
+     * The results of validation.
+     *
+     * @param validationLoss the newest; null before the first
+     * @param validationAccuracy the newest; null before the first, and if the model is not a
+     *     classifier
+     * @param core the newest score of the model's core; null if there is none
+     */
+    public record Validated(
+        @Nullable Double validationLoss,
+        @Nullable Double validationAccuracy,
+        @Nullable Score core) {}
+
+    /**
+     * What became of the workers' rounds.
+     *
+     * @param exchanges of a run without a server; null with a server
+     * @param wasted training in discarded rounds; null if there was none
+     */
+    public record Updates(
+        Pushes pushes,
+        Staleness staleness,
+        @Nullable Exchanges exchanges,
+        @Nullable DiscardedWork wasted) {}
 
     /** The counts as they would be if all reported steps were pushed now; for display only. */
     public Snapshot withUnpushed() {
@@ -136,63 +155,56 @@ public final class RunMonitor {
           ? this
           : new Snapshot(
               Math.max(seconds, unpushed.at()),
-              beganAt,
+              start,
               tokens + unpushed.tokens(),
-              tokensBefore,
               budgetTokens,
               localSteps + unpushed.steps(),
               LossAverage.afterRound(
                   trainLoss, unpushed.meanLoss(), unpushed.tokens(), budgetTokens),
-              validationLoss,
-              validationAccuracy,
+              validated,
               version,
               workers,
               restarts,
-              pushes,
-              staleness,
-              exchanges,
-              trainedBefore,
-              wasted,
+              updates,
               telemetry,
               epsilon,
-              null,
-              core);
+              null);
     }
 
     /** Training seconds including those before a resume, if known. */
     public double totalSeconds() {
-      return trainedBefore + trainingSeconds();
+      return start.trainedBefore() + trainingSeconds();
     }
 
     /** Mean throughput including the time before a resume, if known. */
     public double totalTokensPerSecond() {
       double total = totalSeconds();
-      return trainedBefore > 0 && total > 0 ? tokens / total : tokensPerSecond();
+      return start.trainedBefore() > 0 && total > 0 ? tokens / total : tokensPerSecond();
     }
 
     /** Seconds from the first assigned round to the newest decision. */
     public double trainingSeconds() {
-      return Double.isNaN(beganAt) ? 0 : seconds - beganAt;
+      return Double.isNaN(start.beganAt()) ? 0 : seconds - start.beganAt();
     }
 
     /** Mean throughput since the start or the last resume. */
     public double tokensPerSecond() {
-      return trainingSeconds() > 0 ? (tokens - tokensBefore) / trainingSeconds() : 0;
+      return trainingSeconds() > 0 ? (tokens - start.tokensBefore()) / trainingSeconds() : 0;
     }
 
     /**
      * The counts as a progress line.
      *
      * @param at seconds to show
-     * @param validated whether the validation is new
+     * @param isNew whether the validation is new
      */
-    public Metric.ProgressPoint point(double at, boolean validated) {
-      return point(at, validated, tokensPerSecond(), null, null);
+    public Metric.ProgressPoint point(double at, boolean isNew) {
+      return point(at, isNew, tokensPerSecond(), null, null);
     }
 
     private Metric.ProgressPoint point(
         double at,
-        boolean validated,
+        boolean isNew,
         double rate,
         @Nullable String sample,
         @Nullable HeldOutQuestion question) {
@@ -201,19 +213,19 @@ public final class RunMonitor {
           tokens,
           localSteps,
           trainLoss,
-          validated ? validationLoss : null,
-          validated ? validationAccuracy : null,
+          isNew ? validated.validationLoss() : null,
+          isNew ? validated.validationAccuracy() : null,
           rate,
           version,
           workers,
-          pushes,
-          staleness,
-          exchanges,
+          updates.pushes(),
+          updates.staleness(),
+          updates.exchanges(),
           telemetry,
           sample,
           epsilon,
           question,
-          validated ? loss(core) : null);
+          isNew ? loss(validated.core()) : null);
     }
   }
 
@@ -267,11 +279,11 @@ public final class RunMonitor {
     return new SavedCounters(
         s.seconds(),
         s.totalSeconds(),
-        s.pushes().with(null), // Reset on resume; unknown to older releases.
-        s.staleness(),
+        s.updates().pushes().with(null), // Reset on resume; unknown to older releases.
+        s.updates().staleness(),
         s.restarts(),
-        s.exchanges(),
-        s.wasted(),
+        s.updates().exchanges(),
+        s.updates().wasted(),
         doubts.lasting());
   }
 
@@ -685,26 +697,23 @@ public final class RunMonitor {
   private Snapshot takeSnapshot(double at) {
     return new Snapshot(
         at,
-        beganAt,
+        new Snapshot.Start(beganAt, tokensBefore, trainedBefore),
         tokens,
-        tokensBefore,
         budgetTokens,
         localSteps,
         Double.isNaN(loss) ? lossBeforeResume : loss,
-        loss(validation),
-        accuracy(validation),
+        new Snapshot.Validated(loss(validation), accuracy(validation), ofCore),
         version,
         participants.live(),
         participants.restarts(),
-        counts.pushes().with(bytesPerToken()),
-        counts.staleness(),
-        exchanges.exchanges(),
-        trainedBefore,
-        counts.wasted(),
+        new Snapshot.Updates(
+            counts.pushes().with(bytesPerToken()),
+            counts.staleness(),
+            exchanges.exchanges(),
+            counts.wasted()),
         telemetry.now(),
         epsilon(),
-        openRounds.sum(),
-        ofCore);
+        openRounds.sum());
   }
 
   private @Nullable Double epsilon() {

@@ -1,6 +1,7 @@
 package org.estafette.actor.monitor;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import java.util.List;
 import org.estafette.actor.record.Exchanges;
 import org.estafette.actor.record.Pushes;
@@ -9,27 +10,11 @@ import org.estafette.actor.record.Telemetry;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The status of a run.
+ * The status of a run. In JSON, the fields of its groups are its own.
  *
- * @param run number of the run, in hexadecimal
- * @param name name of its folder
- * @param release version of Estafette
- * @param strategy a short name such as "async delayed-nesterov dylu"
  * @param state what the run is doing
  * @param reason for that state, as text: who paused it, what it waits for
- * @param seconds since the run began, including the resumed part
- * @param tokens trained on by all workers
- * @param budgetTokens length of the run
- * @param etaSeconds until the budget is used up at the present throughput; null if unknown
- * @param tokensPerSecond throughput over the last few points
- * @param localSteps of all workers
- * @param trainLoss moving average of the training loss, nats; null before the first round
- * @param validationLoss newest; null before the first
- * @param validationAccuracy newest, 0 … 1; null if the model is not a classifier
  * @param version updates of the global model
- * @param workers live workers
- * @param workersExpected configured number of workers
- * @param restarts of workers
  * @param gain G = K·w·lr/(1−β) of the outer step
  * @param pushes by outcome
  * @param staleness of all pushes so far
@@ -44,25 +29,13 @@ import org.jspecify.annotations.Nullable;
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record RunStatus(
-    String run,
-    String name,
-    String release,
-    String strategy,
+    @JsonUnwrapped Identity identity,
     RunState state,
     String reason,
-    double seconds,
-    long tokens,
-    long budgetTokens,
-    @Nullable Double etaSeconds,
-    double tokensPerSecond,
-    long localSteps,
-    @Nullable Double trainLoss,
-    @Nullable Double validationLoss,
-    @Nullable Double validationAccuracy,
+    @JsonUnwrapped Progress progress,
+    @JsonUnwrapped Scores scores,
     long version,
-    int workers,
-    int workersExpected,
-    int restarts,
+    @JsonUnwrapped Crew crew,
     double gain,
     Pushes pushes,
     Staleness staleness,
@@ -73,6 +46,56 @@ public record RunStatus(
     @Nullable String folder,
     @Nullable Double epsilon,
     @Nullable List<StageStatus> stages) {
+  /**
+   * Which run it is.
+   *
+   * @param run number of the run, in hexadecimal
+   * @param name name of its folder
+   * @param release version of Estafette
+   * @param strategy a short name such as "async delayed-nesterov dylu"
+   */
+  public record Identity(String run, String name, String release, String strategy) {}
+
+  /**
+   * How far it has come.
+   *
+   * @param seconds since the run began, including the resumed part
+   * @param tokens trained on by all workers
+   * @param budgetTokens length of the run
+   * @param etaSeconds until the budget is used up at the present throughput; null if unknown
+   * @param tokensPerSecond throughput over the last few points
+   * @param localSteps of all workers
+   */
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  public record Progress(
+      double seconds,
+      long tokens,
+      long budgetTokens,
+      @Nullable Double etaSeconds,
+      double tokensPerSecond,
+      long localSteps) {}
+
+  /**
+   * How good its model is.
+   *
+   * @param trainLoss moving average of the training loss, nats; null before the first round
+   * @param validationLoss newest; null before the first
+   * @param validationAccuracy newest, 0 … 1; null if the model is not a classifier
+   */
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  public record Scores(
+      @Nullable Double trainLoss,
+      @Nullable Double validationLoss,
+      @Nullable Double validationAccuracy) {}
+
+  /**
+   * Who trains.
+   *
+   * @param workers live workers
+   * @param workersExpected configured number of workers
+   * @param restarts of workers
+   */
+  public record Crew(int workers, int workersExpected, int restarts) {}
 
   /**
    * The newest checkpoint.

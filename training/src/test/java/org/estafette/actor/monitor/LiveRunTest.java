@@ -83,16 +83,21 @@ final class LiveRunTest {
       }
     }
     List<WorkerStatus> workers = live.workers();
-    assertThat(workers.stream().mapToLong(WorkerStatus::localSteps).sum())
+    assertThat(workers.stream().mapToLong(w -> w.work().localSteps()).sum())
         .as("seed=%d", seed)
         .isEqualTo(steps);
-    assertThat(workers.stream().mapToLong(WorkerStatus::tokens).sum()).isEqualTo(10 * steps);
-    assertThat(workers.stream().mapToLong(WorkerStatus::accepted).sum()).isEqualTo(accepted);
-    assertThat(workers.stream().flatMap(w -> w.refused().values().stream()).mapToLong(n -> n).sum())
+    assertThat(workers.stream().mapToLong(w -> w.work().tokens()).sum()).isEqualTo(10 * steps);
+    assertThat(workers.stream().mapToLong(w -> w.outcomes().accepted()).sum()).isEqualTo(accepted);
+    assertThat(
+            workers.stream()
+                .flatMap(w -> w.outcomes().refused().values().stream())
+                .mapToLong(n -> n)
+                .sum())
         .isEqualTo(refusals);
     assertThat(workers)
-        .allMatch(w -> List.of("too_stale", "duplicate").containsAll(w.refused().keySet()));
-    assertThat(workers.stream().mapToDouble(WorkerStatus::contribution).sum())
+        .allMatch(
+            w -> List.of("too_stale", "duplicate").containsAll(w.outcomes().refused().keySet()));
+    assertThat(workers.stream().mapToDouble(w -> w.outcomes().contribution()).sum())
         .isCloseTo(1, Offset.offset(1e-9));
     assertThat(workers)
         .extracting(WorkerStatus::worker)
@@ -202,7 +207,7 @@ final class LiveRunTest {
         5,
         new Decision.Quarantined(
             PeerId.worker(2), 3, org.estafette.algorithm.Refusal.NOT_FINITE, "round 7 holds NaN"));
-    assertThat(live.workers().getFirst().quarantined()).isTrue();
+    assertThat(live.workers().getFirst().standing().quarantined()).isTrue();
     assertThat(live.workers().getFirst().live()).isTrue();
     assertThat(live.status().warnings())
         .containsExactly(
@@ -211,7 +216,7 @@ final class LiveRunTest {
     assertThat(written)
         .anyMatch(m -> m instanceof Metric.WorkerEvent e && e.kind() == Metric.Kind.QUARANTINED);
     monitor.decided(9, new Decision.Released(PeerId.worker(2), 5, ""));
-    assertThat(live.workers().getFirst().quarantined()).isFalse();
+    assertThat(live.workers().getFirst().standing().quarantined()).isFalse();
     assertThat(live.status().warnings()).isEmpty();
     assertThat(written)
         .anyMatch(m ->
@@ -235,13 +240,13 @@ final class LiveRunTest {
   void shouldWarnOfAnOutlierUntilItsPushesAreNormalAgain() {
     live.registered("worker-2", "process-2", "10.0.0.7:2551", 1);
     joined(monitor, 1, 2, 1);
-    assertThat(live.workers().getFirst().outlier()).isNull();
+    assertThat(live.workers().getFirst().standing().outlier()).isNull();
     monitor.decided(5, new Decision.Outlier(PeerId.worker(2), true, "cosine -0.80"));
-    assertThat(live.workers().getFirst().outlier()).isEqualTo("cosine -0.80");
-    assertThat(live.workers().getFirst().quarantined()).isFalse();
+    assertThat(live.workers().getFirst().standing().outlier()).isEqualTo("cosine -0.80");
+    assertThat(live.workers().getFirst().standing().quarantined()).isFalse();
     assertThat(live.status().warnings()).containsExactly("worker-2 is an outlier: cosine -0.80");
     monitor.decided(7, new Decision.Outlier(PeerId.worker(2), false, "cosine 0.40"));
-    assertThat(live.workers().getFirst().outlier()).isNull();
+    assertThat(live.workers().getFirst().standing().outlier()).isNull();
     assertThat(live.status().warnings()).isEmpty();
     assertThat(
             written.stream()
@@ -270,7 +275,7 @@ final class LiveRunTest {
     assertThat(back.live()).isTrue();
     assertThat(back.incarnation()).isEqualTo(2);
     assertThat(back.node()).isEqualTo("10.0.0.7:2551");
-    assertThat(back.stepsPerSecond()).isEqualTo(5);
+    assertThat(back.work().stepsPerSecond()).isEqualTo(5);
     assertThat(back.restarts().getFirst().secondsLost()).isEqualTo(5.5);
     assertThat(written)
         .anyMatch(m ->
@@ -305,7 +310,7 @@ final class LiveRunTest {
     }
     assertThat(live.workers()).hasSize(1 + Newest.DEPARTED);
     assertThat(live.workers().getFirst().live()).isTrue();
-    assertThat(live.workers().getFirst().contribution()).isEqualTo(0.5);
+    assertThat(live.workers().getFirst().outcomes().contribution()).isEqualTo(0.5);
     assertThat(live.workers().getLast().worker()).isEqualTo("worker-1000");
     assertThat(monitor.machines().links()).hasSize(Newest.DEPARTED);
   }
@@ -323,14 +328,14 @@ final class LiveRunTest {
     monitor.event(3, Metric.RunKind.PAUSED, "paused by ada");
     assertThat(live.status().state()).isEqualTo(RunState.PAUSED);
     assertThat(live.status().reason()).isEqualTo("paused by ada");
-    assertThat(live.status().etaSeconds()).isNull();
+    assertThat(live.status().progress().etaSeconds()).isNull();
     monitor.event(3, Metric.RunKind.RESUMED, "resumed by ada");
     assertThat(live.status().state()).isEqualTo(RunState.TRAINING);
     monitor.event(4, Metric.RunKind.STOPPING, "stopped by ada");
     assertThat(live.status().state()).isEqualTo(RunState.STOPPING);
     live.ended("stopped by ada");
     assertThat(live.status().state()).isEqualTo(RunState.ENDED);
-    assertThat(live.status().run()).isEqualTo("ff");
+    assertThat(live.status().identity().run()).isEqualTo("ff");
   }
 
   @Test
@@ -421,7 +426,7 @@ final class LiveRunTest {
     live.follow(0, heard::add);
     assertThat(heard).isEmpty();
     assertThat(live.status().state()).isEqualTo(RunState.WAITING);
-    assertThat(live.workers().getFirst().localSteps()).isEqualTo(10);
+    assertThat(live.workers().getFirst().work().localSteps()).isEqualTo(10);
     assertThat(live.workers().getFirst().live()).isFalse();
     assertThat(live.history(10).pushes()).hasSize(1);
     assertThat(live.status().warnings()).isEmpty();

@@ -33,7 +33,7 @@ final class RunMonitorTest {
 
   @Test
   void shouldReportNoWastedStepsByDefault() {
-    assertThat(monitor().now().wasted()).isNull();
+    assertThat(monitor().now().updates().wasted()).isNull();
   }
 
   @Test
@@ -41,7 +41,7 @@ final class RunMonitorTest {
     RunMonitor monitor = monitor();
     giveUp(monitor, 12, 1536);
     giveUp(monitor, 3, 384);
-    assertThat(monitor.now().wasted()).isEqualTo(new DiscardedWork(15, 1920));
+    assertThat(monitor.now().updates().wasted()).isEqualTo(new DiscardedWork(15, 1920));
   }
 
   @Test
@@ -54,7 +54,7 @@ final class RunMonitorTest {
     RunMonitor second = monitor();
     second.restoreCounters(saved);
     giveUp(second, 3, 384);
-    assertThat(second.now().wasted()).isEqualTo(new DiscardedWork(15, 1920));
+    assertThat(second.now().updates().wasted()).isEqualTo(new DiscardedWork(15, 1920));
   }
 
   @Test

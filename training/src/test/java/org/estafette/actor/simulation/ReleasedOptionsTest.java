@@ -100,7 +100,7 @@ final class ReleasedOptionsTest {
     // Processors round differently, which some optimizers amplify: 0.12 % between two of AMD.
     // With exchange.bits, answers are now rounded at random too: up to 2.2 % in either direction.
     double percent = line.contains("exchange.bits") ? 3 : 0.3;
-    assertThat(end.validationLoss())
+    assertThat(end.validated().validationLoss())
         .as("loss")
         .isCloseTo(Double.parseDouble(expected[4]), withinPercentage(percent));
   }

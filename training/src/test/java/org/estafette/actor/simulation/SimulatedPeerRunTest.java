@@ -59,8 +59,8 @@ final class SimulatedPeerRunTest {
     Outcome first = run(settings);
     Outcome second = run(settings);
     assertThat(second.metrics()).isEqualTo(first.metrics());
-    assertThat(first.end().validationLoss()).isNotNull().isLessThan(4.5);
-    Exchanges e = first.end().exchanges();
+    assertThat(first.end().validated().validationLoss()).isNotNull().isLessThan(4.5);
+    Exchanges e = first.end().updates().exchanges();
     assertThat(e).isNotNull();
     assertThat(e.consensus()).isNotNull().isPositive();
     assertThat(e.fresh()).isPositive();
@@ -81,7 +81,7 @@ final class SimulatedPeerRunTest {
     assertThat(bySpeed.end().trainingSeconds())
         .as("3 × 0.2 steps a second at most, against 2.2")
         .isLessThan(0.4 * alike.end().trainingSeconds());
-    assertThat(bySpeed.end().validationLoss()).isNotNull().isLessThan(4.5);
+    assertThat(bySpeed.end().validated().validationLoss()).isNotNull().isLessThan(4.5);
   }
 
   @Test
@@ -92,8 +92,8 @@ final class SimulatedPeerRunTest {
             "workers.count", "4",
             "topology.kind", "chain",
             "simulation.deaths", "[{ at = 22, slot = 1, downtime = 30 }]");
-    assertThat(run.end().exchanges()).isNotNull();
-    assertThat(run.end().exchanges().generation()).isGreaterThan(1);
+    assertThat(run.end().updates().exchanges()).isNotNull();
+    assertThat(run.end().updates().exchanges().generation()).isGreaterThan(1);
     assertThat(run.metrics())
         .anyMatch(m ->
             m instanceof Metric.WorkerEvent e

@@ -156,7 +156,7 @@ final class SimulatedRunTest {
         run.run(() -> false, at -> {});
         run.validate();
       }
-      assertThat(monitor.now().validationAccuracy()).isNotNull().isBetween(0.7, 1.0);
+      assertThat(monitor.now().validated().validationAccuracy()).isNotNull().isBetween(0.7, 1.0);
     }
     assertThat(images.getLast())
         .isInstanceOfSatisfying(
@@ -167,8 +167,8 @@ final class SimulatedRunTest {
       try (SimulatedRun run = new SimulatedRun(parts, monitor)) {
         run.validate();
       }
-      assertThat(monitor.now().validationLoss()).isNotNull();
-      assertThat(monitor.now().validationAccuracy()).isNull();
+      assertThat(monitor.now().validated().validationLoss()).isNotNull();
+      assertThat(monitor.now().validated().validationAccuracy()).isNull();
     }
   }
 

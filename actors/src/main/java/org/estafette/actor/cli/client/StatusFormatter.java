@@ -23,19 +23,23 @@ public final class StatusFormatter {
   public static List<String> of(RunStatus s) {
     List<String> lines = new ArrayList<>();
     String state = s.state().json();
-    lines.add(s.name() + ": " + (s.reason().startsWith(state) ? "" : state + ", ") + s.reason());
-    fact(lines, "strategy", s.strategy());
+    lines.add(
+        s.identity().name()
+            + ": "
+            + (s.reason().startsWith(state) ? "" : state + ", ")
+            + s.reason());
+    fact(lines, "strategy", s.identity().strategy());
     fact(lines, "tokens", tokens(s));
     fact(
         lines,
         "loss",
-        NumberFormats.loss(s.trainLoss())
+        NumberFormats.loss(s.scores().trainLoss())
             + " training, "
-            + NumberFormats.loss(s.validationLoss())
+            + NumberFormats.loss(s.scores().validationLoss())
             + " validation"
-            + (s.validationAccuracy() == null
+            + (s.scores().validationAccuracy() == null
                 ? ""
-                : ", accuracy " + NumberFormats.percent(s.validationAccuracy())));
+                : ", accuracy " + NumberFormats.percent(s.scores().validationAccuracy())));
     Telemetry t = s.telemetry();
     if (t != null) {
       fact(
@@ -102,7 +106,7 @@ public final class StatusFormatter {
             : "version "
                 + c.version()
                 + ", "
-                + NumberFormats.duration(Math.max(0, s.seconds() - c.seconds()))
+                + NumberFormats.duration(Math.max(0, s.progress().seconds() - c.seconds()))
                 + " ago, "
                 + c.path());
     if (s.folder() != null) {
@@ -118,24 +122,28 @@ public final class StatusFormatter {
 
   private static String tokens(RunStatus s) {
     String left =
-        s.etaSeconds() == null ? "" : ", " + NumberFormats.duration(s.etaSeconds()) + " left";
-    return NumberFormats.count(s.tokens())
+        s.progress().etaSeconds() == null
+            ? ""
+            : ", " + NumberFormats.duration(s.progress().etaSeconds()) + " left";
+    return NumberFormats.count(s.progress().tokens())
         + " of "
-        + NumberFormats.count(s.budgetTokens())
+        + NumberFormats.count(s.progress().budgetTokens())
         + " ("
-        + NumberFormats.percent(s.tokens() / (double) s.budgetTokens())
+        + NumberFormats.percent(s.progress().tokens() / (double) s.progress().budgetTokens())
         + "), "
-        + NumberFormats.count(s.tokensPerSecond())
+        + NumberFormats.count(s.progress().tokensPerSecond())
         + "/s"
         + left;
   }
 
   private static String workers(RunStatus s) {
-    return s.workers()
-        + (s.workers() < s.workersExpected() ? " of " + s.workersExpected() : "")
-        + (s.restarts() == 0
+    return s.crew().workers()
+        + (s.crew().workers() < s.crew().workersExpected()
+            ? " of " + s.crew().workersExpected()
+            : "")
+        + (s.crew().restarts() == 0
             ? ""
-            : ", " + s.restarts() + (s.restarts() == 1 ? " restart" : " restarts"));
+            : ", " + s.crew().restarts() + (s.crew().restarts() == 1 ? " restart" : " restarts"));
   }
 
   private static String stage(StageStatus s) {

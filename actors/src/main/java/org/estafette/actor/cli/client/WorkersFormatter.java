@@ -38,11 +38,11 @@ public final class WorkersFormatter {
     List<String> lines = new ArrayList<>(TextTable.aligned(rows, 3));
     lines.addAll(machines(workers));
     for (WorkerStatus w : workers) {
-      if (w.outlier() != null) {
-        lines.add("  " + w.worker() + " is an outlier: " + w.outlier());
+      if (w.standing().outlier() != null) {
+        lines.add("  " + w.worker() + " is an outlier: " + w.standing().outlier());
       }
-      if (!w.refused().isEmpty()) {
-        lines.add("  " + w.worker() + " refused: " + reasons(w.refused()));
+      if (!w.outcomes().refused().isEmpty()) {
+        lines.add("  " + w.worker() + " refused: " + reasons(w.outcomes().refused()));
       }
       w.restarts().forEach(r -> lines.add("  " + w.worker() + " " + restart(r)));
     }
@@ -69,7 +69,9 @@ public final class WorkersFormatter {
     if (!w.live()) {
       return "gone";
     }
-    return w.quarantined() ? "quarantined" : w.outlier() != null ? "outlier" : "up";
+    return w.standing().quarantined()
+        ? "quarantined"
+        : w.standing().outlier() != null ? "outlier" : "up";
   }
 
   private static List<String> row(WorkerStatus w) {
@@ -77,14 +79,14 @@ public final class WorkersFormatter {
         w.worker(),
         w.node(),
         state(w),
-        decimal("%.1f", w.stepsPerSecond()),
-        String.valueOf(w.rounds()),
-        NumberFormats.count(w.tokens()),
-        String.valueOf(w.accepted()),
-        String.valueOf(w.merged()),
-        String.valueOf(w.refused().values().stream().mapToLong(Long::longValue).sum()),
-        decimal("%.1f", w.staleness().mean()),
-        NumberFormats.percent(w.contribution()),
+        decimal("%.1f", w.work().stepsPerSecond()),
+        String.valueOf(w.work().rounds()),
+        NumberFormats.count(w.work().tokens()),
+        String.valueOf(w.outcomes().accepted()),
+        String.valueOf(w.outcomes().merged()),
+        String.valueOf(w.outcomes().refused().values().stream().mapToLong(Long::longValue).sum()),
+        decimal("%.1f", w.outcomes().staleness().mean()),
+        NumberFormats.percent(w.outcomes().contribution()),
         NumberFormats.loss(w.loss()),
         String.valueOf(w.restarts().size()));
   }

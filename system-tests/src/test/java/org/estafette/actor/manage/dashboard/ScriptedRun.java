@@ -362,25 +362,17 @@ public final class ScriptedRun implements RunView {
   @Override
   public synchronized RunStatus status() {
     return new RunStatus(
-        run,
-        server ? "shakespeare" : "gossip-ring",
-        "0.1.0",
-        server ? "async delayed-nesterov dylu" : "gossip ring",
+        new RunStatus.Identity(
+            run,
+            server ? "shakespeare" : "gossip-ring",
+            "0.1.0",
+            server ? "async delayed-nesterov dylu" : "gossip ring"),
         state,
         reason,
-        now,
-        tokens,
-        BUDGET,
-        (BUDGET - tokens) / 145_000.0,
-        rate(),
-        steps,
-        loss(0.02),
-        loss(0.004) + 0.03,
-        null,
+        new RunStatus.Progress(now, tokens, BUDGET, (BUDGET - tokens) / 145_000.0, rate(), steps),
+        new RunStatus.Scores(loss(0.02), loss(0.004) + 0.03, null),
         version,
-        live(),
-        workers.length,
-        restarts,
+        new RunStatus.Crew(live(), workers.length, restarts),
         7,
         counts(),
         staleness(),
@@ -411,23 +403,24 @@ public final class ScriptedRun implements RunView {
                 "127.0.0.1:" + (25520 + w.name.hashCode() % 10),
                 w.live,
                 w.incarnation,
-                1 / w.secondsPerStep,
-                w.round,
-                w.steps,
-                w.steps * TOKENS_PER_STEP,
-                w.accepted,
-                w.merged,
-                w.refused,
-                new Staleness(w.stalenessSum / Math.max(1, w.accepted + w.merged), w.stalenessMax),
-                w.steps / all,
+                new WorkerStatus.Work(
+                    1 / w.secondsPerStep, w.round, w.steps, w.steps * TOKENS_PER_STEP),
+                new WorkerStatus.Outcomes(
+                    w.accepted,
+                    w.merged,
+                    w.refused,
+                    new Staleness(
+                        w.stalenessSum / Math.max(1, w.accepted + w.merged), w.stalenessMax),
+                    w.steps / all),
                 w.loss,
                 w.last,
                 w.restarts,
-                false,
-                server && w.name.equals("worker-3")
-                    ? "cosine -0.71 with the sum of the 3 others, whose mean pairwise cosine is"
-                        + " 0.42 (expected above -0.23)"
-                    : null,
+                new WorkerStatus.Standing(
+                    false,
+                    server && w.name.equals("worker-3")
+                        ? "cosine -0.71 with the sum of the 3 others, whose mean pairwise cosine is"
+                            + " 0.42 (expected above -0.23)"
+                        : null),
                 w.machine,
                 new WorkerLink(
                     w.machine.local() ? 0.0002 : w.secondsPerStep / 2,
