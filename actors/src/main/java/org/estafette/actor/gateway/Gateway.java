@@ -230,8 +230,8 @@ public final class Gateway implements AutoCloseable {
     close(link -> link.end("the gateway has closed"));
   }
 
-  private void close(Consumer<Link> how) {
-    List<Link> links;
+  private void close(Consumer<SocketLink> how) {
+    List<SocketLink> links;
     synchronized (this) {
       closed = true;
       links = sessions.values().stream().map(GuestSession::link).toList();
@@ -239,7 +239,7 @@ public final class Gateway implements AutoCloseable {
     links.forEach(how);
     long deadline = System.nanoTime() + FAREWELL.toNanos();
     try {
-      for (Link link : links) {
+      for (SocketLink link : links) {
         link.await(deadline);
       }
     } catch (InterruptedException e) {

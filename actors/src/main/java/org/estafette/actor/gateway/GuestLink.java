@@ -150,7 +150,7 @@ public final class GuestLink implements Tunnel, AutoCloseable {
         refused = null;
         if (refusal != null) {
           why = String.valueOf(check(refusal).getMessage());
-          Thread.sleep(plan.tick().multipliedBy(Link.MAX_SILENT_TICKS));
+          Thread.sleep(plan.tick().multipliedBy(SocketLink.MAX_SILENT_TICKS));
         }
         listener.lost(why);
       }
@@ -162,7 +162,7 @@ public final class GuestLink implements Tunnel, AutoCloseable {
   }
 
   /** Waits until the link has ended, and returns why. */
-  private String watch(Link link) throws InterruptedException {
+  private String watch(SocketLink link) throws InterruptedException {
     CompletableFuture<String> ended = link.ended();
     Backoff probes = new Backoff(plan.tick());
     while (!endsWithin(ended, plan.tick().dividedBy(4))) {
@@ -297,7 +297,7 @@ public final class GuestLink implements Tunnel, AutoCloseable {
     boolean interrupted = Thread.interrupted();
     try {
       thread.interrupt();
-      Link.awaitInterrupted(thread);
+      SocketLink.awaitInterrupted(thread);
       RunProxy linked = proxy;
       if (linked != null) {
         linked.tell(new LinkMessage.Leaving());

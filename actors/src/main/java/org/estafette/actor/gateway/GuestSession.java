@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * workers, and lets the guest speak for these alone, and only to the run's actor and the live
  * workers. {@link GuestHosts} does the same for its hosts.
  */
-final class GuestSession implements Link.Side {
+final class GuestSession implements SocketLink.Side {
   /** Workers of one guest. */
   static final int MAX_WORKERS = 256;
 
@@ -36,7 +36,7 @@ final class GuestSession implements Link.Side {
   private final Host host;
   private final String node;
   private final String invitation;
-  private final Link link;
+  private final SocketLink link;
   private final Endpoint endpoint;
   private final ChannelListener frames;
   private final GuestHosts hosts;
@@ -92,7 +92,7 @@ final class GuestSession implements Link.Side {
     this.host = host;
     this.node = node;
     this.invitation = invitation;
-    this.link = new Link(this, control, bulk, tick);
+    this.link = new SocketLink(this, control, bulk, tick);
     GuestRoutes routes = host.port().guests();
     this.endpoint = routes.add(link);
     this.frames = routes.listener(this::destination);
@@ -104,7 +104,7 @@ final class GuestSession implements Link.Side {
     link.start("guest-" + node);
   }
 
-  Link link() {
+  SocketLink link() {
     return link;
   }
 

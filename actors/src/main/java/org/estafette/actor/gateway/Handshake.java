@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.estafette.actor.https.MessageSocket;
 
-/** The first messages on a new socket, before a {@link Link} takes it over. */
+/** The first messages on a new socket, before a {@link SocketLink} takes it over. */
 final class Handshake {
   static final Duration TIMEOUT = Duration.ofSeconds(10);
 

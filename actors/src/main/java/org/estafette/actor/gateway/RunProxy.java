@@ -32,12 +32,12 @@ import org.jspecify.annotations.Nullable;
  * Workers and hosts find it through their receptionist, and so register again after each new link,
  * exactly as they do after a failover.
  */
-final class RunProxy implements Link.Side {
+final class RunProxy implements SocketLink.Side {
   /** As many as a member's channel queues at most. */
   private static final int MAX_FRAMES = 4096;
 
   private final Owner owner;
-  private final Link link;
+  private final SocketLink link;
 
   /** The workers that have registered through this link. */
   private final Set<Sender> registered = ConcurrentHashMap.newKeySet();
@@ -79,13 +79,13 @@ final class RunProxy implements Link.Side {
       MessageSocket bulk,
       Duration tick) {
     this.owner = owner;
-    this.link = new Link(this, control, bulk, tick);
+    this.link = new SocketLink(this, control, bulk, tick);
     this.actor = system.systemActorOf(Behaviors.setup(this::behavior), name, Props.empty());
     link.ended().thenRun(() -> actor.tell(new LinkEnded()));
     link.start(name);
   }
 
-  Link link() {
+  SocketLink link() {
     return link;
   }
 

@@ -44,7 +44,7 @@ final class ControlEndpoints {
     this.materializer = materializer;
   }
 
-  static List<Operation> of(ManagedNode.Run run, boolean writes, Materializer materializer) {
+  static List<HttpOperation> of(ManagedNode.Run run, boolean writes, Materializer materializer) {
     ControlEndpoints c = new ControlEndpoints(run, writes, materializer);
     RunControl control = run.control();
     return List.of(
@@ -59,12 +59,13 @@ final class ControlEndpoints {
         c.post("/estafette/faults", c::fault));
   }
 
-  private Operation run(String name, Function<AuthorizedRequest, CompletionStage<Reply>> handler) {
+  private HttpOperation run(
+      String name, Function<AuthorizedRequest, CompletionStage<Reply>> handler) {
     return command("/estafette/run/" + name, handler);
   }
 
   /** A command without a body. */
-  private Operation command(
+  private HttpOperation command(
       String path, Function<AuthorizedRequest, CompletionStage<Reply>> handler) {
     return post(
         path,
@@ -77,8 +78,9 @@ final class ControlEndpoints {
   /**
    * @param handler handles the request; it must read or discard the body
    */
-  private Operation post(String path, Function<AuthorizedRequest, CompletionStage<Reply>> handler) {
-    return Operation.post(
+  private HttpOperation post(
+      String path, Function<AuthorizedRequest, CompletionStage<Reply>> handler) {
+    return HttpOperation.post(
         path,
         call -> {
           if (!writes) {

@@ -121,13 +121,13 @@ public final class Management implements AutoCloseable {
     }
   }
 
-  private static List<Operation> endpoints(
+  private static List<HttpOperation> endpoints(
       ManagedNode managed,
       boolean writes,
       PrometheusExport metrics,
       EventReaders readers,
       Materializer materializer) {
-    List<Operation> all = new ArrayList<>(NodeEndpoints.of(managed, metrics));
+    List<HttpOperation> all = new ArrayList<>(NodeEndpoints.of(managed, metrics));
     ManagedNode.@Nullable Run run = managed.run();
     if (run == null) {
       all.addAll(NodeEndpoints.elsewhere(managed));
@@ -245,7 +245,7 @@ public final class Management implements AutoCloseable {
   }
 
   /** For the test that compares them with {@code openapi.json}. */
-  List<Operation> endpoints() {
+  List<HttpOperation> endpoints() {
     return router.endpoints();
   }
 

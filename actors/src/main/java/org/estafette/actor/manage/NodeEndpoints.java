@@ -42,13 +42,13 @@ final class NodeEndpoints {
 
   private record Health(boolean ready, List<NodeHealth.Check> checks) {}
 
-  static List<Operation> of(ManagedNode managed, PrometheusExport scrape) {
+  static List<HttpOperation> of(ManagedNode managed, PrometheusExport scrape) {
     return List.of(
-        Operation.get("/", call -> Responses.redirect("/estafette/")),
-        Operation.get("/estafette", call -> Responses.redirect("/estafette/")),
-        Operation.get("/metrics", scrape::answer),
-        Operation.get("/estafette/health", call -> health(managed.health())),
-        Operation.get("/estafette/openapi.json", call -> openApi()));
+        HttpOperation.get("/", call -> Responses.redirect("/estafette/")),
+        HttpOperation.get("/estafette", call -> Responses.redirect("/estafette/")),
+        HttpOperation.get("/metrics", scrape::answer),
+        HttpOperation.get("/estafette/health", call -> health(managed.health())),
+        HttpOperation.get("/estafette/openapi.json", call -> openApi()));
   }
 
   private static HttpResponse health(NodeHealth health) {
@@ -68,13 +68,13 @@ final class NodeEndpoints {
   }
 
   /** The run's endpoints on a node without the run's actor; they name the node that has it. */
-  static List<Operation> elsewhere(ManagedNode managed) {
-    List<Operation> all = new ArrayList<>();
+  static List<HttpOperation> elsewhere(ManagedNode managed) {
+    List<HttpOperation> all = new ArrayList<>();
     RUN_ROUTES.forEach(
-        p -> all.add(Operation.get("/estafette/" + p, call -> notHere(managed, call))));
+        p -> all.add(HttpOperation.get("/estafette/" + p, call -> notHere(managed, call))));
     COMMANDS.forEach(c ->
         all.add(
-            Operation.post(
+            HttpOperation.post(
                 "/estafette/" + c,
                 call -> CompletableFuture.completedFuture(notHere(managed, call)))));
     return all;

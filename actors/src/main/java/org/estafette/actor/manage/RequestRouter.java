@@ -35,7 +35,7 @@ final class RequestRouter {
                   + " form-action 'none'"));
 
   private final RequestAuthorizer authorizer;
-  private final List<Operation> endpoints;
+  private final List<HttpOperation> endpoints;
   private final Function<AuthorizedRequest, @Nullable HttpResponse> files;
   private final Function<HttpRequest, CompletionStage<HttpResponse>> akka;
   private final Materializer materializer;
@@ -47,7 +47,7 @@ final class RequestRouter {
    */
   RequestRouter(
       RequestAuthorizer authorizer,
-      List<Operation> endpoints,
+      List<HttpOperation> endpoints,
       Function<AuthorizedRequest, @Nullable HttpResponse> files,
       Function<HttpRequest, CompletionStage<HttpResponse>> akka,
       Materializer materializer) {
@@ -58,7 +58,7 @@ final class RequestRouter {
     this.materializer = materializer;
   }
 
-  List<Operation> endpoints() {
+  List<HttpOperation> endpoints() {
     return endpoints;
   }
 
@@ -83,7 +83,7 @@ final class RequestRouter {
     String method = call.request().method().value();
     String effectiveMethod = method.equals("HEAD") ? "GET" : method;
     Set<String> allowed = new TreeSet<>();
-    for (Operation e : endpoints) {
+    for (HttpOperation e : endpoints) {
       Optional<List<String>> parts = e.parts(path);
       if (parts.isPresent()) {
         if (e.method().equals(effectiveMethod)) {

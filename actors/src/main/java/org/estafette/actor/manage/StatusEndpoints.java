@@ -23,18 +23,18 @@ final class StatusEndpoints {
     this.view = view;
   }
 
-  static List<Operation> of(RunView view, EventReaders readers) {
+  static List<HttpOperation> of(RunView view, EventReaders readers) {
     StatusEndpoints r = new StatusEndpoints(view);
     return List.of(
-        Operation.get("/estafette/run", call -> Responses.json(view.status())),
-        Operation.get("/estafette/workers", call -> Responses.json(view.workers())),
-        Operation.get("/estafette/topology", call -> Responses.json(view.topology())),
-        Operation.get("/estafette/faults", call -> Responses.json(view.faults())),
-        Operation.get("/estafette/history", r::history),
-        Operation.get("/estafette/config", r::config),
-        Operation.get("/estafette/settings", call -> Responses.json(r.settings())),
+        HttpOperation.get("/estafette/run", call -> Responses.json(view.status())),
+        HttpOperation.get("/estafette/workers", call -> Responses.json(view.workers())),
+        HttpOperation.get("/estafette/topology", call -> Responses.json(view.topology())),
+        HttpOperation.get("/estafette/faults", call -> Responses.json(view.faults())),
+        HttpOperation.get("/estafette/history", r::history),
+        HttpOperation.get("/estafette/config", r::config),
+        HttpOperation.get("/estafette/settings", call -> Responses.json(r.settings())),
         // Reads another run's files, so it must not block an Akka thread.
-        new Operation(
+        new HttpOperation(
             "GET",
             "/estafette/previous",
             call -> {
@@ -42,7 +42,7 @@ final class StatusEndpoints {
               return CompletableFuture.supplyAsync(
                   () -> Responses.json(view.previous(points)), Thread::startVirtualThread);
             }),
-        Operation.get("/estafette/events", new EventStream(view, readers)::answer));
+        HttpOperation.get("/estafette/events", new EventStream(view, readers)::answer));
   }
 
   private HttpResponse history(AuthorizedRequest call) {

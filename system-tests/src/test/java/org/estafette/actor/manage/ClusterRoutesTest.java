@@ -36,7 +36,7 @@ final class ClusterRoutesTest {
   @Test
   void shouldNameTheNodeThatHasTheRun() throws Exception {
     try (FakeNode worker = FakeNode.worker("http://192.0.2.1:8558")) {
-      for (Operation e : worker.management.endpoints()) {
+      for (HttpOperation e : worker.management.endpoints()) {
         if (!e.path().matches("/estafette/(run|workers|topology|history|events|config)(/.*)?")) {
           continue;
         }

@@ -121,7 +121,7 @@ final class ControlTest {
   void shouldRefuseEveryCommandIfWritesAreOff() throws Exception {
     FakeRun other = new FakeRun();
     try (FakeNode readOnly = FakeNode.withRun(other, false)) {
-      for (Operation e : readOnly.management.endpoints()) {
+      for (HttpOperation e : readOnly.management.endpoints()) {
         if (e.method().equals("POST")) {
           JsonNode problem = problem(readOnly.post(e.path(), "{\"tokens\": 1}"), 403);
           assertThat(problem.path("type").asText()).isEqualTo(Problem.WRITES_OFF);

@@ -194,7 +194,7 @@ final class OpenApiTest {
   private static void elsewhere(OpenApiChecker d) throws Exception {
     try (FakeNode worker = FakeNode.worker("http://192.0.2.1:8558");
         FakeNode lost = FakeNode.worker(null)) {
-      for (Operation e : worker.management.endpoints()) {
+      for (HttpOperation e : worker.management.endpoints()) {
         if (d.documented().contains(e.method() + " " + e.path() + " 404")) {
           d.check(
               e.path(),

@@ -40,7 +40,7 @@ final class SecurityTest {
             FakeNode.settings(true, OptionalInt.of(0), password.toString()),
             FakeNode.NO_KEYS,
             run)) {
-      for (Operation e : node.management.endpoints()) {
+      for (HttpOperation e : node.management.endpoints()) {
         for (String credentials :
             new String[] {
               "", "estafette:wrong", "estafette:", ":correct horse", "other:correct horse"

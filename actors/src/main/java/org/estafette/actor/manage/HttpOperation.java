@@ -15,7 +15,7 @@ import java.util.function.Function;
  * @param path may have placeholders such as {worker}, which match any single part
  * @param handler answers requests; its exceptions become problem documents
  */
-record Operation(String method, String path, Handler handler) {
+record HttpOperation(String method, String path, Handler handler) {
   /** Answers a request. */
   @FunctionalInterface
   interface Handler {
@@ -44,12 +44,12 @@ record Operation(String method, String path, Handler handler) {
   }
 
   /** An endpoint that answers immediately. */
-  static Operation get(String path, Function<AuthorizedRequest, HttpResponse> handler) {
-    return new Operation(
+  static HttpOperation get(String path, Function<AuthorizedRequest, HttpResponse> handler) {
+    return new HttpOperation(
         "GET", path, call -> CompletableFuture.completedFuture(handler.apply(call)));
   }
 
-  static Operation post(String path, Handler handler) {
-    return new Operation("POST", path, handler);
+  static HttpOperation post(String path, Handler handler) {
+    return new HttpOperation("POST", path, handler);
   }
 }

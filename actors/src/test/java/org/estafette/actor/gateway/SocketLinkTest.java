@@ -19,14 +19,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
-final class LinkTest {
+final class SocketLinkTest {
   private static final Duration TICK = Duration.ofMillis(50);
 
   @Test
   void anEndedLinkShouldHoldNoVectorEvenIfItsThreadIsSlow() throws Exception {
     VectorPool pool = VectorPool.unbounded("test", Precision.FLOAT32, 16);
     SlowSocket bulk = new SlowSocket();
-    Link link = new Link(new Guest(), new Pipe(), bulk, TICK);
+    SocketLink link = new SocketLink(new Guest(), new Pipe(), bulk, TICK);
     FrameHeader header = new FrameHeader(1, 0, 1, 1, -1);
     link.send(new Frame(header, new byte[0], pool.lease(), 64, -1, SendCallback.IGNORE));
     link.start("slow");
@@ -60,7 +60,7 @@ final class LinkTest {
     }
   }
 
-  private static final class Guest implements Link.Side {
+  private static final class Guest implements SocketLink.Side {
     @Override
     public ControlCodec incoming() {
       return ControlCodec.FROM_GATEWAY;

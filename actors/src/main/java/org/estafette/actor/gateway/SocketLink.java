@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * tensors, so that a heartbeat never waits behind a model. If either fails or falls silent, the
  * link ends for good, and all that it still holds is lost. Thread-safe.
  */
-final class Link implements Tunnel {
+final class SocketLink implements Tunnel {
   /** Ticks of silence after which the other end counts as gone. */
   static final int MAX_SILENT_TICKS = 20;
 
@@ -38,7 +38,7 @@ final class Link implements Tunnel {
   private static final int TICKS_TO_FINISH = 3;
   private static final Duration THREAD_PATIENCE = Duration.ofSeconds(30);
   private static final long MAX_QUEUED_BYTES = 4 << 20;
-  private static final Logger LOG = LoggerFactory.getLogger(Link.class);
+  private static final Logger LOG = LoggerFactory.getLogger(SocketLink.class);
   private static final byte[] HEARTBEAT = {};
 
   private final Side side;
@@ -81,7 +81,7 @@ final class Link implements Tunnel {
   /**
    * @param tick time between two heartbeats
    */
-  Link(Side side, MessageSocket control, MessageSocket bulk, Duration tick) {
+  SocketLink(Side side, MessageSocket control, MessageSocket bulk, Duration tick) {
     this.side = side;
     this.tick = tick;
     this.control = new WatchedSocket(control);
