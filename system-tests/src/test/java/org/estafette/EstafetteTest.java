@@ -110,7 +110,7 @@ final class EstafetteTest {
         TrainingConfig.defaults()
             .set("privacy.personal", List.of(Path.of("/a b"), "c"))
             .set("data.path", Path.of("/d/e"));
-    assertThat(config.open().config().privacy().personal()).containsExactly("/a b", "c");
+    assertThat(config.open().config().features().privacy().personal()).containsExactly("/a b", "c");
     assertThat(config.open().config().data().path()).isEqualTo("/d/e");
   }
 

@@ -71,7 +71,9 @@ record CacheListing(
     return new CacheListing(
         cache.folder().toString(),
         entries.stream().mapToLong(Entry::bytes).sum(),
-        cache.bound().orElseGet(() -> ConfigReader.read(null, Map.of()).files().cacheSize()),
+        cache
+            .bound()
+            .orElseGet(() -> ConfigReader.read(null, Map.of()).network().files().cacheSize()),
         entries,
         outside);
   }

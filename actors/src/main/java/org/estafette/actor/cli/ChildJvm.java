@@ -117,17 +117,17 @@ public final class ChildJvm {
    */
   static List<String> clusterOptions(RunConfig config) {
     List<String> options = new ArrayList<>();
-    if (!config.security().keys().isEmpty()) {
+    if (!config.network().security().keys().isEmpty()) {
       options.add("--keys");
-      options.add(Path.of(config.security().keys()).toAbsolutePath().toString());
+      options.add(Path.of(config.network().security().keys()).toAbsolutePath().toString());
     }
-    if (config.cluster().quickDetection()) {
+    if (config.network().cluster().quickDetection()) {
       options.add("--set");
       options.add("cluster.failure-detection=quick");
     }
-    if (config.cluster().survivors() != Survivors.SERVER) {
+    if (config.network().cluster().survivors() != Survivors.SERVER) {
       options.add("--set");
-      options.add("cluster.survivors=" + config.cluster().survivors().text());
+      options.add("cluster.survivors=" + config.network().cluster().survivors().text());
     }
     return options;
   }

@@ -137,7 +137,7 @@ final class DoctorCommand implements Callable<Integer> {
     processors();
     sharedMemory(config);
     ports(config);
-    if (target == null || !config.security().keys().isEmpty()) {
+    if (target == null || !config.network().security().keys().isEmpty()) {
       keys(config);
     }
     gemmProviders();
@@ -211,8 +211,8 @@ final class DoctorCommand implements Callable<Integer> {
         ShmCheck.of(
             ShmCheck.sharedMemory(),
             Math.max(
-                config.channel().shm(),
-                ShmCheck.needed(config.workers().count() + 1, config.channel().term())));
+                config.network().channel().shm(),
+                ShmCheck.needed(config.workers().count() + 1, config.network().channel().term())));
     report(
         check.enough(),
         Platform.current().sharedMemory().name(),
@@ -241,20 +241,21 @@ final class DoctorCommand implements Callable<Integer> {
 
   private void ports(RunConfig config) {
     List<Integer> all = new ArrayList<>(ports);
-    if (config.cluster().port() > 0) {
-      all.add(config.cluster().port());
+    if (config.network().cluster().port() > 0) {
+      all.add(config.network().cluster().port());
     }
     for (int port : all) {
       try (ServerSocket socket = new ServerSocket()) {
-        socket.bind(new InetSocketAddress(InetAddress.getByName(config.cluster().host()), port));
-        report(true, "port " + port, "free on " + config.cluster().host());
+        socket.bind(
+            new InetSocketAddress(InetAddress.getByName(config.network().cluster().host()), port));
+        report(true, "port " + port, "free on " + config.network().cluster().host());
       } catch (IOException e) {
         report(
             false,
             "port " + port,
             e.getMessage()
                 + " on "
-                + config.cluster().host()
+                + config.network().cluster().host()
                 + "; choose another: --port N, or 0 for any");
       }
     }
@@ -264,11 +265,11 @@ final class DoctorCommand implements Callable<Integer> {
   }
 
   private void keys(RunConfig config) {
-    if (config.security().keys().isEmpty()) {
+    if (config.network().security().keys().isEmpty()) {
       report(true, "keys", "none (security.keys): nodes trust their network");
       return;
     }
-    KeyInspection found = KeyFolder.inspect(Path.of(config.security().keys()));
+    KeyInspection found = KeyFolder.inspect(Path.of(config.network().security().keys()));
     found.problems().forEach(problem -> report(false, "keys", problem));
     found.warnings().forEach(warning -> print("note", "keys", warning));
     if (found.problems().isEmpty()) {

@@ -40,7 +40,10 @@ final class FolderChoice {
       complete.run();
       return OpenedRun.fresh(options.readNew(), options.out, options::readWithData);
     }
-    Path path = options.out != null ? options.out : newest(Path.of(options.read(null).runFolder()));
+    Path path =
+        options.out != null
+            ? options.out
+            : newest(Path.of(options.read(null).output().runFolder()));
     RunFolder folder;
     try {
       folder = RunFolder.open(path);

@@ -91,7 +91,7 @@ final class InviteCommand implements Callable<Integer> {
           "--out " + out + " (expected a new file, in a folder that exists and can be written)");
     }
     RunFolder folder = folder();
-    if (!ConfigReader.recorded(folder.config(), Map.of()).gateway().enabled()) {
+    if (!ConfigReader.recorded(folder.config(), Map.of()).network().gateway().enabled()) {
       throw noGateway(folder);
     }
     Invitations invitations = invitations(folder);
@@ -205,7 +205,7 @@ final class InviteCommand implements Callable<Integer> {
   private RunFolder folder() throws IOException {
     Path path = run;
     if (path == null) {
-      Path runs = Path.of(ConfigReader.read(null, Map.of()).runFolder());
+      Path runs = Path.of(ConfigReader.read(null, Map.of()).output().runFolder());
       path = ManagementFile.newest(runs).orElse(null);
       path = path != null ? path : FolderChoice.newestIn(runs).orElse(null);
       if (path == null) {

@@ -54,7 +54,7 @@ record JoinDiagnostics(
       return;
     }
     for (HostPort one : found) {
-      diagnose(one, settings, !config.security().keys().isEmpty());
+      diagnose(one, settings, !config.network().security().keys().isEmpty());
     }
   }
 

@@ -23,7 +23,7 @@ final class JoinLines {
         ChildJvm.clusterOptions(config).stream()
             .map(word -> " " + quoted(word))
             .collect(Collectors.joining());
-    return config.security().keys().isEmpty()
+    return config.network().security().keys().isEmpty()
         ? List.of(JOIN + address + options)
         : List.of(
             JOIN + address + options,

@@ -22,7 +22,8 @@ record JoinTarget(String where, @Nullable Invitation invitation) {
    */
   static JoinTarget of(
       @Nullable String option, Map<String, String> settings, Map<String, String> environment) {
-    String given = option != null ? option : ConfigReader.read(null, settings).cluster().join();
+    String given =
+        option != null ? option : ConfigReader.read(null, settings).network().cluster().join();
     Invitation invitation = GivenInvitation.find(given, environment).orElse(null);
     if (invitation != null) {
       settings.keySet().removeIf(key -> ConfigReader.currentName(key).equals("cluster.join"));

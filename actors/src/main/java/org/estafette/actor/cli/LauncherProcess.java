@@ -118,10 +118,11 @@ final class LauncherProcess {
     if (!processes) {
       throw new ConfigException("--standby needs --processes: failover works between processes");
     }
-    if (!config.cluster().join().isEmpty() || config.cluster().bindPort().isPresent()) {
+    if (!config.network().cluster().join().isEmpty()
+        || config.network().cluster().bindPort().isPresent()) {
       throw new ConfigException(
           "--standby with "
-              + (config.cluster().join().isEmpty() ? "cluster.bind-port" : "cluster.join")
+              + (config.network().cluster().join().isEmpty() ? "cluster.bind-port" : "cluster.join")
               + " (expected neither: this process forms the cluster, and each of its nodes has a"
               + " port of its own)");
     }

@@ -79,7 +79,7 @@ final class MachineSetup {
     this.facts = facts;
     options.digestLater = true;
     this.run = FolderChoice.open(options, this::choose);
-    if (options.resume && run.config().gateway().enabled() && beganAlone(run.config())) {
+    if (options.resume && run.config().network().gateway().enabled() && beganAlone(run.config())) {
       options.set = Stream.concat(typed.stream(), REOPENED.stream()).toList();
       this.run = FolderChoice.open(options);
     }
@@ -137,7 +137,7 @@ final class MachineSetup {
       set.add("workers.await-nodes=" + (sites + (!local ? 0 : processes ? workers : 1)));
     }
     if (local && workers == 1 && leavesExchangeOpen(first)) {
-      if (first.gateway().enabled()) {
+      if (first.network().gateway().enabled()) {
         set.add(WHILE_ALONE);
       } else if (allUnset(first, "cluster.host", "cluster.join")) {
         set.addAll(ALONE);

@@ -61,7 +61,7 @@ abstract class ManagementCommand implements Callable<Integer> {
     ManagementTarget target =
         ManagementTarget.find(
             new ManagementTarget.Given(url, run, user, passwordFile, keys),
-            Path.of(ConfigReader.read(null, Map.of()).runFolder()),
+            Path.of(ConfigReader.read(null, Map.of()).output().runFolder()),
             System::getenv);
     try (ManagementClient client = new ManagementClient(target)) {
       run(client);

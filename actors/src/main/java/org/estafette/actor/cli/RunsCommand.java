@@ -77,7 +77,8 @@ final class RunsCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    Path folder = runs != null ? runs : Path.of(ConfigReader.read(null, Map.of()).runFolder());
+    Path folder =
+        runs != null ? runs : Path.of(ConfigReader.read(null, Map.of()).output().runFolder());
     if (runs != null && !Files.isDirectory(runs)) {
       throw new ConfigException("there is no folder " + runs + " (expected one with run folders)");
     }

@@ -48,9 +48,11 @@ final class ServerOutput {
             view.status().identity().run(),
             url,
             ProcessHandle.current().pid(),
-            KeyFolder.forManagement(config.security()).map(k -> k.path().toString()).orElse(null),
-            config.management().user(),
-            absolute(config.management().passwordFile()))
+            KeyFolder.forManagement(config.network().security())
+                .map(k -> k.path().toString())
+                .orElse(null),
+            config.network().management().user(),
+            absolute(config.network().management().passwordFile()))
         .write(folder.path());
     published = true;
   }

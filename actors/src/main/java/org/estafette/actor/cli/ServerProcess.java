@@ -71,7 +71,8 @@ record ServerProcess(
     String hocon = Files.readString(folder.config());
     RunConfig recorded = ConfigReader.recorded(folder.config(), overrides);
     // The launcher's processes listen where it does; `node --standby` sets its own address.
-    String host = HostPort.parse(join).map(HostPort::host).orElse(recorded.cluster().host());
+    String host =
+        HostPort.parse(join).map(HostPort::host).orElse(recorded.network().cluster().host());
     RunConfig config = InvitedRun.at(recorded, folder, host);
     List<String> notices = new CopyOnWriteArrayList<>();
     try (RunParts parts = RunBuilder.open(config, ReadProgress.NONE, notices::add)) {
@@ -144,7 +145,7 @@ record ServerProcess(
     output.publish(url, here.view());
     RunConfig config = parts.config();
     // The launcher has printed the invitation.
-    boolean invited = config.gateway().enabled();
+    boolean invited = config.network().gateway().enabled();
     if (here.generation() == 1) {
       notices.forEach(line -> display.message("  " + line));
       ProgressPrinter.header(display, folder, parts.overview(), verbose);

@@ -60,7 +60,7 @@ final class SimulateCommand implements Callable<Integer> {
                 new ReadProgressPrinter(out, options.plain), line -> out.println("  " + line));
         RunParts parts = RunBuilder.build(inputs)) {
       ConfiguredMailbox.check(parts.config());
-      if (parts.config().gateway().enabled()) {
+      if (parts.config().network().gateway().enabled()) {
         out.println("  caution   no effect in this run: gateway.* (needs `estafette train`)");
       }
       if (parts.exchange() instanceof PathExchange paths && paths.servers() > 0) {
@@ -127,7 +127,7 @@ final class SimulateCommand implements Callable<Integer> {
           () -> interrupted.get() || !monitor.divergenceReason().isEmpty(),
           at -> {
             display.update(shown.next(monitor.now(), at));
-            if (System.nanoTime() - savedAt[0] > config.checkpoint().every().toNanos()
+            if (System.nanoTime() - savedAt[0] > config.output().checkpoint().every().toNanos()
                 && run.atRest()) {
               save(checkpoints, run);
               savedAt[0] = System.nanoTime();
@@ -160,7 +160,7 @@ final class SimulateCommand implements Callable<Integer> {
 
   /** Null if none is recorded. */
   private @Nullable SimulatedHistory history(RunFolder folder, RunConfig config, PrintStream out) {
-    if (!config.history().record() || config.withoutServer()) {
+    if (!config.output().history().record() || config.withoutServer()) {
       return null;
     }
     if (options.resume) {

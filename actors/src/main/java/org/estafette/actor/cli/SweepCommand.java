@@ -127,7 +127,7 @@ final class SweepCommand implements Callable<Integer>, TrainingProgram.Owner {
   /** The sweep to resume; null if the command describes one that died before it had a folder. */
   private @Nullable Path begun() throws IOException {
     if (options.out == null) {
-      Path runs = Path.of(options.read(null).runFolder());
+      Path runs = Path.of(options.read(null).output().runFolder());
       return SweepFolder.newestIn(runs)
           .orElseThrow(() ->
               new ConfigException("--resume: no sweep in " + runs + "; select one with --out DIR"));
@@ -172,7 +172,7 @@ final class SweepCommand implements Callable<Integer>, TrainingProgram.Owner {
         options.out != null
             ? options.out
             : SweepFolder.below(
-                Path.of(config.runFolder()), LocalDateTime.now(ZoneId.systemDefault()));
+                Path.of(config.output().runFolder()), LocalDateTime.now(ZoneId.systemDefault()));
     return SweepFolder.create(path, plan, base());
   }
 

@@ -219,7 +219,9 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
     PrintStream out = options.json ? System.err : System.out;
     List<String> typed = options.set;
     MachineSetup setup = setUp(typed, invite ? "gateway" : "cluster");
-    if (!invite && (host != null || port != null) && setup.run().config().gateway().enabled()) {
+    if (!invite
+        && (host != null || port != null)
+        && setup.run().config().network().gateway().enabled()) {
       setup = setUp(typed, "gateway"); // The run's folder or a file has enabled it.
     }
     if (!program.given()) {
@@ -234,7 +236,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
               + config.workers().count()
               + "; expected 1 … 1024 for a cluster (simulate allows more)");
     }
-    if (Invitation.looksLike(config.cluster().join())) {
+    if (Invitation.looksLike(config.network().cluster().join())) {
       throw new ConfigException(
           "`train --join` with an invitation (expected `estafette node --join`, which adds this"
               + " machine to that run)");

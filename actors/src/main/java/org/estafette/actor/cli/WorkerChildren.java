@@ -205,7 +205,7 @@ final class WorkerChildren implements AutoCloseable {
       String folder = config.source().getString("estafette." + key);
       command.addAll(List.of("--set", key + "=" + ConfigUtil.quoteString(folder)));
     }
-    command.addAll(List.of("--set", "files.cache-size=" + config.files().cacheSize()));
+    command.addAll(List.of("--set", "files.cache-size=" + config.network().files().cacheSize()));
     if (stages != null) {
       new TreeMap<>(stages.settings())
           .forEach((key, value) -> command.addAll(List.of("--set", key + "=" + value)));

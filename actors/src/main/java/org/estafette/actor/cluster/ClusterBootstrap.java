@@ -65,7 +65,7 @@ final class ClusterBootstrap {
     this.config = config;
     this.begin = begin;
     this.refused = refused;
-    this.source = AddressSources.parse(config.cluster().join(), config.source());
+    this.source = AddressSources.parse(config.network().cluster().join(), config.source());
   }
 
   /**
@@ -82,7 +82,7 @@ final class ClusterBootstrap {
         context.messageAdapter(SelfUp.class, s -> new Up(s.currentClusterState()));
     Cluster.get(context.getSystem()).subscriptions().tell(new Subscribe<>(up, SelfUp.class));
     lookUp();
-    context.scheduleOnce(config.cluster().timeout(), context.getSelf(), new TimedOut());
+    context.scheduleOnce(config.network().cluster().timeout(), context.getSelf(), new TimedOut());
     return Behaviors.receive(Message.class)
         .onMessage(Seeds.class, m -> found(m.seeds()))
         .onMessage(NoSeeds.class, m -> none(m.why()))
@@ -171,7 +171,7 @@ final class ClusterBootstrap {
     return "no cluster found by cluster.join = "
         + source
         + " within "
-        + config.cluster().timeout().toSeconds()
+        + config.network().cluster().timeout().toSeconds()
         + " s: "
         + lastProblem
         + (first

@@ -68,7 +68,7 @@ final class ClusterSearch {
   }
 
   void begin() {
-    timers.startSingleTimer(new NodeMessage.TimedOut(), config.cluster().timeout());
+    timers.startSingleTimer(new NodeMessage.TimedOut(), config.network().cluster().timeout());
     timers.startSingleTimer(new NodeMessage.Diagnose(), FIRST_DIAGNOSIS);
     lookUp();
   }
@@ -125,7 +125,7 @@ final class ClusterSearch {
       checkingTls = true;
       TlsDiagnosis.watch(
           context.getSystem(),
-          config.security(),
+          config.network().security(),
           seeds.getFirst(),
           why -> owner.failed(new ConfigException(why)));
     }
@@ -152,7 +152,8 @@ final class ClusterSearch {
     List<HostPort> targets = addresses;
     String problem = lookupProblem;
     AddressProbe probe =
-        new AddressProbe(plan.access().host(), !config.security().keys().isEmpty(), PROBE_MILLIS);
+        new AddressProbe(
+            plan.access().host(), !config.network().security().keys().isEmpty(), PROBE_MILLIS);
     Cluster cluster = Cluster.get(context.getSystem());
     boolean up = cluster.selfMember().status() == MemberStatus.up();
     if (owner.rejoins() && orphaned(up)) {
@@ -234,7 +235,7 @@ final class ClusterSearch {
           "no server found via "
               + source
               + " within "
-              + config.cluster().timeout().toSeconds()
+              + config.network().cluster().timeout().toSeconds()
               + " s: "
               + m.text());
     }

@@ -120,7 +120,7 @@ public final class Coordinator extends Role implements AutoCloseable {
     RunConfig config = plan.parts().config();
     this.plan = plan;
     this.server = server;
-    this.hasSeeds = !config.cluster().join().isEmpty();
+    this.hasSeeds = !config.network().cluster().join().isEmpty();
     try {
       server.port.history().begin(config, plan.run(), "run", plan.origin().historyFolder());
       this.startSeconds = plan.monitor().now().seconds();
@@ -134,8 +134,8 @@ public final class Coordinator extends Role implements AutoCloseable {
     this.node =
         Node.start(
             config,
-            config.cluster().host(),
-            FormerPort.choose(config.cluster(), plan.checkpoints().folder()),
+            config.network().cluster().host(),
+            FormerPort.choose(config.network().cluster(), plan.checkpoints().folder()),
             server.result,
             List.of(server, server.gateway, this));
   }
@@ -292,7 +292,7 @@ public final class Coordinator extends Role implements AutoCloseable {
 
   /** Or may come to have some. */
   private boolean othersHaveLayers() {
-    return plan.parts().config().gateway().enabled()
+    return plan.parts().config().network().gateway().enabled()
         || server.hosts.all().stream().anyMatch(host -> !host.key().startsWith("local-"));
   }
 

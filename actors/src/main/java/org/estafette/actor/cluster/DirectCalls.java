@@ -102,7 +102,7 @@ final class DirectCalls {
   private @Nullable String refusal(InetAddress caller) {
     InetAddress own = Endpoint.resolve(Objects.requireNonNull(run.address())).getAddress();
     String setting =
-        switch (config.gateway().direct()) {
+        switch (config.network().gateway().direct()) {
           case NEVER -> "the run has gateway.direct = never";
           case PRIVATE ->
               MachineAddresses.isPrivate(caller) && own != null && MachineAddresses.isPrivate(own)
@@ -123,11 +123,11 @@ final class DirectCalls {
     if (refusal == null) {
       refusal = dialBack(caller.address(), m);
     }
-    if (refusal != null || !m.keys() || config.security().keys().isEmpty()) {
+    if (refusal != null || !m.keys() || config.network().security().keys().isEmpty()) {
       return new Verdict(refusal, null);
     }
     try {
-      return new Verdict(null, NodeKeys.issue(config.security(), caller.invitation()));
+      return new Verdict(null, NodeKeys.issue(config.network().security(), caller.invitation()));
     } catch (IOException e) {
       return new Verdict(String.valueOf(e.getMessage()), null);
     }

@@ -117,25 +117,28 @@ final class DirectTrial {
   private static DirectCalls.Verdict dialBack(
       Dialer gateway, long run, InetAddress seen, int port, RunConfig own) throws IOException {
     String bind =
-        own.cluster().bindHost().isEmpty() ? seen.getHostAddress() : own.cluster().bindHost();
+        own.network().cluster().bindHost().isEmpty()
+            ? seen.getHostAddress()
+            : own.network().cluster().bindHost();
     byte[] token = new byte[16];
     RANDOM.nextBytes(token);
     try (ServerSocket tcp = new ServerSocket();
-        ProbeResponder udp = ProbeResponder.open(bind, own.channel().port(), run)) {
-      InetSocketAddress at = new InetSocketAddress(bind, own.cluster().bindPort().orElse(port));
+        ProbeResponder udp = ProbeResponder.open(bind, own.network().channel().port(), run)) {
+      InetSocketAddress at =
+          new InetSocketAddress(bind, own.network().cluster().bindPort().orElse(port));
       try {
         tcp.bind(at);
       } catch (IOException e) {
         return cannotListen("TCP port " + at.getPort() + ": " + e.getMessage());
       }
       Thread.startVirtualThread(() -> prove(tcp, DirectCalls.proof(token)));
-      String advertised = own.channel().advertise();
+      String advertised = own.network().channel().advertise();
       DirectCalls.Join request =
           new DirectCalls.Join(
               port == 0 ? tcp.getLocalPort() : port,
               advertised.isEmpty() ? udp.port() : Endpoint.resolve(advertised).getPort(),
               token,
-              own.security().keys().isEmpty());
+              own.network().security().keys().isEmpty());
       return DirectCalls.read(
           gateway.call(DirectCalls.JOIN, DirectCalls.write(request)), DirectCalls.Verdict.class);
     } catch (ChannelException e) {

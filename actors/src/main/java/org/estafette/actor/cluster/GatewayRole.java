@@ -94,7 +94,7 @@ final class GatewayRole extends Role {
     ActorRef<Receptionist.Listing> finder = guardian.spawn(serverFinder(), "gateway");
     guardian.getSystem().receptionist().tell(Receptionist.subscribe(ServerMessage.KEY, finder));
     serving.complete(new Serving(guardian.getSystem(), run));
-    if (config.gateway().enabled()) {
+    if (config.network().gateway().enabled()) {
       Thread.ofPlatform().name("estafette-gateway").daemon().start(() -> openFor(folder, log));
     } else {
       // An earlier run with the same --keys may have certified nodes that were invited only to it.
@@ -118,7 +118,7 @@ final class GatewayRole extends Role {
       Invitations stored = Invitations.open(Invitations.folderOf(folder));
       for (boolean reported = false; !result.isDone(); reported = true) {
         try {
-          open(stored, config.gateway().bindHost(), stored.port());
+          open(stored, config.network().gateway().bindHost(), stored.port());
           return;
         } catch (PortInUseException e) {
           if (!reported) {
@@ -181,16 +181,16 @@ final class GatewayRole extends Role {
    * @throws IOException if the run's gateway is not open
    */
   synchronized Invitation openOnDemand() throws IOException {
-    if (invitations == null && !config.gateway().enabled() && serving.isDone()) {
-      ClusterSection cluster = config.cluster();
+    if (invitations == null && !config.network().gateway().enabled() && serving.isDone()) {
+      ClusterSection cluster = config.network().cluster();
       String host = cluster.bindHost().isEmpty() ? cluster.host() : cluster.bindHost();
-      open(Invitations.inMemory(), host, config.gateway().port().orElse(0));
+      open(Invitations.inMemory(), host, config.network().gateway().port().orElse(0));
     }
     if (invitations == null || port == null) {
       throw new IOException("the coordinator's gateway is not open");
     }
     if (forMembers == null) {
-      GatewayAddress address = GatewayAddress.of(config.cluster().host(), port.port());
+      GatewayAddress address = GatewayAddress.of(config.network().cluster().host(), port.port());
       forMembers = invitations.issue(List.of(address), null, "members without UDP");
     }
     return forMembers;

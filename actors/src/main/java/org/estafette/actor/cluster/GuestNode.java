@@ -48,7 +48,7 @@ public final class GuestNode implements JoinedNode {
   private GuestNode(WorkerRole.Plan plan, Dialer dialer, RunDescription run) {
     RunConfig own = ConfigReader.read(null, plan.overrides());
     this.plan = plan;
-    this.leaveWithin = own.cluster().leaveWithin();
+    this.leaveWithin = own.network().cluster().leaveWithin();
     // Fetching and loading take longest, and need no actors.
     CompletableFuture<GuestLink> linked = new CompletableFuture<>();
     this.loader =
@@ -64,7 +64,8 @@ public final class GuestNode implements JoinedNode {
         new GuestLink(
             system,
             dialer,
-            new GuestLink.Plan(run, plan.offer().key(), own.cluster().rejoinWithin(), Gateway.TICK),
+            new GuestLink.Plan(
+                run, plan.offer().key(), own.network().cluster().rejoinWithin(), Gateway.TICK),
             new Notices());
     link.outcome()
         .whenComplete((reason, failure) -> {

@@ -115,13 +115,16 @@ public final class JoinCheck {
           run.title() + " answers as " + run.address() + " and reaches " + plan.access().host());
       release(run);
       step = "keys";
-      String keys = KeyDifference.between(run.keys(), own.security(), plan.access().join());
+      String keys =
+          KeyDifference.between(run.keys(), own.network().security(), plan.access().join());
       if (!keys.isEmpty()) {
         throw new ConfigException(keys);
       }
       report(
           true,
-          own.security().keys().isEmpty() ? "the run has none either" : "the run accepts them");
+          own.network().security().keys().isEmpty()
+              ? "the run has none either"
+              : "the run accepts them");
       step = "route";
       MemberRoute.Found route = MemberRoute.find(system, run, plan.access().route(), own);
       report(true, route.text());
@@ -203,7 +206,7 @@ public final class JoinCheck {
     }
     throw JoinException.temporary(
         TlsProbe.probe(
-                KeyFolder.of(own.security()).orElse(null),
+                KeyFolder.of(own.network().security()).orElse(null),
                 InetSocketAddress.createUnresolved(target.host(), target.port()),
                 PROBE_MILLIS)
             .orElseGet(() -> AddressAliases.unanswered(target, host, PROBE_MILLIS).sentence()));

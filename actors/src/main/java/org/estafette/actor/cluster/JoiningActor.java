@@ -251,7 +251,8 @@ final class JoiningActor extends AbstractBehavior<NodeMessage> {
     if (!refusal.isEmpty()) {
       return cannotTakePart(JoinException.permanent(refusal));
     }
-    String keys = KeyDifference.between(described.keys(), config.security(), source.toString());
+    String keys =
+        KeyDifference.between(described.keys(), config.network().security(), source.toString());
     if (!keys.isEmpty()) {
       return cannotTakePart(new ConfigException(keys));
     }
@@ -335,7 +336,7 @@ final class JoiningActor extends AbstractBehavior<NodeMessage> {
     if (!leaving) {
       leaving = true;
       workers.leave();
-      timers.startSingleTimer(new NodeMessage.LeaveNow(), config.cluster().leaveWithin());
+      timers.startSingleTimer(new NodeMessage.LeaveNow(), config.network().cluster().leaveWithin());
     }
     return this;
   }

@@ -27,7 +27,7 @@ public final class LauncherRole extends Role {
    * @throws PortInUseException if the control port is taken
    */
   public static Node start(RunConfig config) {
-    return start(config, config.cluster().port());
+    return start(config, config.network().cluster().port());
   }
 
   /**
@@ -36,7 +36,7 @@ public final class LauncherRole extends Role {
    * @param checkpoints folder of the run's checkpoints
    */
   public static Node start(RunConfig config, Path checkpoints) {
-    Node node = start(config, FormerPort.choose(config.cluster(), checkpoints));
+    Node node = start(config, FormerPort.choose(config.network().cluster(), checkpoints));
     FormerPort.remember(checkpoints, node.address());
     return node;
   }
@@ -44,7 +44,7 @@ public final class LauncherRole extends Role {
   private static Node start(RunConfig config, int port) {
     return Node.start(
         config,
-        config.cluster().host(),
+        config.network().cluster().host(),
         port,
         new CompletableFuture<>(),
         List.of(new LauncherRole()));

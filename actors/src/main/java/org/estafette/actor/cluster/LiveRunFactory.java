@@ -41,7 +41,7 @@ public final class LiveRunFactory {
                     ? PreviousRun.NONE
                     : PreviousRun.of(new RunFolder(origin.folder())));
     live.replay(origin.past());
-    if (!config.guard().outliers()) {
+    if (!config.server().guard().outliers()) {
       // Outliers are no longer detected, so nothing else would clear the marks.
       live.clearOutlierMarks();
     }

@@ -77,7 +77,7 @@ public final class Node implements JoinedNode {
       throw e;
     }
     system.getWhenTerminated().whenComplete((done, why) -> stopped.complete(null));
-    boolean fixedPort = config.cluster().bindPort().orElse(port) != 0;
+    boolean fixedPort = config.network().cluster().bindPort().orElse(port) != 0;
     Node node = new Node(config, system, result, roles, stopped, fixedPort);
     try {
       // Akka terminates a downed node's actor system without telling its actors.
@@ -131,12 +131,13 @@ public final class Node implements JoinedNode {
   @Nullable String manage(
       Supplier<@Nullable NodeResources> resources,
       Function<NodeHealthChecks, ManagedNode> managed) {
-    if (!config.management().enabled()) {
+    if (!config.network().management().enabled()) {
       return null;
     }
     try {
       ManagedNode own = managed.apply(new NodeHealthChecks(system, resources));
-      management = Management.start(system, config.management(), config.security(), own);
+      management =
+          Management.start(system, config.network().management(), config.network().security(), own);
       return management();
     } catch (PortInUseException e) {
       throw e;

@@ -69,7 +69,7 @@ public final class NodeActorSystem {
     Map<String, Object> own = new TreeMap<>();
     own.put("akka.remote.artery.canonical.hostname", HostPort.canonical(host));
     own.put("akka.remote.artery.canonical.port", port);
-    ClusterSection cluster = config.cluster();
+    ClusterSection cluster = config.network().cluster();
     if (!cluster.bindHost().isEmpty()) {
       own.put("akka.remote.artery.bind.hostname", cluster.bindHost());
     }
@@ -199,7 +199,7 @@ public final class NodeActorSystem {
   }
 
   private static Config tls(RunConfig config) {
-    return KeyFolder.of(config.security())
+    return KeyFolder.of(config.network().security())
         .map(keys -> {
           keys.warnings().forEach(LOG::warn);
           return ArteryTls.config(keys);

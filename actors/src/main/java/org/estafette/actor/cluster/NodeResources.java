@@ -37,7 +37,7 @@ record NodeResources(long run, NodeWork work, TensorPort port) implements AutoCl
         (name, faults) ->
             new TensorPort(
                 route.channel(run, plan.overrides(), name),
-                own.channel().advertise(),
+                own.network().channel().advertise(),
                 faults,
                 work.payloads(),
                 work.portPlan(),

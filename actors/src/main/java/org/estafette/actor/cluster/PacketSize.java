@@ -26,7 +26,8 @@ record PacketSize(int bytes, String note) {
 
   /** Whether the user has chosen {@code channel.mtu}. A run's folder lists the default too. */
   static boolean isGiven(RunConfig config) {
-    return config.channel().mtu() != ChannelConfig.LOOPBACK_MTU || config.typed("channel.mtu");
+    return config.network().channel().mtu() != ChannelConfig.LOOPBACK_MTU
+        || config.typed("channel.mtu");
   }
 
   /** Whether the coordinator neither adapts its packets nor has a {@link RouteService}. */
@@ -42,7 +43,7 @@ record PacketSize(int bytes, String note) {
    */
   static PacketSize find(ActorSystem<?> system, RunDescription run, RunConfig own)
       throws IOException {
-    ChannelSection channel = own.channel();
+    ChannelSection channel = own.network().channel();
     try (ProbeResponder here = ProbeResponder.open(channel.host(), channel.port(), run.run())) {
       String udp =
           channel.advertise().isEmpty()
@@ -87,7 +88,7 @@ record PacketSize(int bytes, String note) {
 
   /** Only the way there can be tried; the way back is assumed to be as wide. */
   private static PacketSize ofEarlierRelease(RunDescription run, String there, int own) {
-    int theirs = ConfigReader.parse(run.config(), Map.of(), key -> {}).channel().mtu();
+    int theirs = ConfigReader.parse(run.config(), Map.of(), key -> {}).network().channel().mtu();
     int found =
         PacketProbe.ofEarlierRelease(
                 Endpoint.resolve(there), run.server().stream(), PATIENCE_WITH_EARLIER_RELEASE)

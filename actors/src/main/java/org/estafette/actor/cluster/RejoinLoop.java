@@ -154,12 +154,15 @@ public final class RejoinLoop implements AutoCloseable {
   }
 
   private boolean rejoins() {
-    return stays || !own.cluster().rejoinWithin().isZero();
+    return stays || !own.network().cluster().rejoinWithin().isZero();
   }
 
   private boolean overdue() {
     return !stays
-        && plan.joined().lostFor().orElse(Duration.ZERO).compareTo(own.cluster().rejoinWithin())
+        && plan.joined()
+                .lostFor()
+                .orElse(Duration.ZERO)
+                .compareTo(own.network().cluster().rejoinWithin())
             >= 0;
   }
 
@@ -194,7 +197,7 @@ public final class RejoinLoop implements AutoCloseable {
   }
 
   private String limit() {
-    long seconds = own.cluster().rejoinWithin().toSeconds();
+    long seconds = own.network().cluster().rejoinWithin().toSeconds();
     if (seconds < 60 || seconds % 60 != 0) {
       return seconds + " s";
     }
@@ -225,7 +228,8 @@ public final class RejoinLoop implements AutoCloseable {
     if (invited) {
       return; // Each attempt begins by dialling the gateway.
     }
-    if (own.management().enabled() && !own.management().host().equals("127.0.0.1")) {
+    if (own.network().management().enabled()
+        && !own.network().management().host().equals("127.0.0.1")) {
       return; // Only a running node answers the probes of Kubernetes.
     }
     try (AddressSource source = AddressSources.parse(plan.access().join(), own.source())) {

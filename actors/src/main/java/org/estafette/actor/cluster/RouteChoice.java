@@ -96,7 +96,8 @@ public final class RouteChoice implements AutoCloseable {
    * address soon stops dialing it, and its next attempt asks there again.
    */
   private WorkerRole.Plan guestPlan() {
-    Duration patience = ConfigReader.read(null, plan.overrides()).cluster().rejoinWithin();
+    Duration patience =
+        ConfigReader.read(null, plan.overrides()).network().cluster().rejoinWithin();
     if (plan.access().route().invitation() != null || patience.compareTo(ON_DEMAND_PATIENCE) <= 0) {
       return plan;
     }
@@ -131,7 +132,7 @@ public final class RouteChoice implements AutoCloseable {
       } catch (IOException e) {
         String why = String.valueOf(e.getMessage());
         if (Thread.currentThread().isInterrupted()
-            || System.nanoTime() - began > own.cluster().timeout().toNanos()) {
+            || System.nanoTime() - began > own.network().cluster().timeout().toNanos()) {
           throw JoinException.temporary(why);
         }
         if (!why.equals(lastReported)) {

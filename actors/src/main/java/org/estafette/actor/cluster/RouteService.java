@@ -91,7 +91,7 @@ final class RouteService {
   }
 
   private static Probed probe(Probe m, long run, RunConfig config) {
-    int size = Math.clamp(m.size(), PacketProbe.SMALLEST, config.channel().mtu());
+    int size = Math.clamp(m.size(), PacketProbe.SMALLEST, config.network().channel().mtu());
     boolean given = m.given() || PacketSize.isGiven(config);
     PacketProbe probe = PacketProbe.of(Endpoint.resolve(m.udp()), run, PATIENCE);
     return given ? new Probed(probe.preferring(size), size) : new Probed(probe.largest(size), 0);

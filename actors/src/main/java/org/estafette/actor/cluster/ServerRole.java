@@ -95,7 +95,7 @@ final class ServerRole extends Role {
     this.checkpoints = checkpoints;
     RunConfig config = parts.config();
     ConfiguredMailbox.check(config); // Akka would only log an error in a user's class.
-    Management.check(config.management(), config.security());
+    Management.check(config.network().management(), config.network().security());
     this.files = ServedFiles.of(parts, folder());
     this.faults = FaultInjection.of(config);
     this.port =
@@ -103,7 +103,7 @@ final class ServerRole extends Role {
             driver == null
                 ? ChannelSettings.own(config, run, name)
                 : ChannelSettings.sharing(config, run, name, driver),
-            config.channel().advertise(),
+            config.network().channel().advertise(),
             faults == null ? null : faults.activeFaults(),
             parts.exchange().payloads(),
             plan,

@@ -130,7 +130,7 @@ public final class StandbyRole extends Role {
     }
     return Node.start(
         config,
-        config.cluster().host(),
+        config.network().cluster().host(),
         plan.port(),
         server.result,
         List.of(server, server.gateway, new StandbyRole(plan, server)));

@@ -35,7 +35,7 @@ final class TensorTrial {
         return "not tried from there to here, which the coordinator's release cannot do";
       }
       channel
-          .trial(run.server(), channel.endpoint().advertised(own.channel().advertise()))
+          .trial(run.server(), channel.endpoint().advertised(own.network().channel().advertise()))
           .get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
       return tensor + " went to the coordinator and came back intact";
     } catch (ExecutionException e) {

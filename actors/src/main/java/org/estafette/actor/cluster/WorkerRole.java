@@ -199,7 +199,7 @@ public final class WorkerRole extends Role {
     try {
       String host =
           plan.access().host().equals("auto")
-              ? AdvertisedAddress.find(source, first.cluster().timeout(), plan.notices())
+              ? AdvertisedAddress.find(source, first.network().cluster().timeout(), plan.notices())
               : plan.access().host();
       settings.put("cluster.host", '"' + host + '"');
       RunConfig own = ConfigReader.read(null, settings);

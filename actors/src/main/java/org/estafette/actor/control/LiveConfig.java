@@ -47,7 +47,7 @@ public final class LiveConfig {
   }
 
   private static long validationTokens(RunConfig config) {
-    return Math.max(1, (long) (config.evaluation().every() * config.tokens()));
+    return Math.max(1, (long) (config.output().evaluation().every() * config.tokens()));
   }
 
   /**
@@ -86,7 +86,7 @@ public final class LiveConfig {
     config = changed;
     apply.accept(
         new Intervals(
-            !changed.checkpoint().every().equals(previous.checkpoint().every()),
+            !changed.output().checkpoint().every().equals(previous.output().checkpoint().every()),
             validationTokens(changed) != validationTokens(previous)));
     log.live().config(text);
     String what =

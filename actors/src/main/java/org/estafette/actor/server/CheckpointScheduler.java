@@ -72,7 +72,7 @@ final class CheckpointScheduler {
   /** Restarts the configured interval. */
   void startInterval() {
     timers.startTimerAtFixedRate(
-        new ServerMessage.CheckpointDue(), config.now().checkpoint().every());
+        new ServerMessage.CheckpointDue(), config.now().output().checkpoint().every());
   }
 
   void intervalOver() {

@@ -190,7 +190,10 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
             withoutServer ? 1 : setup.start().generation());
     this.nodes =
         new MemberMonitor(
-            context, log, setup.config().cluster().quickDetection(), setup.hosts()::cameFrom);
+            context,
+            log,
+            setup.config().network().cluster().quickDetection(),
+            setup.hosts()::cameFrom);
     this.links = new LinkMonitor(monitor.machines(), setup.log().live(), System::nanoTime);
     timers.startTimerWithFixedDelay(new ServerMessage.PingDue(), LinkMonitor.INTERVAL);
     this.model =
@@ -594,7 +597,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     if (changed.validations()) {
       validations.startInterval();
     }
-    setup.checkpoints().keep(config.now().checkpoint().keep());
+    setup.checkpoints().keep(config.now().output().checkpoint().keep());
     long tokens = config.now().tokens();
     if (tokens != monitor.now().budgetTokens()) {
       monitor.budget(tokens);

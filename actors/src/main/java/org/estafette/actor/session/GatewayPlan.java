@@ -43,8 +43,9 @@ public record GatewayPlan(
    * @throws PortInUseException if the run needs a port that is taken
    */
   static GatewayPlan of(RunConfig config, int formerPort, List<InetAddress> found) {
-    GatewaySection gateway = config.gateway();
-    if (!config.cluster().join().isEmpty() && config.security().keys().isEmpty()) {
+    GatewaySection gateway = config.network().gateway();
+    if (!config.network().cluster().join().isEmpty()
+        && config.network().security().keys().isEmpty()) {
       throw new ConfigException(
           "--invite with --join, but without --keys (expected the keys of the cluster to join:"
               + " its nodes would not accept those that a run makes for itself)");
@@ -111,7 +112,7 @@ public record GatewayPlan(
 
   /** Whether the user has left the cluster's address to the run. */
   static boolean choosesHost(RunConfig config) {
-    return config.cluster().host().equals(LOOPBACK) && !config.typed("cluster.host");
+    return config.network().cluster().host().equals(LOOPBACK) && !config.typed("cluster.host");
   }
 
   private static boolean staysOnThisMachine(GatewayAddress address) {
@@ -121,11 +122,11 @@ public record GatewayPlan(
 
   private static String clusterHost(RunConfig config, Stream<InetAddress> candidates) {
     if (!choosesHost(config)) {
-      return config.cluster().host();
+      return config.network().cluster().host();
     }
     return candidates
         .filter(address ->
-            switch (config.gateway().direct()) {
+            switch (config.network().gateway().direct()) {
               case PRIVATE -> MachineAddresses.isPrivate(address);
               case ALWAYS -> true;
               case NEVER -> false;

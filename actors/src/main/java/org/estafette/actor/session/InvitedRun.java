@@ -37,7 +37,7 @@ public record InvitedRun(RunConfig config, GatewayPlan plan, @Nullable Invitatio
    */
   public static Optional<GatewayPlan> plan(RunConfig config, @Nullable Path folder)
       throws IOException {
-    if (!config.gateway().enabled()) {
+    if (!config.network().gateway().enabled()) {
       return Optional.empty();
     }
     int former = 0;
@@ -77,14 +77,14 @@ public record InvitedRun(RunConfig config, GatewayPlan plan, @Nullable Invitatio
    * @param host the address of the server's machine in the cluster
    */
   public static RunConfig at(RunConfig config, RunFolder folder, String host) {
-    if (!config.gateway().enabled()) {
+    if (!config.network().gateway().enabled()) {
       return config;
     }
     Map<String, String> settings = new HashMap<>();
     if (GatewayPlan.choosesHost(config)) {
       settings.put("cluster.host", host);
     }
-    if (config.security().keys().isEmpty() && Files.exists(keys(folder))) {
+    if (config.network().security().keys().isEmpty() && Files.exists(keys(folder))) {
       settings.put("security.keys", keys(folder).toAbsolutePath().normalize().toString());
     }
     return ConfigReader.withUnrecorded(config, settings);
@@ -100,12 +100,13 @@ public record InvitedRun(RunConfig config, GatewayPlan plan, @Nullable Invitatio
       throws IOException {
     Invitations invitations = Invitations.ofRun(folder.path()).orElse(null);
     if (invitations == null
-        || !config.gateway().enabled()
-        || !config.gateway().hosts().isEmpty()
-        || config.cluster().host().equals(GatewayPlan.LOOPBACK)) {
+        || !config.network().gateway().enabled()
+        || !config.network().gateway().hosts().isEmpty()
+        || config.network().cluster().host().equals(GatewayPlan.LOOPBACK)) {
       return Optional.empty();
     }
-    GatewayAddress here = GatewayAddress.parse(config.cluster().host(), invitations.port());
+    GatewayAddress here =
+        GatewayAddress.parse(config.network().cluster().host(), invitations.port());
     if (invitations.addresses().contains(here)) {
       return Optional.empty();
     }
@@ -136,7 +137,7 @@ public record InvitedRun(RunConfig config, GatewayPlan plan, @Nullable Invitatio
   /** Invited nodes fetch the files of the data, of which only {@code run.folder} is left out. */
   private static void checkOutsideData(RunConfig config, Path folder) throws IOException {
     Path run = real(folder);
-    Path runs = real(Path.of(config.runFolder()));
+    Path runs = real(Path.of(config.output().runFolder()));
     for (String key : List.of("estafette.data.path", "estafette.data.validation")) {
       String value = config.source().hasPath(key) ? config.source().getString(key) : "";
       if (value.isEmpty() || !Files.isDirectory(Path.of(value))) {
@@ -166,8 +167,8 @@ public record InvitedRun(RunConfig config, GatewayPlan plan, @Nullable Invitatio
 
   /** Without members from elsewhere, keys would only slow down this machine's own processes. */
   private static boolean needsKeys(RunConfig config, String clusterHost) {
-    return config.security().keys().isEmpty()
-        && (config.gateway().direct() != GatewaySection.Direct.NEVER
+    return config.network().security().keys().isEmpty()
+        && (config.network().gateway().direct() != GatewaySection.Direct.NEVER
             || !clusterHost.equals(GatewayPlan.LOOPBACK));
   }
 

@@ -108,7 +108,8 @@ public record OpenedRun(
       folder =
           out != null
               ? RunFolder.createAt(out)
-              : RunFolder.create(Path.of(config.runFolder()), config.name(), LocalDateTime.now());
+              : RunFolder.create(
+                  Path.of(config.output().runFolder()), config.name(), LocalDateTime.now());
     } else {
       PrivateRun.beforeNewConfig(folder, config);
     }

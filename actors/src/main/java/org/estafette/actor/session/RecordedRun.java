@@ -57,7 +57,7 @@ public final class RecordedRun implements AutoCloseable {
     try {
       this.board =
           TensorBoard.open(
-              parts.config().tensorboard(),
+              parts.config().output().tensorboard(),
               folder,
               () -> System.currentTimeMillis() / 1e3,
               why -> messages.accept("  " + why));
@@ -133,7 +133,7 @@ public final class RecordedRun implements AutoCloseable {
 
   /** The store for the checkpoints of a run. */
   public static StateCheckpoints checkpoints(RunFolder folder, RunParts parts) throws IOException {
-    int keep = parts.config().checkpoint().keep();
+    int keep = parts.config().output().checkpoint().keep();
     return parts.checkpoints(folder.checkpoints(), keep, folder.name());
   }
 

@@ -99,7 +99,7 @@ final class ChainsActor extends AbstractBehavior<ChainsActor.Message> {
 
   /** Most runs never see a stage host, so nothing is prepared before the first one comes. */
   static Behavior<Message> create(Chains owner, Chains.Setup setup) {
-    if (setup.parts().config().stages().fixed()) {
+    if (setup.parts().config().features().stages().fixed()) {
       return awake(owner, setup, null);
     }
     return Behaviors.receive(Message.class)
@@ -134,7 +134,7 @@ final class ChainsActor extends AbstractBehavior<ChainsActor.Message> {
     this.owner = owner;
     this.setup = setup;
     this.hosts = setup.hosts();
-    this.wanted = setup.parts().config().stages();
+    this.wanted = setup.parts().config().features().stages();
     this.stages = setup.parts().stages().orElseThrow();
     this.timers = timers;
     this.later = task -> self.tell(new Task(task));

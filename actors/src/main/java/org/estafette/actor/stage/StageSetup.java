@@ -33,7 +33,7 @@ public record StageSetup(
   Host.Setup host() {
     HostOffer offer = new HostOffer(parts.memory(), parts.speed(), parts.threads());
     Host.Setup usual = new Host.Setup(key, HostPurpose.STAGE, facts, offer);
-    Duration rejoin = parts.config().cluster().rejoinWithin();
+    Duration rejoin = parts.config().network().cluster().rejoinWithin();
     return port.isGuest() && rejoin.compareTo(usual.patience()) > 0
         ? new Host.Setup(key, HostPurpose.STAGE, facts, offer, rejoin)
         : usual;

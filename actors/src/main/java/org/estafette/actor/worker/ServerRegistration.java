@@ -91,7 +91,7 @@ final class ServerRegistration {
 
   /** A guest's workers outlast its link, whereas a member starts new ones when it rejoins. */
   private Duration timeout() {
-    Duration rejoin = config.cluster().rejoinWithin();
+    Duration rejoin = config.network().cluster().rejoinWithin();
     return port.isGuest() && rejoin.compareTo(TIMEOUT) > 0 ? rejoin : TIMEOUT;
   }
 

@@ -30,8 +30,9 @@ final class InvitedRunTest {
     InvitedRun.prepare(CONFIG, folder);
     RunConfig server = InvitedRun.at(CONFIG, folder, "10.1.2.3");
     RunConfig changed = ConfigReader.with(server, Map.of("tokens", "1000"));
-    assertThat(changed.channel().host()).isEqualTo("10.1.2.3");
-    assertThat(changed.security().keys()).isEqualTo(dir.resolve("gateway/keys").toString());
+    assertThat(changed.network().channel().host()).isEqualTo("10.1.2.3");
+    assertThat(changed.network().security().keys())
+        .isEqualTo(dir.resolve("gateway/keys").toString());
     assertThat(ConfigReader.render(changed) + ConfigReader.renderForNodes(changed))
         .doesNotContain("10.1.2.3", dir.toString());
   }

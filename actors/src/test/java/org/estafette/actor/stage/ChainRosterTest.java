@@ -102,7 +102,7 @@ final class ChainRosterTest {
   }
 
   private static StagesSection wanted(String key, String value) {
-    return ConfigReader.read(null, Map.of(key, value)).stages();
+    return ConfigReader.read(null, Map.of(key, value)).features().stages();
   }
 
   private static final class Play {

@@ -28,34 +28,18 @@ public record RunConfig(
     ExchangeSection exchange,
     TopologySection topology,
     PeersSection peers,
-    OuterSection outer,
-    GuardPlan guard,
-    PrivacySection privacy,
-    StalenessSection staleness,
-    GraceSection grace,
+    ServerSections server,
     ShardsSection shards,
     InnerSection inner,
     LossSection loss,
     ScheduleSection schedule,
     ModelSection model,
-    StagesSection stages,
-    PathsSection paths,
-    CoreSection core,
-    RegionsSection regions,
+    FeatureSections features,
     DataSection data,
-    FilesSection files,
     MailboxSection mailbox,
-    EvaluationSection evaluation,
-    CheckpointSection checkpoint,
-    String runFolder,
-    boolean tensorboard,
-    ChannelSection channel,
-    ClusterSection cluster,
-    GatewaySection gateway,
-    ManagementSection management,
-    SecuritySection security,
+    OutputSections output,
+    NetworkSections network,
     FaultsSection faults,
-    HistorySection history,
     SimulationSection simulation,
     Config source) {
   private static final Option<String> NAME =
@@ -157,34 +141,38 @@ public record RunConfig(
         exchange,
         TopologySection.read(v, strategy),
         PeersSection.read(v, strategy),
-        outer,
-        GuardPlan.read(v),
-        PrivacySection.read(v),
-        StalenessSection.read(v, strategy),
-        GraceSection.read(v, workers.count(), exchange.overlap()),
+        new ServerSections(
+            outer,
+            GuardPlan.read(v),
+            StalenessSection.read(v, strategy),
+            GraceSection.read(v, workers.count(), exchange.overlap())),
         ShardsSection.read(v, strategy, Math.max(workers.count(), regions.names().size()), paths),
         InnerSection.read(v, strategy),
         LossSection.read(v, strategy),
         ScheduleSection.read(v, strategy),
         ModelSection.read(v, strategy),
-        StagesSection.read(v, strategy),
-        paths,
-        CoreSection.read(v, workers.count()),
-        regions,
+        new FeatureSections(
+            StagesSection.read(v, strategy),
+            paths,
+            CoreSection.read(v, workers.count()),
+            regions,
+            PrivacySection.read(v)),
         DataSection.read(v, strategy),
-        FilesSection.read(v),
         MailboxSection.read(v),
-        EvaluationSection.read(v),
-        CheckpointSection.read(v),
-        v.get(FOLDER),
-        v.get(TENSORBOARD),
-        ChannelSection.read(v, cluster),
-        cluster,
-        GatewaySection.read(v),
-        ManagementSection.read(v),
-        SecuritySection.read(v),
+        new OutputSections(
+            EvaluationSection.read(v),
+            CheckpointSection.read(v),
+            HistorySection.read(v),
+            v.get(FOLDER),
+            v.get(TENSORBOARD)),
+        new NetworkSections(
+            ChannelSection.read(v, cluster),
+            cluster,
+            GatewaySection.read(v),
+            ManagementSection.read(v),
+            SecuritySection.read(v),
+            FilesSection.read(v)),
         FaultsSection.read(v),
-        HistorySection.read(v),
         SimulationSection.read(v, workers.count()),
         all);
   }
@@ -220,15 +208,17 @@ public record RunConfig(
   /** A short name such as "async delayed-nesterov", for users and summaries. */
   public String strategy() {
     return switch (strategyKind) {
-      case SYNC -> "sync " + outer.rule().name() + exchange.inWords();
+      case SYNC -> "sync " + server.outer().rule().name() + exchange.inWords();
       case ASYNC ->
           (ownStrategy.named() ? ownStrategy.className().replaceFirst(".*\\.", "") + " " : "async ")
-              + outer.rule().name()
+              + server.outer().rule().name()
               + (localSteps.schedule().name().equals("fixed")
                   ? ""
                   : " " + localSteps.schedule().name())
               + exchange.inWords()
-              + (regions.enabled() ? ", regions " + String.join(",", regions.names()) : "");
+              + (features.regions().enabled()
+                  ? ", regions " + String.join(",", features.regions().names())
+                  : "");
       case RELAY ->
           (peers.asynchronous() ? "async " : "")
               + "relay "

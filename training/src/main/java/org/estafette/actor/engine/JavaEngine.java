@@ -251,7 +251,7 @@ public class JavaEngine implements Engine {
   /** What a validation holds. */
   protected Footprint scorerFootprint() {
     try (Model probe = models.inspectValidated()) {
-      long cache = config.evaluation().sample() > 0 ? TextSampler.cacheElements(probe) : 0;
+      long cache = config.output().evaluation().sample() > 0 ? TextSampler.cacheElements(probe) : 0;
       return DeviceValidator.footprint(VALIDATION, devices.of(0), probe)
           .plus(
               Footprint.of(

@@ -61,7 +61,7 @@ public non-sealed class CentralExchange extends Exchange {
                 plan,
                 parameters,
                 newOuter(),
-                config.outer().averaging(),
+                config.server().outer().averaging(),
                 privacy.noisyMean(key).orElseGet(() -> ConfiguredMethods.aggregation(config)),
                 config.workers().count(),
                 QUORUM_SECONDS)));

@@ -103,7 +103,7 @@ public abstract sealed class Exchange permits CentralExchange, DecentralizedExch
 
   /** The sum of both, if each worker has a process of its own on the coordinator's machine. */
   public final Footprint processesFootprint(int workers) {
-    long stream = ChannelConfig.localStreamBytes(setup.config().channel().term());
+    long stream = ChannelConfig.localStreamBytes(setup.config().network().channel().term());
     return ofCoordinator(node(stream, 0, workers))
         .plus(ofNode(node(betweenWorkers(stream), 1, 0)).times(workers))
         .plus(ofLocalServers(stream));
@@ -146,9 +146,10 @@ public abstract sealed class Exchange permits CentralExchange, DecentralizedExch
   private long streamBytes() {
     RunConfig config = setup.config();
     // Only nodes on this machine can reach one that listens on the loopback interface.
-    boolean local = config.cluster().host().equals("127.0.0.1") && !setup.plan().invites();
+    boolean local =
+        config.network().cluster().host().equals("127.0.0.1") && !setup.plan().invites();
     return local
-        ? ChannelConfig.localStreamBytes(config.channel().term())
-        : ChannelConfig.streamBytes(config.channel().term());
+        ? ChannelConfig.localStreamBytes(config.network().channel().term())
+        : ChannelConfig.streamBytes(config.network().channel().term());
   }
 }

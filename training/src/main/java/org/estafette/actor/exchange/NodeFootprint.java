@@ -105,7 +105,7 @@ public final class NodeFootprint {
   /** Vectors in which pushes are combined before the outer step. */
   public int aggregates() {
     int masked = plan.has(Privacy.MASKS) ? workers() : 0;
-    return masked + (config.synchronous() || !config.outer().mean() ? 1 : 0);
+    return masked + (config.synchronous() || !config.server().outer().mean() ? 1 : 0);
   }
 
   /**
@@ -123,7 +123,7 @@ public final class NodeFootprint {
 
   /** Versions before the newest that workers are still being sent, or train from. */
   private int versions(PortPlan port, int sending) {
-    if (!PortPlan.builtIn(config) || config.staleness().compensation() != 0) {
+    if (!PortPlan.builtIn(config) || config.server().staleness().compensation() != 0) {
       return workers() + 1;
     }
     if (codecs.answerBytes() > 0) {

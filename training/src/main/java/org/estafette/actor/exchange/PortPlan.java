@@ -35,7 +35,7 @@ public record PortPlan(int capacity, boolean takesTurns, boolean handsOver) {
    * keep any vector that it is given, and change it at any time.
    */
   public static boolean builtIn(RunConfig config) {
-    OuterProvider rule = MethodKind.OUTER.provider(config.outer().rule());
+    OuterProvider rule = MethodKind.OUTER.provider(config.server().outer().rule());
     return !config.ownStrategy().named()
         && rule.getClass().getPackageName().equals(OuterProvider.class.getPackageName());
   }

@@ -27,7 +27,7 @@ public final class ServerPlans {
    */
   public static ServerPlan of(RunPlan plan, long run, long budget, long[] shardSizes) {
     RunConfig config = plan.config();
-    StalenessSection s = config.staleness();
+    StalenessSection s = config.server().staleness();
     StalenessPolicy policy = ConfiguredMethods.staleness(config);
     if (s.max().isPresent()) {
       policy = new StalenessPolicy.Threshold(s.max().getAsLong(), policy);
@@ -39,11 +39,11 @@ public final class ServerPlans {
             : ConfiguredMethods.shardChoice(config);
     return new ServerPlan(
         run,
-        config.outer().weight(),
+        config.server().outer().weight(),
         policy,
         s.compensation(),
         steps,
-        config.grace().window(),
+        config.server().grace().window(),
         choice,
         shardSizes,
         budget,
@@ -60,7 +60,7 @@ public final class ServerPlans {
   }
 
   private static GuardPlan guard(RunPlan plan) {
-    GuardPlan given = plan.config().guard();
+    GuardPlan given = plan.config().server().guard();
     GuardPlan guard =
         plan.sharedModel() == SharedModelKind.MODULES ? given.withoutOutliers() : given;
     // Vectors from different phases of a round have no common norm or direction. And with privacy,

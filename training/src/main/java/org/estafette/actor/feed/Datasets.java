@@ -80,7 +80,7 @@ public record Datasets(Facts facts, ReadProgress progress, Consumer<String> noti
                       progress,
                       notices,
                       validationOnly,
-                      config.runFolder(),
+                      config.output().runFolder(),
                       new Batching(ConfiguredMethods.order(config), data.packTokens()))));
     } catch (UncheckedIOException e) {
       if (e.getCause() instanceof UnreadableDataException unreadable) {

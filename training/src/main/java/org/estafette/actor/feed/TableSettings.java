@@ -137,7 +137,7 @@ public final class TableSettings {
         ReadProgress.NONE,
         notices,
         false,
-        config.runFolder());
+        config.output().runFolder());
   }
 
   /** What a checkpoint holds beside the parameters; nothing for other data. */

@@ -132,6 +132,6 @@ final class ConfiguredFiles {
         ReadProgress.NONE,
         _ -> {},
         false,
-        config.runFolder());
+        config.output().runFolder());
   }
 }

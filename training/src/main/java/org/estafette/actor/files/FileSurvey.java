@@ -49,7 +49,7 @@ public final class FileSurvey {
     }
     return source == null
         ? unchecked(config)
-        : of(config, source, FileCache.ofUser(config.files().cacheSize()), notices);
+        : of(config, source, FileCache.ofUser(config.network().files().cacheSize()), notices);
   }
 
   /** With a coordinator that serves nothing, a node needs the files, and takes any. */

@@ -50,7 +50,7 @@ public record NodeFiles(RunConfig config, @Nullable RunData run, Runnable releas
       Class<? extends IOException> refusal,
       Consumer<String> notices)
       throws IOException {
-    FileCache cache = FileCache.ofUser(config.files().cacheSize());
+    FileCache cache = FileCache.ofUser(config.network().files().cacheSize());
     try {
       return obtain(
           config,

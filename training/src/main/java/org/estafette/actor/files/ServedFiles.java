@@ -243,7 +243,7 @@ public final class ServedFiles implements FileSource, AutoCloseable {
           serve(part, excerpt, byDigest), FileManifest.whole(part, files.bytes(), whole));
     } catch (LocalFiles.ChangedException e) {
       LOG.warn("{} of the run's {} has changed since the run began", e.name, part.label);
-      boolean secret = part.isData() && !config.files().serveData();
+      boolean secret = part.isData() && !config.network().files().serveData();
       return List.of(ListedPart.without(part, Offer.CHANGED, changed(secret ? "a file" : e.name)));
     } catch (IOException e) {
       if (!index.isDone()) {
@@ -273,7 +273,7 @@ public final class ServedFiles implements FileSource, AutoCloseable {
    * @param entries that are read of it, if it is a zip
    */
   private String whyWithheld(Part part, LocalFiles files, List<String> entries) {
-    if (part.isData() && !config.files().serveData()) {
+    if (part.isData() && !config.network().files().serveData()) {
       return "it keeps its data to itself (files.serve-data)";
     }
     if (files.files().isEmpty()) {

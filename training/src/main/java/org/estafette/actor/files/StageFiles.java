@@ -78,7 +78,7 @@ public final class StageFiles implements StageSource {
     return of(
         config,
         source,
-        FileCache.ofUser(config.files().cacheSize()),
+        FileCache.ofUser(config.network().files().cacheSize()),
         CoordinatorPatience.retries(NodeFiles.PATIENCE, refusal, notices),
         notices);
   }

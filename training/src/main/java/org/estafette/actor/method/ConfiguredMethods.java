@@ -42,7 +42,7 @@ public final class ConfiguredMethods {
 
   /** The outer optimizer, with the phases of a round if the inner optimizer needs several. */
   public static OuterOptimizer outer(RunConfig config, long length, Precision precision) {
-    OuterOptimizer rule = rule(config, length, precision, config.outer().workers());
+    OuterOptimizer rule = rule(config, length, precision, config.server().outer().workers());
     return phases(config, length, precision)
         .<OuterOptimizer>map(phases -> new PhasedOuter(phases, rule))
         .orElse(rule);
@@ -65,7 +65,7 @@ public final class ConfiguredMethods {
    */
   public static OuterOptimizer rule(
       RunConfig config, long length, Precision precision, int workers) {
-    OuterSection o = config.outer();
+    OuterSection o = config.server().outer();
     OuterProvider rule = MethodKind.OUTER.provider(o.rule());
     OuterProvider.Request request =
         new OuterProvider.Request(
@@ -104,7 +104,7 @@ public final class ConfiguredMethods {
    */
   public static int mailboxPeriod(RunConfig config) {
     return config.strategyKind() == StrategyKind.ASYNC
-            && MethodKind.OUTER.provider(config.outer().rule()).averages()
+            && MethodKind.OUTER.provider(config.server().outer().rule()).averages()
         ? outer(config, 1, Precision.FLOAT32).period()
         : 1;
   }
@@ -121,11 +121,11 @@ public final class ConfiguredMethods {
    * @throws ConfigException if the rule needs more pushes than that
    */
   private static Aggregation aggregation(RunConfig config, int pushes) {
-    MethodChoice rule = config.outer().aggregation();
+    MethodChoice rule = config.server().outer().aggregation();
     Aggregation aggregation =
         MethodKind.AGGREGATION.make(
             rule, provider -> provider.create(MethodKind.AGGREGATION.values(rule, provider)));
-    if (!config.outer().mean() && pushes < aggregation.least()) {
+    if (!config.server().outer().mean() && pushes < aggregation.least()) {
       throw new ConfigException(
           "estafette.outer.aggregation.rule = "
               + rule.name()
@@ -140,7 +140,7 @@ public final class ConfiguredMethods {
   }
 
   public static StalenessPolicy staleness(RunConfig config) {
-    MethodChoice choice = config.staleness().policy();
+    MethodChoice choice = config.server().staleness().policy();
     return MethodKind.STALENESS.make(
         choice, provider -> provider.create(MethodKind.STALENESS.values(choice, provider)));
   }
@@ -276,14 +276,14 @@ public final class ConfiguredMethods {
       return 1;
     }
     OuterOptimizer outer = outer(config, 1, Precision.FLOAT32);
-    return config.synchronous() && config.outer().weight() != ServerPlan.BY_STEPS
+    return config.synchronous() && config.server().outer().weight() != ServerPlan.BY_STEPS
         ? outer.displacement(1)
         : config.workers().count() * outer.displacement(weight(config));
   }
 
   /** The weight of a push if all workers are equally fast. */
   private static double weight(RunConfig config) {
-    double weight = config.outer().weight();
+    double weight = config.server().outer().weight();
     int workers = config.workers().count();
     if (weight == ServerPlan.BY_STEPS) {
       return StepWeight.of((double) workers * localSteps(config).fastest(), 1.0 / workers);

@@ -111,6 +111,6 @@ public final class ChatSettings {
             progress,
             notices,
             measuring,
-            config.runFolder()));
+            config.output().runFolder()));
   }
 }

@@ -17,8 +17,8 @@ public final class ConfigAdvice {
     if (config.withoutServer()) {
       return;
     }
-    String rule = config.outer().rule().name();
-    if (MethodKind.OUTER.provider(config.outer().rule()).needsRateSearch()
+    String rule = config.server().outer().rule().name();
+    if (MethodKind.OUTER.provider(config.server().outer().rule()).needsRateSearch()
         && (ConfigReader.isDefault(config, "outer.rate")
             || ConfigReader.isDefault(config, "inner.rate"))) {
       notices.accept(
@@ -30,8 +30,8 @@ public final class ConfigAdvice {
     }
     String partition = config.data().partition().name();
     if (config.synchronous()
-        && !config.outer().byTokens()
-        && config.outer().mean()
+        && !config.server().outer().byTokens()
+        && config.server().outer().mean()
         && (partition.equals("dirichlet") || partition.equals("by-source"))) {
       notices.accept(
           "advice    workers with little data count as much as those with much; outer.averaging ="

@@ -44,7 +44,7 @@ public enum EngineKind implements Choice {
   /** A chain of stages, each of which has some of the layers. */
   CHAIN(
       Terms.of(ENGINE, "stages")
-          .asked(config -> "--stages " + config.stages().inWords(), "no --stages")
+          .asked(config -> "--stages " + config.features().stages().inWords(), "no --stages")
           .offers(RUNS_BATCHES)
           .lacks("a chain computes only the mean cross-entropy", WHOLE_PASSES)
           .lacks("no stage has the whole model", FULL_MODEL_ONLY, FURTHER_GRADIENTS, ONE_OPTIMIZER)
@@ -98,12 +98,12 @@ public enum EngineKind implements Choice {
     if (config.model().external() || facts.has(Circumstance.PROGRAM)) {
       asked.add(SCRIPT);
     }
-    if (config.stages().fixed()) {
+    if (config.features().stages().fixed()) {
       asked.add(CHAIN);
     }
-    if (config.core().hasWeakWorkers()) {
+    if (config.features().core().hasWeakWorkers()) {
       asked.add(CORE_ONLY);
-    } else if (config.core().enabled()) {
+    } else if (config.features().core().enabled()) {
       asked.add(CORE);
     }
     return asked.isEmpty() ? List.of(JAVA) : asked;

@@ -33,7 +33,7 @@ public enum ExchangeKind implements Choice {
   /** At the server of their region, which is a worker of the main server. */
   REGIONS(
       Terms.of(EXCHANGE, "regions")
-          .asked(config -> config.regions().setting(), "no --regions")
+          .asked(config -> config.features().regions().setting(), "no --regions")
           .offers(SERVER)
           .lacks("workers exchange only with the server of their region", SINGLE_SERVER, NO_REGIONS)
           .lacks("a region's server holds a single model, and passes it on whole", BUILT_IN_SERVER)
@@ -87,7 +87,9 @@ public enum ExchangeKind implements Choice {
       case SYNC -> SYNC;
       case RELAY, GOSSIP -> PEERS;
       case ASYNC ->
-          config.ownStrategy().named() ? OWN : config.regions().enabled() ? REGIONS : ASYNC;
+          config.ownStrategy().named()
+              ? OWN
+              : config.features().regions().enabled() ? REGIONS : ASYNC;
     };
   }
 }

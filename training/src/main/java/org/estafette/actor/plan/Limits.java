@@ -14,7 +14,7 @@ final class Limits {
 
   /** Not checked when the keys are read: a node reads its own before it knows the run's. */
   static Optional<String> hasCore(RunPlan plan) {
-    CoreSection core = plan.config().core();
+    CoreSection core = plan.config().features().core();
     return when(
         !core.enabled(),
         "%s in a run without a core (expected one that was started with core.width or core.layers)",
@@ -25,7 +25,7 @@ final class Limits {
     RunConfig config = plan.config();
     return when(
         config.model().lora().isPresent()
-            && config.core().size().filter(size -> size.width() < 1).isPresent(),
+            && config.features().core().size().filter(size -> size.width() < 1).isPresent(),
         "a core with core.width and adapters, whose frozen matrices cannot be sliced (expected"
             + " core.layers alone, or no --lora)");
   }
@@ -35,7 +35,8 @@ final class Limits {
     // With auto, a node that joins would become a stage without anybody having asked.
     return ofStages(
         plan,
-        !config.files().serveData() && (config.stages().automatic() || plan.othersCanJoin()),
+        !config.network().files().serveData()
+            && (config.features().stages().automatic() || plan.othersCanJoin()),
         "every stage is sent the tokens that it trains on, and this run keeps its data on the"
             + " coordinator; if the other machines may see it, set files.serve-data = true");
   }
@@ -44,10 +45,10 @@ final class Limits {
     RunConfig config = plan.config();
     return ofStages(
         plan,
-        config.stages().microBatch() > config.model().stepBatch(),
+        config.features().stages().microBatch() > config.model().stepBatch(),
         "stages.micro-batch = %d (expected at most the %d sequences of a step, which is"
             + " model.batch × model.accumulate)",
-        config.stages().microBatch(),
+        config.features().stages().microBatch(),
         config.model().stepBatch());
   }
 
@@ -56,7 +57,7 @@ final class Limits {
     if (model == null) {
       return Optional.empty();
     }
-    StagesSection stages = plan.config().stages();
+    StagesSection stages = plan.config().features().stages();
     int layers = model.layers();
     int byHand = stages.layers().isEmpty() ? layers : stages.layers().getLast().end();
     return ofStages(
@@ -83,7 +84,11 @@ final class Limits {
   private static Optional<String> ofStages(
       RunPlan plan, boolean broken, String format, Object... values) {
     return when(broken, format, values)
-        .map(why -> "this run cannot have " + plan.config().stages().inWords() + " stages: " + why);
+        .map(why ->
+            "this run cannot have "
+                + plan.config().features().stages().inWords()
+                + " stages: "
+                + why);
   }
 
   static Optional<String> hasDocuments(RunPlan plan) {
@@ -122,13 +127,13 @@ final class Limits {
   static Optional<String> shardsOfRegions(RunPlan plan) {
     RunConfig config = plan.config();
     return when(
-        config.shards().count() < config.regions().count(),
+        config.shards().count() < config.features().regions().count(),
         "%s with a lower shards.count (expected at least one shard per region)",
-        config.regions().setting());
+        config.features().regions().setting());
   }
 
   static Optional<String> epsilon(RunPlan plan) {
-    PrivacySection keys = plan.config().privacy();
+    PrivacySection keys = plan.config().features().privacy();
     double least = PrivacyAccountant.minEpsilon(keys.delta());
     return when(
         keys.epsilon() < least,

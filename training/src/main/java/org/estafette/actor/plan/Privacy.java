@@ -63,7 +63,7 @@ public enum Privacy implements Choice {
 
   /** The measures of a run's settings. Nothing is checked. */
   public static Set<Privacy> of(RunConfig config) {
-    PrivacySection keys = config.privacy();
+    PrivacySection keys = config.features().privacy();
     Set<Privacy> measures = EnumSet.noneOf(Privacy.class);
     if (keys.differentiallyPrivate()) {
       measures.add(NOISE);

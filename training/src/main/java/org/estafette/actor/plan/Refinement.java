@@ -106,38 +106,42 @@ public enum Refinement implements Choice {
           .needs(NO_REGIONS, "it is for workers that compress their own pushes")),
 
   ROBUST_AGGREGATION(
-      (config, _) -> !config.outer().mean(),
+      (config, _) -> !config.server().outer().mean(),
       key("robust aggregation", "outer.aggregation.rule", "mean")
           .needs(WHOLE_PUSHES, "this rule compares whole pushes")
           .needs(VISIBLE_PUSHES, "this rule compares whole pushes")),
 
   CLIPPED_PUSHES(
-      (config, _) -> config.outer().clip().active(),
+      (config, _) -> config.server().outer().clip().active(),
       Terms.of(null, "clipped pushes")
           .asked(_ -> "outer.clip", "no outer.clip")
           .needs(ONE_PUSH, "it holds all pushes to one norm")
           .needs(VISIBLE_PUSHES, "it measures each push, as privacy.clip does at the worker")),
 
   WEIGHTED_PUSHES(
-      (config, _) -> config.outer().byTokens(),
+      (config, _) -> config.server().outer().byTokens(),
       key("weighted pushes", "outer.averaging", "uniform")
           .needs(PLAIN_PUSHES, "it gives each push its own weight")),
 
   AVERAGED_MODEL(
-      (config, _) -> config.outer().average() != 0,
+      (config, _) -> config.server().outer().average() != 0,
       key("averaged model", "outer.average", "off")
           .needs(SINGLE_MODEL, "it is measured on a single model")),
 
   COMPENSATION(
-      (config, _) -> config.staleness().compensation() != 0,
+      (config, _) -> config.server().staleness().compensation() != 0,
       key("delay compensation", "staleness.compensation", "0")
           .needs(SINGLE_MODEL, "it keeps a copy of the model for each worker")),
 
   SIMULATED_REGIONS(
-      (config, _) -> config.regions().servers() && !config.regions().enabled(),
+      (config, _) ->
+          config.features().regions().servers() && !config.features().regions().enabled(),
       key("simulated regions", "simulation.regions.servers", "false")
           .needs(WHOLE_PUSHES, "a region's server holds a single model, and passes it on whole")
-          .needs(OWN_SHARDS, "the servers of regions divide the shards among themselves")),
+          .needs(
+              OWN_SHARDS,
+              "a region trains on while its push is in flight, and keeps only a part of that work,"
+                  + " so it needs shards of its own")),
 
   FAULTS(
       (config, _) -> config.faults().enabled(),
@@ -146,7 +150,7 @@ public enum Refinement implements Choice {
           .needs(NO_REGIONS, "a fault plan knows only workers and the main server")),
 
   HISTORY(
-      (config, _) -> config.history().record(),
+      (config, _) -> config.output().history().record(),
       key("history", "history.record", "false")
           .needs(NO_REGIONS, "its checks follow each push into a single model")),
 

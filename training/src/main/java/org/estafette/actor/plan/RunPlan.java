@@ -74,7 +74,7 @@ public final class RunPlan {
 
   /** Whether workers may be chains of stages: all of them, or those that are short of memory. */
   public boolean allowsChains() {
-    return config.stages().count() != 1 && refusalOf(EngineKind.CHAIN).isEmpty();
+    return config.features().stages().count() != 1 && refusalOf(EngineKind.CHAIN).isEmpty();
   }
 
   /** Why the run could not make that choice too; empty if it could. */
@@ -90,7 +90,7 @@ public final class RunPlan {
 
   /** Whether the run has a gateway for invited nodes. */
   public boolean invites() {
-    return config.gateway().enabled() || facts.has(Circumstance.INVITATION);
+    return config.network().gateway().enabled() || facts.has(Circumstance.INVITATION);
   }
 
   /** Whether the run listens for other machines. */

@@ -22,7 +22,7 @@ public enum SharedModelKind implements Choice {
       Terms.of(SHARED_MODEL, "partial pushes")
           .asked(
               config ->
-                  config.core().hasWeakWorkers()
+                  config.features().core().hasWeakWorkers()
                       ? "a worker that trains only the core"
                       : "a worker that trains only some of the parameters",
               "workers that train all parameters")
@@ -34,7 +34,8 @@ public enum SharedModelKind implements Choice {
   /** The modules of one path. */
   MODULES(
       Terms.of(SHARED_MODEL, "paths")
-          .asked(config -> "--paths " + config.paths().shape().orElseThrow(), "no --paths")
+          .asked(
+              config -> "--paths " + config.features().paths().shape().orElseThrow(), "no --paths")
           .lacks("each path is a model of its own, with its own data", SINGLE_MODEL)
           .lacks("the pushes of different paths differ by design", WHOLE_PUSHES)
           .needs(FULL_MODEL_ONLY, "paths divide the model already, and a worker holds one whole")
@@ -56,9 +57,11 @@ public enum SharedModelKind implements Choice {
 
   /** That of a run's settings. Nothing is checked. */
   public static SharedModelKind of(RunConfig config) {
-    if (config.paths().enabled()) {
+    if (config.features().paths().enabled()) {
       return MODULES;
     }
-    return config.core().enabled() && config.core().hasWeakWorkers() ? PARTIAL : WHOLE;
+    return config.features().core().enabled() && config.features().core().hasWeakWorkers()
+        ? PARTIAL
+        : WHOLE;
   }
 }

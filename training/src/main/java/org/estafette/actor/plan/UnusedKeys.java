@@ -89,30 +89,35 @@ public final class UnusedKeys {
           new Rule("privacy.delta", "privacy.epsilon", UnusedKeys::addsNoise),
           new Rule("privacy.noise", "privacy.epsilon", UnusedKeys::addsNoise),
           new Rule("privacy.sampling", "privacy.epsilon", UnusedKeys::addsNoise),
-          new Rule("privacy.range", "privacy.secure-aggregation", c -> c.privacy().masked()),
-          new Rule("stages.layers", "stages", c -> c.stages().count() != 1),
-          new Rule("stages.schedule", "stages", c -> c.stages().count() != 1),
-          new Rule("stages.micro-batch", "stages", c -> c.stages().count() != 1),
-          new Rule("stages.activations", "stages", c -> c.stages().count() != 1),
-          new Rule("core.training", "core.width or core.layers", c -> c.core().enabled()),
-          new Rule("regions.", "--regions", c -> c.regions().servers()),
-          new Rule("paths.", "--paths", c -> c.paths().enabled()),
-          new Rule("paths.patience", "paths.servers", c -> c.paths().servers() > 0),
           new Rule(
-              "shards.", "no --paths, whose router makes the shards", c -> !c.paths().enabled()),
+              "privacy.range", "privacy.secure-aggregation", c -> c.features().privacy().masked()),
+          new Rule("stages.layers", "stages", c -> c.features().stages().count() != 1),
+          new Rule("stages.schedule", "stages", c -> c.features().stages().count() != 1),
+          new Rule("stages.micro-batch", "stages", c -> c.features().stages().count() != 1),
+          new Rule("stages.activations", "stages", c -> c.features().stages().count() != 1),
+          new Rule(
+              "core.training", "core.width or core.layers", c -> c.features().core().enabled()),
+          new Rule("regions.", "--regions", c -> c.features().regions().servers()),
+          new Rule("paths.", "--paths", c -> c.features().paths().enabled()),
+          new Rule("paths.patience", "paths.servers", c -> c.features().paths().servers() > 0),
+          new Rule(
+              "shards.",
+              "no --paths, whose router makes the shards",
+              c -> !c.features().paths().enabled()),
           new Rule(
               "data.partition",
               "no --paths, whose router makes the shards",
-              c -> !c.paths().enabled()),
+              c -> !c.features().paths().enabled()),
           new Rule(
               "guard.outliers",
               "no --paths, whose pushes differ by design",
-              c -> !c.paths().enabled()),
-          new Rule("simulation.stages.", "--stages with a number", c -> c.stages().fixed()),
-          new Rule("gateway.host", "--invite", c -> c.gateway().enabled()),
-          new Rule("gateway.port", "--invite", c -> c.gateway().enabled()),
-          new Rule("gateway.bind-host", "--invite", c -> c.gateway().enabled()),
-          new Rule("gateway.direct", "--invite", c -> c.gateway().enabled()),
+              c -> !c.features().paths().enabled()),
+          new Rule(
+              "simulation.stages.", "--stages with a number", c -> c.features().stages().fixed()),
+          new Rule("gateway.host", "--invite", c -> c.network().gateway().enabled()),
+          new Rule("gateway.port", "--invite", c -> c.network().gateway().enabled()),
+          new Rule("gateway.bind-host", "--invite", c -> c.network().gateway().enabled()),
+          new Rule("gateway.direct", "--invite", c -> c.network().gateway().enabled()),
           new Rule("strategy-options", "a custom strategy", c -> c.ownStrategy().named()),
           new Rule(
               "topology.",
@@ -136,7 +141,7 @@ public final class UnusedKeys {
   }
 
   private static boolean addsNoise(RunConfig config) {
-    return config.privacy().differentiallyPrivate();
+    return config.features().privacy().differentiallyPrivate();
   }
 
   private static boolean weights(RunConfig config, String name) {

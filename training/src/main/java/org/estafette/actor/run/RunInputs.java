@@ -96,7 +96,7 @@ public final class RunInputs implements AutoCloseable {
     ConfigReader.notes(config).forEach(hint -> once.accept("note      " + hint));
     UnusedKeys.report(config, once);
     ConfigAdvice.advise(config, once);
-    UserCache.limit(config.files().cacheSize());
+    UserCache.limit(config.network().files().cacheSize());
     // Programs may use GPUs that we cannot open.
     WorkerDevices devices =
         WorkerDevices.open(

@@ -24,7 +24,7 @@ public final class SimulatedHistory implements HistoryListener, AutoCloseable {
    * @throws ConfigException if the file cannot be created
    */
   public SimulatedHistory(RunConfig config, Path runFolder) {
-    String given = config.history().folder();
+    String given = config.output().history().folder();
     Path folder = given.isEmpty() ? runFolder.resolve("history") : Path.of(given);
     try {
       recorder =
@@ -33,7 +33,7 @@ public final class SimulatedHistory implements HistoryListener, AutoCloseable {
               "simulation",
               SimulatedRun.RUN,
               !config.synchronous(),
-              config.history().vectors());
+              config.output().history().vectors());
     } catch (IOException e) {
       throw new ConfigException("the history cannot be written to " + folder + ": " + e);
     }

@@ -171,7 +171,7 @@ public final class SimulatedRun implements AutoCloseable {
             config.simulation().serverSeconds(),
             faults.isEmpty()
                 ? Double.POSITIVE_INFINITY
-                : config.checkpoint().every().toNanos() / 1e9),
+                : config.output().checkpoint().every().toNanos() / 1e9),
         this::participant,
         pool::lease,
         withFigures((at, who, decision) -> {
@@ -464,7 +464,7 @@ public final class SimulatedRun implements AutoCloseable {
    */
   private boolean textIsDue() {
     long tokens = monitor.now().tokens();
-    long period = TOKENS_PER_SAMPLED_TOKEN * config.evaluation().sample();
+    long period = TOKENS_PER_SAMPLED_TOKEN * config.output().evaluation().sample();
     return period > 0 && tokens / period > (tokens - validationTokens()) / period;
   }
 

@@ -27,11 +27,11 @@ public final class ChannelSettings {
 
   /** The common settings, which suffice to run a media driver for other processes. */
   public static ChannelConfig.Builder driver(RunConfig config, long run, String name) {
-    ChannelSection c = config.channel();
+    ChannelSection c = config.network().channel();
     return ChannelConfig.builder(name, run)
         .udp(c.host(), c.port())
         .key(
-            KeyFolder.of(config.security())
+            KeyFolder.of(config.network().security())
                 .map(keys -> FrameKey.of(keys.channelKey()))
                 .orElse(null))
         .queueFrames(queueFrames(config))

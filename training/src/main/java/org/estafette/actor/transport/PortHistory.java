@@ -31,7 +31,7 @@ public final class PortHistory implements FrameFaultListener, AutoCloseable {
    * @param folder for the files of all nodes, used if {@code history.folder} is empty
    */
   public void begin(RunConfig config, long run, String who, @Nullable Path folder) {
-    HistorySection wanted = config.history();
+    HistorySection wanted = config.output().history();
     if (!wanted.record() || config.withoutServer()) {
       return;
     }
@@ -40,7 +40,7 @@ public final class PortHistory implements FrameFaultListener, AutoCloseable {
             ? Path.of(wanted.folder())
             : folder != null
                 ? folder
-                : Path.of(config.runFolder(), config.name() + "-" + who, "history");
+                : Path.of(config.output().runFolder(), config.name() + "-" + who, "history");
     try {
       recorder = new HistoryRecorder(where, who, run, !config.synchronous(), wanted.vectors());
     } catch (IOException e) {

@@ -76,7 +76,7 @@ final class FineTuneValidator implements Validator {
   }
 
   private ValidationPlan plan(RunConfig config) {
-    EvaluationSection keys = config.evaluation();
+    EvaluationSection keys = config.output().evaluation();
     // Examples are few and were held out to be measured; a text's validation part may be endless.
     int limit = batches.ofExamples() && !keys.setsBatches() ? MOST_BATCHES : keys.batches();
     int usable = Math.min(batches.count(), limit);
@@ -167,7 +167,7 @@ final class FineTuneValidator implements Validator {
   }
 
   private @Nullable String sample(Scorer loaded, RunConfig config, ValidationPlan plan) {
-    return samples.write(loaded, config.evaluation().sample(), plan.sampleTokens());
+    return samples.write(loaded, config.output().evaluation().sample(), plan.sampleTokens());
   }
 
   /** The same as the scorer's, for parameters that were read for this and are freed afterwards. */

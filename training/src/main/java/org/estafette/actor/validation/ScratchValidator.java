@@ -22,7 +22,7 @@ final class ScratchValidator implements Validator {
 
   @Override
   public long interval(RunConfig config) {
-    return Math.max(1, (long) (config.evaluation().every() * config.tokens()));
+    return Math.max(1, (long) (config.output().evaluation().every() * config.tokens()));
   }
 
   @Override
@@ -37,8 +37,8 @@ final class ScratchValidator implements Validator {
   }
 
   private Validation measure(ModelAt model, RunConfig config, boolean sample) {
-    int tokens = sample ? config.evaluation().sample() : 0;
-    int batches = config.evaluation().batches();
+    int tokens = sample ? config.output().evaluation().sample() : 0;
+    int batches = config.output().evaluation().batches();
     if (model.modules() == null) {
       Scorer loaded = scorer.load(model.dense());
       return validation(loaded.score(batches), samples.write(loaded, tokens, tokens))

@@ -99,9 +99,10 @@ final class ConfigReaderTest {
   @Test
   void shouldReadWhatIsDoneAgainstBadPushes() {
     RunConfig plain = with();
-    assertThat(plain.guard()).isEqualTo(new GuardPlan(30, 128, 16, Clipping.NONE, 3, 20, 5, true));
-    assertThat(plain.outer().mean()).isTrue();
-    assertThat(plain.outer().clip().active()).isFalse();
+    assertThat(plain.server().guard())
+        .isEqualTo(new GuardPlan(30, 128, 16, Clipping.NONE, 3, 20, 5, true));
+    assertThat(plain.server().outer().mean()).isTrue();
+    assertThat(plain.server().outer().clip().active()).isFalse();
     RunConfig config =
         with(
             "strategy", "async",
@@ -109,9 +110,9 @@ final class ConfigReaderTest {
             "outer.aggregation.rule", "multi-krum",
             "outer.aggregation.byzantine", "2",
             "guard.norm-factor", "off");
-    assertThat(config.guard().normFactor()).isInfinite();
-    assertThat(config.outer().aggregation().name()).isEqualTo("multi-krum");
-    assertThat(config.outer().aggregation().values())
+    assertThat(config.server().guard().normFactor()).isInfinite();
+    assertThat(config.server().outer().aggregation().name()).isEqualTo("multi-krum");
+    assertThat(config.server().outer().aggregation().values())
         .hasToString("{byzantine=2, keep=Optional.empty}");
   }
 
@@ -261,16 +262,16 @@ final class ConfigReaderTest {
   @Test
   void shouldResolveAutoValues() {
     RunConfig averaging = with("workers.count", "4", "tuning", "off");
-    assertThat(averaging.outer().workers()).isEqualTo(4);
-    assertThat(averaging.outer().weight()).isEqualTo(1);
+    assertThat(averaging.server().outer().workers()).isEqualTo(4);
+    assertThat(averaging.server().outer().weight()).isEqualTo(1);
     assertThat(averaging.shards().count()).isEqualTo(4);
     RunConfig each = with("workers.count", "4", "outer.rule", "nesterov", "tuning", "off");
-    assertThat(each.outer().weight()).isEqualTo(0.5);
+    assertThat(each.server().outer().weight()).isEqualTo(0.5);
     RunConfig sync = with("workers.count", "4", "outer.rule", "nesterov", "strategy", "sync");
-    assertThat(sync.outer().weight()).isEqualTo(1);
-    assertThat(sync.outer().workers()).isEqualTo(1);
-    assertThat(with("staleness.max", "3").staleness().max()).hasValue(3);
-    assertThat(with().staleness().max()).isEmpty();
+    assertThat(sync.server().outer().weight()).isEqualTo(1);
+    assertThat(sync.server().outer().workers()).isEqualTo(1);
+    assertThat(with("staleness.max", "3").server().staleness().max()).hasValue(3);
+    assertThat(with().server().staleness().max()).isEmpty();
   }
 
   @ParameterizedTest
@@ -292,7 +293,7 @@ final class ConfigReaderTest {
   @Test
   void aDurationWithoutAUnitShouldBeInSeconds(@TempDir Path dir) throws Exception {
     RunConfig config = with("checkpoint.every", "60", "workers.timeout", "\"1.5\"");
-    assertThat(config.checkpoint().every()).isEqualTo(Duration.ofMinutes(1));
+    assertThat(config.output().checkpoint().every()).isEqualTo(Duration.ofMinutes(1));
     assertThat(config.workers().timeout()).isEqualTo(Duration.ofMillis(1500));
     assertThat(ConfigReader.renderForNodes(config)).contains("patience=\"1.5s\"");
     // Release 0.1.0 took such a number for milliseconds, and its runs continue as they began.
@@ -301,7 +302,7 @@ final class ConfigReaderTest {
             dir.resolve("c"), "estafette { checkpoint.every = 60000, workers.patience = 5000 }");
     assertThat(ConfigReader.recorded(recorded, Map.of()).workers().timeout())
         .isEqualTo(Duration.ofSeconds(5));
-    assertThat(ConfigReader.recorded(recorded, Map.of()).checkpoint().every())
+    assertThat(ConfigReader.recorded(recorded, Map.of()).output().checkpoint().every())
         .isEqualTo(Duration.ofMinutes(1));
   }
 

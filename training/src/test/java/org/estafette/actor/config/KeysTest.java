@@ -42,7 +42,7 @@ final class KeysTest {
 
   @Test
   void theStandardGuardShouldBeThatOfARunWithoutSettings() {
-    assertThat(ConfigReader.read(null, Map.of()).guard()).isEqualTo(GuardPlan.STANDARD);
+    assertThat(ConfigReader.read(null, Map.of()).server().guard()).isEqualTo(GuardPlan.STANDARD);
   }
 
   @ParameterizedTest
@@ -68,7 +68,7 @@ final class KeysTest {
     RunConfig config =
         ConfigReader.read(null, Map.of("seed", "9007199254740993", "run.folder", "1.10"));
     assertThat(config.seed()).isEqualTo(9007199254740993L);
-    assertThat(config.runFolder()).isEqualTo("1.10");
+    assertThat(config.output().runFolder()).isEqualTo("1.10");
   }
 
   @Test

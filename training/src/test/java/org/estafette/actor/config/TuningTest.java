@@ -40,9 +40,9 @@ final class TuningTest {
     assertThat(inner(with("workers.count=8"))).isEqualTo("muon 0.021");
     assertThat(inner(with("workers.count=1", "model.gpt.width=32"))).isEqualTo("muon 0.02");
     assertThat(inner(with("model.kind=llama", "model.llama.size=60m"))).isEqualTo("muon 0.0061");
-    assertThat(config.outer().rule().name()).isEqualTo("sgd");
+    assertThat(config.server().outer().rule().name()).isEqualTo("sgd");
     assertThat(config.localSteps().schedule().name()).isEqualTo("by-cost");
-    assertThat(config.grace().window().open()).isTrue();
+    assertThat(config.server().grace().window().open()).isTrue();
     assertThat(config.exchange().overlap()).isEqualTo(ExchangeSection.Overlap.AUTO);
     assertThat(with("strategy=sync").exchange().overlap()).isEqualTo(ExchangeSection.Overlap.OFF);
   }
@@ -61,16 +61,16 @@ final class TuningTest {
     RunConfig config = with("tuning=off");
     assertThat(config.tuned()).isFalse();
     assertThat(inner(config)).isEqualTo("adamw 0.003");
-    assertThat(config.outer().rule().name()).isEqualTo("delayed-nesterov");
+    assertThat(config.server().outer().rule().name()).isEqualTo("delayed-nesterov");
     assertThat(config.localSteps().count()).isEqualTo(20);
-    assertThat(config.grace().window().open()).isFalse();
+    assertThat(config.server().grace().window().open()).isFalse();
   }
 
   @Test
   void aRateWithoutAnOptimizerShouldBeAdamWsAndTheRestStillChosen() {
     RunConfig config = with("inner.rate=0.001");
     assertThat(inner(config)).isEqualTo("adamw 0.001");
-    assertThat(config.outer()).isEqualTo(with().outer());
+    assertThat(config.server().outer()).isEqualTo(with().server().outer());
     assertThat(config.localSteps()).isEqualTo(with().localSteps());
     assertThat(ConfigReader.choices(config))
         .anyMatch(line -> line.startsWith("inner.optimizer = adamw: an inner.rate without"));
@@ -116,7 +116,7 @@ final class TuningTest {
     RunConfig config = ConfigReader.read(file, Map.of());
     assertThat(inner(config)).isEqualTo("muon 0.01");
     assertThat(config.strategy()).isEqualTo(with().strategy());
-    assertThat(config.outer().rate()).isEqualTo(1);
+    assertThat(config.server().outer().rate()).isEqualTo(1);
   }
 
   private static Path record(RunConfig config, Path dir) throws IOException {
@@ -160,7 +160,7 @@ final class TuningTest {
     assertThat(ConfigReader.recorded(run, Map.of("privacy.epsilon", "16")).localSteps())
         .as("a larger budget")
         .isEqualTo(with().localSteps());
-    assertThat(ConfigReader.recorded(run, Map.of("outer.rule", "adamw")).outer().rate())
+    assertThat(ConfigReader.recorded(run, Map.of("outer.rule", "adamw")).server().outer().rate())
         .isEqualTo(0.01);
     assertThat(ConfigReader.recorded(run, Map.of("exchange.bits", "8")).exchange().codec().name())
         .isEqualTo("8-bit");
@@ -212,7 +212,7 @@ final class TuningTest {
     String sent = ConfigReader.renderForNodes(config);
     RunConfig there = ConfigReader.parse(sent, Map.of(), key -> {});
     assertThat(there.inner()).isEqualTo(config.inner());
-    assertThat(there.outer()).isEqualTo(config.outer());
+    assertThat(there.server().outer()).isEqualTo(config.server().outer());
     assertThat(there.localSteps()).isEqualTo(config.localSteps());
     assertThat(there.exchange()).isEqualTo(config.exchange());
     assertThat(ConfigFactory.parseString(sent).getBoolean("estafette.exchange.overlap"))

@@ -66,10 +66,11 @@ class StageSettingsTest {
   @Test
   void layersByHandGiveTheNumberOfStages() {
     RunConfig config = ConfigReader.read(null, Map.of("stages.layers", "[3, 1]"));
-    assertThat(config.stages().count()).isEqualTo(2);
-    assertThat(config.stages().layers())
+    assertThat(config.features().stages().count()).isEqualTo(2);
+    assertThat(config.features().stages().layers())
         .containsExactly(new LayerRange(0, 3), new LayerRange(3, 4));
-    assertThat(ConfigReader.with(config, Map.of("stages.count", "1")).stages().fixed()).isFalse();
+    assertThat(ConfigReader.with(config, Map.of("stages.count", "1")).features().stages().fixed())
+        .isFalse();
   }
 
   @Test

@@ -224,8 +224,8 @@ final class EpochsTest {
       value = {
         "epochs=1 tokens=500 | both epochs and tokens",
         "epochs=0 | above 0",
-        "epochs=1 shards.count=3 | with shards.count",
-        "epochs=1 data.partition=dirichlet | with data.partition",
+        "epochs=1 shards.count=3 | shards.count = 3 with epochs",
+        "epochs=1 data.partition=dirichlet | data.partition = dirichlet with epochs",
         "epochs=1 workers.count=4 simulation.regions.count=2 simulation.regions.servers=true | a"
             + " region trains on",
         "data.partition=by-source | examples have none",

@@ -175,10 +175,10 @@ class PrivateRunsTest {
         .hasMessageContaining("privacy.epsilon = 0.05 with delta = 1.0E-5 (expected at least 0.1");
     assertThatThrownBy(() -> parts("privacy.epsilon", "8", "strategy", "async"))
         .isInstanceOf(ConfigException.class)
-        .hasMessageContaining("strategy = async (expected sync");
+        .hasMessageContainingAll("with strategy = async", "(expected strategy = sync");
     assertThatThrownBy(() -> parts("privacy.epsilon", "8", "outer.aggregation.rule", "median"))
         .isInstanceOf(ConfigException.class)
-        .hasMessageContaining("expected mean");
+        .hasMessageContaining("outer.aggregation.rule = mean");
     assertThatThrownBy(() -> parts("privacy.personal", "[head]"))
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining("expected some of [weight]");
@@ -235,7 +235,8 @@ class PrivateRunsTest {
   void shouldRefusePrivacyWithoutAServer(String strategy, String key, String value, String advice) {
     assertThatThrownBy(() -> parts("strategy", strategy, key, value).close())
         .isInstanceOf(ConfigException.class)
-        .hasMessageContainingAll(key, "strategy = " + strategy + " (expected sync", advice);
+        .hasMessageContainingAll(
+            key, "with strategy = " + strategy, "(expected strategy = sync", advice);
   }
 
   @ParameterizedTest

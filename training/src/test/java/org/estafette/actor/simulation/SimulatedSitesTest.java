@@ -145,7 +145,7 @@ public class SimulatedSitesTest {
     "strategy=gossip, a run without a server",
     "strategy=relay, a run without a server",
     "strategy=sync outer.aggregation.rule=median workers.count=3 workers.speeds=[], whole pushes",
-    "strategy=sync privacy.secure-aggregation=true, secure aggregation"
+    "strategy=sync privacy.secure-aggregation=true, the server sees only the sum"
   })
   void whatCannotWorkShouldBeRefusedWithTheReason(String settings, String reason) {
     assertThatThrownBy(

@@ -65,7 +65,7 @@ public final class CoreEngine extends JavaEngine {
     }
     this.adapters = setup.model().spec().adapters().map(this::ownAdapters).orElse(null);
     this.trained = adapters == null ? base : Core.of(setup.model().layout(), adapters.adapters());
-    if (config.core().hasWeakWorkers()) {
+    if (config.features().core().hasWeakWorkers()) {
       checkCoverage(trained.coverage());
     }
     // A loss that compares with the initial model compares the core with that one's core.
@@ -75,7 +75,7 @@ public final class CoreEngine extends JavaEngine {
 
   /** The size of the core of a run that has one. */
   public static CoreSize sizeOf(RunConfig config) {
-    return config.core().size().orElseThrow();
+    return config.features().core().size().orElseThrow();
   }
 
   private Core slicesOfPlain() {
@@ -114,12 +114,12 @@ public final class CoreEngine extends JavaEngine {
 
   @Override
   public LocalTrainer newTrainer(int index, @Nullable PushEncoder encoder) {
-    return newTrainer(index, config.core().trainingOf(index), encoder);
+    return newTrainer(index, config.features().core().trainingOf(index), encoder);
   }
 
   @Override
   public LocalTrainer newSimulatedTrainer(int slot, @Nullable PushEncoder encoder) {
-    return newTrainer(0, config.core().trainingOf(slot), encoder);
+    return newTrainer(0, config.features().core().trainingOf(slot), encoder);
   }
 
   private LocalTrainer newTrainer(int index, Training training, @Nullable PushEncoder encoder) {
@@ -143,7 +143,7 @@ public final class CoreEngine extends JavaEngine {
   /** It goes by the parameters. */
   @Override
   public double workOf(int slot) {
-    return switch (config.core().trainingOf(slot)) {
+    return switch (config.features().core().trainingOf(slot)) {
       case FULL -> 1;
       case CORE -> share();
       case ALTERNATE -> (1 + share()) / 2;
@@ -153,7 +153,7 @@ public final class CoreEngine extends JavaEngine {
   /** Weak workers among others count like these, which need more. */
   @Override
   protected Footprint workerFootprint() {
-    return switch (config.core().training()) {
+    return switch (config.features().core().training()) {
       case FULL -> super.workerFootprint();
       case ALTERNATE -> super.workerFootprint().plus(trainerFootprint(processors, false));
       case CORE -> trainerFootprint(processors, copiesDuringSteps(0)).plus(ofCoreAlone());
@@ -213,8 +213,8 @@ public final class CoreEngine extends JavaEngine {
 
   /** Its size and who trains it here, for users. */
   private String describe() {
-    Training training = config.core().training();
-    List<Integer> weak = training == Training.CORE ? List.of() : config.core().weak();
+    Training training = config.features().core().training();
+    List<Integer> weak = training == Training.CORE ? List.of() : config.features().core().weak();
     String workers =
         switch (training) {
           case ALTERNATE -> "workers train it and the full model in turn";

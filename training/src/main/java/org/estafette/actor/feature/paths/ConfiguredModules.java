@@ -27,10 +27,10 @@ public final class ConfiguredModules {
   public static int local(RunConfig config) {
 
     boolean alone =
-        config.cluster().host().equals("127.0.0.1")
-            && config.cluster().join().isEmpty()
-            && !config.gateway().enabled();
-    return alone ? config.paths().servers() : 0;
+        config.network().cluster().host().equals("127.0.0.1")
+            && config.network().cluster().join().isEmpty()
+            && !config.network().gateway().enabled();
+    return alone ? config.features().paths().servers() : 0;
   }
 
   /**
@@ -39,7 +39,7 @@ public final class ConfiguredModules {
    * @throws ConfigException if it has no module servers, or this node lacks their optimizer
    */
   public static void checkNode(RunConfig config) {
-    if (config.paths().servers() == 0) {
+    if (config.features().paths().servers() == 0) {
       throw new ConfigException(
           "--modules for a run without module servers (expected one that was started with --paths"
               + " and --set paths.servers=N); without --modules, this node joins with workers");
@@ -55,7 +55,7 @@ public final class ConfiguredModules {
 
   /** The modules' outer optimizers; a server needs nothing else of the configuration. */
   public static ModuleServer.Optimizers optimizers(RunConfig config) {
-    PathShape shape = config.paths().shape().orElseThrow();
+    PathShape shape = config.features().paths().shape().orElseThrow();
     return (module, length) -> ConfiguredPaths.optimizer(config, shape.level(module), length);
   }
 
@@ -68,7 +68,7 @@ public final class ConfiguredModules {
 
   /** Like a guest's workers, its server outlasts its link. */
   public static Duration patienceOfGuest(RunConfig config) {
-    Duration rejoin = config.cluster().rejoinWithin();
+    Duration rejoin = config.network().cluster().rejoinWithin();
     return rejoin.compareTo(LEAST_PATIENCE) > 0 ? rejoin : LEAST_PATIENCE;
   }
 

@@ -43,12 +43,12 @@ public final class PathExchange extends CentralExchange {
 
   /** The module servers that a real run has; 0 if the coordinator holds the modules. */
   public int servers() {
-    return config.paths().servers();
+    return config.features().paths().servers();
   }
 
   /** How long a lost module server is awaited. */
   public Duration patience() {
-    return config.paths().patience();
+    return config.features().paths().patience();
   }
 
   @Override
@@ -85,7 +85,7 @@ public final class PathExchange extends CentralExchange {
             ? new RoundCoordinator(
                 serverPlan(run),
                 model,
-                config.outer().averaging(),
+                config.server().outer().averaging(),
                 config.workers().count(),
                 QUORUM_SECONDS)
             : SharedModel.asynchronousServer(serverPlan(run), model));

@@ -18,7 +18,7 @@ public final class RoutedData {
   /** A new run fits its own router, even if its file is a copy of another run's. */
   public static SettledData withoutRouter(SettledData data) {
     RunConfig config = data.config();
-    return config.paths().router().isEmpty() || config.typed(PathsSection.ROUTER_KEY)
+    return config.features().paths().router().isEmpty() || config.typed(PathsSection.ROUTER_KEY)
         ? data
         : new SettledData(
             ConfigReader.with(config, Map.of(PathsSection.ROUTER_KEY, "\"\"")), data.dataset());
@@ -32,13 +32,16 @@ public final class RoutedData {
    */
   public static SettledData routed(SettledData data) {
     RunConfig config = data.config();
-    PathShape shape = config.paths().shape().orElse(null);
+    PathShape shape = config.features().paths().shape().orElse(null);
     if (shape == null) {
       return data;
     }
     Dataset whole = data.dataset();
-    if (config.paths().router().isEmpty()) {
-      int prefix = config.paths().prefix() > 0 ? config.paths().prefix() : RouterFit.prefix(whole);
+    if (config.features().paths().router().isEmpty()) {
+      int prefix =
+          config.features().paths().prefix() > 0
+              ? config.features().paths().prefix()
+              : RouterFit.prefix(whole);
       Router fitted =
           RouterFit.fit(whole, shape.paths(), prefix, config.model().context(), config.seed());
       config =
@@ -50,9 +53,9 @@ public final class RoutedData {
   }
 
   static Router router(RunConfig config) {
-    Router router = Router.decode(config.paths().router());
-    int prefix = config.paths().prefix();
-    if (router.paths() != config.paths().shape().orElseThrow().paths()
+    Router router = Router.decode(config.features().paths().router());
+    int prefix = config.features().paths().prefix();
+    if (router.paths() != config.features().paths().shape().orElseThrow().paths()
         || (prefix > 0 && prefix != router.prefix())) {
       throw ConfiguredPaths.refusal(
           config,

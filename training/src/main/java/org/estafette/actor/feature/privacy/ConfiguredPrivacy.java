@@ -36,7 +36,7 @@ public final class ConfiguredPrivacy {
    */
   public ConfiguredPrivacy(RunPlan plan, Layout layout, LongSupplier steps) {
     this.plan = plan;
-    this.keys = plan.config().privacy();
+    this.keys = plan.config().features().privacy();
     this.layout = layout;
     this.budget = new PrivacyBudget(plan.config(), steps);
     this.personal = personal(plan.config(), layout);
@@ -90,7 +90,7 @@ public final class ConfiguredPrivacy {
    * @throws ConfigException if a prefix matches no tensor, or no shared tensor would be left
    */
   private static List<TensorSpec> personal(RunConfig config, Layout layout) {
-    List<String> names = config.privacy().personal();
+    List<String> names = config.features().privacy().personal();
     for (String name : names) {
       if (layout.tensors().stream().noneMatch(t -> t.name().startsWith(name))) {
         throw new ConfigException(

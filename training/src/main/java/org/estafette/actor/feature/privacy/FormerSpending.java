@@ -38,7 +38,7 @@ final class FormerSpending {
   private boolean withoutNoise;
 
   private FormerSpending(RunConfig config, long steps) {
-    PrivacySection p = config.privacy();
+    PrivacySection p = config.features().privacy();
     double perRound = p.sampling() * config.workers().count() * config.localSteps().count();
     long rounds = Math.max(1, (long) Math.ceil(steps / perRound));
     this.config = config;
@@ -90,7 +90,7 @@ final class FormerSpending {
   }
 
   private double noise() {
-    PrivacySection p = config.privacy();
+    PrivacySection p = config.features().privacy();
     if (reached == 0) {
       return configuredNoise;
     }

@@ -35,7 +35,7 @@ public final class PrivacyBudget {
 
   /** Whether the run is differentially private. */
   public boolean limited() {
-    return config.privacy().differentiallyPrivate();
+    return config.features().privacy().differentiallyPrivate();
   }
 
   /**
@@ -58,20 +58,23 @@ public final class PrivacyBudget {
 
   /** The ε spent so far; null without differential privacy. */
   public @Nullable DoubleSupplier epsilon() {
-    return limited() ? () -> account.epsilon(config.privacy().delta()) : null;
+    return limited() ? () -> account.epsilon(config.features().privacy().delta()) : null;
   }
 
   /** What has been spent, for the summary, if that is this ε. */
   public PrivacySpent spent(double epsilon) {
     return new PrivacySpent(
-        epsilon, config.privacy().delta(), config.privacy().epsilon(), account.rounds());
+        epsilon,
+        config.features().privacy().delta(),
+        config.features().privacy().epsilon(),
+        account.rounds());
   }
 
   /** The account as a checkpoint keeps it. */
   public SavedPrivacy saved() {
     // A copy, because the server may charge the next round meanwhile.
     List<Rounds> spent = account.spent();
-    double delta = config.privacy().delta();
+    double delta = config.features().privacy().delta();
     return new SavedPrivacy(new PrivacyAccount(spent).epsilon(delta), delta, spent);
   }
 
@@ -85,7 +88,7 @@ public final class PrivacyBudget {
 
   /** The plan of a configuration with this noise. */
   public static PrivateMean.Plan plan(RunConfig config, double noise) {
-    PrivacySection p = config.privacy();
+    PrivacySection p = config.features().privacy();
     int workers = config.workers().count();
     // Workers that change shards keep traces of each in their optimizers: all share everything.
     int shards = config.shards().choice().name().equals("own") ? config.shards().count() : 1;
@@ -94,7 +97,7 @@ public final class PrivacyBudget {
   }
 
   private PrivateMean.Plan calibrate() {
-    PrivateMean.Plan set = plan(config, config.privacy().noise());
+    PrivateMean.Plan set = plan(config, config.features().privacy().noise());
     if (set.noise() > 0) {
       return set;
     }
@@ -118,7 +121,8 @@ public final class PrivacyBudget {
   }
 
   private boolean affords(Rounds more) {
-    return account.affords(more, config.privacy().epsilon(), config.privacy().delta());
+    return account.affords(
+        more, config.features().privacy().epsilon(), config.features().privacy().delta());
   }
 
   /** Whether the budget does not cover another round. */
@@ -133,7 +137,9 @@ public final class PrivacyBudget {
 
   private long rounds(long localSteps) {
     double perRound =
-        config.privacy().sampling() * config.workers().count() * config.localSteps().count();
+        config.features().privacy().sampling()
+            * config.workers().count()
+            * config.localSteps().count();
     return Math.max(1, (long) Math.ceil(localSteps / perRound));
   }
 }

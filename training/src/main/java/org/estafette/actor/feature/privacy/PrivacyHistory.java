@@ -41,7 +41,7 @@ record PrivacyHistory(
       // A release without a ledger has trained here.
       RunConfig config = recordedConfig(folder);
       unrecorded =
-          config.privacy().differentiallyPrivate()
+          config.features().privacy().differentiallyPrivate()
               ? ledger.missingFrom(
                   FormerSpending.of(config, known.stepsOf(config), known.version(), folder))
               : List.of();

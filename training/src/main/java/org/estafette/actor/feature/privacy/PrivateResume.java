@@ -28,7 +28,7 @@ public final class PrivateResume {
    * @throws ConfigException if its budget is spent, or its ε would no longer be true
    */
   public static void check(RunFolder folder, RunConfig config) throws IOException {
-    boolean wanted = config.privacy().differentiallyPrivate();
+    boolean wanted = config.features().privacy().differentiallyPrivate();
     if (hadNoServer(folder)) {
       checkNeverPrivate(folder, config);
       return;
@@ -45,7 +45,7 @@ public final class PrivateResume {
                 Locale.ROOT,
                 "estafette.privacy.epsilon = %s, but the run in %s has trained without noise"
                     + " (expected off: no epsilon holds for its model); %s",
-                config.privacy().epsilon(),
+                config.features().privacy().epsilon(),
                 folder.path(),
                 NEW_RUN));
       }
@@ -74,7 +74,7 @@ public final class PrivateResume {
 
   /** Earlier releases let such a run ask for privacy, and may have recorded rounds as spent. */
   private static void checkNeverPrivate(RunFolder folder, RunConfig config) {
-    PrivacySection privacy = config.privacy();
+    PrivacySection privacy = config.features().privacy();
     if (privacy.differentiallyPrivate() || (privacy.masked() && config.withoutServer())) {
       throw refusal(
           "the run in "
@@ -86,7 +86,7 @@ public final class PrivateResume {
 
   private static boolean wasPrivate(RunFolder folder) throws IOException {
     try {
-      return PrivacyHistory.recordedConfig(folder).privacy().differentiallyPrivate()
+      return PrivacyHistory.recordedConfig(folder).features().privacy().differentiallyPrivate()
           || !new PrivacyLedger(folder).read().isEmpty();
     } catch (ConfigException e) {
       // The new settings may be there to mend the recorded ones.
@@ -141,13 +141,13 @@ public final class PrivateResume {
       RunFolder folder, RunConfig config, PrivacyHistory history, PrivacyAccount account) {
     PrivacyBudget budget = new PrivacyBudget(config, () -> history.stepsOf(config));
     budget.resume(account, history.version(), history.stepsDone());
-    double delta = config.privacy().delta();
+    double delta = config.features().privacy().delta();
     String spent =
         String.format(
             Locale.ROOT,
             "has spent epsilon %.2f of %.2f for delta %.1e in %d rounds",
             account.epsilon(delta),
-            config.privacy().epsilon(),
+            config.features().privacy().epsilon(),
             delta,
             account.rounds());
     if (history.newest() == null) {

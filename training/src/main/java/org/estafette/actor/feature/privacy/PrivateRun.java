@@ -26,7 +26,7 @@ public final class PrivateRun {
 
   /** Records what only the folder's configuration tells, before {@code config} replaces it. */
   public static void beforeNewConfig(RunFolder folder, RunConfig config) throws IOException {
-    if (config.privacy().differentiallyPrivate()) {
+    if (config.features().privacy().differentiallyPrivate()) {
       PrivacyHistory history = PrivacyHistory.read(folder);
       if (history.saved() == null) {
         new PrivacyLedger(folder).append(history.unrecorded());
@@ -123,7 +123,7 @@ public final class PrivateRun {
                 "warning   the initial model has spent epsilon %.2f for delta %.1e; %s",
                 spent.epsilon(),
                 spent.delta(),
-                config.privacy().differentiallyPrivate()
+                config.features().privacy().differentiallyPrivate()
                     ? "on the same data, add both to this run's, or resume its run instead"
                     : "this run adds no noise, so its model has no such guarantee for its data"));
       }
@@ -144,7 +144,7 @@ public final class PrivateRun {
       return saved == null || saved.rounds().isEmpty() ? null : saved;
     }
     RunConfig recorded = PrivacyHistory.recordedConfig(run);
-    PrivacySection privacy = recorded.privacy();
+    PrivacySection privacy = recorded.features().privacy();
     if (!privacy.differentiallyPrivate() || recorded.withoutServer()) {
       return null;
     }

@@ -53,7 +53,7 @@ public final class ConfiguredRegions {
     this.layout = setup.model().trained();
     this.budget = setup.feed().budget();
     this.codecs = setup.codecs();
-    this.regions = config.regions();
+    this.regions = config.features().regions();
     if (dataset.shards() < regions.count()) {
       throw new ConfigException(
           "estafette.shards.count = "
@@ -84,7 +84,10 @@ public final class ConfiguredRegions {
                 ServerPlan.ScheduleScope.RUN,
                 config.seed())
             // A push covers some steps that are not in it, and its own server has judged each part.
-            .with(regions.enabled() ? config.guard().withoutComparing() : GuardPlan.STANDARD);
+            .with(
+                regions.enabled()
+                    ? config.server().guard().withoutComparing()
+                    : GuardPlan.STANDARD);
     Rules.DelayedNesterov rule =
         new Rules.DelayedNesterov(regions.rate(), regions.momentum(), regions.count(), 0);
     return codecs.encoding(

@@ -25,7 +25,7 @@ public final class HierarchicalExchange extends CentralExchange {
 
   /** The names of the regions, in the order of their numbers. */
   public List<String> names() {
-    return config.regions().names();
+    return config.features().regions().names();
   }
 
   @Override
@@ -47,7 +47,7 @@ public final class HierarchicalExchange extends CentralExchange {
   @Override
   public Footprint nodeFootprint(int workers) {
     Footprint own = super.nodeFootprint(workers);
-    return config.regions().serve() ? own.plus(ofRegions(1, workers)) : own;
+    return config.features().regions().serve() ? own.plus(ofRegions(1, workers)) : own;
   }
 
   @Override

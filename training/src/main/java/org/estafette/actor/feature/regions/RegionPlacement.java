@@ -17,14 +17,14 @@ public final class RegionPlacement {
    * @throws ConfigException if their number differs
    */
   public static void checkResume(Supplier<RunConfig> before, RunConfig now) {
-    if (!now.regions().enabled() && !now.typed("regions.names")) {
+    if (!now.features().regions().enabled() && !now.typed("regions.names")) {
       return;
     }
-    List<String> names = before.get().regions().names();
-    if (names.size() != now.regions().names().size()) {
+    List<String> names = before.get().features().regions().names();
+    if (names.size() != now.features().regions().names().size()) {
       throw new ConfigException(
           "--resume with regions.names = "
-              + now.regions().names()
+              + now.features().regions().names()
               + " (expected "
               + names
               + ", as the run began: the saved momentum depends on them); start a new run from"
@@ -34,11 +34,11 @@ public final class RegionPlacement {
 
   /** The regions whose servers and workers the run starts itself, unless it has no workers. */
   public static List<String> local(RunConfig config) {
-    RegionsSection regions = config.regions();
+    RegionsSection regions = config.features().regions();
     if (!regions.enabled() || !regions.local().isEmpty()) {
       return regions.local();
     }
-    return config.gateway().enabled() || config.listensForNodes()
+    return config.network().gateway().enabled() || config.listensForNodes()
         ? regions.names().subList(0, 1)
         : regions.names();
   }
@@ -72,7 +72,7 @@ public final class RegionPlacement {
    * @throws ConfigException if that does not suit the run
    */
   public static void checkNode(RunConfig config) {
-    RegionsSection regions = config.regions();
+    RegionsSection regions = config.features().regions();
     String given = (regions.serve() ? "--region-server " : "--region ") + regions.join();
     if (!regions.enabled()) {
       if (!regions.join().isEmpty() || regions.serve()) {
@@ -92,16 +92,16 @@ public final class RegionPlacement {
 
   /** The region of a node's workers; empty in a run without regions. */
   public static String ofNode(RunConfig config) {
-    return config.regions().join();
+    return config.features().regions().join();
   }
 
   /** Whether a node offers to be the server of its region. */
   public static boolean nodeServes(RunConfig config) {
-    return config.regions().serve();
+    return config.features().regions().serve();
   }
 
   /** The number of a region; −1 for the empty name. */
   public static int number(RunConfig config, String region) {
-    return config.regions().names().indexOf(region);
+    return config.features().regions().names().indexOf(region);
   }
 }

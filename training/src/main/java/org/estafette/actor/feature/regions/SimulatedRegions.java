@@ -20,7 +20,7 @@ public final class SimulatedRegions {
    * @throws ConfigException if the simulator cannot have these regions
    */
   public SimulatedRegions(Exchange.Setup setup, boolean chains, boolean faults) {
-    RegionsSection regions = setup.config().regions();
+    RegionsSection regions = setup.config().features().regions();
     this.count = regions.count();
     this.workers = setup.config().workers().count();
     if (chains && (count > 1 || regions.servers())) {

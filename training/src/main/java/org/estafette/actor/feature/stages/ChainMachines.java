@@ -43,7 +43,7 @@ public record ChainMachines(RunConfig config, List<Host> hosts) {
   /** Orders the machines and divides the layers, as a real run would. */
   public Chain place(LayerCosts costs) {
     LayerPlacement placement = new LayerPlacement(costs, (a, b) -> bandwidth(a.id(), b.id()));
-    List<LayerRange> byHand = config.stages().layers();
+    List<LayerRange> byHand = config.features().stages().layers();
     return (byHand.size() == hosts.size()
             ? placement.place(hosts, byHand)
             : placement.place(hosts, hosts.size()))
@@ -52,7 +52,7 @@ public record ChainMachines(RunConfig config, List<Host> hosts) {
 
   public List<ChainPlan.Member> members(Chain chain, LayerCosts costs) {
     return Boundaries.members(
-        chain, config.stages().activations(), costs.boundaryBytes(), this::bandwidth);
+        chain, config.features().stages().activations(), costs.boundaryBytes(), this::bandwidth);
   }
 
   /** A link is as slow as the worse of its two lines. */

@@ -14,35 +14,35 @@ public final class ChainSettings {
 
   /** Whether a machine on which the model does not fit may become a stage. */
   public static boolean automatic(RunConfig config) {
-    return config.stages().automatic();
+    return config.features().stages().automatic();
   }
 
   /** Whether stages may turn up: because the run asks for them, or for lack of memory. */
   public static boolean wanted(RunConfig config) {
-    return config.stages().count() != 1;
+    return config.features().stages().count() != 1;
   }
 
   /** The inner optimizer that goes with the schedule, if the run has stages and names none. */
   public static Optional<String> usualOptimizer(RunConfig config) {
-    return config.stages().optimizer();
+    return config.features().stages().optimizer();
   }
 
   /** Whether a node has asked for chains of another length than the run's. */
   public static boolean overruled(RunConfig node, RunConfig run) {
-    return wanted(run) && run.stages().count() != node.stages().count();
+    return wanted(run) && run.features().stages().count() != node.features().stages().count();
   }
 
   /** For a node that has asked to be a stage of a run that has none. */
   public static ConfigException undivided(RunConfig node) {
     return new ConfigException(
         "--stages "
-            + node.stages().count()
+            + node.features().stages().count()
             + " in a run that does not divide its model (expected 1 or auto); only `train` chooses"
             + " the stages");
   }
 
   static Schedule schedule(RunConfig config) {
-    MethodChoice choice = config.stages().schedule();
+    MethodChoice choice = config.features().stages().schedule();
     return MethodKind.STAGE_SCHEDULE.make(
         choice, provider -> provider.create(MethodKind.STAGE_SCHEDULE.values(choice, provider)));
   }
@@ -53,8 +53,8 @@ public final class ChainSettings {
    * @param ownDriver whether they lead to other machines
    */
   static long streams(RunConfig config, boolean ownDriver) {
-    int term = config.channel().term();
+    int term = config.network().channel().term();
     long each = ownDriver ? ChannelConfig.streamBytes(term) : ChannelConfig.localStreamBytes(term);
-    return 2 * each * (config.stages().count() == 2 ? 2 : 3);
+    return 2 * each * (config.features().stages().count() == 2 ? 2 : 3);
   }
 }

@@ -83,7 +83,7 @@ public final class ConfiguredStages {
 
   /** A line for users if a step has too few micro-batches to keep the stages busy. */
   public Optional<String> caution() {
-    int stages = Math.max(2, config.stages().count());
+    int stages = Math.max(2, config.features().stages().count());
     return schedule().weights() == Schedule.Weights.UNCHANGED
         ? microBatches(stages).caution(config, stages)
         : Optional.empty();

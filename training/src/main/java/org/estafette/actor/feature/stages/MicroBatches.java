@@ -36,8 +36,8 @@ record MicroBatches(int sequences, int length, int size) {
   static MicroBatches of(RunConfig config, Dataset dataset, long steps, int stages) {
     int step = config.model().stepBatch();
     int context = config.model().context();
-    if (config.stages().microBatch() > 0) {
-      return new MicroBatches(step, context, config.stages().microBatch());
+    if (config.features().stages().microBatch() > 0) {
+      return new MicroBatches(step, context, config.features().stages().microBatch());
     }
     int wanted = wanted(stages);
     if (step < wanted && dataset instanceof ExampleDataset packed) {

@@ -64,7 +64,7 @@ final class StageCosts implements LayerCosts {
     this.microBatches = microBatches;
     this.whole = divided(config.model().context(), false);
     this.slowLinks =
-        switch (config.stages().activations()) {
+        switch (config.features().stages().activations()) {
           case FLOAT32 -> false;
           case EIGHT_BIT -> true;
           case AUTO -> plan.othersCanJoin();
@@ -111,7 +111,7 @@ final class StageCosts implements LayerCosts {
   @Override
   public double boundaryBytes() {
     int width = whole.width();
-    return config.stages().activations() == Activations.FLOAT32
+    return config.features().stages().activations() == Activations.FLOAT32
         ? (double) Float.BYTES * width
         : EightBits.bytes(width);
   }

@@ -66,8 +66,8 @@ public final class StageMemoryPlan {
     this.machine = machine;
     this.costs = chain.footprints();
     this.room = machine.room(config);
-    this.chains = config.stages().fixed() ? config.workers().count() : 1;
-    this.length = Math.max(2, config.stages().count());
+    this.chains = config.features().stages().fixed() ? config.workers().count() : 1;
+    this.length = Math.max(2, config.features().stages().count());
     this.hosts = placement.workers().count() == 0 ? 0 : plan.othersCanJoin() ? 1 : chains * length;
     int threads = config.device().threadsOfEach(hosts, machine.processors());
     long streams = ChainSettings.streams(config, false);
@@ -119,7 +119,7 @@ public final class StageMemoryPlan {
     if (hosts == 0) {
       return Optional.of(Footprint.NONE);
     }
-    List<LayerRange> byHand = config.stages().layers();
+    List<LayerRange> byHand = config.features().stages().layers();
     if (!byHand.isEmpty()) {
       return IntStream.range(0, length)
           .mapToObj(stage -> fitting(byHand.get(stage), stage, memory))
@@ -146,7 +146,7 @@ public final class StageMemoryPlan {
     List<Host> equal =
         IntStream.rangeClosed(1, length).mapToObj(id -> new Host(id, 1, memory, null)).toList();
     LayerPlacement layers = new LayerPlacement(costs, (_, _) -> Double.MAX_VALUE);
-    List<LayerRange> byHand = config.stages().layers();
+    List<LayerRange> byHand = config.features().stages().layers();
     return byHand.isEmpty() ? layers.place(equal, length) : layers.place(equal, byHand);
   }
 
@@ -169,7 +169,7 @@ public final class StageMemoryPlan {
     if (hosts > 1) {
       return footprint(chain(ENDLESS).orElseThrow(), true);
     }
-    List<LayerRange> byHand = config.stages().layers();
+    List<LayerRange> byHand = config.features().stages().layers();
     LayerRange first = byHand.isEmpty() ? new LayerRange(0, 1) : byHand.getFirst();
     return costs.footprint("stage", first, 0, length, true);
   }

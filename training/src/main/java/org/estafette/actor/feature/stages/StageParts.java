@@ -58,8 +58,8 @@ public final class StageParts implements AutoCloseable {
    * and asks {@link #wouldHelp} if these are refused.
    */
   public static boolean isNeeded(RunConfig config, StageFacts facts) {
-    if (!config.stages().automatic()) {
-      return config.stages().fixed();
+    if (!config.features().stages().automatic()) {
+      return config.features().stages().fixed();
     }
     try (WorkerDevices devices = WorkerDevices.open(config.device(), _ -> {})) {
       HostRoom room = new HostRoom(config, MemoryPlan.Machine.here(devices));
@@ -69,7 +69,7 @@ public final class StageParts implements AutoCloseable {
 
   /** Whether a node whose workers were refused can be a stage host instead. */
   public static boolean wouldHelp(RunConfig config, ConfigException refusal) {
-    return config.stages().automatic()
+    return config.features().stages().automatic()
         && refusal.getCause() instanceof MemoryPlan.Shortage shortage
         && shortage.layerFits();
   }
@@ -85,7 +85,7 @@ public final class StageParts implements AutoCloseable {
    */
   public static StageParts open(
       RunConfig config, StageSource source, boolean ownDriver, Consumer<String> notices) {
-    UserCache.limit(config.files().cacheSize());
+    UserCache.limit(config.network().files().cacheSize());
     WorkerDevices devices = null;
     try {
       devices = WorkerDevices.open(config.device(), line -> notices.accept("  " + line));

@@ -90,6 +90,6 @@ class RegionPlacementTest {
 
   @Test
   void shouldKnowTheFormerNamesOfItsKeys() {
-    assertThat(config("simulation.regions.pushes", "7").regions().pushes()).isEqualTo(7);
+    assertThat(config("simulation.regions.pushes", "7").features().regions().pushes()).isEqualTo(7);
   }
 }
