@@ -26,6 +26,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.estafette.actor.config.FeatureSections;
+import org.estafette.actor.config.ModelSection;
 
 /** The architecture rules, by name. */
 final class Rules {
@@ -148,6 +152,16 @@ final class Rules {
           "cli.topology",
           "cli.client",
           "cli");
+
+  /** The sections of features, and the packages of {@code actor} that hold each feature. */
+  private static final Map<String, List<String>> FEATURES =
+      new TreeMap<>(
+          Map.of(
+              "stages", List.of("feature.stages", "stage"),
+              "paths", List.of("feature.paths"),
+              "core", List.of("feature.core"),
+              "regions", List.of("feature.regions"),
+              "privacy", List.of("feature.privacy")));
 
   static final String BEHIND_PLATFORM = "only the platform knows the operating system";
 
@@ -287,6 +301,13 @@ final class Rules {
     rules.put(
         "packages of actors use only those before them",
         classes().that().resideInAPackage("org.estafette.actor..").should(new OnlyThoseBefore()));
+    FEATURES.forEach((section, folders) ->
+        rules.put(
+            "only the planner and its own folders read the section of " + section,
+            onlyCalledIn(FeatureSections.class, section, folders)));
+    rules.put(
+        "only the planner and the model ask whether a program has the model",
+        onlyCalledIn(ModelSection.class, "external", List.of("model")));
     rules.put(
         "the product knows nothing of the lab",
         onlyIn(
@@ -345,6 +366,21 @@ final class Rules {
   private static DescribedPredicate<JavaClass> in(MavenModule... modules) {
     List<MavenModule> all = List.of(modules);
     return describe("in " + all, c -> MavenModule.of(c).filter(all::contains).isPresent());
+  }
+
+  /** Apart from these packages of {@code actor}, only the configuration and the planner call it. */
+  private static ArchRule onlyCalledIn(Class<?> owner, String method, List<String> folders) {
+    String[] allowed =
+        Stream.concat(Stream.of("config", "plan"), folders.stream())
+            .map(folder -> "org.estafette.actor." + folder)
+            .toArray(String[]::new);
+    return noClasses()
+        .that(not(resideInAnyPackage(allowed)))
+        .should()
+        .accessTargetWhere(
+            describe(
+                "is " + owner.getSimpleName() + "." + method,
+                (JavaAccess<?> access) -> target(access).equals(owner.getName() + "." + method)));
   }
 
   private static DescribedPredicate<JavaClass> named(String... names) {

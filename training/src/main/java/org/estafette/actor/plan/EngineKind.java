@@ -38,7 +38,7 @@ public enum EngineKind implements Choice {
       core("weak workers")
           .asked(_ -> "a worker that trains only the core", "workers that train all parameters")
           .offers(RUNS_BATCHES, WHOLE_PASSES, FURTHER_GRADIENTS)
-          .lacks("that worker completes its push in main memory", PUSH_ON_DEVICE)
+          .lacks("a weak worker completes its push in main memory", PUSH_ON_DEVICE)
           .limited(Limits::hasCore, Limits::coreOfAdapters)),
 
   /** A chain of stages, each of which has some of the layers. */

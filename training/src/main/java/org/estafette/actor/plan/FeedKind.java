@@ -20,8 +20,8 @@ public enum FeedKind implements Choice {
           .lacks("by epochs, all workers share all the data", OWN_SHARDS)
           .needs(
               RUNS_BATCHES,
-              "it goes by epochs, as runs on chats or preferences do, and hands out each sample"
-                  + " once")
+              "the run goes by epochs, as runs on chats or preferences do, and hands out each"
+                  + " sample once")
           .needs(EACH_STEP_ONCE, "a run by epochs hands out each sample once")
           .needs(SINGLE_MODEL, "by epochs, all workers share all the data")
           .needs(NOTHING_KEPT, "by epochs, all workers share all the data")),

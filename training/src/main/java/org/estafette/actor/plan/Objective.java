@@ -19,13 +19,13 @@ public enum Objective implements Choice {
           .asked(
               config -> "the loss " + config.loss().kind(true).name(),
               "other data than preferences")
-          .needs(WHOLE_PASSES, "it compares whole answers")),
+          .needs(WHOLE_PASSES, "the loss of preferences compares whole answers")),
 
   /** Any other loss. */
   OTHER(
       loss("other losses")
           .askedByKey("loss.kind", "no --loss")
-          .needs(WHOLE_PASSES, "this loss takes the place of the model's own"));
+          .needs(WHOLE_PASSES, "another loss takes the place of the model's own"));
 
   private final Terms terms;
 

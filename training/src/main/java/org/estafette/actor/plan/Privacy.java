@@ -40,8 +40,10 @@ public enum Privacy implements Choice {
       Terms.of(PRIVACY, "personal tensors")
           .askedByKey("privacy.personal", "no privacy.personal")
           .offers(VISIBLE_PUSHES, PLAIN_PUSHES, SHARED_SAMPLES)
-          .lacks("with these privacy settings, each worker has tensors of its own", NOTHING_KEPT)
-          .needs(SINGLE_SERVER, "a worker keeps them out of its exchange with the run's server"));
+          .lacks("the privacy settings give each worker tensors of its own", NOTHING_KEPT)
+          .needs(
+              SINGLE_SERVER,
+              "a worker keeps its personal tensors out of its exchange with the run's server"));
 
   private final Terms terms;
 

@@ -82,13 +82,15 @@ public enum Refinement implements Choice {
   NEWTON(
       (config, _) -> config.inner().optimizer().name().equals("newton"),
       key("Newton steps", "inner.optimizer", "adamw")
-          .needs(ONE_OPTIMIZER, "it takes whole rounds and no steps")),
+          .needs(ONE_OPTIMIZER, "newton takes whole rounds and no steps")),
 
   GOSSIP_OPTIMIZER(
       (config, _) -> ConfiguredPeers.optimizer(config).isPresent(),
       Terms.of(null, "gossip with its own optimizer")
           .asked(config -> "the method " + config.peers().method().name(), "another gossip.method")
-          .needs(ONE_OPTIMIZER, "its own optimizer follows the full model from round to round")),
+          .needs(
+              ONE_OPTIMIZER,
+              "the method's own optimizer follows the full model from round to round")),
 
   CODEC(
       (config, _) -> !config.exchange().codec().name().equals("none"),
@@ -103,7 +105,7 @@ public enum Refinement implements Choice {
       (config, _) -> config.exchange().onDevice(),
       key("compression on the device", "exchange.on-device", "false")
           .needs(PUSH_ON_DEVICE, "the push is compressed where it was computed")
-          .needs(NO_REGIONS, "it is for workers that compress their own pushes")),
+          .needs(NO_REGIONS, "this key is for workers that compress their own pushes")),
 
   ROBUST_AGGREGATION(
       (config, _) -> !config.server().outer().mean(),
@@ -115,23 +117,23 @@ public enum Refinement implements Choice {
       (config, _) -> config.server().outer().clip().active(),
       Terms.of(null, "clipped pushes")
           .asked(_ -> "outer.clip", "no outer.clip")
-          .needs(ONE_PUSH, "it holds all pushes to one norm")
-          .needs(VISIBLE_PUSHES, "it measures each push, as privacy.clip does at the worker")),
+          .needs(ONE_PUSH, "the server holds all pushes to one norm")
+          .needs(VISIBLE_PUSHES, "outer.clip has the server measure each push")),
 
   WEIGHTED_PUSHES(
       (config, _) -> config.server().outer().byTokens(),
       key("weighted pushes", "outer.averaging", "uniform")
-          .needs(PLAIN_PUSHES, "it gives each push its own weight")),
+          .needs(PLAIN_PUSHES, "each push gets its own weight")),
 
   AVERAGED_MODEL(
       (config, _) -> config.server().outer().average() != 0,
       key("averaged model", "outer.average", "off")
-          .needs(SINGLE_MODEL, "it is measured on a single model")),
+          .needs(SINGLE_MODEL, "the average is that of a single model")),
 
   COMPENSATION(
       (config, _) -> config.server().staleness().compensation() != 0,
       key("delay compensation", "staleness.compensation", "0")
-          .needs(SINGLE_MODEL, "it keeps a copy of the model for each worker")),
+          .needs(SINGLE_MODEL, "the server keeps a copy of the model for each worker")),
 
   SIMULATED_REGIONS(
       (config, _) ->
@@ -140,8 +142,7 @@ public enum Refinement implements Choice {
           .needs(WHOLE_PUSHES, "a region's server holds a single model, and passes it on whole")
           .needs(
               OWN_SHARDS,
-              "a region trains on while its push is in flight, and keeps only a part of that work,"
-                  + " so it needs shards of its own")),
+              "a region trains on shards of its own, and keeps only a part of that work")),
 
   FAULTS(
       (config, _) -> config.faults().enabled(),
@@ -152,7 +153,7 @@ public enum Refinement implements Choice {
   HISTORY(
       (config, _) -> config.output().history().record(),
       key("history", "history.record", "false")
-          .needs(NO_REGIONS, "its checks follow each push into a single model")),
+          .needs(NO_REGIONS, "the history's checks follow each push into a single model")),
 
   GUEST(
       (_, facts) -> facts.has(Circumstance.GUEST),

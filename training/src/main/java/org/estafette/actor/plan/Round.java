@@ -17,14 +17,14 @@ public enum Round implements Choice {
   PHASES(
       Terms.of(ROUND, "several exchanges")
           .askedByKey("inner.optimizer", "inner.global = false without inner.search = global")
-          .lacks("this optimizer exchanges vectors of several kinds", ONE_PUSH)
+          .lacks("the optimizer exchanges vectors of several kinds", ONE_PUSH)
           .needs(FULL_MODEL_ONLY, Round.WHY)
           .needs(WHOLE_PUSHES, Round.WHY)
           .needs(SYNCHRONOUS_ROUNDS, Round.WHY)
           .needs(NOTHING_KEPT, Round.WHY));
 
   private static final String WHY =
-      "this optimizer exchanges several vectors of the full model in each round";
+      "the optimizer exchanges several vectors of the full model in each round";
 
   private final Terms terms;
 

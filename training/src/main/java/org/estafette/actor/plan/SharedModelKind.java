@@ -6,6 +6,7 @@ import static org.estafette.actor.plan.Capability.NEW_MOMENTS;
 import static org.estafette.actor.plan.Capability.NOTHING_KEPT;
 import static org.estafette.actor.plan.Capability.SINGLE_MODEL;
 import static org.estafette.actor.plan.Capability.VISIBLE_PUSHES;
+import static org.estafette.actor.plan.Capability.WHOLE_PASSES;
 import static org.estafette.actor.plan.Capability.WHOLE_PUSHES;
 import static org.estafette.actor.plan.Question.SHARED_MODEL;
 
@@ -27,7 +28,9 @@ public enum SharedModelKind implements Choice {
                       : "a worker that trains only some of the parameters",
               "workers that train all parameters")
           .offers(SINGLE_MODEL)
-          .lacks("its push leaves parameters out", WHOLE_PUSHES)
+          .lacks("a partial push leaves parameters out", WHOLE_PUSHES)
+          .needs(WHOLE_PASSES, "a worker finds out from its model and data what it trains")
+          .needs(SINGLE_MODEL, "each parameter is averaged over the workers that trained it")
           .needs(BUILT_IN_SERVER, "each parameter is averaged over the workers that trained it")
           .needs(VISIBLE_PUSHES, "each parameter is averaged over the workers that trained it")),
 
@@ -38,7 +41,9 @@ public enum SharedModelKind implements Choice {
               config -> "--paths " + config.features().paths().shape().orElseThrow(), "no --paths")
           .lacks("each path is a model of its own, with its own data", SINGLE_MODEL)
           .lacks("the pushes of different paths differ by design", WHOLE_PUSHES)
-          .needs(FULL_MODEL_ONLY, "paths divide the model already, and a worker holds one whole")
+          .needs(
+              FULL_MODEL_ONLY,
+              "paths divide the model already, and a worker computes its path whole")
           .needs(NEW_MOMENTS, "the moments of one path must not move another")
           .needs(BUILT_IN_SERVER, "the run's server has to hold the modules")
           .needs(NOTHING_KEPT, "workers train different tensors, and the router sees all data")
