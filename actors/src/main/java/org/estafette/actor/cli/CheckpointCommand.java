@@ -61,12 +61,12 @@ final class CheckpointCommand {
       })
   static final class Listing implements Callable<Integer> {
     @Parameters(paramLabel = "RUN", description = "A run folder.")
-    Path path = Path.of("");
+    Path location = Path.of("");
 
     @Override
     public Integer call() throws IOException {
       Set<String> marked = new HashSet<>();
-      for (Path checkpoint : all(path)) {
+      for (Path checkpoint : all(location)) {
         try {
           StoredCheckpoint c = CheckpointStore.open(checkpoint);
           boolean best =
@@ -92,19 +92,20 @@ final class CheckpointCommand {
     }
   }
 
-  /** The checkpoints that a path refers to: the newest first, and then the best. */
-  private static List<Path> all(Path path) throws IOException {
-    if (Files.isRegularFile(path.resolve("manifest.json"))
-        || path.getFileName() != null && path.getFileName().toString().startsWith("version-")) {
-      return List.of(path);
+  /** The checkpoints that a location refers to: the newest first, and then the best. */
+  private static List<Path> all(Path location) throws IOException {
+    if (Files.isRegularFile(location.resolve("manifest.json"))
+        || location.getFileName() != null
+            && location.getFileName().toString().startsWith("version-")) {
+      return List.of(location);
     }
-    List<Path> found = new ArrayList<>(CheckpointLocator.store(path).list());
-    Path best = new RunFolder(path).best();
+    List<Path> found = new ArrayList<>(CheckpointLocator.store(location).list());
+    Path best = new RunFolder(location).best();
     if (Files.isDirectory(best)) {
       found.addAll(CheckpointLocator.store(best).list());
     }
     if (found.isEmpty()) {
-      throw new CheckpointException(path + " has no checkpoints");
+      throw new CheckpointException(location + " has no checkpoints");
     }
     return found;
   }
@@ -125,12 +126,12 @@ final class CheckpointCommand {
     @Parameters(
         paramLabel = "PATH",
         description = "A checkpoint, or a run folder for all of its checkpoints.")
-    Path path = Path.of("");
+    Path location = Path.of("");
 
     @Override
     public Integer call() throws IOException {
       int corrupt = 0;
-      for (Path checkpoint : all(path)) {
+      for (Path checkpoint : all(location)) {
         Verification v = CheckpointStore.verify(checkpoint);
         System.out.println(v);
         corrupt += v.ok() ? 0 : 1;
@@ -151,11 +152,11 @@ final class CheckpointCommand {
       })
   static final class Show implements Callable<Integer> {
     @Parameters(paramLabel = "PATH", description = "A checkpoint, or a run folder for its newest.")
-    Path path = Path.of("");
+    Path location = Path.of("");
 
     @Override
     public Integer call() throws IOException {
-      StoredCheckpoint c = CheckpointLocator.open(path);
+      StoredCheckpoint c = CheckpointLocator.open(location);
       System.out.println(c.folder());
       System.out.println("  run      " + c.run() + ", version " + c.version());
       c.attributes().forEach((k, v) -> System.out.println("  " + k + " = " + v));

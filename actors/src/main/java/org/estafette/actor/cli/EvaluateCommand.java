@@ -71,7 +71,7 @@ final class EvaluateCommand implements Callable<Integer> {
       paramLabel = "MODEL",
       description =
           "A checkpoint of a run, a run folder for its newest, a model's folder, or org/name.")
-  Path path = Path.of("");
+  Path location = Path.of("");
 
   @Mixin BaseOption base = new BaseOption();
 
@@ -133,18 +133,18 @@ final class EvaluateCommand implements Callable<Integer> {
     if (diagnostics.choose()) {
       return diagnose();
     }
-    if (StoredModel.isExternal(path)) {
+    if (StoredModel.isExternal(location)) {
       if (core) {
-        throw StoredCore.none(path);
+        throw StoredCore.none(location);
       }
       return evaluateFolder();
     }
-    StoredCheckpoint checkpoint = CheckpointLocator.open(path);
+    StoredCheckpoint checkpoint = CheckpointLocator.open(location);
     Path conf = configOf(checkpoint);
     RunConfig config =
         ConfigReader.recorded(conf, settingsOfRun(ConfigReader.recorded(conf, Map.of())));
     if (core && !EngineKind.of(config).hasCore()) {
-      throw StoredCore.none(path);
+      throw StoredCore.none(location);
     }
     if (EngineKind.of(config) == EngineKind.SCRIPT) {
       return evaluateScriptsModel(checkpoint.folder());
@@ -270,7 +270,7 @@ final class EvaluateCommand implements Callable<Integer> {
         other = Solution.of(checkpoint, parts);
       }
     }
-    StoredCheckpoint checkpoint = ofOwnModel(path);
+    StoredCheckpoint checkpoint = ofOwnModel(location);
     try (RunParts parts = partsOf(checkpoint)) {
       if (parts.config().model().lora().isEmpty()) {
         refuseFormat();
@@ -328,7 +328,7 @@ final class EvaluateCommand implements Callable<Integer> {
           "--base-format "
               + inference.format
               + " for "
-              + path
+              + location
               + ", which is measured in float32 (expected adapters, or a built-in language model"
               + " with cross-entropy, and neither --gradients nor an average of parameters)");
     }
@@ -354,7 +354,7 @@ final class EvaluateCommand implements Callable<Integer> {
     boolean described = ModelFolder.is(checkpoint);
     if (data == null || !described) {
       throw new ConfigException(
-          path
+          location
               + " was trained by your own script, and only that has its "
               + (described
                   ? "validation data (expected --data with a text to evaluate on)"
@@ -363,7 +363,7 @@ final class EvaluateCommand implements Callable<Integer> {
                       + checkpoint
                       + "\")"));
     }
-    path = checkpoint;
+    location = checkpoint;
     return evaluateFolder();
   }
 
@@ -372,8 +372,8 @@ final class EvaluateCommand implements Callable<Integer> {
     if (data == null) {
       throw new ConfigException(
           "evaluate "
-              + path
-              + (Files.exists(path)
+              + location
+              + (Files.exists(location)
                   ? ""
                   : ": there is no such folder, so it is taken for a name on the Hub")
               + " (expected --data with a text to evaluate on)");
@@ -381,10 +381,10 @@ final class EvaluateCommand implements Callable<Integer> {
     if (gradients) {
       throw new ConfigException(
           "--gradients with "
-              + path
+              + location
               + " (expected a run, because gradients are compared with its settings)");
     }
-    PretrainedSettings model = PretrainedSettings.of(path, base.folder);
+    PretrainedSettings model = PretrainedSettings.of(location, base.folder);
     Map<String, String> settings = new LinkedHashMap<>(model.defaults());
     settings.putAll(model.settings());
     // Nothing is trained: allocate no moments, and activations for one block only.
@@ -397,16 +397,16 @@ final class EvaluateCommand implements Callable<Integer> {
       if (Feed.isPreferences(parts.dataset())) {
         throw new ConfigException(
             "evaluate "
-                + path
+                + location
                 + " on preferences, whose loss compares a model with the one that its training"
                 + " began with (expected a run's folder or one of its checkpoints, or other data)");
       }
       boolean replaced = given.containsKey("model.init") || given.containsKey("model.adapter");
       if (!replaced && parts.javaEngine().canMap(model.folder())) {
-        measureMapped(parts, limit(true), model.folder(), path);
+        measureMapped(parts, limit(true), model.folder(), location);
       } else {
         refuseFormat();
-        measure(parts, limit(true), parts.model().initialParameters(), null, path);
+        measure(parts, limit(true), parts.model().initialParameters(), null, location);
       }
     }
     return ExitStatus.OK.code();

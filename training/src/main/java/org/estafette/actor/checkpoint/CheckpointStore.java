@@ -76,13 +76,13 @@ public final class CheckpointStore {
     this.disk = new DurableFiles(points == null ? this::beforeChange : points);
   }
 
-  private void beforeChange(CrashPoints.Step step, Path path) throws IOException {
+  private void beforeChange(CrashPoints.Step step, Path location) throws IOException {
     String name = step.name().toLowerCase(Locale.ROOT).replace('_', '-');
     CrashInjection.reached(CrashInjection.CHECKPOINT + name);
-    guard.before(name, path);
+    guard.before(name, location);
     if (step == CrashPoints.Step.WRITE && full.getAsBoolean()) {
       throw new FileSystemException(
-          path.toString(), null, "No space left on device (injected fault)");
+          location.toString(), null, "No space left on device (injected fault)");
     }
   }
 
@@ -120,9 +120,9 @@ public final class CheckpointStore {
 
   /** The newest intact checkpoint up to that version; null if there is none. */
   public synchronized @Nullable Path upTo(long version) throws IOException {
-    for (Path path : list()) {
-      if (version(path) <= version && (verified.contains(path) || verify(path).ok())) {
-        return path;
+    for (Path location : list()) {
+      if (version(location) <= version && (verified.contains(location) || verify(location).ok())) {
+        return location;
       }
     }
     return null;
@@ -160,12 +160,12 @@ public final class CheckpointStore {
   }
 
   /** Whether a folder is named after a version. */
-  static boolean isVersion(Path path) {
-    return path.getFileName() != null && version(path) >= 0;
+  static boolean isVersion(Path location) {
+    return location.getFileName() != null && version(location) >= 0;
   }
 
-  private static long version(Path path) {
-    Matcher m = FOLDER.matcher(path.getFileName().toString());
+  private static long version(Path location) {
+    Matcher m = FOLDER.matcher(location.getFileName().toString());
     if (!m.matches()) {
       return -1;
     }
@@ -174,20 +174,20 @@ public final class CheckpointStore {
   }
 
   /** Checks every byte of a checkpoint against its manifest. */
-  public static Verification verify(Path path) {
-    return new Verifier(path.toAbsolutePath().normalize()).verify();
+  public static Verification verify(Path location) {
+    return new Verifier(location.toAbsolutePath().normalize()).verify();
   }
 
   /** Finds the newest intact checkpoint, and reports on newer ones that are corrupt. */
   public synchronized Search latest() throws IOException {
     List<Verification> corrupt = new ArrayList<>();
-    for (Path path : list()) {
-      Verification verification = verify(path);
+    for (Path location : list()) {
+      Verification verification = verify(location);
       if (verification.ok()) {
-        verified.add(path);
-        return new Search(new StoredCheckpoint(path, Verifier.readManifest(path)), corrupt);
+        verified.add(location);
+        return new Search(new StoredCheckpoint(location, Verifier.readManifest(location)), corrupt);
       }
-      verified.remove(path);
+      verified.remove(location);
       corrupt.add(verification);
     }
     Path replaced = folder.resolve(REPLACED);
@@ -200,12 +200,12 @@ public final class CheckpointStore {
    *
    * @throws CheckpointException if it is corrupt; the message says where
    */
-  public static StoredCheckpoint open(Path path) throws IOException {
-    Verification verification = verify(path);
+  public static StoredCheckpoint open(Path location) throws IOException {
+    Verification verification = verify(location);
     if (!verification.ok()) {
       throw new CheckpointException(verification.toString());
     }
-    return new StoredCheckpoint(path, Verifier.readManifest(path));
+    return new StoredCheckpoint(location, Verifier.readManifest(location));
   }
 
   /**
@@ -387,18 +387,18 @@ public final class CheckpointStore {
       needed.add(upTo(version));
     }
     int kept = 0;
-    for (Path path : list()) {
-      if (!verified.contains(path)) {
-        if (!verify(path).ok()) {
+    for (Path location : list()) {
+      if (!verified.contains(location)) {
+        if (!verify(location).ok()) {
           continue;
         }
-        verified.add(path);
+        verified.add(location);
       }
-      if (kept < count || path.equals(justWritten) || needed.contains(path)) {
+      if (kept < count || location.equals(justWritten) || needed.contains(location)) {
         kept++;
         continue;
       }
-      unlessInUse(path, () -> delete(path));
+      unlessInUse(location, () -> delete(location));
     }
   }
 
@@ -428,15 +428,15 @@ public final class CheckpointStore {
   }
 
   /** On Windows, a reader of an old checkpoint must not make the new one count as failed. */
-  private static void unlessInUse(Path path, Deletion deletion) throws IOException {
+  private static void unlessInUse(Path location, Deletion deletion) throws IOException {
     try {
       deletion.run();
     } catch (FileSystemException e) {
-      if (!Platform.current().files().isInUse(path, e)) {
+      if (!Platform.current().files().isInUse(location, e)) {
         throw e;
       }
       LoggerFactory.getLogger(CheckpointStore.class)
-          .warn("{} is in use, and is kept until the next checkpoint: {}", path, e.toString());
+          .warn("{} is in use, and is kept until the next checkpoint: {}", location, e.toString());
     }
   }
 }
