@@ -191,8 +191,8 @@ class PathsTest {
       textBlock =
           """
           --paths 2x2 --set strategy=gossip            | has to hold the modules
-          --paths 2x2 --set outer.average=0.9          | with outer.average
-          --paths 2x2 --set staleness.compensation=0.1 | with staleness.compensation
+          --paths 2x2 --set outer.average=0.9          | outer.average = 0.9 with --paths
+          --paths 2x2 --set staleness.compensation=0.1 | staleness.compensation = 0.1 with --paths
           --paths 2x2x2                                | a model of 2 layers
           --paths 2x2 --set paths.layers=[1,2]         | expected a sum of 2
           --paths 2x2 --set paths.layers=[2]           | a number for each level

@@ -131,7 +131,9 @@ public final class RunBuilder {
           engine,
           exchange,
           privacy.budget(),
-          plan.allowsChains()
+          // Chains cut the run's own batches, which a shorter context that is only tried cannot
+          // hold.
+          plan.allowsChains() && size.context() == config.model().context()
               ? Optional.of(new ConfiguredStages(plan, feed, model, devices, least::need))
               : Optional.empty(),
           Optional.ofNullable(machine),
