@@ -99,7 +99,7 @@ public sealed interface Fault {
     }
 
     /** Whether the two participants are on different sides. */
-    public boolean separates(PeerId one, PeerId other) {
+    boolean separates(PeerId one, PeerId other) {
       return side.contains(one) != side.contains(other);
     }
   }

@@ -49,7 +49,7 @@ public enum FaultKind {
   }
 
   /** Describes the effects of a fault of this kind: "12 messages lost". */
-  public String describeEffects(long times) {
+  String describeEffects(long times) {
     return times + " " + effect;
   }
 

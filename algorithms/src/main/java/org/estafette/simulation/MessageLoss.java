@@ -34,7 +34,7 @@ public record MessageLoss(double lost, double duplicated, long seed) {
   }
 
   /** Whether it arrives twice. */
-  public boolean duplicates(int from, int to, long sequence) {
+  boolean duplicates(int from, int to, long sequence) {
     return duplicated > 0
         && CounterRandom.uniform(CounterRandom.key(seed, 2, from, to), sequence) < duplicated;
   }

@@ -92,7 +92,7 @@ public final class VirtualChain implements ChainLink {
   }
 
   /** How many of those seconds a stage has computed. */
-  public double busySeconds(int stage) {
+  double busySeconds(int stage) {
     return members.get(stage).busy;
   }
 
@@ -101,7 +101,7 @@ public final class VirtualChain implements ChainLink {
    *
    * @throws IllegalStateException if a packet is under way
    */
-  public void resetClock() {
+  void resetClock() {
     if (queue.stream().anyMatch(event -> event.packet() != null)) {
       throw new IllegalStateException("a packet is under way (expected a chain at rest)");
     }
@@ -122,7 +122,7 @@ public final class VirtualChain implements ChainLink {
    *
    * @param factor on the time of its operations; infinite if it does nothing at all
    */
-  public void slow(int stage, double from, double until, double factor) {
+  void slow(int stage, double from, double until, double factor) {
     members.get(stage).slowdowns.add(from, until, factor);
   }
 

@@ -35,7 +35,7 @@ public final class StaleDirectories {
   }
 
   /** Deletes the stale directories in shared memory; returns them. */
-  public static List<Path> sweep() {
+  static List<Path> sweep() {
     return sweep(ShmCheck.sharedMemory());
   }
 

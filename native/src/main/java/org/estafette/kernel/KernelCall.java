@@ -159,7 +159,7 @@ public final class KernelCall {
 
   /** Does all pieces, which form {@code size} sums with {@link Piece#add(int, double)}. */
   @SuppressWarnings("unchecked") // The kernel only ever gets this target.
-  public <T> void sums(double[] into, int size, T target, Kernel<T> kernel) {
+  <T> void sums(double[] into, int size, T target, Kernel<T> kernel) {
     long pieces = count <= grain ? 1 : Math.ceilDiv(count, grain);
     reserveTerms(pieces, size);
     reservePartials(pieces - 1);

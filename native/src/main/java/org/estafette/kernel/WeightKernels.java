@@ -61,8 +61,7 @@ public final class WeightKernels {
   }
 
   /** out[r] = W[r]·x, for each row r of the dense matrix W; x and out are float32. */
-  public static void dotRows(
-      WeightFormat format, long weights, int rows, int columns, long x, long out) {
+  static void dotRows(WeightFormat format, long weights, int rows, int columns, long x, long out) {
     int done = whole(columns);
     if (done == 0) {
       WeightKernelsScalar.dotRows(format, weights, rows, columns, x, out);
@@ -92,7 +91,7 @@ public final class WeightKernels {
    *
    * @param stride bytes from one row to the next
    */
-  public static void sumRows(
+  static void sumRows(
       WeightFormat format, long weights, long stride, int rows, int columns, long x, long out) {
     int done = whole(columns);
     if (done == 0) {

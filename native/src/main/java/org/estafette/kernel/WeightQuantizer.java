@@ -90,7 +90,7 @@ public enum WeightQuantizer {
   }
 
   /** Fills {@code weights} from the first {@link #bytes} of {@code blocks}. */
-  public void dequantize(MemorySegment blocks, float[] weights) {
+  void dequantize(MemorySegment blocks, float[] weights) {
     long end = bytes(weights.length);
     int to = 0;
     for (long at = 0; at < end; at += blockBytes) {

@@ -32,7 +32,7 @@ public final class LeakDetection implements AutoCloseable {
    *
    * @throws IllegalStateException if it is already active
    */
-  public static LeakDetection begin() {
+  static LeakDetection begin() {
     LeakDetection detection = new LeakDetection();
     if (!CURRENT.compareAndSet(null, detection)) {
       throw new IllegalStateException(
@@ -54,7 +54,7 @@ public final class LeakDetection implements AutoCloseable {
   }
 
   /** The leases still open, each with its pool and the stack trace that took it. */
-  public List<String> leaks() {
+  List<String> leaks() {
     List<String> leaks = new ArrayList<>();
     for (LeaseTrace trace : open.values()) {
       StringBuilder text = new StringBuilder("lease not closed: ").append(trace.getMessage());

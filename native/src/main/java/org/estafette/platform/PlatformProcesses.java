@@ -33,7 +33,7 @@ public final class PlatformProcesses {
   }
 
   /** The program {@code java} of a JDK or a runtime. */
-  public Path javaIn(Path home) {
+  Path javaIn(Path home) {
     return home.resolve("bin").resolve(windows ? "java.exe" : "java");
   }
 

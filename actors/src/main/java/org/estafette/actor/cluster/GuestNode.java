@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * A node that takes part through the gateway alone. Its workers are the same actors as a member's,
  * in an actor system without a cluster. It listens on no port, and needs no media driver.
  */
-public final class GuestNode implements JoinedNode {
+final class GuestNode implements JoinedNode {
   private static final String ROUTE = "TLS";
 
   private final WorkerRole.Plan plan;
@@ -84,7 +84,7 @@ public final class GuestNode implements JoinedNode {
    * @throws JoinException if the gateway does not answer, or its run cannot be joined
    * @throws ConfigException if a setting is invalid
    */
-  public static GuestNode start(WorkerRole.Plan plan, Dialer dialer) {
+  static GuestNode start(WorkerRole.Plan plan, Dialer dialer) {
     WorkerRole.checkKey(plan.offer().key());
     RunDescription run;
     try {

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * Chooses how a node reaches its run, and starts it that way. One instance serves all attempts of a
  * node. Each attempt chooses anew, because the machine may have moved. Not thread-safe.
  */
-public final class RouteChoice implements AutoCloseable {
+final class RouteChoice implements AutoCloseable {
   private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
   private static final Duration ON_DEMAND_PATIENCE = Duration.ofSeconds(5);
 
@@ -65,7 +65,7 @@ public final class RouteChoice implements AutoCloseable {
    * @throws JoinException if the run cannot be reached
    * @throws org.estafette.actor.config.ConfigException if the address or a setting is invalid
    */
-  public JoinedNode start(boolean rejoins) {
+  JoinedNode start(boolean rejoins) {
     return RoutedNode.follow(attempt(choose(), rejoins));
   }
 

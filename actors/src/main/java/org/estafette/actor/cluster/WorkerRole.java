@@ -183,7 +183,7 @@ public final class WorkerRole extends Role {
    * @throws JoinException if there was no route to any of the addresses
    * @throws PortInUseException if the port is taken
    */
-  public static Node start(Plan plan) {
+  static Node start(Plan plan) {
     return start(plan, false);
   }
 

@@ -36,7 +36,7 @@ public record ProbeResult(Kind kind, String seen, String expected, String remedy
   }
 
   /** A check that has passed. */
-  public static ProbeResult ok(String seen) {
+  static ProbeResult ok(String seen) {
     return new ProbeResult(Kind.OK, seen, "", "");
   }
 

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * of the message's class, and its fields as CBOR. A guest is no member of the cluster, so it can
  * name neither an actor nor an address, and what it sends is checked before an actor sees it.
  */
-public final class ControlCodec {
+final class ControlCodec {
   private static final ObjectMapper CBOR =
       CBORMapper.builder(
               CBORFactory.builder()
@@ -94,7 +94,7 @@ public final class ControlCodec {
   }
 
   /** The bytes of a message that it {@link #carries}. */
-  public byte[] write(Envelope envelope) {
+  byte[] write(Envelope envelope) {
     byte[] name = envelope.message().getClass().getSimpleName().getBytes(StandardCharsets.US_ASCII);
     byte[] fields = toCbor(envelope.message());
     return ByteBuffer.allocate(Integer.BYTES + 1 + name.length + fields.length)

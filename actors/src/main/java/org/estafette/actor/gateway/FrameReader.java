@@ -18,7 +18,7 @@ import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
 
 /** Reads what a {@link FrameWriter} writes, straight into leased vectors. */
-public final class FrameReader {
+final class FrameReader {
   private static final Duration POLL = Duration.ofMillis(2);
   private static final long LEASE_TIMEOUT = TimeUnit.SECONDS.toNanos(60);
   private static final long LONG_FRAME = TimeUnit.SECONDS.toNanos(1);

@@ -16,7 +16,7 @@ import org.estafette.memory.Float32Vector;
  * with the CRC-32C of all before, because TLS may end at a proxy. Between frames, an empty message
  * is a heartbeat.
  */
-public final class FrameWriter {
+final class FrameWriter {
   /** Small enough that a slow link shows progress, and large enough to cost little. */
   static final int PIECE = 64 << 10;
 
@@ -35,7 +35,7 @@ public final class FrameWriter {
   }
 
   /** Writes a frame, which the caller must then finish. */
-  public void write(Frame frame) throws IOException {
+  void write(Frame frame) throws IOException {
     FrameHeader h = frame.header();
     checksum.reset();
     buffer.clear().putLong(h.run()).putLong(h.sender()).putLong(h.incarnation());

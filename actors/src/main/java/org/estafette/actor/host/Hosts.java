@@ -173,7 +173,7 @@ public final class Hosts implements PacketSender {
   }
 
   /** Bytes of the packets that a host has sent, as of a few seconds ago; 0 if it is lost. */
-  public synchronized long sentBytes(int host) {
+  synchronized long sentBytes(int host) {
     Entry entry = live.get(host);
     return host == COORDINATOR ? packets.sentBytes() : entry == null ? 0 : entry.sentBytes;
   }

@@ -41,12 +41,12 @@ public record ProtocolVersions(String release, int newest, int oldest, int wire)
   }
 
   /** These versions for a run with paths, in which an older node would train on the wrong data. */
-  public ProtocolVersions withPaths() {
+  ProtocolVersions withPaths() {
     return new ProtocolVersions(release, newest, Math.max(oldest, PATHS), wire);
   }
 
   /** These versions for a run with regions, in which an older node would have no server. */
-  public ProtocolVersions withRegions() {
+  ProtocolVersions withRegions() {
     return new ProtocolVersions(release, newest, Math.max(oldest, REGIONS), wire);
   }
 

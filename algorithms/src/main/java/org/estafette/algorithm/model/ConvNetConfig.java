@@ -55,7 +55,7 @@ public record ConvNetConfig(ImageForm form, List<Integer> channels, int groups, 
   }
 
   /** Number of blocks. */
-  public int blocks() {
+  int blocks() {
     return channels.size();
   }
 

@@ -54,7 +54,7 @@ public record GptConfig(
   }
 
   /** A tied model over bytes. */
-  public static GptConfig ofBytes(int context, int layers, int heads, int width) {
+  static GptConfig ofBytes(int context, int layers, int heads, int width) {
     return new GptConfig(BYTES, context, layers, heads, width, true);
   }
 

@@ -77,7 +77,7 @@ public final class KeyValueCache implements AutoCloseable {
   }
 
   /** Checks that {@code count} tokens can follow. */
-  public void checkRoom(int count) {
+  void checkRoom(int count) {
     if (count < 1 || count > capacity - tokens || (count > 1 && tokens > 0) || isOutgrown()) {
       throw new IllegalArgumentException(
           String.format(

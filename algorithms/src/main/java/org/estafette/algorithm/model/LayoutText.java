@@ -52,7 +52,7 @@ public final class LayoutText {
    *
    * @throws IllegalArgumentException if the text is malformed
    */
-  public static Layout parse(String text) {
+  static Layout parse(String text) {
     Layout.Builder layout = Layout.builder();
     for (String tensor : plain(text).strip().split("\\s+")) {
       int colon = tensor.lastIndexOf(':');

@@ -36,7 +36,7 @@ public final class PrivacyAccount {
     }
 
     /** That many rounds of the same mechanism. */
-    public Rounds times(long rounds) {
+    Rounds times(long rounds) {
       return new Rounds(noise, sampling, rounds);
     }
   }
@@ -72,7 +72,7 @@ public final class PrivacyAccount {
   }
 
   /** Records rounds that are about to be released. */
-  public synchronized void charge(Rounds rounds) {
+  synchronized void charge(Rounds rounds) {
     journal.accept(rounds);
     add(rounds);
   }

@@ -10,16 +10,16 @@ import org.estafette.algorithm.train.TrainerOptions;
 import org.jspecify.annotations.Nullable;
 
 /** Says what a chain cannot do, so that a run can be refused before it starts. */
-public final class ChainCheck {
+final class ChainCheck {
   private ChainCheck() {}
 
   /** Why stages cannot train like this; empty if they can. */
-  public static Optional<String> refusal(TrainerOptions options) {
+  static Optional<String> refusal(TrainerOptions options) {
     return refusal(options.optimizer());
   }
 
   /** Why stages cannot use this inner optimizer; empty if they can. */
-  public static Optional<String> refusal(InnerOptimizer optimizer) {
+  static Optional<String> refusal(InnerOptimizer optimizer) {
     if (optimizer instanceof EstimatedGradients) {
       return Optional.of(
           "stages pass on the gradients of backpropagation, and inner.gradient.source estimates"
@@ -37,7 +37,7 @@ public final class ChainCheck {
    * Why this schedule, which may be a user's, would fail in that chain; empty if it passes a few
    * short rounds.
    */
-  public static Optional<String> refusal(Schedule schedule, ChainPlan plan) {
+  static Optional<String> refusal(Schedule schedule, ChainPlan plan) {
     for (int steps : new int[] {1, 2, 5}) {
       Optional<String> fault = fault(schedule, plan, new RoundShape(steps, steps));
       if (fault.isPresent()) {

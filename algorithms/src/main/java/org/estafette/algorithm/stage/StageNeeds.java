@@ -24,7 +24,7 @@ public record StageNeeds(int slots, int stashes, boolean recomputes, boolean las
   }
 
   /** The needs with less memory and more computing, where that saves anything. */
-  public StageNeeds recomputing() {
+  StageNeeds recomputing() {
     return new StageNeeds(slots, stashes, recomputes || slots > 1, last);
   }
 

@@ -11,7 +11,7 @@ import java.util.Locale;
  *     only the result contains NaN
  * @param allowed maximum allowed difference
  */
-public record Agreement(String what, double difference, double allowed) {
+record Agreement(String what, double difference, double allowed) {
   /** Whether the difference is within the limit. */
   public boolean holds() {
     return difference <= allowed;

@@ -10,7 +10,7 @@ import org.estafette.kernel.GemmProviders;
 import org.estafette.kernel.RowKernels;
 
 /** Compares a device with the scalar CPU implementation. */
-public final class Correctness {
+final class Correctness {
   private static final int CURVE_STEPS = 12;
 
   private final Device device;
@@ -27,7 +27,7 @@ public final class Correctness {
   }
 
   /** Compares all operations. */
-  public List<Agreement> operations(long seed) {
+  List<Agreement> operations(long seed) {
     return compare(
         Stream.of(
                 OpCases.all(seed),
@@ -43,7 +43,7 @@ public final class Correctness {
   }
 
   /** Compares the compression kernels on a vector that the device processes in several pieces. */
-  public List<Agreement> codecsInPieces(long seed) {
+  List<Agreement> codecsInPieces(long seed) {
     return CodecCases.compare(device, seed, CodecCases.LONG);
   }
 
@@ -61,7 +61,7 @@ public final class Correctness {
   }
 
   /** The cases that are not deterministic. */
-  public List<String> unrepeatable(long seed) {
+  List<String> unrepeatable(long seed) {
     List<String> names = new ArrayList<>();
     Stream.of(
             OpCases.all(seed),
@@ -76,7 +76,7 @@ public final class Correctness {
   }
 
   /** Compares the losses of short training runs, one per optimizer. */
-  public List<Agreement> curves() {
+  List<Agreement> curves() {
     return Stream.of(Curve.ADAMW, Curve.MUON)
         .map(optimizer ->
             Agreement.of(

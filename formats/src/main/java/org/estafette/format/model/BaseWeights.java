@@ -166,7 +166,7 @@ public final class BaseWeights {
   }
 
   /** The format that most weights have in a base of the given format. */
-  public WeightFormat prevailing(Optional<WeightFormat> format) {
+  WeightFormat prevailing(Optional<WeightFormat> format) {
     Map<WeightFormat, Long> weights = new EnumMap<>(WeightFormat.class);
     for (BaseTensor t : tensors) {
       // In a small model the token table may outweigh all else.

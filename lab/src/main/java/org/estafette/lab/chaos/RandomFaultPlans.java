@@ -16,7 +16,7 @@ import org.estafette.fault.FaultPlan;
  * @param server whether the server may be killed, frozen and cut off too
  * @param poison whether workers may be poisoned
  */
-public record RandomFaultPlans(
+record RandomFaultPlans(
     int workers, double seconds, double meanBetween, boolean server, boolean poison) {
   private static final int KINDS = 9;
 

@@ -6,7 +6,7 @@ import java.util.Locale;
  * Thrown if a call to a CUDA library fails. The message contains the function, the error code with
  * its name and meaning, and the attempted operation.
  */
-public final class CudaException extends RuntimeException {
+final class CudaException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   private final int code;

@@ -34,7 +34,7 @@ import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Pages;
 
 /** The loss of a run's objective, as the built-in engine computes it. */
-public final class ConfiguredLoss {
+final class ConfiguredLoss {
   private static final String KEY = "estafette." + MethodKind.LOSS.key();
 
   private final MethodChoice choice;

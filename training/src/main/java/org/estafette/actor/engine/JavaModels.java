@@ -65,7 +65,7 @@ public final class JavaModels implements AutoCloseable {
   }
 
   /** The same only to look at. */
-  public Model inspect() {
+  Model inspect() {
     Device device = setup.devices().of(0);
     return loss.applyTo(maker.create(device, limits(recompute.get()), Weights.INSPECTED), device);
   }

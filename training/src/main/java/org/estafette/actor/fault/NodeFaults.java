@@ -60,7 +60,7 @@ public final class NodeFaults {
   }
 
   /** Decides what happens to the next message between these participants. */
-  public synchronized ActiveFaults.Impairment impairment(PeerId from, PeerId to) {
+  synchronized ActiveFaults.Impairment impairment(PeerId from, PeerId to) {
     return activeFaults == null ? ActiveFaults.CLEAR : activeFaults.impairment(now(), from, to);
   }
 

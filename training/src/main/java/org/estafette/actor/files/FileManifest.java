@@ -68,7 +68,7 @@ public final class FileManifest {
    *
    * @throws IllegalArgumentException if it is no valid manifest; the message is safe to print
    */
-  public static FileManifest parse(byte[] json) {
+  static FileManifest parse(byte[] json) {
     return new FileManifest(parse(json, Content.class));
   }
 

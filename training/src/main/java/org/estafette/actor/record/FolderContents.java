@@ -45,7 +45,7 @@ public record FolderContents(
   }
 
   /** The events of workers. */
-  public Stream<Metric.WorkerEvent> events() {
+  Stream<Metric.WorkerEvent> events() {
     return only(Metric.WorkerEvent.class);
   }
 

@@ -75,7 +75,7 @@ public final class NumberFormats {
   }
 
   /** For example 0.3 ms, 48 ms, 1,250 ms. */
-  public static String milliseconds(double seconds) {
+  static String milliseconds(double seconds) {
     return String.format(Locale.ROOT, seconds < 0.00995 ? "%.1f ms" : "%,.0f ms", 1e3 * seconds);
   }
 
@@ -85,7 +85,7 @@ public final class NumberFormats {
   }
 
   /** Bytes in GiB. */
-  public static String gibibytes(long bytes) {
+  static String gibibytes(long bytes) {
     return String.format(Locale.ROOT, "%.0f GiB", bytes / (double) (1L << 30));
   }
 }

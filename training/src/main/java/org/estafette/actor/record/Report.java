@@ -76,7 +76,7 @@ public final class Report {
    *
    * @throws IllegalArgumentException if there is no run
    */
-  public static String html(List<FolderContents> runs) {
+  static String html(List<FolderContents> runs) {
     if (runs.isEmpty()) {
       throw new IllegalArgumentException("runs=0 (expected at least one)");
     }

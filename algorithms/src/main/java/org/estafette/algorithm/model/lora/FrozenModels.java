@@ -17,7 +17,7 @@ public final class FrozenModels {
    * Whether a model cannot compute on stored weights, as a user's own cannot. It then takes {@link
    * FrozenBase#widened}, and a merged copy of that for each instance.
    */
-  public static boolean needsWidening(LanguageModel base) {
+  static boolean needsWidening(LanguageModel base) {
     return !(base instanceof Decoder);
   }
 

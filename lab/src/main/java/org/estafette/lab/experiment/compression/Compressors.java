@@ -43,7 +43,7 @@ public final class Compressors {
    *
    * @param levels number of levels
    */
-  public static Compressor evenLevels(int levels, int block, Uniform random) {
+  static Compressor evenLevels(int levels, int block, Uniform random) {
     return (v, call) -> {
       for (int from = 0; from < v.length; from += block) {
         int to = Math.min(v.length, from + block);
@@ -104,7 +104,7 @@ public final class Compressors {
    * @param unbiased whether they are multiplied by d/k, which makes the result unbiased
    * @param key the same for workers that must send the same coordinates
    */
-  public static Compressor random(int k, boolean unbiased, long key) {
+  static Compressor random(int k, boolean unbiased, long key) {
     return (v, call) -> {
       boolean[] drawn = new boolean[v.length];
       for (int i = 0; i < k; i++) {

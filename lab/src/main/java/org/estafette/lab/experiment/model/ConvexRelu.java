@@ -110,7 +110,7 @@ public final class ConvexRelu {
    *
    * @param reach by how much the attacker can move each column; 0 for a constant one
    */
-  public static Solution solveUnderAttack(double[][] x, double[] y, double beta, double[] reach) {
+  static Solution solveUnderAttack(double[][] x, double[] y, double beta, double[] reach) {
     if (x.length != y.length || !(beta > 0)) {
       throw new IllegalArgumentException(
           String.format(

@@ -100,7 +100,7 @@ public final class ConfiguredPaths {
   }
 
   /** A new outer optimizer for a module, which only a part of the workers train. */
-  public OuterOptimizer newOptimizer(int module) {
+  OuterOptimizer newOptimizer(int module) {
     return optimizer(config, plan.shape().level(module), plan.module(module).length());
   }
 
@@ -111,7 +111,7 @@ public final class ConfiguredPaths {
   }
 
   /** The names of the vectors of each module's optimizer. */
-  public List<String> optimizerVectors() {
+  List<String> optimizerVectors() {
     return List.copyOf(optimizer(config, 0, 1).vectors().keySet());
   }
 
@@ -121,7 +121,7 @@ public final class ConfiguredPaths {
   }
 
   /** A store in this process, which takes memory only for the modules that are written to it. */
-  public LocalModules newStore() {
+  LocalModules newStore() {
     return new LocalModules(plan, Precision.FLOAT32, this::newOptimizer);
   }
 

@@ -131,7 +131,7 @@ public final class PrivacyBudget {
   }
 
   /** The expected number of rounds until the run has its tokens. */
-  public synchronized long roundsLeft() {
+  synchronized long roundsLeft() {
     return rounds(steps.getAsLong() - stepsDone);
   }
 
