@@ -8,7 +8,6 @@ import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -16,6 +15,7 @@ import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.estafette.actor.cli.progress.ProgressDisplay;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.Notices;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.feed.Datasets;
 import org.estafette.actor.model.ChatSettings;
@@ -105,13 +105,8 @@ final class DataCommand {
       RunConfig config = config();
       PrintStream notes = json ? System.err : System.out;
       ReadProgressPrinter progress = new ReadProgressPrinter(System.err, plain);
-      Set<String> said = new HashSet<>(); // Data that holds no chats is opened twice.
-      Consumer<String> once =
-          line -> {
-            if (said.add(line)) {
-              notes.println("  " + line);
-            }
-          };
+      // Data that holds no chats is opened twice.
+      Consumer<String> once = Notices.once(line -> notes.println("  " + line));
       try (ChatData found = ChatSettings.open(config, false, progress, once).orElse(null)) {
         if (found != null) {
           showChats(found, config.model().context());

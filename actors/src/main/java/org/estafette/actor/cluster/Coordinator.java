@@ -284,7 +284,7 @@ public final class Coordinator extends Role implements AutoCloseable {
     } else if (endedWorkers == plan.localWorkers() && plan.moreWorkers() == 0) {
       // A user's training process may simply have run out of data.
       stop(
-          plan.parts().engine().trainsInProcesses() && !anyFailed
+          plan.parts().engine().runsPrograms() && !anyFailed
               ? RunActor.FINISHED
               : "all workers have ended; see the log for why");
     }

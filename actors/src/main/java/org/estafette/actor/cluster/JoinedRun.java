@@ -72,7 +72,7 @@ public final class JoinedRun implements AutoCloseable {
     run = found;
     RunParts parts = kept != null ? kept.retain() : open.get();
     // Training processes end with their workers, and hold the data and the model themselves.
-    if (keeps && kept == null && !parts.engine().trainsInProcesses()) {
+    if (keeps && kept == null && !parts.engine().runsPrograms()) {
       kept = parts.retain();
     }
     back();

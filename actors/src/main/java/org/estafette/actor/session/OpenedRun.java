@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.LocalDateTime;
-import java.util.Comparator;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -145,11 +144,7 @@ public record OpenedRun(
         // Windows would keep the open log, and the next attempt would find --out not empty.
         LoggingDefaults.close(log(folder));
       }
-      try (Stream<Path> all = Files.walk(folder.path())) {
-        for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
-          Platform.current().files().deleteUnlessInUse(path);
-        }
-      }
+      Platform.current().files().deleteTreeUnlessInUse(folder.path());
     }
   }
 

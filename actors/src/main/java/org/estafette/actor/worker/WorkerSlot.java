@@ -41,7 +41,7 @@ final class WorkerSlot implements AutoCloseable {
     traffic.set(Traffic.Count.NONE);
     setup.port().traffic().register(assigned, traffic);
     thread.speed(setup.config().workers().speed(assigned.slot()));
-    if (setup.parts().engine().trainsInProcesses()) {
+    if (setup.parts().engine().runsPrograms()) {
       setup.port().register(TensorPort.evaluatorOf(assigned), evaluations);
     }
   }

@@ -20,7 +20,7 @@ public final class WorkerSpawner {
    */
   public static ActorRef<WorkerMessage> spawn(ActorContext<?> context, WorkerSetup setup) {
     ActorRef<WorkerMessage> worker =
-        setup.port().activeFaults() == null && !setup.parts().engine().trainsInProcesses()
+        setup.port().activeFaults() == null && !setup.parts().engine().runsPrograms()
             ? start(context, setup, setup.key())
             : context.spawn(WorkerRestarter.create(setup), setup.key());
     context.watch(worker);

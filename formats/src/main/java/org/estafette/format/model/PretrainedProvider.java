@@ -31,8 +31,18 @@ public final class PretrainedProvider implements ModelProvider {
 
   @Override
   public Model create(Request request) {
-    ModelArchitecture form = form(request::get);
-    Tokenizer tokenizer = request.dataset().tokenizer();
+    return form(request::get, request.dataset().tokenizer())
+        .create(request.device(), request.limits());
+  }
+
+  /**
+   * The architecture that the options describe.
+   *
+   * @throws IllegalArgumentException if they describe none, or one that lacks tokens of the
+   *     tokenizer
+   */
+  public static ModelArchitecture form(OptionReader options, Tokenizer tokenizer) {
+    ModelArchitecture form = form(options);
     int tokens = tokenizer.vocabulary();
     int vocabulary = form.vocabulary();
     // Gemma 3's tokenizer ends with a special token for images, which its text models lack.
@@ -45,15 +55,10 @@ public final class PretrainedProvider implements ModelProvider {
               tokens,
               vocabulary));
     }
-    return form.create(request.device(), request.limits());
+    return form;
   }
 
-  /**
-   * The architecture that the options describe.
-   *
-   * @throws IllegalArgumentException if they describe none
-   */
-  public static ModelArchitecture form(OptionReader options) {
+  private static ModelArchitecture form(OptionReader options) {
     String config = options.get(CONFIG);
     if (config.isEmpty()) {
       throw new IllegalArgumentException(

@@ -31,6 +31,7 @@ import org.estafette.format.model.FileDigests;
 import org.estafette.format.model.HubModel;
 import org.estafette.format.model.ModelFolder;
 import org.estafette.memory.Float32Vector;
+import org.estafette.memory.Footprint;
 import org.estafette.memory.Pages;
 
 /** The loss of a run's objective, as the built-in engine computes it. */
@@ -137,6 +138,13 @@ final class ConfiguredLoss {
       model.close();
       throw e;
     }
+  }
+
+  /** What the initial parameters take that the loss has asked for. */
+  Footprint footprint() {
+    long elements = references.stream().mapToLong(Float32Vector::length).sum();
+    return Footprint.of(
+        "loss", "the model that the run began with", Footprint.Place.HOST, Float.BYTES * elements);
   }
 
   /**

@@ -50,10 +50,12 @@ public interface Engine extends AutoCloseable {
    *
    * @param shared once in each JVM, such as the frozen base
    * @param streamed takes its place in a JVM that only validates
+   * @param loss what the loss keeps once in each JVM, such as the model that the run began with
    * @param worker for each worker, apart from its exchange
    * @param scorer without the parameters that it is given
    */
-  record Memory(Footprint shared, Footprint streamed, Footprint worker, Footprint scorer) {}
+  record Memory(
+      Footprint shared, Footprint streamed, Footprint loss, Footprint worker, Footprint scorer) {}
 
   /**
    * A new trainer for one worker.
@@ -103,8 +105,11 @@ public interface Engine extends AutoCloseable {
   @Override
   void close();
 
-  /** Whether its trainers hand their rounds to other processes. */
-  default boolean trainsInProcesses() {
-    return site() == Site.PROCESS;
+  /**
+   * Whether its trainers hand their rounds to the user's own programs. These cannot be restarted
+   * like a trainer of ours, and a worker ends when its program does.
+   */
+  default boolean runsPrograms() {
+    return false;
   }
 }

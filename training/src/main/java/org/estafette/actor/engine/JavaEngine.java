@@ -227,8 +227,14 @@ public class JavaEngine implements Engine {
     return new Memory(
         setup.model().baseFootprint(device),
         setup.model().streamedBaseFootprint(device),
+        lossFootprint(),
         workerFootprint(),
         scorerFootprint());
+  }
+
+  /** What the losses keep. */
+  protected Footprint lossFootprint() {
+    return models.lossFootprint();
   }
 
   /** What a worker holds, activations included. */

@@ -9,6 +9,7 @@ import org.estafette.algorithm.model.Model;
 import org.estafette.algorithm.model.TextLimits;
 import org.estafette.device.Device;
 import org.estafette.memory.Float32Vector;
+import org.estafette.memory.Footprint;
 
 /** Makes the instances of one model, with the run's loss, that the built-in engine computes. */
 public final class JavaModels implements AutoCloseable {
@@ -114,6 +115,11 @@ public final class JavaModels implements AutoCloseable {
                   + " (model.recompute)");
     }
     return begins;
+  }
+
+  /** What their loss keeps for all of them. */
+  public Footprint lossFootprint() {
+    return loss.footprint();
   }
 
   /** The loss for the first lines of a run; empty for the usual one. */

@@ -70,7 +70,12 @@ public final class ScriptEngine implements Engine {
     long bytes = Processes.SHARED_VECTORS * Float.BYTES * setup.model().layout().length();
     Footprint worker =
         Footprint.of("worker", "shared with the training process", Footprint.Place.HOST, bytes);
-    return new Memory(Footprint.NONE, Footprint.NONE, worker, Footprint.NONE);
+    return new Memory(Footprint.NONE, Footprint.NONE, Footprint.NONE, worker, Footprint.NONE);
+  }
+
+  @Override
+  public boolean runsPrograms() {
+    return processes != null;
   }
 
   @Override

@@ -1,6 +1,6 @@
 /**
- * Who computes a step. {@link org.estafette.actor.engine.Engine} is all that the rest of a run
- * knows of it.
+ * Who computes a step. Servers, workers and the cluster know only {@link
+ * org.estafette.actor.engine.Engine}.
  */
 @NullMarked
 package org.estafette.actor.engine;

@@ -42,7 +42,8 @@ public record Datasets(Facts facts, ReadProgress progress, Consumer<String> noti
 
   /** Whether the workers share one shard, and take each of its steps once. */
   boolean byEpochs(RunConfig config) {
-    return plan(config).feed() == FeedKind.EPOCHS;
+    return !config.epochs().off()
+        && Planner.feed(config, facts.with(Circumstance.OPEN_LENGTH, true)) == FeedKind.EPOCHS;
   }
 
   /**

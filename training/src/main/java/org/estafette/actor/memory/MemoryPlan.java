@@ -177,7 +177,7 @@ public final class MemoryPlan {
     int children = placement.processes() ? workers : 0;
     Footprint validator = placement.server() ? parts.engine().scorer() : Footprint.NONE;
     Footprint all =
-        inJvms(shared, 1 + children)
+        inJvms(shared.plus(parts.engine().loss()), 1 + children)
             .plus(parts.worker().times(workers))
             .plus(validator)
             .plus(exchange(parts.exchange(), workers))

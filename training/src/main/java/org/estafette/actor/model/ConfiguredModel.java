@@ -102,7 +102,8 @@ public final class ConfiguredModel implements AutoCloseable {
           keys.kind(),
           provider ->
               ModelSpec.of(
-                  PretrainedProvider.form(MethodKind.MODEL.values(keys.kind(), provider)::get)));
+                  PretrainedProvider.form(
+                      MethodKind.MODEL.values(keys.kind(), provider)::get, dataset.tokenizer())));
     }
     TextLimits limits = limits(keys, keys.context(), false);
     try (Model shapes = plain(device, limits)) {

@@ -5,6 +5,7 @@ package org.estafette.actor.plan;
  * it only if each of them offers it.
  */
 public enum Capability {
+  /** The engine takes {@code Feed.batches} and applies {@code Feed.transform} to each. */
   RUNS_BATCHES(Question.ENGINE, "an engine that trains on the run's batches"),
   WHOLE_PASSES(Question.ENGINE, "a worker that computes all layers and any loss itself"),
   FULL_MODEL_ONLY(Question.ENGINE, "a worker that computes the full model, and nothing else"),

@@ -16,9 +16,7 @@ public enum Objective implements Choice {
   /** A loss that compares a chosen with a rejected answer. */
   PREFERENCES(
       loss("preferences")
-          .asked(
-              config -> "the loss " + config.loss().kind(true).name(),
-              "other data than preferences")
+          .asked(config -> "the loss " + config.loss().kind(true).name(), "chats or text as data")
           .needs(WHOLE_PASSES, "the loss of preferences compares whole answers")),
 
   /** Any other loss. */

@@ -58,7 +58,11 @@ public record PlanRefusal(
 
   /** The setting that stands in the way of one of the two choices, and why. */
   public String against(Choice wanted, RunConfig config) {
-    Choice obstacle = of == wanted ? other : of;
-    return obstacle == null ? why() : obstacle.terms().setting().apply(config) + ": " + why();
+    if (other == null) {
+      return need;
+    }
+    return of == wanted
+        ? other.terms().setting().apply(config) + ": " + why()
+        : of.terms().setting().apply(config) + ": " + lack;
   }
 }

@@ -10,8 +10,8 @@ import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.method.ConfiguredMethods;
 
 /**
- * Turns settings and facts into a plan, or refuses them. It opens no file and no device, and it has
- * no rule for any pair of features: it only compares what the choices need with what they offer.
+ * Turns settings and facts into a plan, or refuses them. It compares what the choices need with
+ * what they offer, and opens no file and no device.
  */
 public final class Planner {
   private Planner() {}
@@ -38,6 +38,11 @@ public final class Planner {
     throw new ConfigException(reasons);
   }
 
+  /** The feed that the settings ask for, even if a run could not have all of them. */
+  public static FeedKind feed(RunConfig config, Facts facts) {
+    return draft(config, facts).feed();
+  }
+
   /** Why there is no plan; empty if there is one. */
   public static List<PlanRefusal> refusals(RunConfig config, Facts facts) {
     return refusals(draft(config, facts));
@@ -57,12 +62,12 @@ public final class Planner {
       choices.addAll(Privacy.of(config));
       choices.addAll(Refinement.of(config, facts));
     }
-    choices.add(feed, feed(new RunPlan(config, facts, choices)));
+    choices.add(feed, feedAmong(new RunPlan(config, facts, choices)));
     return new RunPlan(config, facts, choices);
   }
 
   /** Epochs that are only a default give way to the other choices. */
-  private static FeedKind feed(RunPlan others) {
+  private static FeedKind feedAmong(RunPlan others) {
     RunConfig config = others.config();
     if (others.sharedModel() == SharedModelKind.MODULES) {
       return FeedKind.ROUTED; // Paths turn epochs into tokens, which they share by their shards.

@@ -193,7 +193,7 @@ public enum Refinement implements Choice {
   private static Terms ofShards(String name, String key) {
     return Terms.of(null, name)
         .askedByKey(key, "no " + key)
-        .needs(OWN_SHARDS, "this key is about the workers' shards");
+        .needs(OWN_SHARDS, "this key is for workers with shards of their own");
   }
 
   private static boolean choosesGradients(InnerOptimizer optimizer) {

@@ -138,7 +138,7 @@ public final class RunBuilder {
               : Optional.empty(),
           Optional.ofNullable(machine),
           new ConfiguredThreads(config.device()),
-          new ProcessUsage(engine.trainsInProcesses(), devices::uses),
+          new ProcessUsage(engine.runsPrograms(), devices::uses),
           least::forNodes,
           users);
     } catch (RuntimeException e) {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.engine.Engine;
 import org.estafette.actor.engine.JavaEngine;
@@ -91,9 +92,19 @@ public record RunParts(
     return (DecentralizedExchange) exchange;
   }
 
-  /** The engine of a run that is computed in this JVM. */
+  /**
+   * The built-in engine, for what only that can do.
+   *
+   * @throws ConfigException if the run has another
+   */
   public JavaEngine javaEngine() {
-    return (JavaEngine) engine;
+    if (engine instanceof JavaEngine builtIn) {
+      return builtIn;
+    }
+    throw new ConfigException(
+        "this command with "
+            + plan.engine().terms().setting().apply(config)
+            + " (expected a run of the built-in engine)");
   }
 
   /** The model's paths, each of which has its layout; empty if it has none. */

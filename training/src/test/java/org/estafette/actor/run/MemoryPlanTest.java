@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import org.estafette.actor.config.ConfigException;
@@ -159,6 +160,23 @@ final class MemoryPlanTest {
             null,
             Map.of("model.recompute", "false", "model.base", "bfloat16", "strategy", "gossip"));
     assertThat(Saving.allowed(set, true, true, "model.accumulate"::equals)).isEmpty();
+  }
+
+  @Test
+  void theReferenceOfPreferencesCountsOnceInEachJvm() throws IOException {
+    String pair = "{\"prompt\": \"Why?\", \"chosen\": \"Yes\", \"rejected\": \"No\"}\n";
+    Path pairs = Files.writeString(dir.resolve("pairs.jsonl"), pair.repeat(30));
+    for (int jvms : new int[] {1, 3}) {
+      RunParts parts =
+          StagedRuns.open(
+              dir, STORIES, _ -> {}, "model.lora.rank", "0", "data.path", pairs.toString());
+      double megabytes = jvms * Float.BYTES * parts.model().layout().length() / 1e6;
+      try (RunParts placed = placed(parts, placement(2, jvms > 1), cpu(PLENTY))) {
+        assertThat(placed.memory().orElseThrow().lines())
+            .anyMatch(
+                line -> line.contains(String.format(Locale.ROOT, " %.1f MB  loss ", megabytes)));
+      }
+    }
   }
 
   @Test

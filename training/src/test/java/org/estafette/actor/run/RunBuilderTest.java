@@ -10,8 +10,11 @@ import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.feed.DataUse;
+import org.estafette.actor.feed.Datasets;
 import org.estafette.actor.method.ConfiguredMethods;
 import org.estafette.actor.monitor.RunMonitor;
+import org.estafette.actor.plan.Facts;
+import org.estafette.actor.plan.Planner;
 import org.estafette.actor.simulation.SimulatedRun;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.DatasetProvider;
@@ -275,6 +278,17 @@ final class RunBuilderTest {
             period)) {
       assertThat(ConfiguredMethods.mailboxPeriod(parts.config())).isEqualTo(expected);
     }
+  }
+
+  @Test
+  void theDataOfARunThatIsRefusedCanStillBeShown() throws Exception {
+    RunConfig config =
+        ConfigReader.read(
+            null,
+            TinyRuns.settings(
+                TinyRuns.text(dir), "stages.count", "2", "strategy", "gossip", "epochs", "auto"));
+    assertThat(Planner.refusals(config, Facts.NONE)).isNotEmpty();
+    assertThat(Datasets.open(config, ReadProgress.NONE, _ -> {}).shardTokens(0)).isPositive();
   }
 
   @Test

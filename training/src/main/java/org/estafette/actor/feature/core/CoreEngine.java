@@ -48,7 +48,7 @@ public final class CoreEngine extends JavaEngine {
 
   private final Core trained;
   private final @Nullable LoraLayout adapters;
-  private final JavaModels processors;
+  private final JavaModels submodels;
 
   /**
    * @throws ConfigException if the model has no such core
@@ -69,7 +69,7 @@ public final class CoreEngine extends JavaEngine {
       checkCoverage(trained.coverage());
     }
     // A loss that compares with the initial model compares the core with that one's core.
-    this.processors =
+    this.submodels =
         models().ofPart(this::create, () -> cutAndFree(setup.model().initialParameters()));
   }
 
@@ -109,7 +109,7 @@ public final class CoreEngine extends JavaEngine {
 
   /** A new scorer of the core, which takes the core's parameters. */
   public DeviceValidator newCoreScorer() {
-    return newScorer(processors);
+    return newScorer(submodels);
   }
 
   @Override
@@ -126,9 +126,9 @@ public final class CoreEngine extends JavaEngine {
     return switch (training) {
       case FULL -> newDeviceTrainer(index, encoder);
       case CORE ->
-          new CoreTrainer(trained, newTrainer(processors, index, null, copiesDuringSteps(index)));
+          new CoreTrainer(trained, newTrainer(submodels, index, null, copiesDuringSteps(index)));
       case ALTERNATE -> {
-        DeviceTrainer ofCore = newTrainer(processors, index, null, false);
+        DeviceTrainer ofCore = newTrainer(submodels, index, null, false);
         try {
           yield new AlternatingTrainer(
               setup.devices().of(index), trained, newDeviceTrainer(index, encoder), ofCore);
@@ -150,13 +150,18 @@ public final class CoreEngine extends JavaEngine {
     };
   }
 
+  @Override
+  protected Footprint lossFootprint() {
+    return super.lossFootprint().plus(submodels.lossFootprint());
+  }
+
   /** Weak workers among others count like these, which need more. */
   @Override
   protected Footprint workerFootprint() {
     return switch (config.features().core().training()) {
       case FULL -> super.workerFootprint();
-      case ALTERNATE -> super.workerFootprint().plus(trainerFootprint(processors, false));
-      case CORE -> trainerFootprint(processors, copiesDuringSteps(0)).plus(ofCoreAlone());
+      case ALTERNATE -> super.workerFootprint().plus(trainerFootprint(submodels, false));
+      case CORE -> trainerFootprint(submodels, copiesDuringSteps(0)).plus(ofCoreAlone());
     };
   }
 
@@ -171,7 +176,7 @@ public final class CoreEngine extends JavaEngine {
 
   @Override
   protected Footprint scorerFootprint() {
-    try (Model probe = processors.inspectValidated()) {
+    try (Model probe = submodels.inspectValidated()) {
       long bytes = Float.BYTES * probe.layout().length();
       return super.scorerFootprint()
           .plus(DeviceValidator.footprint(VALIDATION, setup.devices().of(0), probe))
@@ -232,7 +237,7 @@ public final class CoreEngine extends JavaEngine {
 
   @Override
   public void close() {
-    processors.close();
+    submodels.close();
     super.close();
   }
 }
