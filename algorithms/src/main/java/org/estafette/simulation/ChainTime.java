@@ -59,7 +59,7 @@ public final class ChainTime implements StepTime, AutoCloseable {
   }
 
   /** The number of stages. */
-  public int stages() {
+  int stages() {
     return earlierBusy.length;
   }
 

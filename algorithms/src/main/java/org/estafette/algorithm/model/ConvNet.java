@@ -65,7 +65,7 @@ public final class ConvNet implements Classifier, InputGradients {
   }
 
   /** The architecture. */
-  public ConvNetConfig config() {
+  ConvNetConfig config() {
     return config;
   }
 

@@ -48,7 +48,7 @@ final class Correctness {
   }
 
   /** Compares the loss and gradient of all models. */
-  public List<Agreement> models(long seed) {
+  List<Agreement> models(long seed) {
     return compare(ModelCases.all(seed).stream());
   }
 

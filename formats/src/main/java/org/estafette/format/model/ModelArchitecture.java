@@ -190,7 +190,7 @@ public final class ModelArchitecture {
    *
    * @param stored names in the files
    */
-  public UnaryOperator<String> names(Set<String> stored) {
+  UnaryOperator<String> names(Set<String> stored) {
     String prefix = isTransposed() ? "transformer." : "model.";
     boolean bare = stored.stream().noneMatch(name -> name.startsWith(prefix));
     UnaryOperator<String> names =

@@ -103,7 +103,7 @@ public final class ConfigReader {
   }
 
   /** A hint for each former key name that the user wrote. */
-  public static List<String> formerNames(RunConfig config) {
+  static List<String> formerNames(RunConfig config) {
     return RenamedKeys.ALL.hints(config.source());
   }
 

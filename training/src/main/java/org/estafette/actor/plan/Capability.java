@@ -42,7 +42,7 @@ public enum Capability {
   }
 
   /** The question whose choices have to offer it. */
-  public Question question() {
+  Question question() {
     return question;
   }
 

@@ -35,7 +35,7 @@ public record FolderContents(
   }
 
   /** The progress points. */
-  public Stream<Metric.ProgressPoint> progress() {
+  Stream<Metric.ProgressPoint> progress() {
     return only(Metric.ProgressPoint.class);
   }
 

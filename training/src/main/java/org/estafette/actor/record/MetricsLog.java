@@ -131,7 +131,7 @@ public final class MetricsLog implements AutoCloseable {
    * @return in order, without those superseded after a resume
    * @throws IOException if the file cannot be read
    */
-  public static List<Metric.ProgressPoint> progress(Path file) throws IOException {
+  static List<Metric.ProgressPoint> progress(Path file) throws IOException {
     return progress(file, 0);
   }
 
