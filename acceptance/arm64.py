@@ -15,8 +15,8 @@ import pytest
 import samples
 from joining import join_line
 from launcher import ROOT, Estafette, settings
+from learning import losses
 from runs import RunFolder
-from test_crossed import losses
 
 #: Seconds after which an emulated command counts as hanging.
 TIMEOUT = 1800

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import copy
 import warnings
 from pathlib import Path
 from typing import Any
@@ -54,8 +55,10 @@ def expected_loss(model: Any, tokenizer_folder: Path, text: Path, bos: bool = Tr
     return float(torch.cat(losses).double().mean())
 
 
-def answer_loss(model: Any, tokenizer_folder: Path, chats: list[list[dict[str, str]]]) -> float:
-    """The mean loss on the answers of chats of two turns, in the tokenizer's template."""
+def _answers(
+    model: Any, tokenizer_folder: Path, chats: list[list[dict[str, str]]]
+) -> list[tuple[float, int]]:
+    """For each chat of two turns, the mean loss on its answer, and the tokens of that answer."""
     tokenizer = transformers.AutoTokenizer.from_pretrained(tokenizer_folder)
     each = []
     for chat in chats:
@@ -65,8 +68,33 @@ def answer_loss(model: Any, tokenizer_folder: Path, chats: list[list[dict[str, s
         end = len(ids) - ids[::-1].index(tokenizer.eos_token_id)
         labels = [-100] * len(prompt) + ids[len(prompt):end]
         with torch.no_grad():
-            each.append(model(torch.tensor([ids[:end]]), labels=torch.tensor([labels])).loss.item())
-    return float(sum(each) / len(each))
+            loss = model(torch.tensor([ids[:end]]), labels=torch.tensor([labels])).loss.item()
+        each.append((loss, end - len(prompt)))
+    return each
+
+
+def answer_loss(model: Any, tokenizer_folder: Path, chats: list[list[dict[str, str]]]) -> float:
+    """The mean loss on the answers of chats of two turns, in the tokenizer's template."""
+    return sum(loss for loss, _ in _answers(model, tokenizer_folder, chats)) / len(chats)
+
+
+def margin(model: Any, tokenizer_folder: Path, pairs: list[dict[str, Any]]) -> float:
+    """By how much the log-probability of a chosen answer exceeds the rejected one's on average."""
+    def total(side: str) -> float:
+        chats = [pair["prompt"] + pair[side] for pair in pairs]
+        return sum(loss * tokens for loss, tokens in _answers(model, tokenizer_folder, chats))
+
+    return (total("rejected") - total("chosen")) / len(pairs)
+
+
+def sliced(original: Any, shape: Any) -> Any:
+    """A model of that smaller one's shape, with the first layers and units of the original."""
+    model, weights = copy.deepcopy(shape), original.state_dict()
+    model.load_state_dict({
+        name: weights[name][tuple(slice(size) for size in tensor.shape)]
+        for name, tensor in model.state_dict().items()
+    })
+    return model
 
 
 def our_loss(estafette: Estafette | Resident, model: Path, text: Path, *options: object) -> float:

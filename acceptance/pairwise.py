@@ -21,18 +21,28 @@ def cover(
     given: Sequence[Row],
 ) -> list[Row]:
     """Possible rows that hold every possible pair that the given rows lack; always the same."""
-    rows = [dict(zip(factors, values)) for values in itertools.product(*factors.values())]
-    candidates = [(row, pairs(row), cost(row)) for row in rows if possible(row)]
+    every = (dict(zip(factors, values)) for values in itertools.product(*factors.values()))
+    rows = [row for row in every if possible(row)]
+    # A set of pairs is a number with a bit for each, since there are thousands of rows to compare.
+    bits: dict[Pair, int] = {}
+
+    def held(row: Row) -> int:
+        return sum(bits.setdefault(pair, 1 << len(bits)) for pair in pairs(row))
+
+    candidates = [(row, held(row)) for row in rows]
+    lacking = (1 << len(bits)) - 1
+    for row in given:
+        lacking &= ~held(row)
     order = random.Random(0)
     tries = []
     # Greedy choice depends on how ties fall, so the cheapest of some orders is taken.
-    for _ in range(50):
+    for _ in range(10):
         order.shuffle(candidates)
-        left = set().union(*(held for _, held, _ in candidates)).difference(*map(pairs, given))
-        chosen = []
+        candidates.sort(key=lambda candidate: cost(candidate[0]))
+        left, chosen = lacking, []
         while left:
-            row, held, _ = max(candidates, key=lambda c: (len(c[1] & left), -c[2]))
+            row, its = max(candidates, key=lambda candidate: (candidate[1] & left).bit_count())
             chosen.append(row)
-            left -= held
+            left &= ~its
         tries.append(chosen)
     return sorted(min(tries, key=lambda chosen: sum(map(cost, chosen))), key=rows.index)

@@ -11,7 +11,7 @@ from launcher import LAUNCHER, TIMEOUT, Estafette, Output
 
 
 class Resident:
-    """Runs commands that must succeed. Their paths must be absolute: they share one folder."""
+    """Runs commands one by one. Their paths must be absolute: they share one folder."""
 
     def __init__(self, folder: Path, jvm_flags: str) -> None:
         self._folder = folder
@@ -26,7 +26,7 @@ class Resident:
         services.mkdir(parents=True)
         (services / "org.estafette.actor.cli.CommandProvider").write_text(source.stem)
 
-    def run(self, *arguments: object) -> Output:
+    def run(self, *arguments: object, status: int = 0) -> Output:
         self._jvm = jvm = self._jvm or subprocess.Popen(
             [LAUNCHER, "resident"], cwd=self._folder, env=self._environment,
             stdin=subprocess.PIPE, stdout=subprocess.PIPE, encoding="utf-8",
@@ -36,10 +36,11 @@ class Resident:
         output = Output(self._folder / f"resident-{self._count}")
         print(output.out, output.err, *arguments, sep="\t", file=jvm.stdin, flush=True)
         answered = select.select([jvm.stdout], [], [], TIMEOUT)[0]
-        status = jvm.stdout.readline().strip() if answered else "none: it hangs"
-        if status != "0":
+        ended = jvm.stdout.readline().strip() if answered else "none: it hangs"
+        if ended != str(status):
             self.close()  # So that one failure does not cause the next.
-        assert status == "0", f"{' '.join(map(str, arguments))}\nstatus {status}\n{output.screen}"
+        command = " ".join(map(str, arguments))
+        assert ended == str(status), f"{command}\nstatus {ended}\n{output.screen}"
         return output
 
     def close(self) -> None:

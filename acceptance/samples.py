@@ -51,6 +51,22 @@ def write_chats(file: Path, count: int = 200, seed: int = 0) -> Path:
     return file
 
 
+def preferences(count: int, seed: int = 0) -> list[dict[str, list[dict[str, str]]]]:
+    """The chats, in which the end of the story is preferred to a sad one."""
+    def sad(answer: dict[str, str]) -> dict[str, str]:
+        return answer | {"content": answer["content"].replace("played", "cried")}
+
+    return [
+        {"prompt": [prompt], "chosen": [answer], "rejected": [sad(answer)]}
+        for prompt, answer in chats(count, seed)
+    ]
+
+
+def write_preferences(file: Path, count: int = 200, seed: int = 0) -> Path:
+    file.write_text("".join(json.dumps(pair) + "\n" for pair in preferences(count, seed)))
+    return file
+
+
 def save_model(folder: Path, family: str = "llama", seed: int = 0, **config: Any) -> Path:
     """A tiny random model of a family, with a tokenizer, as transformers saves them."""
     shape = dict(

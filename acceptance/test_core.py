@@ -43,11 +43,7 @@ def test_transformers_gives_the_exported_core_of_a_pretrained_model_our_loss(
     loss = oracle.expected_loss(model, core, held_out, bos=not pretrained.real)
     assert oracle.our_loss(estafette, run, held_out, "--core") == pytest.approx(loss, abs=1e-3)
     # The same slices of the original model are the core before its training.
-    original = oracle.load(pretrained.path).state_dict()
-    model.load_state_dict({
-        name: original[name][tuple(slice(size) for size in tensor.shape)]
-        for name, tensor in model.state_dict().items()
-    })
+    model = oracle.sliced(oracle.load(pretrained.path), model)
     assert loss < oracle.expected_loss(model, core, held_out, bos=not pretrained.real) - 1
 
 
