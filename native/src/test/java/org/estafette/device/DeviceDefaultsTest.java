@@ -22,7 +22,8 @@ class DeviceDefaultsTest {
   static Device withDefaults(Device device) {
     InvocationHandler defaults =
         (proxy, method, arguments) ->
-            method.isDefault()
+            // Its default only refuses, for devices that were written before there were decoders.
+            method.isDefault() && !method.getName().equals("decoder")
                 ? InvocationHandler.invokeDefault(proxy, method, arguments)
                 : method.invoke(device, arguments);
     return (Device)

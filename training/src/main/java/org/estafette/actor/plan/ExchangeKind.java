@@ -48,7 +48,7 @@ public enum ExchangeKind implements Choice {
       strategy("gossip or relay", "strategy = async or sync")
           .offers(EACH_STEP_ONCE, NO_REGIONS)
           .lacks(
-              "in a run without a server, workers send each other their models unprotected",
+              "in a run without a server, nobody collects the pushes of a round",
               SYNCHRONOUS_ROUNDS)
           .lacks(
               "in a run without a server, workers average whole models among themselves",

@@ -60,7 +60,7 @@ public enum Privacy implements Choice {
     return Terms.of(PRIVACY, name)
         .askedByKey(key, "--set " + key + "=" + off)
         .lacks("the privacy settings protect each worker's own data", SHARED_SAMPLES, NOTHING_KEPT)
-        .needs(SYNCHRONOUS_ROUNDS, "privacy applies to a server's synchronous rounds");
+        .needs(SYNCHRONOUS_ROUNDS, "only a server's synchronous rounds protect what workers send");
   }
 
   /** The measures of a run's settings. Nothing is checked. */

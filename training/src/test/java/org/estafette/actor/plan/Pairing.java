@@ -54,7 +54,8 @@ record Pairing(Verdict verdict, String why, @Nullable PlanRefusal refusal) {
         return new Pairing(Verdict.REFUSED, "the optimizer chooses its gradients itself");
       }
       if (message.contains("strategy")) {
-        return new Pairing(Verdict.REFUSED, "one of the two is made for another strategy");
+        return new Pairing(
+            Verdict.REFUSED, "these methods work only with other values of `strategy`");
       }
       throw e;
     }

@@ -158,7 +158,7 @@ final class EveryOptimizerTest {
     assertThatThrownBy(() ->
             TinyRuns.parts(TinyRuns.text(dir), "inner", "{ optimizer = savic, global = true }"))
         .isInstanceOf(ConfigException.class)
-        .hasMessageContaining("strategy = async (expected sync)");
+        .hasMessageContainingAll("with strategy = async", "(expected strategy = sync");
   }
 
   @Test
