@@ -1,5 +1,6 @@
 package org.estafette.actor.exchange;
 
+import java.util.Set;
 import org.estafette.actor.config.MethodKind;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.method.ConfiguredMailbox;
@@ -19,6 +20,10 @@ public record PortPlan(int capacity, boolean takesTurns, boolean handsOver) {
   /** From this size on, a vector costs more than the time that a spare one would save. */
   private static final long LARGE_BYTES = 32L << 20;
 
+  /** The packages of the built-in outer rules. The second is only ever found as a service. */
+  private static final Set<String> OUR_RULES =
+      Set.of(OuterProvider.class.getPackageName(), "org.estafette.methods.outer");
+
   /** Pushes that the server holds at once if they take turns, apart from those on slow links. */
   public static final int PUSHES_IN_TURN = 1;
 
@@ -36,8 +41,7 @@ public record PortPlan(int capacity, boolean takesTurns, boolean handsOver) {
    */
   public static boolean builtIn(RunConfig config) {
     OuterProvider rule = MethodKind.OUTER.provider(config.server().outer().rule());
-    return !config.ownStrategy().named()
-        && rule.getClass().getPackageName().equals(OuterProvider.class.getPackageName());
+    return !config.ownStrategy().named() && OUR_RULES.contains(rule.getClass().getPackageName());
   }
 
   /** This plan with further receive buffers. */
