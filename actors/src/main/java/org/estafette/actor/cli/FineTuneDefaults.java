@@ -7,6 +7,8 @@ import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.ExampleDataset;
+import org.estafette.format.model.ModelFolder;
+import org.estafette.format.model.StoredAdapter;
 
 /** The defaults that {@code --lora} and chats add to those of {@code --model}. */
 final class FineTuneDefaults {
@@ -26,14 +28,22 @@ final class FineTuneDefaults {
 
   private FineTuneDefaults() {}
 
-  /** The defaults of {@code --lora} for a model of that width. */
-  static Map<String, String> lora(int width) {
-    return Map.of(
-        "model.fine-tuning", "true",
-        "model.lora.rank", "16",
-        "model.lora.alpha", "64",
-        "model.lora.targets", "all",
-        "inner.rate", twoDigits(Math.min(MAX_RATE, RATE / width)));
+  /**
+   * The defaults of {@code --lora} for that model. An adapter keeps its rank, alpha and targets.
+   */
+  static Map<String, String> lora(ModelFolder model) {
+    Map<String, String> defaults = new LinkedHashMap<>();
+    defaults.put("model.fine-tuning", "true");
+    defaults.put("inner.rate", twoDigits(Math.min(MAX_RATE, RATE / model.form().width())));
+    StoredAdapter given = model.adapters();
+    if (given == null) {
+      defaults.put("model.lora.rank", "16");
+      defaults.put("model.lora.alpha", "64");
+      defaults.put("model.lora.targets", "all");
+    } else {
+      defaults.put("model.lora.rank", String.valueOf(given.config().rank()));
+    }
+    return defaults;
   }
 
   /**

@@ -219,7 +219,7 @@ final class TrainingOptions {
       pretrained = PretrainedSettings.of(model, base.folder);
       defaults = new LinkedHashMap<>(pretrained.defaults());
       if (adapters()) {
-        defaults.putAll(FineTuneDefaults.lora(pretrained.folder().form().width()));
+        defaults.putAll(FineTuneDefaults.lora(pretrained.folder()));
         BaseFormat.of(pretrained.folder())
             .ifPresent(format -> defaults.put("model.base", format.toString()));
       }
@@ -460,7 +460,9 @@ final class TrainingOptions {
     if (rank == null) {
       return;
     }
-    if (recorded == null && config.model().init().isEmpty()) {
+    if (recorded == null
+        && model == null
+        && (config.model().init().isEmpty() || !fileHasAdapters())) {
       throw new ConfigException(
           "--rank " + rank + " without a model to adapt (expected --model MODEL as well)");
     }
@@ -476,6 +478,13 @@ final class TrainingOptions {
                 + " (expected no --rank with --resume, or a new run)");
       }
     }
+  }
+
+  /** Whether there are adapters without {@code --rank}, whose defaults need {@code --model}. */
+  private boolean fileHasAdapters() {
+    Map<String, String> others = settings();
+    others.remove(HyperparameterOptions.RANK);
+    return conf != null && ConfigReader.read(conf, others).model().lora().isPresent();
   }
 
   /** As {@link #readWithBase} for a new run, with the settings that follow from its chats. */

@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigException;
@@ -19,6 +21,7 @@ import org.estafette.actor.run.RunInputs;
 import org.estafette.actor.run.RunParts;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.format.model.PretrainedModelsTest;
+import org.estafette.format.model.TinyFolders;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -69,7 +72,11 @@ final class HyperparameterOptionsTest {
   }
 
   private RunParts open(String line) throws IOException {
-    try (RunInputs inputs = FolderChoice.open(parse(line)).openInputs(ReadProgress.NONE, _ -> {})) {
+    return open(line, _ -> {});
+  }
+
+  private RunParts open(String line, Consumer<String> notices) throws IOException {
+    try (RunInputs inputs = FolderChoice.open(parse(line)).openInputs(ReadProgress.NONE, notices)) {
       return RunBuilder.build(inputs);
     }
   }
@@ -124,6 +131,53 @@ final class HyperparameterOptionsTest {
     assertThat(read("--model MODEL --rank 4").source())
         .isEqualTo(read("--model MODEL --lora --set model.lora.rank=4").source())
         .isNotEqualTo(read("--model MODEL --set model.lora.rank=4").source());
+  }
+
+  @Test
+  void withoutAModelARankShouldNeedAFileWithAdaptersAsLoraDoes() throws IOException {
+    Files.writeString(dir.resolve("whole.conf"), ConfigReader.render(read("--model MODEL")));
+    Files.writeString(dir.resolve("lora.conf"), ConfigReader.render(read("--model MODEL --lora")));
+
+    for (String option : List.of("--lora", "--rank 8")) {
+      assertThatThrownBy(() -> read("@/whole.conf " + option))
+          .hasMessageStartingWith(option + " without a model to adapt");
+    }
+    assertThat(read("@/lora.conf --rank 8").source().root())
+        .isEqualTo(read("@/lora.conf --lora --set model.lora.rank=8").source().root());
+  }
+
+  @Test
+  void aGivenAdapterShouldCautionOnlyOfWhatItsUserHasSet() throws IOException {
+    TinyFolders.model(dir.resolve("base"), "");
+    TinyFolders.adapter(
+        dir.resolve("adapter"), "'target_modules': ['q_proj']", TinyFolders.queries(2, 0, 1));
+
+    assertThat(cautionsOfAdapter("--lora")).isEmpty();
+    assertThat(cautionsOfAdapter("--rank 16"))
+        .singleElement()
+        .asString()
+        .contains("model.lora.rank=16 (the given adapter keeps its rank of 2)");
+    assertThat(cautionsOfAdapter("--lora --set model.lora.alpha=64 --set model.lora.targets=all"))
+        .hasSize(2);
+  }
+
+  private List<String> cautionsOfAdapter(String line) throws IOException {
+    List<String> notices = new ArrayList<>();
+    open(CHATS.replace("MODEL", "@/adapter") + line, notices::add).close();
+    return notices.stream().filter(notice -> notice.contains("no effect")).toList();
+  }
+
+  @Test
+  void aStepOfPreferencesShouldCountPairs() throws IOException {
+    String pair =
+        "{\"prompt\": \"Tom had %d.\", \"chosen\": \"A ball.\", \"rejected\": \"A box.\"}";
+    Files.write(
+        dir.resolve("chats.jsonl"), IntStream.range(0, 100).mapToObj(pair::formatted).toList());
+
+    // A sequence has room for only one answer.
+    try (RunParts parts = open(CHATS + "--lora --batch 2 --context 24 --epochs 1")) {
+      assertThat(parts.overview().mainFacts().get("step")).contains("on average 2.0 pairs of ");
+    }
   }
 
   @Test

@@ -85,7 +85,7 @@ final class MachineSetupTest {
     String limited = DRY + " --set compute.memory=" + (megabytes("") - 1000) + "MB";
     assertThat(run(limited)).contains("memory    is short, so activations are recomputed");
     assertThat(call(limited + " --set model.recompute=false").err())
-        .contains("fit with --set model.recompute=true, or with --set model.context=");
+        .contains("fit with --set model.recompute=true, or with --context ");
   }
 
   @Test

@@ -124,7 +124,7 @@ public record MemoryFit(Function<RunSize, MemoryNeed> needs, MemoryNeed room) {
                 default -> Saving.ADAPTERS;
               };
           if (saving != Saving.ADAPTERS && !allowed.contains(saving)) {
-            options.add("--set " + key + "=" + value);
+            options.add((saving == Saving.CONTEXT ? "--context " : "--set " + key + "=") + value);
           }
         });
     return String.join(" ", options);

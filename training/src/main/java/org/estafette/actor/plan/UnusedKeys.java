@@ -56,6 +56,10 @@ public final class UnusedKeys {
           new Rule(
               "model.lora.targets", "adapters, as with --lora", c -> c.model().lora().isPresent()),
           new Rule("model.context", "text or chats", c -> !hasRows(c)),
+          new Rule(
+              "data.path",
+              "workers that are not your own program, which reads its own data",
+              c -> !c.data().kind().name().equals("process")),
           new Rule("model.fine-tuning", "tuning = on", c -> is(c, "tuning", "on")),
           new Rule(
               "outer.averaging",

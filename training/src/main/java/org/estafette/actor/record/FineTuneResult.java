@@ -98,7 +98,7 @@ public record FineTuneResult(
           Locale.ROOT,
           "The model has overfitted: its validation loss was %.3f after %,d tokens and then rose to"
               + " %.3f. Use the best checkpoint instead of the last. Next time, train for fewer"
-              + " epochs, on more data, or with a lower inner.rate.",
+              + " epochs, on more data, or with a lower --lr.",
           best.loss(),
           best.tokens(),
           after);
@@ -120,9 +120,9 @@ public record FineTuneResult(
       return "The model got no better, perhaps because of " + doubted + ". Train again without it.";
     }
     return lower(before, after)
-        ? "The model got no better: its validation loss has risen. Lower inner.rate or train for"
+        ? "The model got no better: its validation loss has risen. Lower --lr or train for"
             + " fewer epochs, and check that the validation data resembles the training data."
         : "The model got no better: its validation loss has hardly changed. Train for more epochs"
-            + " or raise inner.rate, unless the model knew the task already.";
+            + " or raise --lr, unless the model knew the task already.";
   }
 }

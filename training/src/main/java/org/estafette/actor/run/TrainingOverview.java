@@ -143,10 +143,17 @@ public final class TrainingOverview {
       return step;
     }
     double tokens = (double) config.tokens() / Math.max(1, budget.steps());
+    boolean pairs = packed.examples().paired();
     double each =
-        packed.examples().training().stream().mapToInt(Example::length).average().orElse(1);
+        (pairs ? 2 : 1)
+            * packed.examples().training().stream().mapToInt(Example::length).average().orElse(1);
     return String.format(
-        Locale.ROOT, "%s; on average %.1f examples of %,.0f tokens", step, tokens / each, each);
+        Locale.ROOT,
+        "%s; on average %.1f %s of %,.0f tokens",
+        step,
+        tokens / each,
+        pairs ? "pairs" : "examples",
+        each);
   }
 
   private static String plain(BigDecimal number) {

@@ -84,8 +84,8 @@ class MemoryFitTest {
       textBlock =
           """
           5500 | BATCH RECOMPUTE BASE         | --workers 1; --lora
-          5200 | WORKERS                      | --set model.accumulate=3 --set model.batch=2; --set model.recompute=true; --set model.context=128; --lora
-          5010 | WORKERS BATCH RECOMPUTE BASE | --set model.context=256; --lora
+          5200 | WORKERS                      | --set model.accumulate=3 --set model.batch=2; --set model.recompute=true; --context 128; --lora
+          5010 | WORKERS BATCH RECOMPUTE BASE | --context 256; --lora
           130  | BATCH RECOMPUTE BASE         | --lora --workers 1
           50   | WORKERS BATCH RECOMPUTE BASE |
           """)

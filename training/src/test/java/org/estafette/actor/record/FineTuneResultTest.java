@@ -20,8 +20,8 @@ final class FineTuneResultTest {
     assertThat(result(1.5, 0.13, 0.2, true).warning()).contains("overfitted", "best checkpoint");
     assertThat(result(1.5, 0.13, 2.0, true).warning()).contains("overfitted");
     assertThat(result(1.5, 0.13, Double.NaN, true).warning()).contains("best checkpoint");
-    assertThat(result(1.5, 1.49, 1.49, true).warning()).contains("no better", "raise inner.rate");
-    assertThat(result(1.5, 1.7, 2.0, true).warning()).contains("no better", "Lower inner.rate");
+    assertThat(result(1.5, 1.49, 1.49, true).warning()).contains("no better", "raise --lr");
+    assertThat(result(1.5, 1.7, 2.0, true).warning()).contains("no better", "Lower --lr");
   }
 
   @Test

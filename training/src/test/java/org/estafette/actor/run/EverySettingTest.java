@@ -137,6 +137,23 @@ final class EverySettingTest {
   }
 
   @ParameterizedTest
+  @CsvSource({
+    "data.kind=text, model.lora.alpha=8, model.lora.rank=4",
+    "data.kind=text, model.lora.targets=all, model.lora.rank=4",
+    "data.kind=table, model.context=64, data.kind=text",
+    "data.kind=images, model.context=64, data.kind=text",
+    "data.kind=mixture, model.context=64, data.kind=text",
+    "model.kind=process data.kind=process, data.path=book.txt, data.kind=text",
+    "model.kind=process data.kind=process, data.tokenizer=folder, data.kind=text"
+  })
+  void aKeyShouldBeNamedOnlyIfItIsSetAndHasNoEffect(String run, String setting, String usingIt) {
+    assertThat(cautions(checked(run))).isEmpty();
+    assertThat(cautions(checked(run + " " + setting)))
+        .contains("no effect in this run: " + setting.substring(0, setting.indexOf('=')));
+    assertThat(cautions(checked(usingIt + " " + setting))).isEmpty();
+  }
+
+  @ParameterizedTest
   @ValueSource(strings = {"async", "sync", "relay"})
   void aKeyShouldChangeOnlyWhatMustFitItAndSaySo(String strategy) {
     RunConfig plain = checked("strategy=" + strategy);
