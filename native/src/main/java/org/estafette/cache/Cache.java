@@ -5,8 +5,10 @@ import java.lang.foreign.Arena;
 import java.lang.ref.Cleaner;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +30,11 @@ public final class Cache {
     Disk REAL = folder -> Files.getFileStore(folder).getUsableSpace();
 
     long free(Path folder) throws IOException;
+
+    /** Something that is equal for folders on the same disk. */
+    default Object store(Path folder) throws IOException {
+      return Files.getFileStore(folder);
+    }
   }
 
   /**
@@ -51,15 +58,27 @@ public final class Cache {
     static final Cleaner CLEANER = Cleaner.create();
   }
 
+  /** Others usually hold the lock for much less. */
+  private static final Duration PATIENCE = Duration.ofSeconds(1);
+
   private final Path folder;
   private final OptionalLong bound;
   private final Disk disk;
+  private final boolean dry;
   private final Inventory inventory;
 
   /**
    * @param bound in bytes; empty for that of the last run
    */
   public Cache(Path folder, OptionalLong bound, Disk disk) {
+    this(folder, bound, disk, false);
+  }
+
+  /**
+   * @param dry whether it removes nothing to make room, and does not store its bound
+   */
+  Cache(Path folder, OptionalLong bound, Disk disk, boolean dry) {
+    this.dry = dry;
     this.folder = folder;
     this.bound = bound;
     this.disk = disk;
@@ -91,21 +110,42 @@ public final class Cache {
   }
 
   /** The lock that released nodes take too. */
-  private Flock lock() throws IOException {
-    return CacheLock.await(Files.createDirectories(fetched()).resolve("lock"), () -> {});
+  private Path lockFile() throws IOException {
+    return Files.createDirectories(fetched()).resolve("lock");
+  }
+
+  private Flock lock(Consumer<String> notices) throws IOException {
+    Path file = lockFile();
+    Flock soon = CacheLock.tryFor(file, PATIENCE);
+    return soon != null
+        ? soon
+        : CacheLock.await(
+            file,
+            () ->
+                notices.accept("cache     waiting for another process, which has locked " + file));
+  }
+
+  /**
+   * Keeps an entry from being removed while this process runs. It soon does without the lock, so
+   * that a process which was stopped with it does not hold up every start.
+   */
+  void keep(CacheEntry entry) throws IOException {
+    try (Flock _ = CacheLock.tryFor(lockFile(), PATIENCE)) {
+      var _ = entry.notes().use(0, "");
+    }
   }
 
   /**
    * Makes room for entries, and keeps them from being removed.
    *
-   * @param notices is told what was removed
+   * @param notices is told what was removed, and of a wait for another process
    * @return ends that
    * @throws NoRoomException if they do not fit
    */
   public Runnable reserve(List<Claim> claims, Consumer<String> notices) throws IOException {
     List<Runnable> uses = new ArrayList<>();
     Runnable release = () -> uses.forEach(Runnable::run);
-    try (Flock _ = lock()) {
+    try (Flock _ = lock(notices)) {
       evict(toRemove(claims), fetches(claims), notices);
       for (Claim claim : claims) {
         uses.add(claim.entry().notes().use(claim.bytes(), claim.about()));
@@ -113,7 +153,7 @@ public final class Cache {
           inventory.addTokenFolder(claim.entry().path().resolveSibling(""));
         }
       }
-      if (bound.isPresent() && !bound.equals(CacheFiles.readNumber(boundNote()))) {
+      if (!dry && bound.isPresent() && !bound.equals(CacheFiles.readNumber(boundNote()))) {
         CacheFiles.write(boundNote(), part -> Files.writeString(part, "" + bound.getAsLong()));
       }
       return release;
@@ -131,18 +171,18 @@ public final class Cache {
   }
 
   /** Refuses what {@link #reserve} would refuse, but removes nothing. */
-  public void checkRoom(List<Claim> claims) throws IOException {
-    try (Flock _ = lock()) {
+  public void checkRoom(List<Claim> claims, Consumer<String> notices) throws IOException {
+    try (Flock _ = lock(notices)) {
       toRemove(claims);
     }
   }
 
   /** Goes back within the bound, after something was added whose size was not known before. */
   public void trim(Consumer<String> notices) throws IOException {
-    try (Flock _ = lock()) {
+    try (Flock _ = lock(notices)) {
       List<Listed> all = inventory.entries(false);
       long total = all.stream().mapToLong(Listed::bytes).sum();
-      evict(oldest(all, total - bound().orElse(Long.MAX_VALUE), 0), false, notices);
+      evict(oldest(all, total - bound().orElse(Long.MAX_VALUE), 0, _ -> false), false, notices);
       inventory.pruneTokenFolders();
     }
   }
@@ -163,6 +203,9 @@ public final class Cache {
     if (toWrite == 0) {
       return List.of();
     }
+    Path place = Files.createDirectories(claims.getFirst().entry().path().resolveSibling(""));
+    Predicate<Listed> isOnDisk = onDiskOf(place);
+    long toWriteOnDisk = toWrite;
     long total = 0;
     long fetchedByOthers = 0;
     long idleOnDisk = 0;
@@ -177,8 +220,9 @@ public final class Cache {
       if (other.inUse()) {
         long coming = Math.max(0, entry.notes().plannedBytes() - entry.writtenBytes());
         toWrite += coming;
+        toWriteOnDisk += isOnDisk.test(other) ? coming : 0;
         fetchedByOthers += entry.kind() == CacheKind.FETCHED ? other.bytes() + coming : 0;
-      } else if (canMakeRoom(other) && isOnDisk(other)) {
+      } else if (canMakeRoom(other) && isOnDisk.test(other)) {
         idleOnDisk += other.bytes();
       }
     }
@@ -186,33 +230,44 @@ public final class Cache {
     if (fetches(claims) && needed + fetchedByOthers > limit) {
       throw new NoRoomException.BeyondBound(needed, fetchedByOthers);
     }
-    Path place = claims.getFirst().entry().path().resolveSibling("");
-    long free = disk.free(Files.createDirectories(place));
-    if (free > 0 && toWrite > free + idleOnDisk) {
-      throw new NoRoomException.BeyondDisk(toWrite, free + idleOnDisk);
+    long free = disk.free(place);
+    if (free > 0 && toWriteOnDisk > free + idleOnDisk) {
+      throw new NoRoomException.BeyondDisk(toWriteOnDisk, free + idleOnDisk);
     }
-    return oldest(others, total + toWrite - limit, free > 0 ? toWrite - free : 0);
+    return oldest(others, total + toWrite - limit, free > 0 ? toWriteOnDisk - free : 0, isOnDisk);
   }
 
-  private static boolean canMakeRoom(Listed listed) {
-    return !listed.inUse() && listed.entry().kind() != CacheKind.CHECKS;
+  private boolean canMakeRoom(Listed listed) {
+    return !dry && !listed.inUse() && listed.entry().kind() != CacheKind.CHECKS;
   }
 
-  /** Tokens lie beside the runs, which may be on another disk. */
-  private static boolean isOnDisk(Listed listed) {
-    return listed.entry().kind() != CacheKind.TOKENS;
+  /** Tokens lie beside the runs, and a folder of the cache may be a link or a mount point. */
+  private Predicate<Listed> onDiskOf(Path place) {
+    Map<Path, Boolean> known = new HashMap<>();
+    return listed ->
+        known.computeIfAbsent(
+            listed.entry().path().resolveSibling(""), other -> shareDisk(place, other));
+  }
+
+  private boolean shareDisk(Path one, Path other) {
+    try {
+      return one.equals(other) || disk.store(one).equals(disk.store(other));
+    } catch (IOException e) {
+      return false; // Nothing is removed on a guess.
+    }
   }
 
   /** The first entries that together free enough of the bound and of the disk. */
-  private static List<Listed> oldest(List<Listed> all, long ofBound, long ofDisk) {
+  private List<Listed> oldest(
+      List<Listed> all, long ofBound, long ofDisk, Predicate<Listed> isOnDisk) {
     List<Listed> chosen = new ArrayList<>();
     long freed = 0;
     long freedOnDisk = 0;
     for (Listed old : all) {
-      if (canMakeRoom(old) && (freed < ofBound || (freedOnDisk < ofDisk && isOnDisk(old)))) {
+      if (canMakeRoom(old) && (freed < ofBound || (freedOnDisk < ofDisk && isOnDisk.test(old)))) {
         chosen.add(old);
         freed += old.bytes();
-        freedOnDisk += isOnDisk(old) ? old.bytes() : 0;
+        freedOnDisk += isOnDisk.test(old) ? old.bytes() : 0;
       }
     }
     return chosen;
@@ -267,12 +322,13 @@ public final class Cache {
   }
 
   /** Removes the chosen entries, unless they are in use. */
-  public List<Cleaned> clean(Predicate<CacheEntry> chosen) throws IOException {
+  public List<Cleaned> clean(Predicate<CacheEntry> chosen, Consumer<String> notices)
+      throws IOException {
     List<Cleaned> results = new ArrayList<>();
     if (list().isEmpty()) {
       return results; // The lock would make a folder that is not there.
     }
-    try (Flock _ = lock()) {
+    try (Flock _ = lock(notices)) {
       for (Listed listed : list()) {
         if (chosen.test(listed.entry())) {
           results.add(new Cleaned(listed, listed.inUse() ? "" : remove(listed.entry())));

@@ -35,9 +35,7 @@ public record CacheEntry(CacheKind kind, Path path) {
   private List<Path> content() {
     List<Path> all = new ArrayList<>();
     if (kind.isFolder()) {
-      CacheFiles.children(path).stream()
-          .filter(child -> kind.isContent(CacheFiles.name(child)))
-          .forEach(all::add);
+      CacheFiles.children(path).stream().filter(kind::isContent).forEach(all::add);
     } else if (Files.isRegularFile(path, NOFOLLOW_LINKS)) {
       all.add(path);
     }
@@ -49,7 +47,8 @@ public record CacheEntry(CacheKind kind, Path path) {
 
   /** Whether anything of ours is there, be it only notes. */
   boolean exists() {
-    return notes().exist() || !content().isEmpty();
+    // Every release writes the notes of fetched files first. Their names alone are too common.
+    return notes().exist() || (kind != CacheKind.FETCHED && !content().isEmpty());
   }
 
   long bytes() {

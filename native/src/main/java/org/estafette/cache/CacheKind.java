@@ -1,5 +1,9 @@
 package org.estafette.cache;
 
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
@@ -22,6 +26,9 @@ public enum CacheKind {
   /** Results of checks. They are tiny and slow to get again, so they never make room. */
   CHECKS("digests|jdks", "[0-9a-f]{32,64}");
 
+  /** More than the result of any check takes. */
+  private static final int CHECK_BYTES = 4096;
+
   private final Pattern entry;
   private final Pattern content;
 
@@ -41,8 +48,16 @@ public enum CacheKind {
     return !content.pattern().isEmpty();
   }
 
-  boolean isContent(String name) {
-    return content.matcher(name).matches();
+  /** Whether something in an entry's folder has the name and the form of what we write there. */
+  boolean isContent(Path child) {
+    return content.matcher(CacheFiles.name(child)).matches()
+        && switch (this) {
+          case FETCHED, KERNELS -> true;
+          case CHECKS ->
+              Files.isRegularFile(child, NOFOLLOW_LINKS)
+                  && CacheFiles.bytesBelow(child) <= CHECK_BYTES;
+          default -> Files.isRegularFile(child, NOFOLLOW_LINKS);
+        };
   }
 
   /** Whether {@link CacheFiles#makeOnce} makes it, with a lock and a part beside it. */

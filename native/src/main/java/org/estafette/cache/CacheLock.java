@@ -11,6 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import org.estafette.platform.Flock;
 import org.estafette.platform.Platform;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lets one thread of one process make an entry of a cache, while the others wait for it. There are
@@ -82,15 +83,24 @@ public final class CacheLock implements AutoCloseable {
    * @param waiting is called once if somebody else has the lock
    */
   public static Flock await(Path file, Runnable waiting) throws IOException {
-    for (boolean first = true; ; first = false) {
+    Flock lock = tryFor(file, Duration.ZERO);
+    if (lock == null) {
+      waiting.run();
+    }
+    while (lock == null) {
+      lock = tryFor(file, POLL);
+    }
+    return lock;
+  }
+
+  /** The same, but it gives up after a while, and then returns null. */
+  static @Nullable Flock tryFor(Path file, Duration patience) throws IOException {
+    for (long polls = patience.dividedBy(POLL); ; polls--) {
       // Its holder may delete it, so it is made anew each time.
       Files.newOutputStream(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND).close();
       Flock lock = Platform.current().files().tryLock(file);
-      if (lock != null) {
+      if (lock != null || polls == 0) {
         return lock;
-      }
-      if (first) {
-        waiting.run();
       }
       try {
         Thread.sleep(POLL);

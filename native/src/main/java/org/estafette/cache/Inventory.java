@@ -36,10 +36,17 @@ record Inventory(Path folder) {
     if (!CacheFiles.isLink(folder.resolve(BASES))) {
       found.addAll(in(folder.resolve(BASES), CacheKind.BASE));
     }
-    if (!CacheFiles.isLink(folder.resolve(CUDA))) {
-      found.addAll(in(folder.resolve(CUDA), CacheKind.LIBRARY, CacheKind.KERNELS));
+    if (holdsPrograms()) {
+      if (!CacheFiles.isLink(folder.resolve(CUDA))) {
+        found.addAll(in(folder.resolve(CUDA), CacheKind.LIBRARY, CacheKind.KERNELS));
+      }
+      found.addAll(in(folder, CacheKind.LIBRARY, CacheKind.CLASSES));
+      // Of the libraries, CUDA's and no others lie in its folder.
+      found.removeIf(entry ->
+          entry.kind() == CacheKind.LIBRARY
+              && entry.name().startsWith(CUDA) != entry.path().startsWith(folder.resolve(CUDA)));
     }
-    found.addAll(in(folder, CacheKind.LIBRARY, CacheKind.CLASSES, CacheKind.CHECKS));
+    found.addAll(in(folder, CacheKind.CHECKS));
     tokenNotes().flatMap(this::tokenFolder).forEach(f -> found.addAll(in(f, CacheKind.TOKENS)));
     Set<String> mapped = Platform.current().files().mappedByJava();
     return found.stream()
@@ -52,6 +59,15 @@ record Inventory(Path folder) {
                 entry.isInUse(mapped)))
         .sorted(Comparator.comparing(Listed::lastUsed))
         .toList();
+  }
+
+  /** In any other folder, what is named like a library or a class archive is the user's own. */
+  private boolean holdsPrograms() {
+    try {
+      return Files.isSameFile(folder, UserCache.programs());
+    } catch (IOException e) {
+      return false;
+    }
   }
 
   /** Also finds an entry of which there are only parts or notes. */

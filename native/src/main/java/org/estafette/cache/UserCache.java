@@ -23,11 +23,23 @@ public final class UserCache {
 
   private static volatile OptionalLong bound = OptionalLong.empty();
 
+  private static volatile boolean dry;
+
   private UserCache() {}
 
   /** With the bound of this process, or else of the last run. */
   public static Cache get() {
-    return new Cache(folder(), bound, Cache.Disk.REAL);
+    return new Cache(folder(), bound, Cache.Disk.REAL, dry);
+  }
+
+  /**
+   * Begins a dry run, in which this process removes nothing to make room and stores no bound.
+   *
+   * @return ends it
+   */
+  public static Runnable beginDryRun() {
+    dry = true;
+    return () -> dry = false;
   }
 
   /**
@@ -62,11 +74,9 @@ public final class UserCache {
    * Keeps a folder of libraries in {@link #programs} from being removed while this process runs.
    */
   public static void keepLibraries(Path libraries) {
-    Cache.Claim claim = new Cache.Claim(new CacheEntry(CacheKind.LIBRARY, libraries), 0, "");
     try {
-      var _ =
-          new Cache(programs(), OptionalLong.empty(), Cache.Disk.REAL)
-              .reserve(List.of(claim), _ -> {});
+      new Cache(programs(), OptionalLong.empty(), Cache.Disk.REAL)
+          .keep(new CacheEntry(CacheKind.LIBRARY, libraries));
     } catch (IOException e) {
       // What cannot be written cannot be removed either.
     }

@@ -14,11 +14,15 @@ import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Properties;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.estafette.cache.Cache.Claim;
 import org.estafette.cache.Cache.Cleaned;
 import org.estafette.cache.Cache.Listed;
+import org.estafette.platform.Flock;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledOnOs;
@@ -35,8 +39,35 @@ final class CacheTest {
   private final List<String> notices = new ArrayList<>();
   private long free;
 
+  /** The folder that is on another disk than the rest. */
+  private String elsewhere = "runs";
+
+  private final Properties before = (Properties) System.getProperties().clone();
+
+  @BeforeEach
+  void unpackIntoTheCache() {
+    System.setProperty(UserCache.PROGRAMS_PROPERTY, dir.resolve("cache").toString());
+  }
+
+  @AfterEach
+  void restore() {
+    System.getProperties().compute(UserCache.PROGRAMS_PROPERTY, (key, _) -> before.get(key));
+  }
+
   private Cache cache(long bound) {
-    return new Cache(dir.resolve("cache"), OptionalLong.of(bound), _ -> free);
+    Cache.Disk disks =
+        new Cache.Disk() {
+          @Override
+          public long free(Path folder) {
+            return free;
+          }
+
+          @Override
+          public Object store(Path folder) throws IOException {
+            return folder.toRealPath().startsWith(dir.toRealPath().resolve(elsewhere));
+          }
+        };
+    return new Cache(dir.resolve("cache"), OptionalLong.of(bound), disks);
   }
 
   /** A file below the test's folder that was last used at that second. */
@@ -106,12 +137,14 @@ final class CacheTest {
   void whatIsInUseShouldStayAndMayExceedTheBound() throws IOException {
     Runnable first = add(cache(SIZE), 1, SIZE);
     Runnable large = add(cache(SIZE), 2, 5 * SIZE);
-    assertThat(cache(SIZE).clean(_ -> true)).hasSize(2).noneMatch(Cleaned::removed);
+    assertThat(cache(SIZE).clean(_ -> true, notices::add)).hasSize(2).noneMatch(Cleaned::removed);
     large.run();
     cache(SIZE).trim(notices::add);
     assertThat(cache(SIZE).list()).extracting(Listed::bytes).containsExactly((long) SIZE);
     first.run();
-    assertThat(cache(SIZE).clean(_ -> true)).singleElement().matches(Cleaned::removed);
+    assertThat(cache(SIZE).clean(_ -> true, notices::add))
+        .singleElement()
+        .matches(Cleaned::removed);
     assertThat(cache(SIZE).list()).isEmpty();
   }
 
@@ -142,6 +175,59 @@ final class CacheTest {
   }
 
   @Test
+  void aFullDiskForFetchedFilesShouldNotCostTheBasesOnAnother() throws IOException {
+    elsewhere = "cache/files";
+    Path base = file(base(1), 1);
+    Path fetched = fetched(1, 2);
+    free = 1;
+    String name = "cache/files/" + "2".repeat(32);
+    List<Claim> large = List.of(claim(CacheKind.FETCHED, name, 2 * SIZE));
+    assertThatThrownBy(() -> cache(100 * SIZE).reserve(large, notices::add))
+        .isInstanceOf(NoRoomException.BeyondDisk.class);
+    cache(100 * SIZE).reserve(List.of(claim(CacheKind.FETCHED, name, SIZE)), notices::add).run();
+    assertThat(fetched).doesNotExist();
+    assertThat(base).exists();
+  }
+
+  @Test
+  void programsShouldBeTheUsersOwnInAFolderIntoWhichNoneAreUnpacked() throws IOException {
+    System.setProperty(UserCache.PROGRAMS_PROPERTY, dir.toString());
+    List<Path> own =
+        List.of(
+            file("cache/tokenizers-0.20.3/mine.so", 1),
+            file("cache/cuda/cuda-12.4/libcudart.so.12", 1),
+            file("cache/cuda/driver-550/nvrtc-12/a.cubin", 1),
+            file("cache/classes-mine.jsa", 1));
+    add(cache(0), 1, SIZE).run();
+    assertThat(cache(0).clean(_ -> true, notices::add)).hasSize(1);
+    assertThat(own).allMatch(Files::exists);
+  }
+
+  private Flock lockAsAnotherProcess() throws IOException {
+    return CacheLock.await(Files.createDirectories(cache(0).fetched()).resolve("lock"), () -> {});
+  }
+
+  @Test
+  @DisabledOnOs(OS.WINDOWS) // The use lasts, and its open file could not be deleted.
+  void librariesShouldBeKeptWithoutTheLockIfAnotherProcessHoldsOnToIt() throws IOException {
+    try (Flock _ = lockAsAnotherProcess()) {
+      UserCache.keepLibraries(dir.resolve("cache/onednn-3"));
+    }
+    assertThat(cache(0).list()).singleElement().matches(Listed::inUse);
+  }
+
+  @Test
+  void aWaitForTheLockShouldBeAnnounced() throws IOException {
+    Flock other = lockAsAnotherProcess();
+    cache(0)
+        .trim(line -> {
+          notices.add(line);
+          other.close();
+        });
+    assertThat(notices).singleElement().asString().contains("waiting for another process");
+  }
+
+  @Test
   void aCommandWithoutARunShouldGoByTheLastRunOrRemoveNothing() throws IOException {
     Cache command = new Cache(dir.resolve("cache"), OptionalLong.empty(), _ -> 0);
     Path old = file(base(0), 1);
@@ -157,9 +243,11 @@ final class CacheTest {
   void aPartShouldStayWhileItsLockIsTakenAndGoAfterwards() throws IOException {
     Path part = file(base(1) + ".part-1", 1);
     try (CacheLock _ = CacheLock.take(dir.resolve(base(1)), () -> {})) {
-      assertThat(cache(0).clean(_ -> true)).singleElement().matches(c -> c.listed().inUse());
+      assertThat(cache(0).clean(_ -> true, notices::add))
+          .singleElement()
+          .matches(c -> c.listed().inUse());
     }
-    cache(0).clean(_ -> true);
+    cache(0).clean(_ -> true, notices::add);
     assertThat(part.getParent()).isEmptyDirectory();
   }
 
@@ -201,6 +289,11 @@ final class CacheTest {
             "cache/peers/python/libpython.so",
             "cache/bases/mine.q4_0",
             "cache/digests/list.txt",
+            "cache/jdks/" + "3".repeat(32) + "/bin/java",
+            "cache/cuda-12.4/libcudart.so.12",
+            "cache/cuda/onednn-3/libdnnl.so",
+            "cache/tokenizers-0.40.0/mine.so/a.txt",
+            "cache/files/" + "3".repeat(32) + "/content/mine.txt",
             "cache/tokenizers-0.40.0/README.md",
             "cache/token-folders/mine",
             "cache/files/" + "1".repeat(32) + "/mine.txt",
@@ -209,7 +302,8 @@ final class CacheTest {
             "runs/tokens/" + "a".repeat(20) + "/mine.bin")) {
       others.add(file(name, 1));
     }
-    assertThat(cache(0).clean(_ -> true)).isNotEmpty().allMatch(Cleaned::removed);
+    others.add(Files.write(dir.resolve("cache/digests/" + "4".repeat(32)), new byte[10 * SIZE]));
+    assertThat(cache(0).clean(_ -> true, notices::add)).isNotEmpty().allMatch(Cleaned::removed);
     assertThat(others).allMatch(Files::exists);
     assertThat(cache(0).list()).isEmpty();
   }
@@ -235,7 +329,7 @@ final class CacheTest {
     Files.createSymbolicLink(dir.resolve("runs"), dir.resolve("moved"));
     assertThat(cache(0).list()).extracting(Listed::bytes).containsExactly((long) SIZE);
     assertThat(cache(0).links()).containsExactly(dir.resolve("cache/bases"));
-    cache(0).clean(_ -> true);
+    cache(0).clean(_ -> true, notices::add);
     assertThat(fetched.getParent()).doesNotExist();
     assertThat(outside).allMatch(Files::exists);
   }
@@ -243,7 +337,7 @@ final class CacheTest {
   @Test
   void aMissingCacheShouldBeEmptyAndStayMissing() throws IOException {
     assertThat(cache(0).list()).isEmpty();
-    assertThat(cache(0).clean(_ -> true)).isEmpty();
+    assertThat(cache(0).clean(_ -> true, notices::add)).isEmpty();
     assertThat(dir).isEmptyDirectory();
   }
 }

@@ -78,7 +78,10 @@ final class CacheCommand implements Callable<Integer> {
       checkNames(cache);
       List<Cache.Cleaned> results;
       try {
-        results = cache.clean(entry -> names.isEmpty() || isNamed(entry));
+        results =
+            cache.clean(
+                entry -> names.isEmpty() || isNamed(entry),
+                line -> System.err.println("  " + line));
       } catch (IOException e) {
         throw new ConfigException(
             "cannot clean " + cache.folder() + ": " + UserCache.reason(e) + "; nothing was removed",

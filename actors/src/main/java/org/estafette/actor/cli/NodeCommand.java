@@ -187,17 +187,14 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
     Path log = logTo(name);
     try (Preloader _ = new Preloader(!modules && !program.given());
         NodeDisplay display = NodeDisplay.start(plain)) {
+      // A launcher shows its children's progress itself, and quotes their last lines if they fail.
+      WorkerListener listener = parent == null ? display : WorkerListener.NONE;
       WorkerRole.Plan plan =
           new WorkerRole.Plan(
                   where, host, port, name, workers(), index, overrides, display::message)
               .training(
-                  program.given()
-                      ? run -> processes(name, log, run, overrides)
-                      : run ->
-                          null, // A launcher shows the progress of its children itself, and quotes
-                  // their last lines
-                  // if they fail.
-                  parent == null ? display : WorkerListener.NONE);
+                  program.given() ? run -> processes(name, log, run, overrides) : run -> null,
+                  listener);
       plan = plan.routed(new RouteRequest(route.mode, target.invitation()));
       plan = modules ? plan.forModules() : plan;
       System.out.println("  joining   " + where + " as " + name);

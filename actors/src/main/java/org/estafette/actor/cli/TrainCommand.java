@@ -38,6 +38,7 @@ import org.estafette.actor.session.InvitedRun;
 import org.estafette.actor.session.OpenedRun;
 import org.estafette.actor.session.RecordedRun;
 import org.estafette.actor.session.Resumption;
+import org.estafette.cache.UserCache;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -291,6 +292,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
               ? "--dry-run with a program of your own (expected none: only it knows its model)"
               : "--dry-run with --json (expected only one of them: there is no summary)");
     }
+    Runnable endDryRun = UserCache.beginDryRun();
     try (RunParts parts =
             setup.fit(
                 new ReadProgressPrinter(out, options.plain), line -> out.println("  " + line));
@@ -298,6 +300,8 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
       ProgressPrinter.header(display, parts.overview(), true);
       parts.memory().orElseThrow().lines().forEach(line -> display.message("  " + line));
       gateway.forEach(display::message);
+    } finally {
+      endDryRun.run();
     }
     return ExitStatus.OK.code();
   }

@@ -21,6 +21,7 @@ import org.estafette.cache.Cache;
 import org.estafette.cache.CacheEntry;
 import org.estafette.cache.CacheFiles;
 import org.estafette.cache.CacheKind;
+import org.estafette.cache.NoRoomException;
 import org.estafette.cache.UserCache;
 import org.estafette.format.ModelFileException;
 
@@ -103,10 +104,13 @@ final class BaseCache {
     try {
       return cache.reserve(List.of(new Cache.Claim(entry, conversion.bytes(), about)), notices);
     } catch (IOException e) {
-      if (check.isComplete(file)) {
-        return () -> {}; // A cache that may only be read.
+      if (!check.isComplete(file)) {
+        if (e instanceof NoRoomException || Thread.currentThread().isInterrupted()) {
+          throw e;
+        }
+        Files.createDirectories(folder);
       }
-      throw e;
+      return () -> {}; // The cache's lock lies in another folder, which may be out of reach.
     }
   }
 

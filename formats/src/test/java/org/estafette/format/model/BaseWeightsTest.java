@@ -161,6 +161,13 @@ final class BaseWeightsTest {
   }
 
   @Test
+  void aBaseShouldGoToDiskEvenIfTheLockOfTheCacheIsOutOfReach() throws IOException {
+    Files.createFile(Files.createDirectories(dir.resolve("cache")).resolve("files"));
+    assertThat(open(Q4).get(QUERIES).bytes().isMapped()).isTrue();
+    assertThat(notices).noneMatch(line -> line.contains("cannot keep"));
+  }
+
+  @Test
   void withoutACacheTheSameWeightsShouldBeInMemory() throws IOException {
     Float32Vector expected = open(Q4).widen();
     System.setProperty(UserCache.VARIABLE, dir.resolve("base/config.json").toString());

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Properties;
 import org.estafette.cache.Cache;
 import org.estafette.cache.CacheEntry;
 import org.estafette.cache.CacheKind;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("system")
 final class CacheCommandTest {
   @TempDir Path dir;
+  private final Properties before = (Properties) System.getProperties().clone();
 
   @BeforeEach
   void useOwnFolders() {
@@ -35,6 +37,7 @@ final class CacheCommandTest {
   void restore() {
     System.clearProperty(UserCache.VARIABLE);
     System.clearProperty("HF_HUB_CACHE");
+    System.getProperties().compute(UserCache.PROGRAMS_PROPERTY, (key, _) -> before.get(key));
     UserCache.limit(Long.MAX_VALUE);
   }
 
@@ -79,10 +82,28 @@ final class CacheCommandTest {
   }
 
   @Test
+  void aDryRunShouldRemoveNothingAndLeaveTheBoundOfTheLastRun() throws IOException {
+    Path old = base(1, 3000);
+    Path bound = Files.writeString(file("cache/files/bound", 0), "2000");
+    TinyFolders.model(dir.resolve("base"), "'hidden_size': 32, 'intermediate_size': 64");
+    Files.writeString(dir.resolve("text.txt"), "A robot liked to count.\n".repeat(200));
+    run(
+        "train --dry-run --model @/base --data @/text.txt --tokens 32 --workers 1 --plain --rank 2"
+            + " --base-format q8_0 --batch 1 --context 16 --set run.folder=@/runs"
+            + " --set files.cache-size=1kB");
+
+    assertThat(old).exists();
+    assertThat(bound).hasContent("2000");
+    UserCache.get().trim(_ -> {});
+    assertThat(old).doesNotExist();
+  }
+
+  @Test
   void cleanShouldRemoveWhatIsNamedOrAllButNothingInUseNorOfTheHub() throws IOException {
     Path first = base(1, 2000);
     Path second = base(2, 3000);
     Path used = base(3, 4000);
+    System.setProperty(UserCache.PROGRAMS_PROPERTY, dir.resolve("cache").toString());
     Path archive = file("cache/classes-app-jdk-25.jsa", 5000);
     Path model = file("hub/models--a--b/blobs/1", 6000);
     Cache.Claim claim = new Cache.Claim(new CacheEntry(CacheKind.BASE, used), 4000, "a\u001b[2Jb");

@@ -66,9 +66,9 @@ final class FileCache {
   }
 
   /** Refuses what {@link #reserve} would refuse, but removes nothing. */
-  void checkRoom(List<ListedPart> parts) throws IOException {
+  void checkRoom(List<ListedPart> parts, Consumer<String> notices) throws IOException {
     try {
-      cache.checkRoom(claims(parts));
+      cache.checkRoom(claims(parts), line -> notices.accept("  " + line));
     } catch (IOException e) {
       throw refusal(e);
     }

@@ -89,7 +89,7 @@ public final class FileSurvey {
         findings.add(finding(step, source, cache));
       }
       if (!plan.toFetch().isEmpty()) {
-        cache.checkRoom(plan.toFetch());
+        cache.checkRoom(plan.toFetch(), notices);
       }
     } catch (IOException e) {
       findings.add(new Finding(false, "cannot list the run's files: " + VisibleText.messageOf(e)));

@@ -59,7 +59,7 @@ final class ForeignCacheTest {
 
     release.run();
     Files.createFile(entry.folder().resolve("users/killed"));
-    assertThat(cache.clean(_ -> true)).singleElement().matches(Cache.Cleaned::removed);
+    assertThat(cache.clean(_ -> true, _ -> {})).singleElement().matches(Cache.Cleaned::removed);
     assertThat(Files.exists(entry.folder())).isFalse();
   }
 

@@ -2,6 +2,7 @@ package org.estafette.algorithm.model.lora;
 
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.ObjDoubleConsumer;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.model.Decoder;
 import org.estafette.algorithm.model.FrozenBase;
@@ -86,6 +87,11 @@ public final class LoraModel implements Model {
   @Override
   public double lossAndGradient(Batch batch, DeviceVector x, DeviceVector dx) {
     return adapted.lossAndGradient(batch, x, dx);
+  }
+
+  @Override
+  public void reportFigures(ObjDoubleConsumer<String> figures) {
+    adapted.reportFigures(figures);
   }
 
   @Override

@@ -1,6 +1,7 @@
 package org.estafette.algorithm.model.lora;
 
 import java.util.List;
+import java.util.function.ObjDoubleConsumer;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.model.Generator;
 import org.estafette.algorithm.model.LanguageModel;
@@ -164,6 +165,11 @@ final class MergedModel implements Model {
       device.scale(gradient.b[i], scale);
     }
     return loss;
+  }
+
+  @Override
+  public void reportFigures(ObjDoubleConsumer<String> figures) {
+    base.reportFigures(figures);
   }
 
   @Override

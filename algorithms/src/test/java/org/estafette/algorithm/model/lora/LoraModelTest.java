@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.estafette.algorithm.data.Batch;
@@ -145,6 +147,26 @@ class LoraModelTest {
         device.upload(weights, own.all());
         assertThat(model.loss(batch, own.all())).isCloseTo(after, within(1e-5));
       }
+    }
+  }
+
+  @Test
+  void aUsersModelShouldKeepItsFigures() {
+    Gpt gpt = gpt();
+    List<String> calls = new ArrayList<>();
+    LanguageModel own =
+        (LanguageModel)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {LanguageModel.class},
+                (_, method, arguments) -> {
+                  calls.add(method.getName());
+                  return method.invoke(gpt, arguments);
+                });
+    try (LoraModel adapted =
+        new LoraModel(device, own, layout(gpt, LoraConfig.ALL), weights(gpt))) {
+      adapted.reportFigures((_, _) -> {});
+      assertThat(calls).containsOnlyOnce("reportFigures");
     }
   }
 
