@@ -15,7 +15,7 @@ from scenario import Options, write_files
 
 USAGE = 2
 #: Stands for the words of a codec, which says itself with which strategies it works.
-BY_THE_METHOD = "one of the two is made for another strategy"
+BY_THE_METHOD = "these methods work only with other values of `strategy`"
 
 
 @pytest.fixture(scope="module")
