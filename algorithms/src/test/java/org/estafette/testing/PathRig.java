@@ -31,11 +31,11 @@ import org.estafette.algorithm.path.Modules;
 import org.estafette.algorithm.path.PathModel;
 import org.estafette.algorithm.path.PathPlan;
 import org.estafette.algorithm.path.PathShape;
-import org.estafette.algorithm.path.SharedModules;
 import org.estafette.algorithm.server.RoundCoordinator;
 import org.estafette.algorithm.server.Server;
 import org.estafette.algorithm.server.ServerPlan;
 import org.estafette.algorithm.server.SharedModel;
+import org.estafette.algorithm.server.SharedModules;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Layout;
@@ -195,7 +195,7 @@ public final class PathRig implements AutoCloseable {
 
   /** The parameter of each module. */
   public double[] modules() {
-    return values(Modules.of(server.state()), ModuleStore.PARAMETERS);
+    return values(SharedModules.of(server.state()), ModuleStore.PARAMETERS);
   }
 
   /** One vector of each module. */

@@ -183,17 +183,16 @@ final class Rules {
             .dependOnClassesThat(in(MavenModule.METHODS)));
     rules.put(
         "packages have no cycles",
-        slices()
-            .matching("org.estafette.(**)")
-            .should()
-            .beFreeOfCycles()
-            // The next rule allows only deprecated members there.
-            .ignoreDependency(resideInAPackage(SERVER), resideInAPackage(PATHS)));
+        slices().matching("org.estafette.(**)").should().beFreeOfCycles());
     rules.put(
         "servers and trainers know nothing of paths",
         classes()
             .that()
             .resideInAnyPackage(SERVER, "org.estafette.algorithm.train..")
+            // A released constructor needs the first, so in the package of paths they would close a
+            // circle.
+            .and()
+            .haveNameNotMatching(".*\\.(SharedModules|PathWorker)")
             .should(new WithoutPaths()));
     rules.put(
         "algorithms know no thread, socket, file or logger",

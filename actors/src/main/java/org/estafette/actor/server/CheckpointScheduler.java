@@ -20,7 +20,7 @@ import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.monitor.SavedCounters;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.run.StateCheckpoints;
-import org.estafette.algorithm.server.ModelState;
+import org.estafette.algorithm.ModelState;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;

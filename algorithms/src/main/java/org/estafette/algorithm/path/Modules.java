@@ -2,11 +2,9 @@ package org.estafette.algorithm.path;
 
 import java.util.List;
 import org.apiguardian.api.API;
-import org.estafette.algorithm.server.ModelState;
-import org.estafette.algorithm.server.ServerState;
+import org.estafette.algorithm.ModelState;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
-import org.jspecify.annotations.Nullable;
 
 /**
  * All modules of a model at one moment, to be read one by one: those of a running server, of a
@@ -14,10 +12,6 @@ import org.jspecify.annotations.Nullable;
  */
 @API(status = API.Status.STABLE)
 public interface Modules extends ModelState {
-  /** The modules of a server's state; null if its model has no paths. */
-  static @Nullable Modules of(ServerState state) {
-    return state.model() instanceof Modules modules ? modules : null;
-  }
 
   /** How they make paths. */
   PathPlan plan();

@@ -15,7 +15,6 @@ import org.estafette.algorithm.codec.EncodedVector;
 import org.estafette.algorithm.outer.OuterOptimizer;
 import org.estafette.algorithm.outer.PhasedOuter;
 import org.estafette.algorithm.path.PathModel;
-import org.estafette.algorithm.path.SharedModules;
 import org.estafette.memory.FlatVector;
 
 /**

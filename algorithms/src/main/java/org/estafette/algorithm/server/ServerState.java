@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SequencedMap;
 import org.apiguardian.api.API;
+import org.estafette.algorithm.ModelState;
 import org.estafette.algorithm.Outcome;
 import org.estafette.algorithm.guard.GuardState;
 import org.estafette.algorithm.path.Modules;
@@ -226,11 +227,11 @@ public record ServerState(
   /**
    * The released name of {@link #model}.
    *
-   * @deprecated use {@link Modules#of}
+   * @deprecated use {@link SharedModules#of}
    */
   @Deprecated
   public @Nullable Modules modules() {
-    return Modules.of(this);
+    return SharedModules.of(this);
   }
 
   /**

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.SequencedMap;
 import java.util.function.IntConsumer;
 import org.estafette.algorithm.Effects;
+import org.estafette.algorithm.ModelState;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.memory.FlatVector;

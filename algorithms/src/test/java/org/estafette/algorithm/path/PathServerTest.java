@@ -13,6 +13,7 @@ import org.estafette.algorithm.GlobalModel;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.outer.Rules;
 import org.estafette.algorithm.server.Server;
+import org.estafette.algorithm.server.SharedModules;
 import org.estafette.memory.FlatVector;
 import org.estafette.testing.PathRig;
 import org.junit.jupiter.api.Test;
@@ -89,7 +90,7 @@ class PathServerTest {
       rig.push(0, 1);
       rig.live(0);
       assertThat(rig.modules()[1]).isEqualTo(before);
-      Modules modules = Modules.of(rig.server.state());
+      Modules modules = SharedModules.of(rig.server.state());
       assertThat(List.of(modules.version(0), modules.version(1))).containsExactly(2L, 1L);
     }
   }
@@ -223,14 +224,14 @@ class PathServerTest {
     try (PathRig rig = setup.asynchronous(4)) {
       rig.push(0, 1, 2);
       double[] before = rig.modules();
-      double[] momentum = PathRig.values(Modules.of(rig.server.state()), "momentum");
-      try (Modules held = Modules.of(rig.server.state()).hold(true)) {
+      double[] momentum = PathRig.values(SharedModules.of(rig.server.state()), "momentum");
+      try (Modules held = SharedModules.of(rig.server.state()).hold(true)) {
         rig.push(1, 3, 4);
         assertThat(rig.modules()).isNotEqualTo(before);
         Server next = setup.newServer();
         next.restore(rig.server.state().withModel(held));
         try (PathRig resumed = setup.start(next, 0)) {
-          Modules modules = Modules.of(next.state());
+          Modules modules = SharedModules.of(next.state());
           assertThat(resumed.modules()).containsExactly(before);
           assertThat(PathRig.values(modules, "momentum")).containsExactly(momentum);
           assertThat(IntStream.range(0, 4).mapToLong(modules::version))

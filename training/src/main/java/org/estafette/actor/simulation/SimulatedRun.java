@@ -42,6 +42,7 @@ import org.estafette.algorithm.server.RegionWorker;
 import org.estafette.algorithm.server.Server;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.algorithm.server.ServerWorker;
+import org.estafette.algorithm.server.SharedModules;
 import org.estafette.algorithm.server.WorkerRecord;
 import org.estafette.algorithm.train.LocalTrainer;
 import org.estafette.algorithm.train.TrainedRound;
@@ -490,7 +491,7 @@ public final class SimulatedRun implements AutoCloseable {
     }
     long version = monitor.now().version();
     long tokens = monitor.now().tokens();
-    Modules live = parts.paths().isPresent() ? Modules.of(server().state()) : null;
+    Modules live = parts.paths().isPresent() ? SharedModules.of(server().state()) : null;
     try (Modules modules = live == null ? null : live.hold(false)) {
       ModelAt model =
           modules == null

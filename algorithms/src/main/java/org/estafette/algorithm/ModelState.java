@@ -1,8 +1,8 @@
-package org.estafette.algorithm.server;
+package org.estafette.algorithm;
 
 import org.apiguardian.api.API;
 
-/** The state of a {@link SharedModel} that is not kept as vectors of a push's length. */
+/** The state of a server's model that is not kept as vectors of a push's length. */
 @API(status = API.Status.STABLE)
 public interface ModelState extends AutoCloseable {
   /**

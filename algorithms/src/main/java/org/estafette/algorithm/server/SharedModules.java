@@ -1,4 +1,4 @@
-package org.estafette.algorithm.path;
+package org.estafette.algorithm.server;
 
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -11,10 +11,10 @@ import java.util.stream.IntStream;
 import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PseudoGradient;
-import org.estafette.algorithm.server.RoundWeights;
-import org.estafette.algorithm.server.ServerState;
-import org.estafette.algorithm.server.SharedModel;
-import org.estafette.algorithm.server.Workers;
+import org.estafette.algorithm.path.Modules;
+import org.estafette.algorithm.path.ModulesLostException;
+import org.estafette.algorithm.path.PathModel;
+import org.estafette.algorithm.path.PathShape;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
 import org.estafette.memory.VectorPool;
@@ -46,6 +46,11 @@ public final class SharedModules implements SharedModel {
     this.model = model;
     this.shape = model.plan().shape();
     this.meanSize = model.rules().sizes().stream().mapToLong(size -> size).average().orElseThrow();
+  }
+
+  /** The modules of a server's state; null if its model has no paths. */
+  public static @Nullable Modules of(ServerState state) {
+    return state.model() instanceof Modules modules ? modules : null;
   }
 
   @Override
@@ -213,7 +218,7 @@ public final class SharedModules implements SharedModel {
 
   @Override
   public void restore(ServerState saved) {
-    model.restore(Objects.requireNonNull(Modules.of(saved), "the modules of a saved state"));
+    model.restore(Objects.requireNonNull(SharedModules.of(saved), "the modules of a saved state"));
     model.readPath(0, first);
   }
 

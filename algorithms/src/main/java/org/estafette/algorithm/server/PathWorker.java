@@ -1,4 +1,4 @@
-package org.estafette.algorithm.path;
+package org.estafette.algorithm.server;
 
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
@@ -7,9 +7,6 @@ import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.Event;
 import org.estafette.algorithm.GlobalModel;
 import org.estafette.algorithm.codec.PushEncoder;
-import org.estafette.algorithm.server.ForwardingWorker;
-import org.estafette.algorithm.server.ServerWorker;
-import org.estafette.algorithm.server.WorkerState;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
 
