@@ -309,7 +309,7 @@ final class CacheTest {
   }
 
   @Test
-  @DisabledOnOs(OS.WINDOWS)
+  @DisabledOnOs(OS.WINDOWS) // Making a link needs a privilege there.
   void nothingShouldBeCountedOrRemovedThroughALink() throws IOException {
     Path fetched = fetched(1, 1);
     tokens(1);

@@ -52,7 +52,6 @@ final class MachineSetup {
   private final boolean local;
   private final boolean processes;
   private final int moreJvms;
-  private final Facts facts;
 
   /** Whether the number of workers is ours to choose. */
   private boolean open;
@@ -76,7 +75,7 @@ final class MachineSetup {
     this.local = local;
     this.processes = processes;
     this.moreJvms = moreJvms;
-    this.facts = facts;
+
     options.digestLater = true;
     this.run = FolderChoice.open(options, this::choose);
     if (options.resume && run.config().network().gateway().enabled() && beganAlone(run.config())) {

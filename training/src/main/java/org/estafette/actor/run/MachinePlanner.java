@@ -3,6 +3,9 @@ package org.estafette.actor.run;
 import java.util.List;
 import java.util.Optional;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.ModelSection;
+import org.estafette.actor.engine.Engine;
+import org.estafette.actor.exchange.Exchange;
 import org.estafette.actor.feature.stages.ChainSettings;
 import org.estafette.actor.feature.stages.ConfiguredStages;
 import org.estafette.actor.feature.stages.StageMemoryPlan;
@@ -20,6 +23,7 @@ import org.estafette.actor.plan.Circumstance;
 import org.estafette.actor.plan.EngineKind;
 import org.estafette.actor.plan.Planner;
 import org.estafette.actor.plan.RunPlan;
+import org.estafette.memory.Footprint;
 
 /** Fits a planned run into this machine's memory: whole if it can, and otherwise in stages. */
 public final class MachinePlanner {
@@ -153,5 +157,24 @@ public final class MachinePlanner {
   private MachinePlan withStages(RunSize size, StageMemoryPlan stages) {
     return new MachinePlan(
         size, placement.workers(), true, Optional.of(stages.local()), stages.estimate(), false);
+  }
+
+  /** What one worker needs with every saving, on a machine like this one. */
+  static WorkerNeed leastOfWorker(
+      RunInputs inputs, RunPlan plan, ConfiguredModel model, Exchange exchange) {
+    ModelSection keys = plan.config().model();
+    RunSize size = RunSize.of(keys, 1).withBatch(1);
+    RunSize least = keys.recompute().isEmpty() ? size.recomputed() : size;
+    Engine.Setup setup =
+        new Engine.Setup(plan, inputs.feed(), model, least, false, inputs.devices(), _ -> {});
+    try (Engine engine = RunBuilder.engine(setup, inputs.processes())) {
+      MemoryPlan.Holders parts = MemoryPlan.Holders.of(engine, exchange, false);
+      Footprint shared = parts.engine().shared();
+      long device = parts.worker().bytes(Footprint.Place.DEVICE);
+      return new WorkerNeed(
+          shared.bytes() - shared.bytes(Footprint.Place.DEVICE),
+          parts.worker().bytes() - device,
+          device);
+    }
   }
 }

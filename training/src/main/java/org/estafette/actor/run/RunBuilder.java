@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
@@ -26,7 +27,9 @@ import org.estafette.actor.feed.Feed;
 import org.estafette.actor.machine.ConfiguredThreads;
 import org.estafette.actor.machine.ProcessUsage;
 import org.estafette.actor.machine.WorkerDevices;
+import org.estafette.actor.memory.LeastMemory;
 import org.estafette.actor.memory.MachinePlan;
+import org.estafette.actor.memory.WorkerNeed;
 import org.estafette.actor.method.ConfiguredCodecs;
 import org.estafette.actor.model.ConfiguredModel;
 import org.estafette.actor.model.RunSize;
@@ -122,7 +125,8 @@ public final class RunBuilder {
       ConfiguredPrivacy privacy = new ConfiguredPrivacy(plan, model.layout(), feed.budget()::steps);
       ConfiguredCodecs codecs = new ConfiguredCodecs(config, model.layout(), devices.of(0));
       Exchange exchange = exchange(new Exchange.Setup(plan, feed, model.spec(), codecs, privacy));
-      LeastWorker least = new LeastWorker(inputs, plan, model, exchange);
+      Supplier<WorkerNeed> least =
+          new Lazy<>(() -> MachinePlanner.leastOfWorker(inputs, plan, model, exchange));
       return new RunParts(
           config,
           plan,
@@ -131,15 +135,14 @@ public final class RunBuilder {
           engine,
           exchange,
           privacy.budget(),
-          // Chains cut the run's own batches, which a shorter context that is only tried cannot
-          // hold.
-          plan.allowsChains() && size.context() == config.model().context()
-              ? Optional.of(new ConfiguredStages(plan, feed, model, devices, least::need))
-              : Optional.empty(),
+          new Lazy<>(() ->
+              plan.allowsChains()
+                  ? Optional.of(new ConfiguredStages(plan, feed, model, devices, least))
+                  : Optional.empty()),
           Optional.ofNullable(machine),
           new ConfiguredThreads(config.device()),
           new ProcessUsage(engine.runsPrograms(), devices::uses),
-          least::forNodes,
+          () -> LeastMemory.of(least.get(), devices.gpus(1).isEmpty()),
           users);
     } catch (RuntimeException e) {
       users.release();

@@ -32,7 +32,7 @@ import org.estafette.algorithm.data.Dataset;
  *
  * @param config the plan's, and the one to record; later also with the node's own address
  * @param privacy the budget of differential privacy, to which the server charges rounds
- * @param stages makes chains; empty if the plan allows none
+ * @param chains see {@link #stages}
  * @param machine how the run fits into this machine; empty if that was not asked
  * @param leastMemory what a node must have at least, for those that have yet to fetch the model
  */
@@ -44,7 +44,7 @@ public record RunParts(
     Engine engine,
     Exchange exchange,
     PrivacyBudget privacy,
-    Optional<ConfiguredStages> stages,
+    Supplier<Optional<ConfiguredStages>> chains,
     Optional<MachinePlan> machine,
     ConfiguredThreads threads,
     ProcessUsage usage,
@@ -64,7 +64,7 @@ public record RunParts(
         engine,
         exchange,
         privacy,
-        stages,
+        chains,
         machine,
         threads,
         usage,
@@ -112,6 +112,11 @@ public record RunParts(
     return exchange instanceof PathExchange mixture
         ? Optional.of(mixture.paths())
         : Optional.empty();
+  }
+
+  /** Makes chains; empty if the plan allows none. Only a coordinator asks, so it is built then. */
+  public Optional<ConfiguredStages> stages() {
+    return chains.get();
   }
 
   /** The stages that this machine starts in place of workers. */
