@@ -3,15 +3,56 @@ package org.estafette.algorithm.model;
 import java.util.Arrays;
 import java.util.Set;
 import java.util.function.IntConsumer;
+import java.util.function.Supplier;
 import org.estafette.device.DeviceVector;
 
 /** Continues a text with a language model, one token after another. */
-public final class Generator {
+public final class Generator implements TextGenerator {
   /** Contexts up to this length slide by one token at a time once the text outgrows them. */
   private static final int SHORT = 64;
 
-  private final LanguageModel model;
-  private final DeviceVector parameters;
+  /** A model that reads one text, and remembers what it has read. */
+  public interface Reader extends AutoCloseable {
+    /** Reads the next {@code count} tokens, and writes the logits that follow them. */
+    void read(int[] text, int from, int count, float[] logits);
+
+    /** Forgets the text. */
+    void clear();
+
+    /** Whether it has to read the text anew before another token. */
+    default boolean isOutgrown() {
+      return false;
+    }
+
+    @Override
+    void close();
+  }
+
+  private record CachedReader(LanguageModel model, DeviceVector parameters, KeyValueCache cache)
+      implements Reader {
+    @Override
+    public void read(int[] text, int from, int count, float[] logits) {
+      model.logits(text, from, count, parameters, cache, logits);
+    }
+
+    @Override
+    public void clear() {
+      cache.clear();
+    }
+
+    @Override
+    public boolean isOutgrown() {
+      return cache.isOutgrown();
+    }
+
+    @Override
+    public void close() {
+      cache.close();
+    }
+  }
+
+  private final int context;
+  private final Supplier<Reader> readers;
   private final float[] logits;
   private final TokenChoice choice;
 
@@ -19,10 +60,21 @@ public final class Generator {
    * @param parameters on the model's device
    */
   public Generator(LanguageModel model, DeviceVector parameters) {
-    this.model = model;
-    this.parameters = parameters;
-    this.logits = new float[model.vocabulary()];
-    this.choice = new TokenChoice(model.vocabulary());
+    this(
+        model.vocabulary(),
+        model.context(),
+        () -> new CachedReader(model, parameters, model.newCache()));
+  }
+
+  /**
+   * @param context the most tokens that the model reads at once
+   * @param readers gives a new one for each text
+   */
+  public Generator(int vocabulary, int context, Supplier<Reader> readers) {
+    this.context = context;
+    this.readers = readers;
+    this.logits = new float[vocabulary];
+    this.choice = new TokenChoice(vocabulary);
   }
 
   /**
@@ -34,15 +86,8 @@ public final class Generator {
     return generate(prompt, count, sampling, Set.of(), out);
   }
 
-  /**
-   * Continues a text until it has {@code maxTokens} new tokens, or the model chooses one of {@code
-   * stops}. If the text outgrows the model's context, the model sees its latest tokens, at least
-   * seven eighths of the context.
-   *
-   * @param prompt the text; must not be empty
-   * @param out receives each new token as soon as it is chosen, but none of {@code stops}
-   * @return the new tokens
-   */
+  /** Each new token goes to {@code out} as soon as it is chosen. */
+  @Override
   public int[] generate(
       int[] prompt, int maxTokens, Sampling sampling, Set<Integer> stops, IntConsumer out) {
     if (prompt.length == 0) {
@@ -51,9 +96,10 @@ public final class Generator {
     InitialValues random = new InitialValues(sampling.seed(), 0);
     int[] text = Arrays.copyOf(prompt, prompt.length + maxTokens);
     int end = prompt.length;
-    try (KeyValueCache cache = model.newCache()) {
+    try (Reader reader = readers.get()) {
+      int known = 0;
       while (end < text.length) {
-        read(text, end, cache);
+        known = read(text, end, reader, known);
         int token = choice.of(logits, sampling, random.nextDouble());
         if (stops.contains(token)) {
           break;
@@ -65,17 +111,22 @@ public final class Generator {
     return Arrays.copyOfRange(text, prompt.length, end);
   }
 
-  /** Computes the logits after the first {@code end} tokens. */
-  private void read(int[] text, int end, KeyValueCache cache) {
-    int context = model.context();
-    if (cache.tokens() > 0 && cache.tokens() < context && !cache.isOutgrown()) {
-      model.logits(text, end - 1, 1, parameters, cache, logits);
-      return;
+  /**
+   * Computes the logits after the first {@code end} tokens.
+   *
+   * @param known tokens that the reader remembers
+   * @return how many it remembers afterwards
+   */
+  private int read(int[] text, int end, Reader reader, int known) {
+    if (known > 0 && known < context && !reader.isOutgrown()) {
+      reader.read(text, end - 1, 1, logits);
+      return known + 1;
     }
     // Longer contexts drop about an eighth at a time.
-    int dropped = cache.tokens() < context ? 0 : Math.max(1, (context - SHORT) / 8) - 1;
+    int dropped = known < context ? 0 : Math.max(1, (context - SHORT) / 8) - 1;
     int seen = Math.min(end, context - dropped);
-    cache.clear();
-    model.logits(text, end - seen, seen, parameters, cache, logits);
+    reader.clear();
+    reader.read(text, end - seen, seen, logits);
+    return seen;
   }
 }

@@ -1,8 +1,8 @@
 package org.estafette.algorithm.train;
 
 import org.estafette.algorithm.data.Batch;
-import org.estafette.algorithm.model.Generator;
 import org.estafette.algorithm.model.Score;
+import org.estafette.algorithm.model.TextGenerator;
 import org.estafette.memory.Float32Vector;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +23,7 @@ public interface Scorer extends AutoCloseable {
   Measurement measure(Batch batch);
 
   /** Continues texts with the loaded parameters; null if the model writes none. */
-  @Nullable Generator generator();
+  @Nullable TextGenerator generator();
 
   @Override
   void close();

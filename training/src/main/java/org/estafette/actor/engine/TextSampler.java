@@ -2,10 +2,10 @@ package org.estafette.actor.engine;
 
 import java.util.Set;
 import org.estafette.algorithm.loss.LossModel;
-import org.estafette.algorithm.model.Generator;
 import org.estafette.algorithm.model.LanguageModel;
 import org.estafette.algorithm.model.Model;
 import org.estafette.algorithm.model.Sampling;
+import org.estafette.algorithm.model.TextGenerator;
 import org.estafette.algorithm.model.lora.LoraModel;
 import org.estafette.algorithm.tokenizer.ByteTokenizer;
 import org.estafette.algorithm.tokenizer.TokenStream;
@@ -59,7 +59,7 @@ public final class TextSampler {
   }
 
   private static @Nullable String write(
-      @Nullable Generator generator, Tokenizer tokenizer, int tokens, long seed) {
+      @Nullable TextGenerator generator, Tokenizer tokenizer, int tokens, long seed) {
     if (generator == null) {
       return null;
     }

@@ -7,8 +7,8 @@ import org.estafette.actor.record.HeldOutQuestion;
 import org.estafette.algorithm.data.Example;
 import org.estafette.algorithm.data.Examples;
 import org.estafette.algorithm.data.Routing;
-import org.estafette.algorithm.model.Generator;
 import org.estafette.algorithm.model.Sampling;
+import org.estafette.algorithm.model.TextGenerator;
 import org.estafette.algorithm.tokenizer.ChatTurns;
 import org.estafette.algorithm.tokenizer.Tokenizer;
 import org.estafette.algorithm.train.Scorer;
@@ -103,7 +103,7 @@ final class ChosenQuestion {
 
   /** The likeliest answer, ending in "…" if it is cut off after {@code limit} tokens or fewer. */
   @Nullable String answer(Scorer loaded, int limit) {
-    Generator generator = loaded.generator();
+    TextGenerator generator = loaded.generator();
     if (generator == null) {
       return null;
     }
