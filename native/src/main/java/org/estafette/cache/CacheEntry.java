@@ -99,7 +99,11 @@ public record CacheEntry(CacheKind kind, Path path) {
       case KERNELS -> "CUDA kernels for " + name().replace('-', ' ');
       case CLASSES -> "a class archive, for a faster start";
       case CHECKS ->
-          name().equals("jdks") ? "JDKs that passed the check" : "digests of large files";
+          switch (name()) {
+            case "jdks" -> "JDKs that passed the check";
+            case "proofs" -> "verdicts on devices";
+            default -> "digests of large files";
+          };
     };
   }
 

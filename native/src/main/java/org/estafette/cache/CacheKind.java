@@ -24,7 +24,7 @@ public enum CacheKind {
   /** A class archive, which the launcher writes. */
   CLASSES("classes-.+\\.jsa", ""),
   /** Results of checks. They are tiny and slow to get again, so they never make room. */
-  CHECKS("digests|jdks", "[0-9a-f]{32,64}");
+  CHECKS("digests|jdks|proofs", "[0-9a-f]{32,64}");
 
   /** More than the result of any check takes. */
   private static final int CHECK_BYTES = 4096;

@@ -1,0 +1,140 @@
+package org.estafette.actor.machine;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import org.estafette.cache.CacheFiles;
+import org.estafette.cache.UserCache;
+import org.estafette.device.Device;
+import org.estafette.device.Devices;
+import org.estafette.memory.Float32Vector;
+import org.estafette.memory.TensorSpec;
+
+/**
+ * Compares a device's loss and gradient of the {@link ProofModel} with those of the built-in engine
+ * on the CPU in float32. This guards the devices and drivers that we cannot test.
+ */
+public final class DeviceProof {
+  /** The device that is proved. */
+  @FunctionalInterface
+  public interface Candidate {
+    /**
+     * The mean loss over the counted targets of the model's batch, at its parameters.
+     *
+     * @param gradient zeros in the layout of the adapters, to be overwritten
+     */
+    double lossAndGradient(ProofModel model, Float32Vector gradient);
+  }
+
+  /**
+   * How far a device is from the reference. An error is NaN if its result was.
+   *
+   * @param lossError relative
+   * @param gradientError the norm of the difference over that of the reference, in the worst tensor
+   * @param tolerance of the gradient; the loss may be off by a tenth of it
+   */
+  public record Verdict(double lossError, double gradientError, double tolerance) {
+    public boolean agrees() {
+      return lossError <= tolerance / 10 && gradientError <= tolerance;
+    }
+
+    /** For users; it follows the name of the device. */
+    public String sentence() {
+      return agrees()
+          ? "agrees with the reference"
+          : String.format(
+              Locale.ROOT,
+              "disagrees with the reference: the loss of a small model is off by %.1e and its"
+                  + " gradient by %.1e (expected at most %.0e and %.0e; `estafette doctor"
+                  + " --self-test` tries again)",
+              lossError,
+              gradientError,
+              tolerance / 10,
+              tolerance);
+    }
+  }
+
+  private final Path note;
+  private final double tolerance;
+  private final Candidate candidate;
+
+  /**
+   * Computes nothing yet.
+   *
+   * @param identity all that could change the result: engine, libraries, device and driver
+   * @param precision {@code float32}, {@code bfloat16} or {@code float16}
+   */
+  public DeviceProof(List<String> identity, String precision, Candidate candidate) {
+    // Several times what rounding explains, and far below what a fault does.
+    this.tolerance =
+        switch (precision) {
+          case "float32" -> 1e-3;
+          case "float16" -> 3e-2;
+          case "bfloat16" -> 1e-1;
+          default ->
+              throw new IllegalArgumentException(
+                  "precision=" + precision + " (expected float32, bfloat16 or float16)");
+        };
+    List<String> key = new ArrayList<>(identity);
+    key.add(precision);
+    key.add(DeviceProof.class.getPackage().getImplementationVersion() + " " + ProofModel.SEED);
+    this.note = UserCache.folder().resolve("proofs").resolve(UserCache.key(key));
+    this.candidate = candidate;
+  }
+
+  /** The verdict that this machine remembers, or else that of {@link #proveAnew}. */
+  public Verdict verdict() {
+    return recall().orElseGet(this::proveAnew);
+  }
+
+  /**
+   * Computes the verdict, and remembers it in place of an earlier one. What the candidate throws is
+   * passed on and not remembered: a GPU that is full today may be free tomorrow.
+   */
+  public Verdict proveAnew() {
+    ProofModel model = new ProofModel();
+    Float32Vector gradient = Float32Vector.allocate(model.parameters().length());
+    double loss = candidate.lossAndGradient(model, gradient);
+    Float32Vector expected = Float32Vector.allocate(gradient.length());
+    double expectedLoss;
+    try (Device cpu = Devices.open("cpu")) {
+      expectedLoss = model.lossAndGradient(cpu, expected);
+    }
+    gradient.axpy(-1, expected);
+    double worst = 0;
+    for (TensorSpec tensor : model.adapters().adapters().tensors()) {
+      Float32Vector error = gradient.view(tensor);
+      Float32Vector right = expected.view(tensor);
+      worst = Math.max(worst, Math.sqrt(error.dot(error) / right.dot(right)));
+    }
+    Verdict verdict = new Verdict(Math.abs(loss / expectedLoss - 1), worst, tolerance);
+    remember(verdict);
+    return verdict;
+  }
+
+  private Optional<Verdict> recall() {
+    try {
+      // The last word shows that the note is whole.
+      String[] words = Files.readString(note).split(" ", -1);
+      return words.length == 3 && words[2].equals("end")
+          ? Optional.of(
+              new Verdict(Double.parseDouble(words[0]), Double.parseDouble(words[1]), tolerance))
+          : Optional.empty();
+    } catch (IOException | NumberFormatException e) {
+      return Optional.empty();
+    }
+  }
+
+  private void remember(Verdict verdict) {
+    String text = verdict.lossError() + " " + verdict.gradientError() + " end";
+    try {
+      CacheFiles.write(note, part -> Files.writeString(part, text));
+    } catch (IOException e) {
+      // The next process proves the device again.
+    }
+  }
+}
