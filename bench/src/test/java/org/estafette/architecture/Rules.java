@@ -114,6 +114,7 @@ final class Rules {
           "plan",
           "feed",
           "model",
+          "python",
           "machine",
           "engine",
           "feature.privacy",

@@ -8,11 +8,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.estafette.platform.Flock;
@@ -61,6 +64,8 @@ public final class Cache {
   /** Others usually hold the lock for much less. */
   private static final Duration PATIENCE = Duration.ofSeconds(1);
 
+  private static final Set<Path> KEPT_ENGINES = ConcurrentHashMap.newKeySet();
+
   private final Path folder;
   private final OptionalLong bound;
   private final Disk disk;
@@ -98,6 +103,22 @@ public final class Cache {
   /** Where converted models lie. */
   public Path bases() {
     return folder.resolve(Inventory.BASES);
+  }
+
+  /** Where the environments of the PyTorch engine lie. */
+  public Path engines() {
+    return folder.resolve(Inventory.ENGINES);
+  }
+
+  /** Keeps a folder in {@link #engines} from being removed while this process runs. */
+  public void keepEngine(Path engine) {
+    try {
+      if (KEPT_ENGINES.add(engine)) {
+        keep(new CacheEntry(CacheKind.ENGINE, engine));
+      }
+    } catch (IOException e) {
+      // What cannot be written cannot be removed either.
+    }
   }
 
   /** In bytes; empty if neither this process nor an earlier one has had a run to say it. */
@@ -301,7 +322,10 @@ public final class Cache {
 
   /** The entries, with those first that were used longest ago. It writes nothing. */
   public List<Listed> list() {
-    return inventory.entries(false);
+    List<Listed> all = new ArrayList<>(inventory.entries(false));
+    all.addAll(inventory.engines());
+    all.sort(Comparator.comparing(Listed::lastUsed));
+    return all;
   }
 
   /** The folders in it that are links. Their entries are not listed, and so not cleaned. */

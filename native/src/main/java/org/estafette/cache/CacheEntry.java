@@ -98,6 +98,10 @@ public record CacheEntry(CacheKind kind, Path path) {
       case LIBRARY -> name();
       case KERNELS -> "CUDA kernels for " + name().replace('-', ' ');
       case CLASSES -> "a class archive, for a faster start";
+      case ENGINE ->
+          "the PyTorch engine, build "
+              + name().split("-", -1)[1]
+              + (Files.exists(path.resolve("complete")) ? "" : ", unfinished");
       case CHECKS ->
           switch (name()) {
             case "jdks" -> "JDKs that passed the check";
@@ -127,8 +131,10 @@ public record CacheEntry(CacheKind kind, Path path) {
 
   /** The caller holds the cache's lock. A folder stays if somebody else has put files into it. */
   void delete() throws IOException {
-    if (kind == CacheKind.FETCHED) {
+    if (kind == CacheKind.FETCHED || kind == CacheKind.ENGINE) {
       Platform.current().files().deleteUnlessInUse(path.resolve("complete"));
+    }
+    if (kind == CacheKind.FETCHED) {
       Platform.current().files().deleteUnlessInUse(path.resolve("lock"));
     }
     for (Path own : content()) {

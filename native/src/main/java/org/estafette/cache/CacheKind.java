@@ -23,6 +23,9 @@ public enum CacheKind {
   KERNELS("driver-\\d+", "nvrtc-\\d+"),
   /** A class archive, which the launcher writes. */
   CLASSES("classes-.+\\.jsa", ""),
+  /** A Python with PyTorch. The user has asked for it, so it stands outside of the bound. */
+  ENGINE("torch-[a-z0-9]+-[0-9a-f]{8}", "complete|downloads|python|setup|venv"),
+
   /** Results of checks. They are tiny and slow to get again, so they never make room. */
   CHECKS("digests|jdks|proofs", "[0-9a-f]{32,64}");
 
@@ -52,7 +55,7 @@ public enum CacheKind {
   boolean isContent(Path child) {
     return content.matcher(CacheFiles.name(child)).matches()
         && switch (this) {
-          case FETCHED, KERNELS -> true;
+          case FETCHED, KERNELS, ENGINE -> true;
           case CHECKS ->
               Files.isRegularFile(child, NOFOLLOW_LINKS)
                   && CacheFiles.bytesBelow(child) <= CHECK_BYTES;
@@ -62,7 +65,7 @@ public enum CacheKind {
 
   /** Whether {@link CacheFiles#makeOnce} makes it, with a lock and a part beside it. */
   boolean isMadeOnce() {
-    return this == BASE || this == TOKENS;
+    return this == BASE || this == TOKENS || this == ENGINE;
   }
 
   /** Its name for users. */

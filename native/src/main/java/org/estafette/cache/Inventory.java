@@ -18,12 +18,13 @@ record Inventory(Path folder) {
   static final String FETCHED = "files";
   static final String BASES = "bases";
   static final String CUDA = "cuda";
+  static final String ENGINES = "engines";
 
   /** Tokens lie beside the runs. This folder has a note with the path of each such place. */
   private static final String TOKEN_FOLDERS = "token-folders";
 
   /**
-   * The entries, with those first that were used longest ago.
+   * The entries within the bound, with those first that were used longest ago.
    *
    * @param fetching whether a node makes room, which it does also if its folder is a link
    */
@@ -48,6 +49,17 @@ record Inventory(Path folder) {
     }
     found.addAll(in(folder, CacheKind.CHECKS));
     tokenNotes().flatMap(this::tokenFolder).forEach(f -> found.addAll(in(f, CacheKind.TOKENS)));
+    return listed(found);
+  }
+
+  /** Those outside of the bound. Measuring them takes a while. */
+  List<Listed> engines() {
+    Path engines = folder.resolve(ENGINES);
+    List<CacheEntry> found = CacheFiles.isLink(engines) ? List.of() : in(engines, CacheKind.ENGINE);
+    return found.isEmpty() ? List.of() : listed(found);
+  }
+
+  private static List<Listed> listed(List<CacheEntry> found) {
     Set<String> mapped = Platform.current().files().mappedByJava();
     return found.stream()
         .map(entry ->
@@ -87,7 +99,10 @@ record Inventory(Path folder) {
 
   /** The folders for entries that are links, so that their entries are left out. */
   List<Path> links() {
-    return Stream.of(FETCHED, BASES, CUDA).map(folder::resolve).filter(CacheFiles::isLink).toList();
+    return Stream.of(FETCHED, BASES, CUDA, ENGINES)
+        .map(folder::resolve)
+        .filter(CacheFiles::isLink)
+        .toList();
   }
 
   /** Makes the tokens in a folder entries of this cache. */

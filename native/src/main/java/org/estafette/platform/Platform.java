@@ -4,6 +4,7 @@ import java.nio.file.FileSystems;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 
 /**
  * An operating system on a kind of processor. Whatever differs between them is asked of this class,
@@ -145,6 +146,16 @@ public record Platform(Os os, Cpu cpu) {
   /** The names and folders of the CUDA libraries. */
   public CudaFiles cuda() {
     return new CudaFiles(this);
+  }
+
+  /** Finds and asks other programs, in an environment. */
+  public Tools tools(Map<String, String> environment) {
+    return new Tools(this, environment);
+  }
+
+  /** Finds the GPUs that an environment does not hide. */
+  public GpuFinder gpus(Map<String, String> environment) {
+    return new GpuFinder(this, tools(environment), Path.of("/"), GpuFinder.TIMEOUT);
   }
 
   /** The sentence with which a feature is refused on this platform. */
