@@ -7,7 +7,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.estafette.algorithm.model.lora.LoraConfig;
 import org.estafette.algorithm.model.lora.LoraLayout;
 import org.estafette.algorithm.model.lora.LowRank;
@@ -70,7 +72,7 @@ public final class AdapterConfig {
           "loftq_config",
           "corda_config");
 
-  private static final String MERGE =
+  static final String MERGE =
       "; merge such an adapter with peft's merge_and_unload(), and use the saved model";
 
   private final ObjectNode json;
@@ -144,6 +146,16 @@ public final class AdapterConfig {
     return new AdapterConfig(json);
   }
 
+  /**
+   * The same for a model that is not built in. Its targets are named in full: peft would take a
+   * short name such as up_proj to mean the experts too.
+   */
+  public static AdapterConfig of(LoraConfig lora, ModelArchitecture model) {
+    boolean transposed = model.isTransposed();
+    return of(lora, model.layout(), transposed, model.moduleNames())
+        .only(new LoraLayout(lora, model.layout(), transposed).lowRank(), model.moduleNames());
+  }
+
   private static List<String> modules(List<LowRank> adapters, UnaryOperator<String> names) {
     return adapters.stream().map(l -> ModuleNames.of(names.apply(l.matrix()))).toList();
   }
@@ -185,8 +197,23 @@ public final class AdapterConfig {
    * @param names see {@link ModelArchitecture#moduleNames}
    */
   public LoraLayout layout(Layout model, boolean transposed, UnaryOperator<String> names) {
+    return layout(model, transposed, names, name -> !name.equals(ModelArchitecture.HEAD));
+  }
+
+  /**
+   * As {@link #layout(Layout, boolean)}.
+   *
+   * @param model the layout of that architecture, or of a variant such as the untied one
+   */
+  public LoraLayout layout(Layout model, ModelArchitecture form) {
+    return layout(model, form.isTransposed(), form.moduleNames(), form::isTable);
+  }
+
+  private LoraLayout layout(
+      Layout model, boolean transposed, UnaryOperator<String> names, Predicate<String> isTable) {
     ModuleNames modules = new ModuleNames(c, transposed);
-    List<TensorSpec> hidden = model.hidden().stream().map(HiddenWeights::tensor).toList();
+    Set<TensorSpec> hidden =
+        model.hidden().stream().map(HiddenWeights::tensor).collect(Collectors.toSet());
     List<LowRank> lowRank = new ArrayList<>();
     List<String> inFull = new ArrayList<>();
     for (TensorSpec tensor : model.tensors()) {
@@ -197,8 +224,7 @@ public final class AdapterConfig {
       } else if (tensor.shape().size() == 2 && modules.isTarget(module, inBlock)) {
         LowRank.Kind kind = transposed ? LowRank.Kind.TRANSPOSED : LowRank.Kind.LINEAR;
         if (!inBlock) {
-          boolean head = tensor.name().equals(ModelArchitecture.HEAD);
-          kind = head ? LowRank.Kind.LINEAR : LowRank.Kind.EMBEDDING;
+          kind = isTable.test(tensor.name()) ? LowRank.Kind.EMBEDDING : LowRank.Kind.LINEAR;
         }
         int rank =
             c.section("rank_pattern").positiveInt(modules.key("rank_pattern", module), rank());

@@ -139,6 +139,10 @@ final class BaseConversion {
   private void convert(Entry e, MemorySegment in, MemorySegment floats, MemorySegment out, long n)
       throws ModelFileException {
     WeightFormat stored = e.tensor().stored();
+    if (e.tensor().spec().shape().isEmpty() && e.format() == stored) {
+      out.copyFrom(in); // Such as a bound for clipping, which may be infinite.
+      return;
+    }
     AtomicBoolean broken = new AtomicBoolean();
     AtomicBoolean overflows = new AtomicBoolean();
     ComputeThreads.run(

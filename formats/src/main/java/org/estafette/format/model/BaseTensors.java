@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.estafette.format.safetensors.SafetensorsFile;
 import org.estafette.format.safetensors.WeightFiles;
@@ -98,7 +99,7 @@ final class BaseTensors {
     tensors.put(tensor.name(), tensor);
   }
 
-  BaseWeights weights() {
-    return new BaseWeights(layout, List.copyOf(tensors.values()), List.copyOf(sources));
+  BaseWeights weights(Function<TensorSpec, Rounding> rounding) {
+    return new BaseWeights(layout, List.copyOf(tensors.values()), List.copyOf(sources), rounding);
   }
 }

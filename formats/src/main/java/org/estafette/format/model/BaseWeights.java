@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.estafette.device.Device;
@@ -35,24 +36,27 @@ import org.jspecify.annotations.Nullable;
  * crash the process. An empty format means "as stored" throughout.
  */
 public final class BaseWeights {
-  /** GPT-2's table of positions, which is small, and suffers from rounding. */
-  private static final String POSITIONS = "wpe.weight";
-
   private static final String HOLDER = "base";
 
   private final Layout layout;
   private final List<BaseTensor> tensors;
   private final List<Path> sources;
   private final Set<TensorSpec> hidden;
+  private final Map<TensorSpec, Rounding> rounding = new HashMap<>();
 
   /** Kept, because some tensors may have been computed. */
   private @Nullable StoredWeights asStored;
 
-  BaseWeights(Layout layout, List<BaseTensor> tensors, List<Path> sources) {
+  BaseWeights(
+      Layout layout,
+      List<BaseTensor> tensors,
+      List<Path> sources,
+      Function<TensorSpec, Rounding> rule) {
     this.layout = layout;
     this.tensors = tensors;
     this.sources = sources;
     this.hidden = layout.hidden().stream().map(h -> h.tensor()).collect(Collectors.toSet());
+    tensors.forEach(t -> rounding.put(t.spec(), rule.apply(t.spec())));
   }
 
   /**
@@ -64,7 +68,7 @@ public final class BaseWeights {
    */
   public static BaseWeights merged(ModelFolder folder, Layout layout, Set<String> replaced)
       throws IOException {
-    return new BaseTensors(layout).merged(folder, replaced).weights();
+    return new BaseTensors(layout).merged(folder, replaced).weights(folder.form().rounding(layout));
   }
 
   /** The model in a folder or, if that has an adapter, the model below it. */
@@ -72,7 +76,7 @@ public final class BaseWeights {
     BaseTensors found = new BaseTensors(folder.form().layout());
     StoredAdapter adapter = folder.adapters();
     return (adapter == null ? found.merged(folder, Set.of()) : found.below(folder, adapter))
-        .weights();
+        .weights(folder.form().rounding(folder.form().layout()));
   }
 
   /**
@@ -82,7 +86,7 @@ public final class BaseWeights {
    */
   public static BaseWeights ofFile(Path file, Layout layout, UnaryOperator<String> names)
       throws IOException {
-    return new BaseTensors(layout).ofFile(file, names).weights();
+    return new BaseTensors(layout).ofFile(file, names).weights(Rounding.of(layout));
   }
 
   /** The format that a tensor has in a base of the given format. */
@@ -90,16 +94,13 @@ public final class BaseWeights {
     if (format.isEmpty() || !isMatrix(tensor) || !fits(tensor, format.get())) {
       return tensor.stored();
     }
-    // Errors of the output matrix go straight into the logits.
-    return format.get() == WeightFormat.Q4_0 && !hidden.contains(tensor.spec())
+    return format.get() == WeightFormat.Q4_0 && rounding.get(tensor.spec()) == Rounding.MILD
         ? WeightFormat.Q8_0
         : format.get();
   }
 
-  private static boolean isMatrix(BaseTensor tensor) {
-    return tensor.spec().shape().size() == 2
-        && tensor.origin() != Origin.UNUSED
-        && !tensor.name().equals(POSITIONS);
+  private boolean isMatrix(BaseTensor tensor) {
+    return rounding.get(tensor.spec()) != Rounding.NONE && tensor.origin() != Origin.UNUSED;
   }
 
   private static boolean fits(BaseTensor tensor, WeightFormat format) {

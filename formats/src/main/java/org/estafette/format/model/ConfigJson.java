@@ -1,8 +1,11 @@
 package org.estafette.format.model;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Arrays;
@@ -16,6 +19,10 @@ import java.util.Set;
  * transformers.
  */
 final class ConfigJson {
+  /** Python writes Infinity, for example as the limit of Mamba's time steps. */
+  private static final ObjectMapper PYTHON =
+      JsonMapper.builder().enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS).build();
+
   private final JsonNode root;
 
   ConfigJson(JsonNode root) {
@@ -27,13 +34,32 @@ final class ConfigJson {
    */
   static ObjectNode parse(String text) {
     try {
-      if (new ObjectMapper().readTree(text) instanceof ObjectNode object) {
+      if (PYTHON.readTree(text) instanceof ObjectNode object) {
+        spellInfinities(object);
         return object;
       }
       throw new IllegalArgumentException("it is not a JSON object");
     } catch (JsonProcessingException e) {
       throw new IllegalArgumentException("it is not valid JSON: " + e.getOriginalMessage(), e);
     }
+  }
+
+  /** Gives them the form in which transformers 5 keeps them in valid JSON. */
+  private static void spellInfinities(JsonNode node) {
+    if (node instanceof ObjectNode object) {
+      object.properties().forEach(e -> e.setValue(spelled(e.getValue())));
+    } else if (node instanceof ArrayNode list) {
+      for (int i = 0; i < list.size(); i++) {
+        list.set(i, spelled(list.get(i)));
+      }
+    }
+  }
+
+  private static JsonNode spelled(JsonNode value) {
+    spellInfinities(value);
+    return value.isDouble() && !Double.isFinite(value.doubleValue())
+        ? JsonNodeFactory.instance.objectNode().put("__float__", value.asText())
+        : value;
   }
 
   /**
@@ -103,7 +129,7 @@ final class ConfigJson {
       return defaultValue;
     }
     if (!value.isIntegralNumber() || !value.canConvertToInt() || value.intValue() < 1) {
-      throw unsupported(key, "an integer >= 1");
+      throw malformed(key, "an integer >= 1");
     }
     return value.intValue();
   }
@@ -113,7 +139,7 @@ final class ConfigJson {
       return defaultValue;
     }
     if (!root.path(key).isNumber()) {
-      throw unsupported(key, "a number");
+      throw malformed(key, "a number");
     }
     return root.path(key).doubleValue();
   }
@@ -121,7 +147,7 @@ final class ConfigJson {
   /** A required number. */
   double number(String key) {
     if (!has(key)) {
-      throw unsupported(key, "a number");
+      throw malformed(key, "a number");
     }
     return number(key, 0);
   }
@@ -130,7 +156,7 @@ final class ConfigJson {
   double positive(String key, double defaultValue) {
     double value = number(key, defaultValue);
     if (!(value > 0 && Double.isFinite(value))) {
-      throw unsupported(key, "a number > 0");
+      throw malformed(key, "a number > 0");
     }
     return value;
   }
@@ -144,7 +170,7 @@ final class ConfigJson {
   List<Double> positives(String key, int count) {
     List<Double> values = root.path(key).valueStream().map(JsonNode::doubleValue).toList();
     if (values.size() != count || values.stream().anyMatch(value -> value <= 0)) {
-      throw unsupported(key, "a list of " + count + " numbers > 0");
+      throw malformed(key, "a list of " + count + " numbers > 0");
     }
     return values;
   }
@@ -154,7 +180,7 @@ final class ConfigJson {
       return defaultValue;
     }
     if (!root.path(key).isBoolean()) {
-      throw unsupported(key, "true or false");
+      throw malformed(key, "true or false");
     }
     return root.path(key).booleanValue();
   }
@@ -188,14 +214,22 @@ final class ConfigJson {
 
   void expectAbsent(String key, String why) {
     if (has(key)) {
-      throw new IllegalArgumentException(
+      throw new UnsupportedValueException(
           String.format(Locale.ROOT, "it has %s (expected none: %s)", key, why));
     }
   }
 
+  /** The failure for a value that another implementation may take. */
   IllegalArgumentException unsupported(String key, String expected) {
+    return new UnsupportedValueException(describe(key, expected));
+  }
+
+  private IllegalArgumentException malformed(String key, String expected) {
+    return new IllegalArgumentException(describe(key, expected));
+  }
+
+  private String describe(String key, String expected) {
     String seen = root.path(key).isMissingNode() ? "missing" : root.path(key).toString();
-    return new IllegalArgumentException(
-        String.format(Locale.ROOT, "%s=%s (expected %s)", key, seen, expected));
+    return String.format(Locale.ROOT, "%s=%s (expected %s)", key, seen, expected);
   }
 }

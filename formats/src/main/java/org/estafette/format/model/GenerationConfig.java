@@ -27,8 +27,12 @@ public final class GenerationConfig {
     Map<String, byte[]> all = new TreeMap<>(files);
     ObjectNode content = JSON.createObjectNode();
     for (String key : new String[] {"bos_token_id", "eos_token_id", "pad_token_id"}) {
-      if (config.get(key) != null) {
-        content.set(key, JSON.valueToTree(config.get(key)));
+      Object id = config.get(key);
+      if (id == null && config.get("text_config") instanceof Map<?, ?> text) {
+        id = text.get(key);
+      }
+      if (id != null) {
+        content.set(key, JSON.valueToTree(id));
       }
     }
     all.put(NAME, content.toPrettyString().getBytes(StandardCharsets.UTF_8));

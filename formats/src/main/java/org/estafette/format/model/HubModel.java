@@ -62,7 +62,10 @@ public final class HubModel {
       throw snapshot.missing(
           ModelFolder.CONFIG, " (expected a model in the format of transformers, or an adapter)");
     }
-    check(snapshot, ModelFolder.CONFIG, ModelArchitecture::parse);
+    check(
+        snapshot,
+        ModelFolder.CONFIG,
+        text -> ModelArchitecture.whyNotBuiltIn(ConfigJson.parse(text)));
     return weights(snapshot);
   }
 

@@ -1,13 +1,20 @@
 package org.estafette.format.model;
 
 import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.estafette.algorithm.model.CoreSize;
 import org.estafette.algorithm.model.DecoderConfig;
@@ -17,9 +24,15 @@ import org.estafette.algorithm.model.TextLimits;
 import org.estafette.algorithm.model.llama.LlamaConfig;
 import org.estafette.device.Device;
 import org.estafette.format.safetensors.Dtype;
+import org.estafette.format.safetensors.WeightFiles;
 import org.estafette.memory.Layout;
+import org.estafette.memory.TensorSpec;
+import org.jspecify.annotations.Nullable;
 
-/** A language model's architecture, as described by a {@code config.json}. */
+/**
+ * A language model's architecture, as described by a {@code config.json}. If the built-in engine
+ * {@linkplain #whyNotBuiltIn cannot compute it}, its stored tensors complete the description.
+ */
 public final class ModelArchitecture {
   /** The name of the output matrix, in layouts and in files. */
   static final String HEAD = "lm_head.weight";
@@ -29,52 +42,130 @@ public final class ModelArchitecture {
    */
   private static final String ORIGINAL_DTYPE = "original_dtype";
 
+  /** Under this key, {@link #text} lists the tensors that config.json does not tell us. */
+  private static final String TENSORS = "estafette_tensors";
+
+  private static final String TEXT = "text_config";
+  private static final String TIED = "tie_word_embeddings";
   private static final String FLOAT32 = "float32";
   private static final ObjectMapper JSON = new ObjectMapper();
 
   private final ObjectNode json;
-  private final DecoderConfig config;
-  private final int positions;
 
+  /** Exactly one of these two is null. */
+  private final @Nullable DecoderConfig config;
+
+  private final @Nullable ListedModel listed;
+  private final int positions;
   private final boolean nested;
 
   private ModelArchitecture(ObjectNode json, DecoderConfig config, int positions, boolean nested) {
     this.nested = nested;
     this.json = json;
     this.config = config;
+    this.listed = null;
     this.positions = positions;
   }
 
+  private ModelArchitecture(
+      ObjectNode json, String reason, SortedMap<String, List<Integer>> shapes) {
+    this.nested = false;
+    this.json = json;
+    this.config = null;
+    this.listed = new ListedModel(reason, new ConfigJson(json), shapes);
+    this.positions = listed.positions();
+  }
+
   /**
-   * Reads the text of a {@code config.json}.
+   * Reads what {@link #text} wrote, or the {@code config.json} of a built-in family.
    *
    * @throws IllegalArgumentException if the model is not supported; the message says why
    */
   public static ModelArchitecture parse(String text) {
     ObjectNode json = ConfigJson.parse(text);
+    JsonNode tensors = json.remove(TENSORS);
+    if (tensors != null) {
+      // Even a release that has learned the family must keep the tensors that the run began with.
+      String reason = whyNotBuiltIn(json).orElse("the run began without the built-in engine");
+      return new ModelArchitecture(json, reason, TensorRanges.read(tensors));
+    }
+    try {
+      return builtIn(json);
+    } catch (UnsupportedValueException e) {
+      throw new IllegalArgumentException(
+          e.getMessage() + ", and its tensors are not listed (expected --model DIR)", e);
+    }
+  }
+
+  /**
+   * Checks a {@code config.json} before there are any weights.
+   *
+   * @return why the built-in engine cannot compute the model; empty if it can
+   * @throws IllegalArgumentException if no engine can
+   */
+  static Optional<String> whyNotBuiltIn(ObjectNode json) {
+    try {
+      builtIn(json);
+      return Optional.empty();
+    } catch (UnsupportedValueException e) {
+      return Optional.of(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /**
+   * The model that is stored with this {@code config.json}.
+   *
+   * @param reason from {@link #whyNotBuiltIn(ObjectNode)}
+   */
+  static ModelArchitecture listed(ObjectNode json, String reason, WeightFiles weights)
+      throws IOException {
+    ModelArchitecture form = new ModelArchitecture(json, reason, ListedModel.shapesIn(weights));
+    ListedModel model = Objects.requireNonNull(form.listed);
+    String head = model.head().orElse(null);
+    if (head == null || !model.isSaidToBeTied()) {
+      return form;
+    }
+    // transformers does not tie an output matrix that has values of its own.
+    if (!weights.hasSameValues(head, weights, model.table())) {
+      return form.of(form.saidToBeUntied());
+    }
+    // A second copy would go stale as the table is trained.
+    SortedMap<String, List<Integer>> shapes = new TreeMap<>(model.shapes());
+    shapes.remove(head);
+    return new ModelArchitecture(json, reason, shapes);
+  }
+
+  private static ModelArchitecture builtIn(ObjectNode json) {
     ObjectNode inner = TextModel.config(json);
-    return inner == null ? of(json, false) : of(inner, true);
+    ConfigJson values = new ConfigJson(inner == null ? json : inner);
+    String type = values.string("model_type", "");
+    boolean known = type.equals("gpt2") || LlamaReader.knows(type);
+    try {
+      Trainability.check(values, known);
+    } catch (UnsupportedValueException e) {
+      throw new IllegalArgumentException(e.getMessage(), e); // No other engine would do.
+    }
+    if (!known) {
+      throw new UnsupportedValueException("the built-in engine lacks the family " + type);
+    }
+    try {
+      return inner == null ? of(json, false) : of(inner, true);
+    } catch (UnsupportedValueException e) {
+      throw new UnsupportedValueException(
+          "the built-in engine lacks " + type + " where " + e.getMessage());
+    }
   }
 
   private ModelArchitecture of(ObjectNode changed) {
-    return of(changed, nested);
+    return listed == null
+        ? of(changed, nested)
+        : new ModelArchitecture(changed, listed.reason(), listed.shapes());
   }
 
   private static ModelArchitecture of(ObjectNode json, boolean nested) {
     ConfigJson config = new ConfigJson(json);
-    config.expectAbsent("quantization_config", "weights in float32, float16 or bfloat16");
-    config.expectAbsent("transformers_weights", "weights in model.safetensors, or its shards");
-    config.expect("is_causal", true);
     if (config.isSet("per_layer_config")) {
       throw config.unsupported("per_layer_config", "the same settings for all layers");
-    }
-    for (String architecture : config.strings("architectures")) {
-      if (!architecture.endsWith("ForCausalLM")
-          && !architecture.endsWith("LMHeadModel")
-          && !architecture.endsWith("Model")) {
-        throw config.unsupported(
-            "architectures", "a causal language model, such as LlamaForCausalLM");
-      }
     }
     if (config.string("model_type", "").equals("gpt2")) {
       GptConfig gpt = GptReader.read(config);
@@ -84,13 +175,28 @@ public final class ModelArchitecture {
     return new ModelArchitecture(json, reader.read(), reader.positions(), nested);
   }
 
-  /** The tensors. */
-  public Layout layout() {
-    return config.layout();
+  /** Why the built-in engine cannot compute it; empty if it can. */
+  public Optional<String> whyNotBuiltIn() {
+    return Optional.ofNullable(listed).map(ListedModel::reason);
   }
 
-  /** The sizes and the structure. */
+  /**
+   * The tensors. Unless the model is built in, these are all stored ones under their stored names,
+   * also those of other modalities. The hidden ones are those that can get adapters.
+   */
+  public Layout layout() {
+    return listed == null ? config().layout() : listed.layout();
+  }
+
+  /**
+   * The sizes and the structure.
+   *
+   * @throws IllegalArgumentException unless the model is built in
+   */
   public DecoderConfig config() {
+    if (config == null) {
+      throw new IllegalArgumentException(whyNotBuiltIn().orElseThrow());
+    }
     return config;
   }
 
@@ -100,35 +206,84 @@ public final class ModelArchitecture {
    * @throws IllegalArgumentException if it is another kind of model, or llama.cpp lacks its family
    */
   public GgufArchitecture gguf() {
+    if (listed != null) {
+      throw new IllegalArgumentException(listed.reason());
+    }
     LlamaReader reader = LlamaReader.of(new ConfigJson(json));
     return reader.family().gguf(reader.read());
   }
 
   /** The vocabulary size. */
   public int vocabulary() {
-    return config.vocabulary();
+    return listed == null ? config().vocabulary() : listed.vocabulary();
+  }
+
+  /** The number of blocks of the text model. */
+  public int layers() {
+    return listed == null ? config().layers() : listed.blocks().count();
   }
 
   /** Whether its matrices are stored inputs × outputs. */
   public boolean isTransposed() {
-    return config instanceof GptConfig;
+    return listed == null ? config instanceof GptConfig : listed.isTransposed();
   }
 
   /** The name of the token table in the layout. */
   String table() {
+    if (listed != null) {
+      return listed.table();
+    }
     return isTransposed() ? "wte.weight" : "model.embed_tokens.weight";
+  }
+
+  /** Whether a matrix outside the blocks is a table to look things up in. */
+  boolean isTable(String tensor) {
+    return listed == null
+        ? !tensor.equals(HEAD)
+        : tensor.equals(table()) || tensor.matches("(.*\\.)?(embed_tokens\\w*|wpe)\\.weight");
+  }
+
+  /** Whether a tensor belongs to an expert, a router or another such part of a text block. */
+  boolean isUnadaptable(String tensor) {
+    return listed != null
+        && listed.blocks().contains(tensor)
+        && !listed.blocks().isAdaptable(tensor, layout().get(tensor).shape());
+  }
+
+  /** What a base in another format does with the tensors of its layout, or of a variant. */
+  Function<TensorSpec, Rounding> rounding(Layout layout) {
+    return listed == null ? Rounding.of(layout) : listed::rounding;
   }
 
   /** Whether the token table is also the output matrix. */
   boolean isTied() {
+    if (listed != null) {
+      return listed.head().isEmpty();
+    }
     return config instanceof LlamaConfig llama
         ? llama.tied()
-        : new ConfigJson(json).flag("tie_word_embeddings", true);
+        : new ConfigJson(json).flag(TIED, true);
   }
 
   /** The same with an output matrix of its own. */
   ModelArchitecture untied() {
-    return isTied() ? of(json.deepCopy().put("tie_word_embeddings", false)) : this;
+    if (!isTied()) {
+      return this;
+    }
+    if (listed == null) {
+      return of(json.deepCopy().put(TIED, false));
+    }
+    SortedMap<String, List<Integer>> shapes = new TreeMap<>(listed.shapes());
+    shapes.put(HEAD, layout().get(table()).shape());
+    return new ModelArchitecture(saidToBeUntied(), listed.reason(), shapes);
+  }
+
+  private ObjectNode saidToBeUntied() {
+    ObjectNode changed = json.deepCopy().put(TIED, false);
+    if (changed.get(TEXT) instanceof ObjectNode text) {
+      text.put(TIED, false);
+    }
+    return changed;
   }
 
   /**
@@ -137,7 +292,7 @@ public final class ModelArchitecture {
    * @throws IllegalArgumentException if there is none of that size
    */
   public ModelArchitecture core(CoreSize size) {
-    DecoderConfig core = config.core(size);
+    DecoderConfig core = config().core(size);
     ObjectNode changed = json.deepCopy();
     if (core instanceof GptConfig gpt) {
       changed.put("n_inner", gpt.inner()).put("n_layer", gpt.layers()).remove("num_hidden_layers");
@@ -156,6 +311,21 @@ public final class ModelArchitecture {
   }
 
   ModelArchitecture withVocabulary(int tokens) {
+    if (listed != null) {
+      int rows = layout().get(table()).shape().getFirst();
+      if (tokens != rows) {
+        throw new IllegalArgumentException(
+            "the adapter's token table has "
+                + tokens
+                + " rows (expected "
+                + rows
+                + ", since "
+                + listed.reason()
+                + ")"
+                + AdapterConfig.MERGE);
+      }
+      return this;
+    }
     return tokens == vocabulary() ? this : of(json.deepCopy().put("vocab_size", tokens));
   }
 
@@ -170,7 +340,7 @@ public final class ModelArchitecture {
 
   /** The hidden size. */
   public int width() {
-    return config.width();
+    return listed == null ? config().width() : listed.width();
   }
 
   /** The maximum context length, in tokens. */
@@ -178,9 +348,16 @@ public final class ModelArchitecture {
     return positions;
   }
 
-  /** Creates a model with this architecture. */
+  /**
+   * Creates a model with this architecture.
+   *
+   * @throws IllegalArgumentException unless the model is built in
+   */
   public LanguageModel create(Device device, TextLimits limits) {
-    return config.create(device, limits);
+    if (listed != null) {
+      throw new IllegalArgumentException(listed.reason() + "; it needs --engine torch");
+    }
+    return config().create(device, limits);
   }
 
   /**
@@ -191,6 +368,9 @@ public final class ModelArchitecture {
    * @param stored names in the files
    */
   UnaryOperator<String> names(Set<String> stored) {
+    if (listed != null) {
+      return name -> name.equals(HEAD) && isTied() ? table() : name;
+    }
     String prefix = isTransposed() ? "transformer." : "model.";
     boolean bare = stored.stream().noneMatch(name -> name.startsWith(prefix));
     UnaryOperator<String> names =
@@ -210,13 +390,21 @@ public final class ModelArchitecture {
     return name -> name.equals(HEAD) || name.equals(table()) ? shared : names.apply(name);
   }
 
-  /** Whether it is the text model inside a multimodal one. */
+  /** Whether it is the text model inside a multimodal one, whose other parts are left out. */
   public boolean isNested() {
     return nested;
   }
 
+  /** Maps the names of the layout's tensors to those in a checkpoint or an export. */
+  public UnaryOperator<String> savedNames() {
+    return listed == null ? Transformers.names() : UnaryOperator.identity();
+  }
+
   /** Maps the names of the layout's tensors to those by which adapters know them. */
   public UnaryOperator<String> moduleNames() {
+    if (listed != null) {
+      return listed.blocks()::moduleName;
+    }
     return nested ? TextModel::moduleName : Transformers.names();
   }
 
@@ -246,11 +434,23 @@ public final class ModelArchitecture {
     if (written.has("torch_dtype") || !written.has("dtype")) {
       written.put("torch_dtype", dtype);
     }
+    if (listed != null) {
+      // The parts of a multimodal model repeat it.
+      for (JsonNode section : written) {
+        for (String key : List.of("dtype", "torch_dtype")) {
+          if (section instanceof ObjectNode part && part.has(key)) {
+            part.put(key, dtype);
+          }
+        }
+      }
+    }
     return JSON.convertValue(written, new TypeReference<LinkedHashMap<String, Object>>() {});
   }
 
-  /** The text of the config.json that was read, on one line. */
+  /** The text of the config.json that was read, on one line, with all that {@link #parse} needs. */
   public String text() {
-    return json.toString();
+    return listed == null
+        ? json.toString()
+        : json.deepCopy().set(TENSORS, TensorRanges.write(listed.shapes())).toString();
   }
 }

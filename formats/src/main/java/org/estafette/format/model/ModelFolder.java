@@ -1,5 +1,6 @@
 package org.estafette.format.model;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -105,7 +106,7 @@ public record ModelFolder(
       String text = Files.readString(config);
       return hasAdapters(path)
           ? openAdapter(path, AdapterConfig.parse(text), base)
-          : openModel(path, ModelArchitecture.parse(text));
+          : openModel(path, text);
     } catch (IllegalArgumentException e) {
       throw new ModelFileException(config + ": " + e.getMessage(), e);
     }
@@ -116,8 +117,15 @@ public record ModelFolder(
     return new ModelFolder(folder.path, folder.form, folder.adapters, snapshot.name());
   }
 
-  private static ModelFolder openModel(Path path, ModelArchitecture declared) throws IOException {
+  private static ModelFolder openModel(Path path, String config) throws IOException {
+    ObjectNode json = ConfigJson.parse(config);
+    String reason = ModelArchitecture.whyNotBuiltIn(json).orElse(null);
     try (WeightFiles weights = WeightFiles.open(path)) {
+      if (reason != null) {
+        ModelArchitecture form = ModelArchitecture.listed(json, reason, weights);
+        return new ModelFolder(path, form.storedAs(weights.get(form.table()).dtype()), null);
+      }
+      ModelArchitecture declared = ModelArchitecture.parse(config);
       String table = declared.names(weights.names()).apply(declared.table());
       String head = declared.untied().names(weights.names()).apply(ModelArchitecture.HEAD);
       // transformers does not tie an output matrix that has values of its own.
@@ -208,6 +216,9 @@ public record ModelFolder(
 
   /** The architecture according to config.json alone, which may wrongly say that it is tied. */
   public ModelArchitecture declaredForm() throws IOException {
+    if (form.whyNotBuiltIn().isPresent()) {
+      return form;
+    }
     if (adapters == null) {
       return ModelArchitecture.parse(Files.readString(path.resolve(CONFIG)));
     }
@@ -219,6 +230,9 @@ public record ModelFolder(
   public @Nullable String unusedTensors() throws IOException {
     if (adapters != null) {
       return adapters.base().unusedTensors();
+    }
+    if (form.whyNotBuiltIn().isPresent()) {
+      return null; // Only its engine knows.
     }
     try (WeightFiles weights = WeightFiles.open(path)) {
       Set<String> unused = new TreeSet<>(weights.names());

@@ -49,7 +49,7 @@ public final class StoredAdapter {
     try (WeightFiles weights = WeightFiles.open(path)) {
       this.config = withoutMissingTargets(given, base.form(), weights.names());
       this.form = resized(untied(base.form()), weights);
-      this.layout = config.layout(form.layout(), form.isTransposed(), form.moduleNames());
+      this.layout = config.layout(form.layout(), form);
       weights.check(layout.adapters(), savedAs);
       findFrozen(weights);
     }
@@ -61,8 +61,7 @@ public final class StoredAdapter {
    */
   private AdapterConfig withoutMissingTargets(
       AdapterConfig config, ModelArchitecture base, Set<String> stored) {
-    List<LowRank> named =
-        config.layout(base.untied().layout(), base.isTransposed(), base.moduleNames()).lowRank();
+    List<LowRank> named = config.layout(base.untied().layout(), base).lowRank();
     List<LowRank> present =
         named.stream()
             .filter(
@@ -77,7 +76,7 @@ public final class StoredAdapter {
   /** peft adapts the token table or the output matrix without changing the other. */
   private ModelArchitecture untied(ModelArchitecture model) {
     ModelArchitecture untied = model.untied();
-    LoraLayout all = config.layout(untied.layout(), model.isTransposed(), model.moduleNames());
+    LoraLayout all = config.layout(untied.layout(), model);
     Set<String> changed = new HashSet<>(all.inFull());
     all.lowRank().forEach(l -> changed.add(l.matrix()));
     if (!model.isTied()
@@ -190,10 +189,7 @@ public final class StoredAdapter {
 
   /** Whether it applies unchanged to a variant of its model, such as the tied one. */
   boolean fits(Layout model) {
-    return config
-            .layout(model, form.isTransposed(), form.moduleNames())
-            .adapters()
-            .equals(layout.adapters())
+    return config.layout(model, form).adapters().equals(layout.adapters())
         && model.tensors().stream().map(TensorSpec::name).toList().containsAll(frozen.keySet());
   }
 
@@ -212,11 +208,7 @@ public final class StoredAdapter {
       }
     }
     try (Device cpu = Devices.open("cpu")) {
-      Adapters.merge(
-          cpu,
-          config.layout(model, form.isTransposed(), form.moduleNames()),
-          parameters(layout.adapters()),
-          parameters);
+      Adapters.merge(cpu, config.layout(model, form), parameters(layout.adapters()), parameters);
     }
   }
 
@@ -252,6 +244,17 @@ public final class StoredAdapter {
     if (base.adapters() != null) {
       throw new ModelFileException(
           path + " adapts another adapter, " + base.path() + " (expected a model)" + remedy);
+    }
+    for (LowRank adapter : layout.lowRank()) {
+      if (form.isUnadaptable(adapter.matrix())) {
+        throw new ModelFileException(
+            path
+                + " adapts "
+                + adapter.module()
+                + " (expected only linear layers that every token passes, and no experts or"
+                + " routers)"
+                + remedy);
+      }
     }
     try (WeightFiles own = WeightFiles.open(path);
         WeightFiles original = WeightFiles.open(base.path())) {

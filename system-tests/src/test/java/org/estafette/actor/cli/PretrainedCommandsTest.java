@@ -143,13 +143,12 @@ final class PretrainedCommandsTest {
   @Test
   void whatCannotBeTrainedShouldBeNamed() throws Exception {
     Path odd = Files.createDirectory(dir.resolve("odd"));
-    Files.writeString(odd.resolve("config.json"), "{\"model_type\": \"mamba\"}");
+    Files.writeString(
+        odd.resolve("config.json"), "{\"model_type\": \"t5\", \"is_encoder_decoder\": true}");
     InProcessCli.Result result = InProcessCli.call(dir, "train", "--model", odd.toString());
     assertThat(result.status()).isEqualTo(ExitStatus.CHECKPOINT.code());
     assertThat(result.err())
-        .contains(
-            "config.json: model_type=\"mamba\" (expected gpt2, gemma3_text, granite, llama,"
-                + " mistral, olmo2, phi3, qwen2, qwen3, smollm3)");
+        .contains("config.json: t5 is an encoder-decoder (expected a causal language model); take");
     Files.writeString(odd.resolve("config.json"), "{\"model_type\": \"gpt2\"}");
     Files.writeString(odd.resolve("pytorch_model.bin"), "");
     result = InProcessCli.call(dir, "generate", odd.toString());

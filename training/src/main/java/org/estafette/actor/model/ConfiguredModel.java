@@ -25,9 +25,11 @@ import org.estafette.algorithm.train.DeviceTrainer;
 import org.estafette.device.Device;
 import org.estafette.format.model.AdapterConfig;
 import org.estafette.format.model.GenerationConfig;
+import org.estafette.format.model.ModelArchitecture;
 import org.estafette.format.model.PretrainedProvider;
 import org.estafette.format.model.Transformers;
 import org.estafette.kernel.ComputeThreads;
+import org.estafette.kernel.WeightFormat;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Footprint;
 import org.estafette.memory.Layout;
@@ -60,6 +62,9 @@ public final class ConfiguredModel implements AutoCloseable {
   /** Used only to inspect and initialize the model. */
   private final Device device;
 
+  /** Null unless the model is pretrained. */
+  private final @Nullable ModelArchitecture form;
+
   private final ModelSpec spec;
   private final @Nullable FrozenModel frozen;
 
@@ -88,23 +93,26 @@ public final class ConfiguredModel implements AutoCloseable {
               + " both)");
     }
     InitialModel.checkTokenizer(config);
-    ModelSpec plain = describePlain();
+    this.form = keys.kind().name().equals(PretrainedProvider.KIND) ? readForm(keys, dataset) : null;
+    ModelSpec plain = form == null ? describePlain() : ModelSpec.of(form);
+    ModelArchitecture listed = plain.whyNotBuiltIn().isPresent() ? form : null;
     this.frozen =
         keys.lora().isEmpty()
             ? null
-            : FrozenModel.read(config, keys, plain, names(plain.transformersConfig()), notices);
+            : FrozenModel.read(
+                config, keys, plain, listed, names(plain.transformersConfig()), notices);
     this.spec = frozen == null ? plain : plain.with(frozen.layout());
   }
 
+  private static ModelArchitecture readForm(ModelSection keys, Dataset dataset) {
+    return MethodKind.MODEL.make(
+        keys.kind(),
+        provider ->
+            PretrainedProvider.form(
+                MethodKind.MODEL.values(keys.kind(), provider)::get, dataset.tokenizer()));
+  }
+
   private ModelSpec describePlain() {
-    if (keys.kind().name().equals(PretrainedProvider.KIND)) {
-      return MethodKind.MODEL.make(
-          keys.kind(),
-          provider ->
-              ModelSpec.of(
-                  PretrainedProvider.form(
-                      MethodKind.MODEL.values(keys.kind(), provider)::get, dataset.tokenizer())));
-    }
     TextLimits limits = limits(keys, keys.context(), false);
     try (Model shapes = plain(device, limits)) {
       DeviceTrainer.checkExamples(shapes, dataset);
@@ -179,6 +187,11 @@ public final class ConfiguredModel implements AutoCloseable {
     return spec;
   }
 
+  /** The architecture of a pretrained model; empty for any other. */
+  public Optional<ModelArchitecture> form() {
+    return Optional.ofNullable(form);
+  }
+
   /** The tensors that are trained. */
   public Layout layout() {
     return spec.trained();
@@ -196,8 +209,9 @@ public final class ConfiguredModel implements AutoCloseable {
     if (frozen == null) {
       return Footprint.NONE;
     }
-    // A model that is no decoder needs a copy to inspect, and one to compute with.
-    long copies = spec.decoder() ? 0 : keys.base().isEmpty() ? 1 : 2;
+    // A model of the user's own needs a copy to inspect, and one to compute with.
+    boolean mapped = spec.decoder() || spec.whyNotBuiltIn().isPresent();
+    long copies = mapped ? 0 : keys.base().isEmpty() ? 1 : 2;
     long bytes = copies * spec.base().length() * Float.BYTES;
     return frozen
         .weights()
@@ -214,7 +228,10 @@ public final class ConfiguredModel implements AutoCloseable {
 
   /** Maps the names of the model's own tensors to those in files. */
   private UnaryOperator<String> names(Map<String, Object> known) {
-    return keys.external() || known.isEmpty() ? UnaryOperator.identity() : Transformers.names();
+    if (keys.external() || known.isEmpty()) {
+      return UnaryOperator.identity();
+    }
+    return form == null ? Transformers.names() : form.savedNames();
   }
 
   /** How a checkpoint of the model is to be written. */
@@ -273,6 +290,10 @@ public final class ConfiguredModel implements AutoCloseable {
       return InitialModel.readAdapter(keys, spec.base(), layout());
     }
     Float32Vector parameters = Float32Vector.allocate(layout().length());
+    if (frozen != null && spec.whyNotBuiltIn().isPresent()) {
+      frozen.layout().initialize(parameters, config.seed(), frozen.weights().asStored());
+      return parameters;
+    }
     try (Model model = create(device, limits(keys, keys.context(), false), Weights.INSPECTED)) {
       model.initialize(parameters, config.seed());
     }
@@ -296,6 +317,19 @@ public final class ConfiguredModel implements AutoCloseable {
   /** The frozen base of a run with adapters. */
   public StoredWeights openedBase() {
     return Objects.requireNonNull(frozen).weights().open();
+  }
+
+  /**
+   * The same in another format than the run's, for an engine that has run out of memory. The first
+   * call on a machine converts it, with the caller's compute threads.
+   */
+  public StoredWeights openedBase(WeightFormat format) {
+    return Objects.requireNonNull(frozen).weights().open(Optional.of(format));
+  }
+
+  /** The size of the frozen base in a format. Reads no weights. */
+  public long baseBytes(WeightFormat format) {
+    return Objects.requireNonNull(frozen).weights().bytes(Optional.of(format));
   }
 
   /** The size of a tensor of the frozen base. */

@@ -22,6 +22,7 @@ import org.estafette.format.model.BaseFormat;
 import org.estafette.format.model.FileDigests;
 import org.estafette.format.model.ModelArchitecture;
 import org.estafette.format.model.Transformers;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The base model, which is frozen while adapters are trained.
@@ -35,12 +36,14 @@ public record FrozenModel(
    * Finds its tensors, after checking that it is the one that the run began with.
    *
    * @param model gives the tensors
+   * @param listed its architecture if the built-in engine cannot compute it; else null
    * @param names maps their names to those in files
    */
   static FrozenModel read(
       RunConfig config,
       ModelSection m,
       ModelSpec model,
+      @Nullable ModelArchitecture listed,
       UnaryOperator<String> names,
       Consumer<String> notices) {
     LoraConfig lora = m.lora().orElseThrow();
@@ -60,16 +63,23 @@ public record FrozenModel(
               m.kind().name()));
     }
     boolean transposed = model.transposed();
-    UnaryOperator<String> modules = InitialModel.moduleNames(m, names);
+    UnaryOperator<String> modules =
+        listed == null ? InitialModel.moduleNames(m, names) : listed.moduleNames();
     AdapterConfig adapter;
     LoraLayout layout;
     if (m.loraConfig().isEmpty()) {
-      adapter = AdapterConfig.of(lora, model.base(), transposed, modules);
+      adapter =
+          listed == null
+              ? AdapterConfig.of(lora, model.base(), transposed, modules)
+              : AdapterConfig.of(lora, listed);
       layout = new LoraLayout(lora, model.base(), transposed);
       reportUnusedTargets(config, lora, layout, notices);
     } else {
       adapter = AdapterConfig.parse(m.loraConfig());
-      layout = adapter.layout(model.base(), transposed, modules);
+      layout =
+          listed == null
+              ? adapter.layout(model.base(), transposed, modules)
+              : adapter.layout(model.base(), listed);
       reportUnusedKeys(config, lora, adapter, notices);
     }
     return new FrozenModel(

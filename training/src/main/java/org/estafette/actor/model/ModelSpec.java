@@ -27,6 +27,7 @@ import org.estafette.memory.Layout;
  * @param transposed whether its matrices are stored inputs × outputs
  * @param modular whether a worker may have data for only some of its parts
  * @param transformersConfig the content of config.json; empty if transformers lacks the model
+ * @param whyNotBuiltIn why the built-in engine cannot compute it; empty if it can
  */
 public record ModelSpec(
     Layout base,
@@ -36,18 +37,21 @@ public record ModelSpec(
     int layers,
     boolean transposed,
     boolean modular,
-    Map<String, Object> transformersConfig) {
+    Map<String, Object> transformersConfig,
+    Optional<String> whyNotBuiltIn) {
   /** From a config.json alone. */
   static ModelSpec of(ModelArchitecture form) {
+    boolean builtIn = form.whyNotBuiltIn().isEmpty();
     return new ModelSpec(
         form.layout(),
         Optional.empty(),
         form.vocabulary(),
-        true,
-        form.config().layers(),
+        builtIn,
+        builtIn ? form.layers() : 0,
         form.isTransposed(),
         false,
-        form.content());
+        form.content(),
+        form.whyNotBuiltIn());
   }
 
   /** From a model that has no memory yet. A provider has no other way to describe one. */
@@ -60,7 +64,8 @@ public record ModelSpec(
         FrozenModels.stages(shapes).map(ModelSpec::divisibleLayers).orElse(0),
         shapes instanceof Gpt,
         shapes instanceof ModularModel,
-        transformersConfig);
+        transformersConfig,
+        Optional.empty());
   }
 
   /** A user's own decoder need not say where its blocks end. */
@@ -82,7 +87,8 @@ public record ModelSpec(
         layers,
         transposed,
         modular,
-        transformersConfig);
+        transformersConfig,
+        whyNotBuiltIn);
   }
 
   /** The tensors that are trained and exchanged. */

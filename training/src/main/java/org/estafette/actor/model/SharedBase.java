@@ -2,7 +2,9 @@ package org.estafette.actor.model;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.estafette.algorithm.model.FrozenBase;
@@ -11,7 +13,6 @@ import org.estafette.format.model.BaseWeights;
 import org.estafette.kernel.WeightFormat;
 import org.estafette.memory.Footprint;
 import org.estafette.memory.StoredWeights;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A node's frozen weights, once for each device. They are opened when the first model needs them,
@@ -24,7 +25,7 @@ public final class SharedBase {
   private final IdentityHashMap<Device, FrozenBase> inspected = new IdentityHashMap<>();
   private final IdentityHashMap<Device, FrozenBase> streamed = new IdentityHashMap<>();
   private final Optional<WeightFormat> format;
-  private @Nullable StoredWeights opened;
+  private final Map<Optional<WeightFormat>, StoredWeights> opened = new HashMap<>();
 
   public SharedBase(BaseWeights files, Optional<WeightFormat> format, Consumer<String> notices) {
     this.files = files;
@@ -53,6 +54,11 @@ public final class SharedBase {
     return files.bytes(tensor, format);
   }
 
+  /** The size of all tensors in a format. */
+  long bytes(Optional<WeightFormat> in) {
+    return files.bytes(in);
+  }
+
   /** The weights for models that only validate or generate, where they need not fit in memory. */
   public synchronized FrozenBase streamedOn(Device device) {
     return streamed.computeIfAbsent(device, d -> FrozenBase.streamed(d, open()));
@@ -63,15 +69,21 @@ public final class SharedBase {
   }
 
   /** Converts the weights if need be, with the caller's compute threads. */
-  public synchronized StoredWeights open() {
-    if (opened == null) {
-      try {
-        opened = files.open(format, notices);
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
-    }
-    return opened;
+  public StoredWeights open() {
+    return open(format);
+  }
+
+  /** The same in any format. */
+  synchronized StoredWeights open(Optional<WeightFormat> in) {
+    return opened.computeIfAbsent(
+        in,
+        _ -> {
+          try {
+            return files.open(in, notices);
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+        });
   }
 
   /** The weights for models that compute. */
@@ -95,7 +107,7 @@ public final class SharedBase {
         && files.bytes(format) < files.bytes(Optional.empty());
   }
 
-  private StoredWeights asStored() {
+  StoredWeights asStored() {
     try {
       return files.asStored();
     } catch (IOException e) {
@@ -110,6 +122,6 @@ public final class SharedBase {
     streamed.clear();
     onDevices.clear();
     inspected.clear();
-    opened = null;
+    opened.clear();
   }
 }

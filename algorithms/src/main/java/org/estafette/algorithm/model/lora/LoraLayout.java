@@ -142,7 +142,7 @@ public final class LoraLayout {
   }
 
   /** A is uniform in ±1/√inputs and B is 0, so that training starts from the base model. */
-  void initialize(Float32Vector x, long seed, StoredWeights base) {
+  public void initialize(Float32Vector x, long seed, StoredWeights base) {
     x.fill(0);
     for (Target t : targets) {
       InitialValues.uniform(x, adapters, t.a().name(), 1 / Math.sqrt(t.inputs()), seed);
