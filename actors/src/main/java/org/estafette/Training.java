@@ -22,9 +22,8 @@ import org.estafette.actor.monitor.RunControl;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.record.Summary;
-import org.estafette.actor.run.MachinePlanner;
+import org.estafette.actor.run.FittedInputs;
 import org.estafette.actor.run.RunBuilder;
-import org.estafette.actor.run.RunInputs;
 import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.server.RunResult;
@@ -77,10 +76,9 @@ public final class Training implements AutoCloseable {
     }
     OpenedRun run = config.open();
     RunParts parts;
-    try (RunInputs inputs = run.openInputs(ReadProgress.NONE, config::report)) {
-      parts =
-          RunBuilder.build(
-              inputs, MachinePlanner.fit(inputs, placement(config, run.config()), false), Map.of());
+    try (FittedInputs fitted =
+        run.fit(placement(config, run.config()), ReadProgress.NONE, config::report)) {
+      parts = RunBuilder.build(fitted.inputs(), fitted.machine(), Map.of());
     }
     try {
       parts.engine().prepare();

@@ -36,9 +36,27 @@ public interface Device extends AutoCloseable {
     return null;
   }
 
-  /** Free bytes of a memory of its own, such as a GPU's; {@link Long#MAX_VALUE} if unknown. */
+  /**
+   * Bytes that can still be allocated in a memory of its own, such as a GPU's; {@link
+   * Long#MAX_VALUE} if unknown.
+   */
   default long freeBytes() {
     return Long.MAX_VALUE;
+  }
+
+  /** What an element of an {@linkplain #allocate arena} takes of {@link #freeBytes}. */
+  default int bytesPerElement() {
+    return Float.BYTES;
+  }
+
+  /** What each thread that uses this device takes of {@link #freeBytes}. */
+  default long bytesPerThread() {
+    return 0;
+  }
+
+  /** An arena or a frozen matrix may be rounded up to a multiple of so many bytes. */
+  default long allocationUnit() {
+    return 1;
   }
 
   /**

@@ -17,6 +17,25 @@ public interface DeviceProvider {
   /** One sentence that explains {@link #count}, and what to do if it is 0. */
   String reason();
 
+  /** The devices that {@link #count} counts. None is opened for this. */
+  List<Card> gpus();
+
+  /**
+   * A device that is not open.
+   *
+   * @param name such as {@code cuda:0}
+   * @param model such as "NVIDIA GeForce RTX 3060"
+   * @param bytes of its memory
+   * @param software all else that its results depend on: its ID, driver, libraries and kernels
+   * @param refusal why it cannot be opened, as far as that is known beforehand; usually empty
+   */
+  record Card(String name, String model, long bytes, List<String> software, String refusal) {
+    /** Such as "NVIDIA GeForce RTX 3060 (12 GB) as cuda:0". */
+    public String title() {
+      return model + " (" + Math.round(bytes / (double) (1L << 30)) + " GB) as " + name;
+    }
+  }
+
   /**
    * Opens a device.
    *

@@ -6,11 +6,13 @@ import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.estafette.device.DeviceProvider.Card;
 import org.estafette.kernel.Gemm;
 import org.estafette.kernel.GemmBfloat16;
 import org.estafette.kernel.GemmProviders;
 import org.estafette.kernel.RowKernels;
 import org.estafette.kernel.TileGemm;
+import org.slf4j.LoggerFactory;
 
 /** Opens devices by name. */
 public final class Devices {
@@ -39,11 +41,28 @@ public final class Devices {
     if (name.equals("cpu")) {
       return cpu(precision);
     }
+    Numbered gpu = numbered(name);
+    return gpu.provider().open(gpu.index(), precision);
+  }
+
+  /**
+   * The device of a name such as {@code cuda:1}, without opening it.
+   *
+   * @throws IllegalArgumentException if there is none; the message says what to do
+   */
+  public static Card gpu(String name) {
+    Numbered gpu = numbered(name);
+    return gpu.provider().gpus().get(gpu.index());
+  }
+
+  private record Numbered(DeviceProvider provider, int index) {}
+
+  private static Numbered numbered(String name) {
     Matcher m = NUMBERED.matcher(name);
     if (m.matches()) {
       for (DeviceProvider provider : providers()) {
         if (provider.kind().equals(m.group(1))) {
-          return numbered(provider, name, m.group(2), precision);
+          return numbered(provider, name, m.group(2));
         }
       }
     }
@@ -82,25 +101,41 @@ public final class Devices {
     return names;
   }
 
-  /** The first GPU, or the CPU; {@link #autoReason} explains the choice. */
+  /** The first GPU that opens, or the CPU; {@link #autoReason} explains the choice. */
   private static Device auto(ComputePrecision precision) {
-    for (DeviceProvider provider : providers()) {
-      if (provider.count() > 0) {
-        return provider.open(0, precision);
+    for (Card gpu : gpus()) {
+      try {
+        return open(gpu.name(), precision);
+      } catch (IllegalArgumentException | DeviceMemoryException e) {
+        LoggerFactory.getLogger(Devices.class).warn("not used: {}", e.getMessage());
       }
     }
-    // Such a configuration may be meant for GPUs, and should not slow down the nodes without one.
-    return cpu(precision == ComputePrecision.BFLOAT16 ? fastestPrecision("cpu") : precision);
+    return open("cpu", onCpuInstead(precision));
   }
 
-  /** Which device {@code auto} selects and why, in one sentence. */
+  /**
+   * The precision of the CPU if {@code auto} selects it. A configuration with bfloat16 may be meant
+   * for GPUs, and should not slow down the nodes without one.
+   */
+  public static ComputePrecision onCpuInstead(ComputePrecision precision) {
+    return precision == ComputePrecision.BFLOAT16 ? fastestPrecision("cpu") : precision;
+  }
+
+  /** The devices other than the CPU, in the order in which {@code auto} tries them. */
+  public static List<Card> gpus() {
+    return providers().stream().flatMap(provider -> provider.gpus().stream()).toList();
+  }
+
+  /** Which device {@code auto} tries first and why, in one sentence. */
   public static String autoReason() {
     StringBuilder reasons = new StringBuilder();
     for (DeviceProvider provider : providers()) {
-      if (provider.count() > 0) {
-        return "auto selects " + provider.kind() + ":0: " + provider.reason();
+      for (Card gpu : provider.gpus()) {
+        if (gpu.refusal().isEmpty()) {
+          return "auto selects " + gpu.name() + ": " + provider.reason();
+        }
       }
-      reasons.append(' ').append(provider.reason());
+      reasons.append(provider.reason().isEmpty() ? "" : " " + provider.reason());
     }
     return "auto selects the CPU:" + reasons;
   }
@@ -123,8 +158,7 @@ public final class Devices {
         : ComputePrecision.BFLOAT16;
   }
 
-  private static Device numbered(
-      DeviceProvider provider, String name, String index, ComputePrecision precision) {
+  private static Numbered numbered(DeviceProvider provider, String name, String index) {
     int which = index == null ? 0 : Integer.parseInt(index);
     if (which >= provider.count()) {
       throw new IllegalArgumentException(
@@ -134,11 +168,11 @@ public final class Devices {
               + provider.reason()
               + " (expected "
               + (provider.count() == 0
-                  ? "auto or cpu"
+                  ? "auto or cpu, such as --device cpu"
                   : provider.kind() + ":0 … " + provider.kind() + ":" + (provider.count() - 1))
               + ")");
     }
-    return provider.open(which, precision);
+    return new Numbered(provider, which);
   }
 
   /** The kinds of devices other than the CPU. */

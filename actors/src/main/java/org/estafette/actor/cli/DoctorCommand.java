@@ -15,9 +15,12 @@ import java.util.concurrent.Callable;
 import org.estafette.actor.cluster.RouteRequest;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.Processors;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.invitation.GivenInvitation;
+import org.estafette.actor.machine.WorkerDevices;
 import org.estafette.actor.model.BaseSettings;
+import org.estafette.actor.python.Gpus;
 import org.estafette.actor.security.KeyFolder;
 import org.estafette.actor.security.KeyInspection;
 import org.estafette.channel.ShmCheck;
@@ -64,8 +67,9 @@ final class DoctorCommand implements Callable<Integer> {
   @Option(
       names = "--self-test",
       description =
-          "Instead, prove this machine: check the kernels against scalar code, write and read a"
-              + " checkpoint, and train with two processes. Takes about a minute.")
+          "Instead, prove this machine: check the kernels against scalar code, compare and time"
+              + " each device, write and read a checkpoint, and train with two processes. Takes"
+              + " about a minute.")
   boolean selfTest;
 
   @Spec @Nullable CommandSpec spec;
@@ -141,7 +145,7 @@ final class DoctorCommand implements Callable<Integer> {
       keys(config);
     }
     gemmProviders();
-    gpu();
+    gpu(config);
     data();
     hub("model", config.model().init(), HubModel::inspect);
     hub("adapter", config.model().adapter(), HubModel::inspect);
@@ -297,13 +301,24 @@ final class DoctorCommand implements Callable<Integer> {
   }
 
   /** A missing GPU is not a problem: training then runs on the CPU. */
-  private void gpu() {
+  private void gpu(RunConfig config) {
     for (DeviceProvider provider : Devices.providers()) {
       for (DeviceProvider.Finding f : provider.findings()) {
         print(f.there() ? "ok" : "note", f.what(), f.found());
       }
     }
-    report(true, "device", Devices.autoReason());
+    Gpus.forTraining().forEach(gpu -> print("ok", "GPU", gpu.describe()));
+    Gpus.cautions().forEach(caution -> print("note", "GPU", caution));
+    if (Devices.gpus().isEmpty()) {
+      report(true, "device", Devices.autoReason());
+      return;
+    }
+    try (WorkerDevices devices =
+        WorkerDevices.open(
+            new Processors("auto", config.device().precision()),
+            line -> print("note", "device", line.replaceFirst("^caution +", "")))) {
+      report(true, "device", "auto selects " + devices.describe());
+    }
   }
 
   private void data() {

@@ -14,7 +14,9 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.Processors;
 import org.estafette.actor.engine.MappedModel;
+import org.estafette.actor.machine.WorkerDevices;
 import org.estafette.algorithm.model.Generator;
 import org.estafette.algorithm.model.Sampling;
 import org.estafette.algorithm.model.TextLimits;
@@ -24,10 +26,10 @@ import org.estafette.algorithm.tokenizer.ChatTurns;
 import org.estafette.algorithm.tokenizer.DocumentMarks;
 import org.estafette.algorithm.tokenizer.TokenStream;
 import org.estafette.algorithm.tokenizer.Tokenizer;
+import org.estafette.device.ComputePrecision;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceArena;
 import org.estafette.device.DeviceVector;
-import org.estafette.device.Devices;
 import org.estafette.format.model.ModelFolder;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -160,8 +162,11 @@ final class GenerateCommand implements Callable<Integer> {
     PrintStream out = new PrintStream(System.out, false, StandardCharsets.UTF_8);
     // A byte-level model continues past the end of a document.
     Set<Integer> stops = chat ? ChatTurns.stops(tokenizer) : bytes ? Set.of() : tokenizer.stops();
-    try (Device opened = Devices.open(device);
-        LoadedModel model = new LoadedModel(opened, seen)) {
+    try (WorkerDevices devices =
+            WorkerDevices.open(
+                new Processors(device, ComputePrecision.FLOAT32),
+                line -> System.err.println("  " + line));
+        LoadedModel model = new LoadedModel(devices.of(0), seen)) {
       if (paths == null) {
         model.load(folder);
       }

@@ -1,5 +1,6 @@
 package org.estafette.actor.cli;
 
+import com.typesafe.config.ConfigUtil;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +41,10 @@ final class HostCommand implements Callable<Integer> {
   @Option(names = "--parent")
   @Nullable Long parent;
 
+  /** That of the launcher, which may have found the GPU too small. */
+  @Option(names = "--device")
+  @Nullable String device;
+
   @Option(names = "--plain")
   boolean plain;
 
@@ -54,8 +59,10 @@ final class HostCommand implements Callable<Integer> {
     if (parent != null) {
       NodeCommand.exitWithParent(parent);
     }
+    Map<String, String> own =
+        device == null ? Map.of() : Map.of("device", ConfigUtil.quoteString(device));
     ServerProcess process =
-        new ServerProcess(run, id, join, 0, driver, List.of(role), Map.of(), plain, json, verbose);
+        new ServerProcess(run, id, join, 0, driver, List.of(role), own, plain, json, verbose);
     try {
       return process.run(InterruptHandler::onTermination, node -> {});
     } catch (ServerProcess.OutdatedException e) {

@@ -26,12 +26,13 @@ final class KernelProcess {
   /** What the child runs. */
   public static void main(String[] args) {
     VectorModule.load();
-    KernelCheck.run(
-        KernelCheck.ROUNDS,
-        f ->
-            System.out.println(
-                MARK + f.verdict() + "\t" + f.what() + "\t" + VisibleText.of(f.found())));
+    KernelCheck.run(KernelCheck.ROUNDS, KernelProcess::print);
     System.exit(0);
+  }
+
+  /** How a child reports. */
+  static void print(Finding f) {
+    System.out.println(MARK + f.verdict() + "\t" + f.what() + "\t" + VisibleText.of(f.found()));
   }
 
   static List<Finding> findings(CheckFolder folder) {
@@ -40,16 +41,21 @@ final class KernelProcess {
   }
 
   static List<Finding> findings(CheckFolder folder, List<String> command) {
+    return findings(folder, NAME, command);
+  }
+
+  /** What any child has {@linkplain #print printed}, and how it has failed. */
+  static List<Finding> findings(CheckFolder folder, String name, List<String> command) {
     String failure = "";
     try {
-      folder.run(NAME, command);
+      folder.run(name, command);
     } catch (IOException e) {
       failure = String.valueOf(e.getMessage());
     }
     List<Finding> findings = new ArrayList<>();
     try {
       // All of it: the user's JVM options may print much after a bad finding, or on its line.
-      String printed = new String(Files.readAllBytes(folder.output(NAME)), StandardCharsets.UTF_8);
+      String printed = new String(Files.readAllBytes(folder.output(name)), StandardCharsets.UTF_8);
       FINDING
           .matcher(printed)
           .results()
@@ -59,7 +65,7 @@ final class KernelProcess {
       failure = failure.isEmpty() ? "its output cannot be read: " + e : failure;
     }
     if (!failure.isEmpty() || findings.isEmpty()) {
-      findings.add(new Finding(Verdict.BAD, NAME, failure.isEmpty() ? "no result" : failure));
+      findings.add(new Finding(Verdict.BAD, name, failure.isEmpty() ? "no result" : failure));
     }
     return findings;
   }

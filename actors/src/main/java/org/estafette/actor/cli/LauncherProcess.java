@@ -90,7 +90,8 @@ final class LauncherProcess {
         ServerChildren servers =
             new ServerChildren(
                 folder,
-                options(folder, id, node.address(), driver.directory(), plain, json, verbose),
+                options(
+                    config, folder, id, node.address(), driver.directory(), plain, json, verbose),
                 out::println,
                 node::down);
         WorkerChildren workers =
@@ -129,6 +130,7 @@ final class LauncherProcess {
   }
 
   private static List<String> options(
+      RunConfig config,
       RunFolder folder,
       long id,
       String join,
@@ -149,6 +151,9 @@ final class LauncherProcess {
                 driver.toString(),
                 "--parent",
                 Long.toString(ProcessHandle.current().pid())));
+    if (!config.device().automatic()) {
+      options.addAll(List.of("--device", config.device().names()));
+    }
     if (plain) {
       options.add("--plain");
     }

@@ -20,7 +20,7 @@ import org.estafette.actor.model.BaseSettings;
 import org.estafette.actor.plan.EngineKind;
 import org.estafette.actor.plan.Facts;
 import org.estafette.actor.plan.Planner;
-import org.estafette.actor.run.MachinePlanner;
+import org.estafette.actor.run.FittedInputs;
 import org.estafette.actor.run.RunBuilder;
 import org.estafette.actor.run.RunInputs;
 import org.estafette.actor.run.RunParts;
@@ -176,8 +176,9 @@ final class MachineSetup {
     Consumer<String> once = Notices.once(notices);
     while (true) {
       Placement placement = placement(run.config());
-      try (RunInputs inputs = run.openInputs(progress, once)) {
-        MachinePlan machine = MachinePlanner.fit(inputs, placement, false);
+      try (FittedInputs fitted = run.fit(placement, progress, once)) {
+        RunInputs inputs = fitted.inputs();
+        MachinePlan machine = fitted.machine();
         if (machine.workers().count() == placement.workers().count()) {
           RunParts parts =
               RunBuilder.build(

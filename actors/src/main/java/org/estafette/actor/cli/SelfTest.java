@@ -76,6 +76,7 @@ final class SelfTest {
     report.add(
         Verdict.OK, "JDK", Runtime.version() + " (" + System.getProperty("java.vendor") + ")");
     KernelProcess.findings(folder).forEach(f -> report.add(f.verdict(), f.what(), f.found()));
+    DeviceProcess.findings(folder).forEach(f -> report.add(f.verdict(), f.what(), f.found()));
     step("tokenizer", SelfTest::tokenizer);
     step("checkpoint", this::checkpoint);
     step(RUN, this::train);

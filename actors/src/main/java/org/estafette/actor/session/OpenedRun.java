@@ -6,8 +6,10 @@ import java.nio.file.Path;
 import java.time.LocalDateTime;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.Notices;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.feature.privacy.PrivateResume;
 import org.estafette.actor.feature.privacy.PrivateRun;
@@ -16,7 +18,9 @@ import org.estafette.actor.feed.ConfigSource;
 import org.estafette.actor.feed.DataUse;
 import org.estafette.actor.feed.ResumedEpochs;
 import org.estafette.actor.feed.TableSettings;
+import org.estafette.actor.memory.Placement;
 import org.estafette.actor.record.RunFolder;
+import org.estafette.actor.run.FittedInputs;
 import org.estafette.actor.run.RunInputs;
 import org.estafette.actor.run.RunParts;
 import org.estafette.algorithm.data.ReadProgress;
@@ -93,6 +97,23 @@ public record OpenedRun(
                 ? DataUse.RECORDED
                 : new DataUse.Resumed(ConfigReader.recorded(previousConfig));
     return RunInputs.open(config, use, progress, notices);
+  }
+
+  /** The same on the best device into which the run fits. */
+  public FittedInputs fit(Placement placement, ReadProgress progress, Consumer<String> notices)
+      throws UnreadableDataException {
+    Consumer<String> once = Notices.once(notices);
+    return FittedInputs.open(device -> on(device).openInputs(progress, once), placement, false);
+  }
+
+  private OpenedRun on(UnaryOperator<RunConfig> device) {
+    return new OpenedRun(
+        device.apply(config),
+        existing,
+        out,
+        previousConfig,
+        metricsBytes,
+        (first, data, settled) -> device.apply(source.read(first, data, settled)));
   }
 
   /** A copy with the configuration of its parts. */

@@ -10,6 +10,8 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.List;
+import org.estafette.actor.machine.DeviceProof;
+import org.estafette.actor.machine.DeviceTrial;
 import org.estafette.kernel.KernelCheck.Finding;
 import org.estafette.kernel.KernelCheck.Verdict;
 import org.junit.jupiter.api.Tag;
@@ -26,7 +28,14 @@ final class SelfTestTest {
   void thisMachineShouldPass() {
     InProcessCli.Result result = InProcessCli.call("doctor", "--self-test");
     assertThat(result.status()).as(result.out()).isZero();
-    assertThat(result.out()).contains("vectors", "tokenizer", "2 worker processes", "all well");
+    assertThat(result.out())
+        .contains(
+            "vectors",
+            "tokenizer",
+            "Java in float32",
+            "tokens/s",
+            "2 worker processes",
+            "all well");
   }
 
   @Test
@@ -43,6 +52,26 @@ final class SelfTestTest {
     report.add(Verdict.BAD, "rows", "wrong");
     assertThat(report.end(Path.of("logs"))).isEqualTo(ExitStatus.UNEXPECTED);
     assertThat(printed.toString(UTF_8)).contains("BAD  rows", "1 problem; the logs are in logs");
+  }
+
+  @Test
+  void aDeviceThatDisagreesOrFailsShouldBeBadAndNotBeTimed() {
+    assertThat(row((_, _) -> 1))
+        .extracting(Finding::verdict, Finding::found)
+        .containsExactly(
+            Verdict.BAD,
+            "X in float16: loss off by 8.4e-01, gradient by 1.0e+00 (expected at most 3e-03 and"
+                + " 3e-02)");
+    assertThat(
+            row((_, _) -> {
+              throw new IllegalStateException("out of memory");
+            }))
+        .isEqualTo(new Finding(Verdict.BAD, "xpu", "X in float16: out of memory"));
+  }
+
+  private static Finding row(DeviceProof.Candidate candidate) {
+    DeviceProof proof = new DeviceProof(List.of("a test"), "float16", candidate);
+    return DeviceProcess.row(new DeviceTrial("xpu", "X in float16", proof, () -> 1000));
   }
 
   @Test

@@ -184,9 +184,9 @@ public final class GpuCheck {
       line("%nkernels were not compiled: %s", missing);
       return;
     }
-    String table = KernelReport.of(List.of(80, 90, 100)).markdown();
+    String table = KernelReport.of(List.of(80, 86, 89, 90, 100, 120)).markdown();
     Files.writeString(file, table);
-    line("%nkernels compile for sm_80, sm_90 and sm_100: %s", file);
+    line("%nkernels compile for sm_80 to sm_120: %s", file);
   }
 
   private void line(String format, Object... arguments) {

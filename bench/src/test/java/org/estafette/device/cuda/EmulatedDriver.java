@@ -52,6 +52,13 @@ final class EmulatedDriver implements CudaDriver {
   /** Kernels that were run, by name. */
   final Map<String, Integer> ran = new TreeMap<>();
 
+  /** By context, the beginning of the names of kernels that do nothing. */
+  final Map<Long, String> skipped = new HashMap<>();
+
+  synchronized void leaveFree(int ordinal, long bytes) {
+    used[ordinal + 1] = total - bytes;
+  }
+
   private record Function(String name, MethodHandle launcher) {}
 
   private record Allocation(Arena arena, MemorySegment whole, long bytes, long context) {}
@@ -127,7 +134,7 @@ final class EmulatedDriver implements CudaDriver {
       case MULTIPROCESSORS -> 2;
       case MAJOR -> 9;
       case MINOR -> 0;
-      case SHARED_MEMORY_OPTIN -> 232448;
+      case SHARED_MEMORY_OPTIN -> 101376; // The least of any supported GPU: the RTX series.
       default -> throw failed("cuDeviceGetAttribute", 1, "attribute " + attribute);
     };
   }
@@ -195,7 +202,9 @@ final class EmulatedDriver implements CudaDriver {
     byte[] copy = parameters.asSlice(0, bytes).toArray(JAVA_BYTE);
     Function f = functions.get(function);
     ran.merge(name, 1, Integer::sum);
-    queue(stream).add(() -> run(f, gridX, gridY, gridZ, block, copy));
+    if (!name.startsWith(skipped.getOrDefault(context(), " "))) {
+      queue(stream).add(() -> run(f, gridX, gridY, gridZ, block, copy));
+    }
   }
 
   private void run(Function f, int x, int y, int z, int block, byte[] parameters) {
@@ -243,7 +252,7 @@ final class EmulatedDriver implements CudaDriver {
   @Override
   public synchronized long allocate(long bytes, String purpose) {
     int gpu = (int) context();
-    if (used[gpu] + bytes > total) {
+    if (used[gpu] + taken(bytes) > total) {
       throw failed("cuMemAlloc", 2, "CUDA_ERROR_OUT_OF_MEMORY");
     }
     Arena arena = Arena.ofShared();
@@ -251,10 +260,16 @@ final class EmulatedDriver implements CudaDriver {
     whole.asSlice(0, MARGIN).fill(MARK);
     whole.asSlice(MARGIN, bytes).fill((byte) 0xff);
     whole.asSlice(MARGIN + bytes, MARGIN).fill(MARK);
-    used[gpu] += bytes;
+    used[gpu] += taken(bytes);
     allocations++;
     memory.put(whole.address() + MARGIN, new Allocation(arena, whole, bytes, gpu));
     return whole.address() + MARGIN;
+  }
+
+  /** The driver packs small blocks, and gives a large one whole pages. */
+  private static long taken(long bytes) {
+    long page = 2L << 20;
+    return bytes <= page / 2 ? bytes : Math.ceilDiv(bytes, page) * page;
   }
 
   @Override
@@ -267,7 +282,7 @@ final class EmulatedDriver implements CudaDriver {
       throw failed("cuMemFree", 1, "memory that is not there");
     }
     margins(piece);
-    used[(int) piece.context()] -= piece.bytes();
+    used[(int) piece.context()] -= taken(piece.bytes());
     piece.arena().close();
   }
 

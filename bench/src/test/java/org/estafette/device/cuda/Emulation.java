@@ -11,6 +11,9 @@ public final class Emulation {
   private final EmulatedDriver driver;
   final CudaRuntime runtime;
 
+  /** False for a compiler that is older than the GPUs. */
+  public volatile boolean knowsGpus = true;
+
   /**
    * @param bytes of each emulated GPU's memory
    * @param order 0 or 1: two orders in which threads and blocks run
@@ -22,6 +25,11 @@ public final class Emulation {
           @Override
           public byte[] compile(String file, int architecture) {
             return file.getBytes(StandardCharsets.UTF_8);
+          }
+
+          @Override
+          public boolean supports(int architecture) {
+            return knowsGpus;
           }
 
           @Override
@@ -50,6 +58,16 @@ public final class Emulation {
   /** A device on the first or the second emulated GPU. */
   public Device open(int ordinal, ComputePrecision precision) {
     return new CudaDevice(runtime, ordinal, precision);
+  }
+
+  /** Has other programs take all of a GPU's memory but so many bytes, for good. */
+  public void leaveFree(int ordinal, long bytes) {
+    driver.leaveFree(ordinal, bytes);
+  }
+
+  /** From now on, a GPU silently skips every kernel whose name begins so. */
+  public void skip(int ordinal, String kernels) {
+    driver.skipped.put(ordinal + 1L, kernels);
   }
 
   /** Names of all kernels, with how often each was run. */

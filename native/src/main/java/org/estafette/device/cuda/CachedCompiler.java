@@ -35,6 +35,11 @@ final class CachedCompiler implements KernelCompiler {
   }
 
   @Override
+  public boolean supports(int architecture) {
+    return compiler.supports(architecture);
+  }
+
+  @Override
   public String description() {
     return compiler.description();
   }

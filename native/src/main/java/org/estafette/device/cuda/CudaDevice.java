@@ -29,6 +29,9 @@ final class CudaDevice implements Device {
   /** Estimated bytes of activations per row and element of width. */
   private static final long BYTES_PER_ROW = 1600;
 
+  /** The driver maps memory in pages of this size. */
+  private static final long PAGE = 2L << 20;
+
   private static final int COLUMN_WARPS = 8;
   private static final int MAX_NORM_WARPS = 4;
   private static final int SHARED_BYTES = 48 << 10;
@@ -67,6 +70,21 @@ final class CudaDevice implements Device {
   @Override
   public long freeBytes() {
     return gpu.freeBytes();
+  }
+
+  @Override
+  public int bytesPerElement() {
+    return mixed ? Float.BYTES + Short.BYTES : Float.BYTES;
+  }
+
+  @Override
+  public long bytesPerThread() {
+    return ThreadStream.bytes(gpu.architecture);
+  }
+
+  @Override
+  public long allocationUnit() {
+    return PAGE;
   }
 
   @Override

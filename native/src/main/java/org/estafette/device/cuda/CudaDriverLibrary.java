@@ -26,10 +26,10 @@ final class CudaDriverLibrary implements CudaDriver {
 
   /**
    * Errors after which every call fails, according to the driver API's manual: uncorrectable ECC
-   * and NVLink errors, and kernel faults.
+   * and NVLink errors, contained exceptions, and kernel faults.
    */
   private static final Set<Integer> STICKY_ERRORS =
-      Set.of(214, 220, 700, 702, 709, 710, 714, 715, 716, 717, 718, 719);
+      Set.of(214, 220, 226, 700, 702, 709, 710, 714, 715, 716, 717, 718, 719, 721);
 
   private final Binding binding;
   private final MethodHandle queryEvent;

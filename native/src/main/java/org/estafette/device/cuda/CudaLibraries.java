@@ -16,6 +16,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -40,7 +41,7 @@ final class CudaLibraries {
   static final String PROPERTY = "estafette.cuda.libraries";
 
   /** Oldest version with all required functions. */
-  private static final int OLDEST = 12;
+  static final int OLDEST = 12;
 
   static final int ANY = Integer.MAX_VALUE;
   private static final int UNKNOWN = 0;
@@ -182,60 +183,99 @@ final class CudaLibraries {
    *     no other
    */
   Found nvrtc(int max) throws CudaUnavailableException {
-    return toolkit("NVRTC", "nvrtc", files.nvrtc(), max);
+    return nvrtc(max, _ -> true);
+  }
+
+  /**
+   * The same, but one that suits the GPUs comes first: a distribution's toolkit is often older than
+   * the GPU, and precedes pip's.
+   */
+  Found nvrtc(int max, Predicate<Found> suits) throws CudaUnavailableException {
+    return toolkit("NVRTC", files.nvrtc(), max, suits);
   }
 
   /** cuBLAS; see {@link #nvrtc(int)}. */
   Found cublas(int max) throws CudaUnavailableException {
-    return toolkit("cuBLAS", "cublas", files.cublas(), max);
+    return toolkit("cuBLAS", files.cublas(), max, _ -> true);
   }
 
-  private Found toolkit(String title, String pip, Library library, int max)
+  /**
+   * The same, but one that was installed with this NVRTC comes first. It knows the same GPUs, and
+   * cuBLAS cannot be asked.
+   */
+  Found cublas(int max, Found nvrtc) throws CudaUnavailableException {
+    Path installation = installation(nvrtc);
+    return toolkit(
+        "cuBLAS", files.cublas(), max, found -> Objects.equals(installation(found), installation));
+  }
+
+  /** A library's folder, or for pip's nvidia/NAME/lib the folder of all NVIDIA's packages. */
+  private @Nullable Path installation(Found library) {
+    Path folder = home.getFileSystem().getPath(library.name()).getParent();
+    Path pip = folder == null || folder.getParent() == null ? null : folder.getParent().getParent();
+    return pip != null && pip.endsWith("nvidia") ? pip : folder;
+  }
+
+  /** How to get libraries for a driver of that major version of CUDA. */
+  static String remedy(int max) {
+    if (max < OLDEST) {
+      return "update the driver to one for CUDA " + OLDEST + " or newer";
+    }
+    // Since CUDA 13 the names have no suffix.
+    return max == 12
+        ? "install the CUDA 12 toolkit, or pip's nvidia-cuda-nvrtc-cu12 and nvidia-cublas-cu12"
+        : "install the CUDA toolkit, or pip's nvidia-cuda-nvrtc and nvidia-cublas";
+  }
+
+  private Found toolkit(String title, Library library, int max, Predicate<Found> suits)
       throws CudaUnavailableException {
     requireCuda(title);
     // A folder that was set explicitly is used regardless of the version.
     Found found =
         named == null
             ? null
-            : findIn(List.of(home.getFileSystem().getPath(named)), library, 0, ANY);
+            : findIn(List.of(home.getFileSystem().getPath(named)), library, 0, ANY, _ -> true);
     if (found == null) {
-      found = search(library, OLDEST, max);
+      found = search(library, OLDEST, max, suits);
     }
     if (found == null) {
-      found = search(library, 0, ANY);
+      found = search(library, OLDEST, max, _ -> true);
+    }
+    if (found == null) {
+      found = search(library, 0, ANY, _ -> true);
     }
     if (found != null) {
       return found;
     }
     throw new CudaUnavailableException(
         String.format(
-                Locale.ROOT,
-                "%s (%s) was not found; install the CUDA toolkit or pip's nvidia-%s, or set its"
-                    + " folder",
-                title,
-                library.shown(),
-                pip.equals("nvrtc") ? "cuda-nvrtc" : pip)
-            + " with CUDA_HOME or -D"
-            + PROPERTY
-            + "=DIR.");
+            Locale.ROOT,
+            "%s (%s) was not found; %s, or set its folder with CUDA_HOME or -D%s=DIR.",
+            title,
+            library.shown(),
+            remedy(max),
+            PROPERTY));
   }
 
-  private @Nullable Found search(Library library, int oldest, int max) {
-    Found found = findIn(folders(), library, oldest, max);
+  private @Nullable Found search(Library library, int oldest, int max, Predicate<Found> suits) {
+    Found found = findIn(folders(), library, oldest, max, suits);
     if (found == null) {
       found = inJars(library, max);
     }
-    return found == null ? byName(library, max) : found;
+    if (found == null || !suits.test(found)) {
+      found = byName(library, max);
+    }
+    return found != null && suits.test(found) ? found : null;
   }
 
-  private static @Nullable Found findIn(List<Path> folders, Library library, int oldest, int max) {
-    for (Path folder : folders) {
-      Path found = newest(folder, library, oldest, max);
-      if (found != null) {
-        return new Found(found.toString(), found.toString(), library.companion());
-      }
-    }
-    return null;
+  private static @Nullable Found findIn(
+      List<Path> folders, Library library, int oldest, int max, Predicate<Found> suits) {
+    return folders.stream()
+        .flatMap(folder -> Stream.ofNullable(newest(folder, library, oldest, max)))
+        .map(file -> new Found(file.toString(), file.toString(), library.companion()))
+        .filter(suits)
+        .findFirst()
+        .orElse(null);
   }
 
   private static @Nullable Found byName(Library library, int max) {

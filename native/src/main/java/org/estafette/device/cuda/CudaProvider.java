@@ -3,6 +3,7 @@ package org.estafette.device.cuda;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.IntStream;
 import org.estafette.device.ComputePrecision;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceProvider;
@@ -23,7 +24,12 @@ public final class CudaProvider implements DeviceProvider {
 
   @Override
   public int count() {
-    return Detected.INSTANCE.runtime == null ? 0 : Detected.INSTANCE.gpus;
+    return gpus().size();
+  }
+
+  @Override
+  public List<Card> gpus() {
+    return Detected.INSTANCE.gpus;
   }
 
   @Override
@@ -42,22 +48,70 @@ public final class CudaProvider implements DeviceProvider {
     if (runtime == null) {
       throw new IllegalArgumentException("device=cuda:" + index + ": " + reason());
     }
-    int architecture = GpuContext.architecture(runtime.driver(), index);
-    if (architecture < OLDEST) {
-      throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
-              "device=cuda:%d: %s has compute capability %.1f (expected >= %.1f)",
-              index,
-              runtime.driver().deviceName(index),
-              architecture / 10.0,
-              OLDEST / 10.0));
-    }
+    return open(runtime, index, precision);
+  }
+
+  static Device open(CudaRuntime runtime, int index, ComputePrecision precision) {
+    String name = "device=cuda:" + index + ": ";
     try {
+      String refusal = refusal(runtime, index);
+      if (!refusal.isEmpty()) {
+        throw new IllegalArgumentException(name + refusal);
+      }
       return new CudaDevice(runtime, index, precision);
     } catch (CudaException e) {
-      throw new IllegalArgumentException("device=cuda:" + index + ": " + e.getMessage(), e);
+      throw new IllegalArgumentException(name + e.getMessage(), e);
     }
+  }
+
+  /** Needs no context, which would take memory on each GPU. */
+  static Card describe(CudaRuntime runtime, int index, String name) {
+    CudaDriver driver = runtime.driver();
+    List<String> software =
+        new ArrayList<>(
+            List.of(
+                driver.uuid(index),
+                runtime.load().driverVersion() + " for CUDA " + driver.version(),
+                runtime.compiler().description(),
+                runtime.blas().description()));
+    KernelSources.FILES.forEach(file -> software.add(KernelSources.hash(file, List.of())));
+    return new Card(
+        name,
+        driver.deviceName(index),
+        driver.totalMemory(index),
+        List.copyOf(software),
+        refusal(runtime, index));
+  }
+
+  private static String refusal(CudaRuntime runtime, int index) {
+    CudaDriver driver = runtime.driver();
+    int architecture = GpuContext.architecture(driver, index);
+    String seen = driver.deviceName(index) + " has compute capability " + architecture / 10.0;
+    if (architecture < OLDEST) {
+      return seen + " (expected >= " + OLDEST / 10.0 + ")";
+    }
+    return runtime.compiler().supports(architecture)
+        ? ""
+        : String.format(
+            Locale.ROOT,
+            "%s, which %s does not know (expected a newer one: %s)",
+            seen,
+            runtime.compiler().description(),
+            CudaLibraries.remedy(driver.version() / 1000));
+  }
+
+  /** The first NVRTC that knows these architectures, or else the first of all. */
+  static CudaLibraries.Found nvrtc(CudaLibraries libraries, int max, List<Integer> architectures)
+      throws CudaUnavailableException {
+    return libraries.nvrtc(
+        max,
+        found -> {
+          try {
+            return architectures.stream().allMatch(Nvrtc.open(found)::supports);
+          } catch (CudaUnavailableException | CudaException e) {
+            return false;
+          }
+        });
   }
 
   /** The result of the search, initialised on first use. */
@@ -66,7 +120,7 @@ public final class CudaProvider implements DeviceProvider {
 
     final List<Finding> findings = new ArrayList<>();
     final @Nullable CudaRuntime runtime;
-    final int gpus;
+    final List<Card> gpus;
     final String reason;
 
     private Detected() {
@@ -75,18 +129,30 @@ public final class CudaProvider implements DeviceProvider {
       CudaDriver driver = null;
       int count = 0;
       int supported = Integer.MAX_VALUE;
+      GpuLoad load = GpuLoad.UNKNOWN;
+      List<Integer> architectures = new ArrayList<>();
       try {
         CudaLibraries.Found found = libraries.driver();
         driver = CudaDriverLibrary.open(found);
         count = driver.devices();
         int version = driver.version();
         supported = version / 1000;
+        load = Nvml.open(libraries.management());
         addFinding(
-            "NVIDIA driver", true, "CUDA %d.%d at %s", version / 1000, version % 1000 / 10, found);
+            "NVIDIA driver",
+            true,
+            "%sCUDA %d.%d at %s",
+            load.driverVersion().isEmpty() ? "" : load.driverVersion() + " for ",
+            version / 1000,
+            version % 1000 / 10,
+            found);
         int best = 0;
         for (int i = 0; i < count; i++) {
           int architecture = GpuContext.architecture(driver, i);
           best = Math.max(best, architecture);
+          if (architecture >= OLDEST) {
+            architectures.add(architecture);
+          }
           addFinding(
               "cuda:" + i,
               architecture >= OLDEST,
@@ -112,9 +178,12 @@ public final class CudaProvider implements DeviceProvider {
         addFinding("NVIDIA driver", false, "%s", missing);
       }
       Nvrtc nvrtc = null;
+      CudaLibraries.Found compiler = null;
       try {
-        nvrtc = Nvrtc.open(libraries.nvrtc(supported));
-        refuseNewer(nvrtc.version() / 1000, supported, nvrtc.description());
+        compiler = nvrtc(libraries, supported, architectures);
+        nvrtc = Nvrtc.open(compiler);
+        checkVersion(nvrtc.version() / 1000, supported, nvrtc.description());
+        checkArchitectures(nvrtc, architectures, supported);
         addFinding("NVRTC", true, "%s", nvrtc.description());
       } catch (CudaUnavailableException | CudaException e) {
         missing = missing == null ? String.valueOf(e.getMessage()) : missing;
@@ -122,46 +191,73 @@ public final class CudaProvider implements DeviceProvider {
       }
       CudaBlas blas = null;
       try {
-        CudaBlasLibrary found = CudaBlasLibrary.open(libraries.cublas(supported));
-        refuseNewer(found.version(), supported, found.description());
+        CudaBlasLibrary found =
+            CudaBlasLibrary.open(
+                compiler == null
+                    ? libraries.cublas(supported)
+                    : libraries.cublas(supported, compiler));
+        checkVersion(found.version(), supported, found.description());
         blas = found;
         addFinding("cuBLAS", true, "%s", blas.description());
       } catch (CudaUnavailableException | CudaException e) {
         missing = missing == null ? String.valueOf(e.getMessage()) : missing;
         addFinding("cuBLAS", false, "%s", String.valueOf(e.getMessage()));
       }
-      gpus = count;
       if (missing != null || driver == null || nvrtc == null || blas == null) {
         runtime = null;
+        gpus = List.of();
         reason = String.valueOf(missing);
         return;
       }
       CudaCache cache = new CudaCache(CudaCache.folder());
-      runtime =
-          new CudaRuntime(
-              driver,
-              new CachedCompiler(nvrtc, cache, driver.version()),
-              blas,
-              Nvml.open(libraries.management()));
+      CudaRuntime all =
+          new CudaRuntime(driver, new CachedCompiler(nvrtc, cache, driver.version()), blas, load);
+      List<Card> described = List.of();
+      try {
+        described = IntStream.range(0, count).mapToObj(i -> describe(all, i, "cuda:" + i)).toList();
+      } catch (CudaException e) {
+        missing = e.getMessage() + ".";
+      }
+      gpus = described;
+      runtime = missing == null ? all : null;
       reason =
-          count + (count == 1 ? " GPU" : " GPUs") + ", starting with " + driver.deviceName(0) + ".";
+          missing == null
+              ? count
+                  + (count == 1 ? " GPU" : " GPUs")
+                  + ", starting with "
+                  + gpus.getFirst().model()
+                  + "."
+              : missing;
     }
 
     /** A driver supports libraries of its own or an older major version of CUDA. */
-    private static void refuseNewer(int version, int supported, String what)
+    private static void checkVersion(int version, int supported, String what)
         throws CudaUnavailableException {
-      if (version > supported) {
+      if (version > supported || version < CudaLibraries.OLDEST) {
         throw new CudaUnavailableException(
             String.format(
-                    Locale.ROOT,
-                    "%s is newer than the driver, which supports CUDA %d (expected %d or older:"
-                        + " install one, or",
-                    what,
-                    supported,
-                    supported)
-                + " set its folder with -D"
-                + CudaLibraries.PROPERTY
-                + "=DIR).");
+                Locale.ROOT,
+                "%s is %s; %s, or set its folder with -D%s=DIR.",
+                what,
+                version > supported
+                    ? "newer than the driver, which supports CUDA " + supported
+                    : "older than CUDA " + CudaLibraries.OLDEST,
+                CudaLibraries.remedy(supported),
+                CudaLibraries.PROPERTY));
+      }
+    }
+
+    /** One GPU that it knows is enough. */
+    private static void checkArchitectures(Nvrtc nvrtc, List<Integer> architectures, int supported)
+        throws CudaUnavailableException {
+      if (!architectures.isEmpty() && architectures.stream().noneMatch(nvrtc::supports)) {
+        throw new CudaUnavailableException(
+            String.format(
+                Locale.ROOT,
+                "%s does not know GPUs of compute capability %.1f; for a newer one, %s.",
+                nvrtc.description(),
+                architectures.getFirst() / 10.0,
+                CudaLibraries.remedy(supported)));
       }
     }
 

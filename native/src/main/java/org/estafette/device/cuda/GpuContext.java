@@ -80,7 +80,7 @@ final class GpuContext {
 
   long freeBytes() {
     makeCurrent();
-    return runtime.driver().freeMemory();
+    return Math.max(0, runtime.driver().freeMemory() - RESERVE);
   }
 
   /** Null if the query fails. */

@@ -11,4 +11,9 @@ interface GpuLoad {
    * @param uuid from {@link CudaDriver#uuid}
    */
   double busy(String uuid);
+
+  /** The driver's own version, such as 580.65.06, which only NVML tells; empty if unknown. */
+  default String driverVersion() {
+    return "";
+  }
 }

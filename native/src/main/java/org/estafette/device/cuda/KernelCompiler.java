@@ -10,6 +10,9 @@ interface KernelCompiler {
    */
   byte[] compile(String file, int architecture);
 
+  /** Whether it knows GPUs of this architecture. */
+  boolean supports(int architecture);
+
   /** Version and location of the compiler. */
   String description();
 }

@@ -19,13 +19,18 @@ import org.slf4j.LoggerFactory;
 final class Nvml implements GpuLoad {
   private static final Logger LOG = LoggerFactory.getLogger(Nvml.class);
 
+  /** NVML_SYSTEM_DRIVER_VERSION_BUFFER_SIZE. */
+  private static final int VERSION_BYTES = 80;
+
   private final MethodHandle find;
   private final MethodHandle rates;
+  private final MethodHandle version;
   private final Map<String, Long> gpus = new ConcurrentHashMap<>();
 
   private Nvml(Binding b) throws CudaUnavailableException {
     this.find = b.link("nvmlDeviceGetHandleByUUID", JAVA_LONG, JAVA_LONG);
     this.rates = b.link("nvmlDeviceGetUtilizationRates", JAVA_LONG, JAVA_LONG);
+    this.version = b.link("nvmlSystemGetDriverVersion", JAVA_LONG, JAVA_INT);
   }
 
   /** Loads and initializes the library. */
@@ -42,6 +47,16 @@ final class Nvml implements GpuLoad {
       LOG.debug("the load of GPUs is unknown", e);
     }
     return UNKNOWN;
+  }
+
+  @Override
+  public String driverVersion() {
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment text = arena.allocate(VERSION_BYTES);
+      return (int) version.invokeExact(text.address(), VERSION_BYTES) == 0 ? text.getString(0) : "";
+    } catch (Throwable e) {
+      throw Binding.notCalled("nvmlSystemGetDriverVersion", e);
+    }
   }
 
   @Override

@@ -8,6 +8,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 
@@ -26,6 +27,8 @@ final class Nvrtc implements KernelCompiler {
     b.declare(
         "nvrtcCreateProgram", JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_INT, JAVA_LONG, JAVA_LONG);
     b.declare("nvrtcCompileProgram", JAVA_LONG, JAVA_INT, JAVA_LONG);
+    b.declare("nvrtcGetNumSupportedArchs", JAVA_LONG);
+    b.declare("nvrtcGetSupportedArchs", JAVA_LONG);
     b.declare("nvrtcDestroyProgram", JAVA_LONG);
     b.declare("nvrtcGetProgramLogSize", JAVA_LONG, JAVA_LONG);
     b.declare("nvrtcGetProgramLog", JAVA_LONG, JAVA_LONG);
@@ -52,6 +55,17 @@ final class Nvrtc implements KernelCompiler {
       MemorySegment minor = Binding.slot(arena);
       call("nvrtcVersion", "querying the version", major.address(), minor.address());
       return major.get(JAVA_INT, 0) * 1000 + minor.get(JAVA_INT, 0) * 10;
+    }
+  }
+
+  @Override
+  public boolean supports(int architecture) {
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment count = Binding.slot(arena);
+      call("nvrtcGetNumSupportedArchs", "counting the architectures", count.address());
+      MemorySegment all = arena.allocate(JAVA_INT, count.get(JAVA_INT, 0));
+      call("nvrtcGetSupportedArchs", "listing the architectures", all.address());
+      return Arrays.stream(all.toArray(JAVA_INT)).anyMatch(known -> known == architecture);
     }
   }
 

@@ -73,6 +73,7 @@ class BindingTest {
   @Test
   void gpusShouldBeDescribed() {
     assertThat(driver.version()).isEqualTo(13020);
+    assertThat(load.driverVersion()).isEqualTo("580.65.06");
     assertThat(driver.devices()).isEqualTo(2);
     assertThat(driver.deviceName(1)).isEqualTo("fake GPU 101");
     assertThat(driver.attribute(CudaDriver.MAJOR, 1)).isEqualTo(75_101);

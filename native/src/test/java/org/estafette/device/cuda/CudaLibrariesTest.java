@@ -123,6 +123,34 @@ class CudaLibrariesTest {
         .endsWith("/new/libnvrtc.so.13");
   }
 
+  /** An RTX 50 with its distribution's toolkit, and PyTorch in the active environment. */
+  @Test
+  void librariesThatKnowTheGpuShouldPrecedeAnOlderToolkit() throws Exception {
+    Path old = file("toolkit/lib64/libnvrtc.so.12");
+    Path oldBlas = file("toolkit/lib64/libcublas.so.12");
+    String pip = "env/lib/python3.12/site-packages/nvidia/";
+    Path newer = file(pip + "cuda_nvrtc/lib/libnvrtc.so.12");
+    Path newerBlas = file(pip + "cublas/lib/libcublas.so.12");
+    Map<String, String> environment =
+        Map.of("CUDA_HOME", home + "/toolkit", "VIRTUAL_ENV", home + "/env");
+    CudaLibraries libraries = new CudaLibraries(LINUX_X86_64, environment, home, null);
+
+    CudaLibraries.Found nvrtc = libraries.nvrtc(12, found -> found.name().contains("/env/"));
+    assertThat(nvrtc.name()).isEqualTo(newer.toString());
+    assertThat(libraries.cublas(12, nvrtc).name()).isEqualTo(newerBlas.toString());
+
+    CudaLibraries.Found any = libraries.nvrtc(12, _ -> false);
+    assertThat(any.name()).as("to say what is wrong with it").isEqualTo(old.toString());
+    assertThat(libraries.cublas(12, any).name()).isEqualTo(oldBlas.toString());
+  }
+
+  @Test
+  void theAdviceShouldSuitTheDriver() {
+    assertThat(CudaLibraries.remedy(11)).startsWith("update the driver");
+    assertThat(CudaLibraries.remedy(12)).endsWith("nvidia-cuda-nvrtc-cu12 and nvidia-cublas-cu12");
+    assertThat(CudaLibraries.remedy(13)).endsWith("nvidia-cuda-nvrtc and nvidia-cublas");
+  }
+
   @Test
   void openShouldReportALibraryThatCannotBeLoaded() throws Exception {
     file("l/libcublas.so.13");

@@ -29,7 +29,7 @@ class NvrtcTest {
   @Test
   @Tag("nightly")
   void everyKernelShouldCompileForLaterArchitecturesWithoutSpilling() {
-    assertNoSpills(List.of(90, 100));
+    assertNoSpills(List.of(86, 89, 90, 100, 120));
   }
 
   private static void assertNoSpills(List<Integer> architectures) {
@@ -64,6 +64,8 @@ class NvrtcTest {
   @Test
   void compileShouldReportUnsupportedGpus() throws Exception {
     Nvrtc nvrtc = Nvrtc.open(CudaLibraries.ofProcess().nvrtc());
+    assertThat(nvrtc.supports(80)).isTrue();
+    assertThat(nvrtc.supports(990)).isFalse();
     assertThatThrownBy(() -> nvrtc.compile("loss.cu", 990))
         .isInstanceOf(CudaException.class)
         .hasMessageStartingWith(nvrtc.description())

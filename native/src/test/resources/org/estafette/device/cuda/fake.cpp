@@ -152,6 +152,7 @@ CUresult CUDAAPI cuGetErrorString(CUresult e, const char** text) {
 // NVML: the first GPU is busy, and the second is a part of one (NVML_ERROR_NOT_SUPPORTED).
 
 int nvmlInit_v2() { return 0; }
+int nvmlSystemGetDriverVersion(char* text, unsigned n) { return strncpy(text, "580.65.06", n), 0; }
 int nvmlDeviceGetHandleByUUID(const char* id, void** gpu) {
   if (strncmp(id, "GPU-6", 5)) return 6; // NVML_ERROR_NOT_FOUND
   return *gpu = (void*)(0x440000000ull + id[5]), 0;

@@ -72,6 +72,11 @@ public record Processors(
         v.get(MEMORY).orElse(0L));
   }
 
+  /** Whether the choice of the device is ours. */
+  public boolean automatic() {
+    return names.strip().equals("auto");
+  }
+
   /** The threads of each worker, if that many of them share these cores. */
   public int threadsOfEach(int workers, int processors) {
     return threads > 0 ? threads : Math.max(1, processors / Math.max(1, workers));

@@ -12,8 +12,10 @@ import org.estafette.actor.config.MethodChoice;
 import org.estafette.actor.config.MethodKind;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.feed.Feed;
+import org.estafette.actor.machine.DeviceCosts;
 import org.estafette.actor.machine.WorkerDevices;
 import org.estafette.actor.method.ConfiguredMethods;
+import org.estafette.actor.model.ConfiguredModel;
 import org.estafette.actor.plan.PlanRefusal;
 import org.estafette.actor.plan.SharedModelKind;
 import org.estafette.algorithm.codec.PushEncoder;
@@ -224,12 +226,23 @@ public class JavaEngine implements Engine {
   @Override
   public final Memory memory() {
     Device device = devices.of(0);
+    DeviceCosts costs = new DeviceCosts(device);
+    ConfiguredModel model = setup.model();
+    long rounding =
+        model.spec().adapters().isEmpty()
+            ? 0
+            : costs.rounding(model.spec().base(), model::baseBytes);
+    // The thread that builds the trainers uses the device too.
+    Footprint builder = costs.ofThread("JVM", Footprint.NONE);
     return new Memory(
-        setup.model().baseFootprint(device),
-        setup.model().streamedBaseFootprint(device),
+        model
+            .baseFootprint(device)
+            .plus(Footprint.of("base", "rounding to whole pages", Place.DEVICE, rounding))
+            .plus(builder),
+        model.streamedBaseFootprint(device).plus(builder),
         lossFootprint(),
-        workerFootprint(),
-        scorerFootprint());
+        costs.ofThread(WORKER, workerFootprint()),
+        costs.ofThread(VALIDATION, scorerFootprint()));
   }
 
   /** What the losses keep. */

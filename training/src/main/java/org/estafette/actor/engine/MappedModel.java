@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.estafette.actor.config.Notices;
+import org.estafette.actor.machine.DeviceCosts;
 import org.estafette.actor.model.SharedBase;
 import org.estafette.algorithm.model.FrozenBase;
 import org.estafette.algorithm.model.LanguageModel;
@@ -17,6 +18,7 @@ import org.estafette.format.model.StoredAdapter;
 import org.estafette.kernel.WeightFormat;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Footprint;
+import org.estafette.memory.StoredWeights;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,7 +68,12 @@ public final class MappedModel implements AutoCloseable {
     long work = Float.BYTES * architecture.memory().elements();
     Footprint all = weights.footprint(weights.format(), device);
     if (!device.name().equals("cpu")) {
-      return all.bytes(Footprint.Place.DEVICE) + work <= device.freeBytes();
+      DeviceCosts costs = new DeviceCosts(device);
+      StoredWeights stored = weights.open();
+      long rounding = costs.rounding(stored.layout(), name -> stored.get(name).bytes().byteSize());
+      long arenas = work + Float.BYTES * architecture.cacheElements();
+      return all.bytes(Footprint.Place.DEVICE) + rounding + costs.ofThread(arenas)
+          <= device.freeBytes();
     }
     long free = limit > 0 ? limit - HostMemory.held() : HostMemory.available();
     return all.bytes() + work + HostMemory.LIBRARIES <= free;

@@ -19,6 +19,8 @@ import org.estafette.memory.TensorSpec;
  * on the CPU in float32. This guards the devices and drivers that we cannot test.
  */
 public final class DeviceProof {
+  static final String AGREES = "agrees with the reference";
+
   /** The device that is proved. */
   @FunctionalInterface
   public interface Candidate {
@@ -45,16 +47,20 @@ public final class DeviceProof {
     /** For users; it follows the name of the device. */
     public String sentence() {
       return agrees()
-          ? "agrees with the reference"
+          ? AGREES
           : String.format(
               Locale.ROOT,
               "disagrees with the reference: the loss of a small model is off by %.1e and its"
-                  + " gradient by %.1e (expected at most %.0e and %.0e; `estafette doctor"
-                  + " --self-test` tries again)",
+                  + " gradient by %.1e (%s; `estafette doctor --self-test` tries again)",
               lossError,
               gradientError,
-              tolerance / 10,
-              tolerance);
+              expected());
+    }
+
+    /** The limits of both errors, for users. */
+    public String expected() {
+      return String.format(
+          Locale.ROOT, "expected at most %.0e and %.0e", tolerance / 10, tolerance);
     }
   }
 

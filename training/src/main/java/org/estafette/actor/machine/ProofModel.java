@@ -5,8 +5,12 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
+import java.util.function.DoubleSupplier;
+import java.util.function.ToDoubleFunction;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.Example;
 import org.estafette.algorithm.model.FrozenBase;
@@ -36,29 +40,68 @@ public final class ProofModel {
   /** Change it with anything else here, so that remembered verdicts expire. */
   static final long SEED = 1;
 
-  /** Heads of this width use the tensor cores. */
   private static final String CONFIG =
       """
       {"model_type": "llama", "architectures": ["LlamaForCausalLM"], "vocab_size": 256,
-       "hidden_size": 128, "intermediate_size": 192, "num_hidden_layers": 2,
-       "num_attention_heads": 4, "num_key_value_heads": 2, "head_dim": 32,
-       "max_position_embeddings": 128, "rms_norm_eps": 1e-5, "rope_theta": 10000.0,
+       "hidden_size": %d, "intermediate_size": %d, "num_hidden_layers": 2,
+       "num_attention_heads": %d, "num_key_value_heads": 2, "head_dim": %d,
+       "max_position_embeddings": 256, "rms_norm_eps": 1e-5, "rope_theta": 10000.0,
        "hidden_act": "silu", "tie_word_embeddings": false, "torch_dtype": "bfloat16"}
       """;
 
-  private static final int LENGTH = 96;
+  /** Long enough for the JVM to compile the kernels, and for a GPU to raise its clock. */
+  private static final long TIMED_NANOS = 3_000_000_000L;
 
-  /** The examples of each sequence. One is longer than a tile of the attention. */
-  private static final List<List<Integer>> EXAMPLES = List.of(List.of(71, 25), List.of(9, 30, 18));
+  private final ModelArchitecture architecture;
+  private final StoredWeights base;
+  private final LoraLayout adapters;
+  private final Float32Vector parameters;
+  private final Batch.Tokens batch;
 
-  private final ModelArchitecture architecture = ModelArchitecture.parse(CONFIG);
-  private final StoredWeights base = base(architecture.layout());
-  private final LoraLayout adapters =
-      new LoraLayout(new LoraConfig(8, 16, List.of(LoraConfig.ALL)), architecture.layout(), false);
-  private final Float32Vector parameters = random(adapters.adapters(), 0.25, SEED + 1);
-  private final Batch.Tokens batch = packs(architecture.vocabulary());
+  /** Its heads are wide enough for the tensor cores, and one example exceeds a tile of theirs. */
+  ProofModel() {
+    this(128, 192, 32, List.of(List.of(71, 25), List.of(9, 30, 18)));
+  }
 
-  ProofModel() {}
+  /**
+   * @param examples the lengths of those in each sequence; the first sequence has no padding
+   */
+  private ProofModel(int width, int inner, int head, List<List<Integer>> examples) {
+    this.architecture =
+        ModelArchitecture.parse(
+            String.format(Locale.ROOT, CONFIG, width, inner, width / head, head));
+    Layout layout = architecture.layout();
+    this.base = base(layout);
+    this.adapters = new LoraLayout(new LoraConfig(8, 16, List.of(LoraConfig.ALL)), layout, false);
+    this.parameters = random(adapters.adapters(), 0.25, SEED + 1);
+    this.batch = packs(architecture.vocabulary(), examples);
+  }
+
+  /**
+   * A larger one of 6 million parameters, to be timed.
+   *
+   * @param gpu whether the batch has to keep a GPU busy
+   */
+  public static ProofModel forSpeed(boolean gpu) {
+    return new ProofModel(512, 1536, 64, Collections.nCopies(gpu ? 32 : 1, List.of(256)));
+  }
+
+  /**
+   * The speed of the fastest of the steps that fit into some seconds.
+   *
+   * @param step computes the loss and the gradient of the batch, and waits for the device
+   */
+  public double tokensPerSecond(Runnable step) {
+    long began = System.nanoTime();
+    long fastest = Long.MAX_VALUE;
+    for (long now = began; now - began < TIMED_NANOS; ) {
+      long before = now;
+      step.run();
+      now = System.nanoTime();
+      fastest = Math.min(fastest, now - before);
+    }
+    return 1e9 * batch.tokens() / Math.max(1, fastest);
+  }
 
   public ModelArchitecture architecture() {
     return architecture;
@@ -85,6 +128,26 @@ public final class ProofModel {
 
   /** The mean loss and its gradient, as the built-in engine computes them on that device. */
   double lossAndGradient(Device device, Float32Vector gradient) {
+    return compute(device, gradient, DoubleSupplier::getAsDouble);
+  }
+
+  /** The speed of the built-in engine on that device. */
+  double tokensPerSecond(Device device) {
+    return compute(
+        device,
+        Float32Vector.allocate(parameters.length()),
+        step ->
+            tokensPerSecond(() -> {
+              double _ = step.getAsDouble();
+              device.synchronize();
+            }));
+  }
+
+  /**
+   * @param steps takes some steps, each of which gives the loss, and returns the result
+   */
+  private double compute(
+      Device device, Float32Vector gradient, ToDoubleFunction<DoubleSupplier> steps) {
     TextLimits limits = TextLimits.of(batch.size(), batch.length());
     long n = parameters.length();
     try (FrozenBase frozen = new FrozenBase(device, base);
@@ -94,9 +157,9 @@ public final class ProofModel {
         DeviceArena result = device.allocate("the proof's gradient", n)) {
       DeviceVector x = values.all();
       device.upload(parameters, x);
-      double loss = model.lossAndGradient(batch, x, result.all());
+      double figure = steps.applyAsDouble(() -> model.lossAndGradient(batch, x, result.all()));
       device.download(result.all(), gradient);
-      return loss;
+      return figure;
     }
   }
 
@@ -136,13 +199,14 @@ public final class ProofModel {
         });
   }
 
-  private static Batch.Tokens packs(int vocabulary) {
+  private static Batch.Tokens packs(int vocabulary, List<List<Integer>> examples) {
     Random random = new Random(SEED);
-    Batch.Tokens packs = Batch.Tokens.of(EXAMPLES.size(), LENGTH);
+    int full = examples.getFirst().stream().mapToInt(Integer::intValue).sum();
+    Batch.Tokens packs = Batch.Tokens.of(examples.size(), full);
     Arrays.fill(packs.targets(), Batch.Tokens.PADDING);
     for (int row = 0; row < packs.size(); row++) {
-      int at = row * LENGTH;
-      for (int length : EXAMPLES.get(row)) {
+      int at = row * full;
+      for (int length : examples.get(row)) {
         int[] tokens = new int[length];
         Arrays.setAll(tokens, _ -> random.nextInt(vocabulary));
         BitSet answer = new BitSet();

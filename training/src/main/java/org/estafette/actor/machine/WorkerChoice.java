@@ -29,6 +29,8 @@ public record WorkerChoice(int count, String reason) {
   /** More workers make a step better, but each of them still needs enough steps. */
   private static final int STEPS_OF_EACH = 400;
 
+  private static final String ONE_GPU = "a GPU needs no more";
+
   /** Settings that are about several workers, or about a certain number of them. */
   private static final List<String> ABOUT_WORKERS =
       List.of(
@@ -72,6 +74,11 @@ public record WorkerChoice(int count, String reason) {
     return Devices.providers().stream().anyMatch(provider -> provider.count() > 0);
   }
 
+  /** Whether the reason is that the machine has a GPU. */
+  public boolean isForGpu() {
+    return reason.equals(ONE_GPU);
+  }
+
   /** As many as fit into memory. */
   public static WorkerChoice byMemory(int count) {
     return new WorkerChoice(count, "more do not fit into memory");
@@ -112,8 +119,7 @@ public record WorkerChoice(int count, String reason) {
   private static WorkerChoice choose(RunConfig config, Machine machine, int most) {
     if (machine.gpus() > 0) {
       int devices = Devices.named(config.device().names()).size();
-      return new WorkerChoice(
-          devices, devices == 1 ? "a GPU needs no more" : "one for each device");
+      return new WorkerChoice(devices, devices == 1 ? ONE_GPU : "one for each device");
     }
     if (machine.sharedMatrixUnits()) {
       return new WorkerChoice(1, "the cores share their matrix units");

@@ -2,13 +2,17 @@ package org.estafette.actor.machine;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.Processors;
 import org.estafette.device.ComputePrecision;
 import org.estafette.device.Device;
+import org.estafette.device.DeviceProvider.Card;
 import org.estafette.device.DeviceUse;
 import org.estafette.device.Devices;
 import org.estafette.kernel.GemmProviders;
@@ -16,11 +20,20 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A node's devices. They are assigned to workers round-robin, by the worker's index. Each is opened
- * on first use and shared by its workers.
+ * on first use and shared by its workers. Every GPU among them has passed its {@link DeviceProof}.
  */
 public final class WorkerDevices implements AutoCloseable {
-  private final List<String> names;
-  private final @Nullable ComputePrecision precision;
+  private static final String CPU = "cpu";
+
+  /** A device as it is to be opened; {@code gpu} is null for the CPU. */
+  private record Choice(@Nullable Card gpu, ComputePrecision precision) {
+    String name() {
+      return gpu == null ? CPU : gpu.name();
+    }
+  }
+
+  private final Processors config;
+  private final List<Choice> choices;
 
   /** Written under this object's lock, and read without: opening a device takes seconds. */
   private final AtomicReferenceArray<@Nullable Device> open;
@@ -28,34 +41,38 @@ public final class WorkerDevices implements AutoCloseable {
   /** The CPU, if it is needed beside a GPU. */
   private @Nullable Device host;
 
-  private WorkerDevices(List<String> names, @Nullable ComputePrecision precision) {
-    this.names = names;
-    this.precision = precision;
-    this.open = new AtomicReferenceArray<>(names.size());
+  private WorkerDevices(Processors config, List<Choice> choices) {
+    this.config = config;
+    this.choices = choices;
+    this.open = new AtomicReferenceArray<>(choices.size());
   }
 
   /**
-   * Opens the first of the configured devices.
+   * Has the configured devices prove themselves, and opens the first.
    *
    * @param notices receives hints for the user, one sentence each
-   * @throws ConfigException if a device is missing
+   * @throws ConfigException if a device that the user has named is missing or fails
    */
   public static WorkerDevices open(Processors config, Consumer<String> notices) {
     try {
-      WorkerDevices devices = new WorkerDevices(Devices.named(config.names()), config.precision());
-      Device first = devices.of(0);
-      if (first.name().equals("cpu") && !GemmProviders.refusal().isEmpty()) {
+      List<Choice> choices =
+          Devices.named(config.names()).stream()
+              .map(name -> name.equals("auto") ? best(config, notices) : named(name, config))
+              .toList();
+      WorkerDevices devices = new WorkerDevices(config, choices);
+      boolean cpu = devices.of(0).name().equals(CPU);
+      if (cpu && !GemmProviders.refusal().isEmpty()) {
         notices.accept(GemmProviders.refusal());
       }
-      if (first.name().equals("cpu")
+      if (cpu
           && config.precision() == ComputePrecision.BFLOAT16
-          && Devices.fastestPrecision("cpu") == ComputePrecision.FLOAT32) {
+          && Devices.fastestPrecision(CPU) == ComputePrecision.FLOAT32) {
         notices.accept(
             "compute.precision=bfloat16 needs a GPU, or oneDNN with AVX512-BF16 or AMX: this CPU"
                 + " computes in float32, and with device=cpu "
                 + GemmProviders.preferred().title()
-                + " emulates bfloat16 rounding. "
-                + Devices.autoReason());
+                + " emulates bfloat16 rounding."
+                + (Devices.gpus().isEmpty() ? " " + Devices.autoReason() : ""));
       }
       return devices;
     } catch (IllegalArgumentException e) {
@@ -63,19 +80,115 @@ public final class WorkerDevices implements AutoCloseable {
     }
   }
 
+  /** The first GPU that proves itself and opens, or else the CPU. */
+  private static Choice best(Processors config, Consumer<String> notices) {
+    List<String> objections = new ArrayList<>();
+    ComputePrecision asked = config.precision();
+    Choice best =
+        new Choice(null, Devices.onCpuInstead(asked == null ? ComputePrecision.BFLOAT16 : asked));
+    for (Card gpu : Devices.gpus()) {
+      Choice choice = onGpu(gpu, config);
+      Optional<String> objection = BuiltInProofs.objection(gpu, choice.precision());
+      try {
+        if (objection.isEmpty()) {
+          freeBytes(choice);
+          best = choice;
+          break;
+        }
+        objections.add(objection.get());
+      } catch (RuntimeException e) {
+        objections.add(BuiltInProofs.failure(gpu, e));
+      }
+    }
+    String instead = best.gpu() == null ? "the CPU" : best.name();
+    objections.forEach(why -> notices.accept("caution   " + why + "; " + instead + " takes over"));
+    return best;
+  }
+
+  /**
+   * Opens a GPU for a moment.
+   *
+   * @throws RuntimeException if it does not open, or other programs have filled it
+   */
+  private static long freeBytes(Choice choice) {
+    try (Device device = Devices.open(choice.name(), choice.precision())) {
+      long free = device.freeBytes();
+      device.allocate("the least that a thread uses", 0).close();
+      return free;
+    }
+  }
+
+  private static Choice named(String name, Processors config) {
+    ComputePrecision asked = config.precision();
+    if (name.equals(CPU)) {
+      return new Choice(null, asked == null ? Devices.fastestPrecision(CPU) : asked);
+    }
+    Card gpu = Devices.gpu(name);
+    Choice choice = onGpu(gpu, config);
+    Optional<String> objection = BuiltInProofs.objection(gpu, choice.precision());
+    if (objection.isPresent()) {
+      throw refusal(objection.get());
+    }
+    return choice;
+  }
+
+  private static Choice onGpu(Card gpu, Processors config) {
+    return new Choice(
+        gpu, Objects.requireNonNullElse(config.precision(), ComputePrecision.BFLOAT16));
+  }
+
+  private static IllegalArgumentException refusal(String cause) {
+    return new IllegalArgumentException(cause + "; --device cpu computes without it");
+  }
+
   /**
    * The device of the worker with this index.
    *
-   * @throws IllegalArgumentException if it is missing
+   * @throws IllegalArgumentException if it cannot be opened
    */
   public synchronized Device of(int index) {
     int which = Math.floorMod(index, open.length());
     Device device = open.get(which);
     if (device == null) {
-      device = Devices.open(names.get(which), precision(which));
+      Choice choice = choices.get(which);
+      try {
+        device = Devices.open(choice.name(), choice.precision());
+      } catch (IllegalArgumentException e) {
+        throw choice.gpu() == null ? e : refusal(BuiltInProofs.failure(choice.gpu(), e));
+      }
       open.set(which, device);
     }
     return device;
+  }
+
+  /** Whether {@code auto} has ended at the CPU. */
+  boolean foundNoGpu() {
+    return config.automatic() && choices.getFirst().gpu() == null;
+  }
+
+  /** Of the other GPUs that prove themselves, the one with most room, if it has more than ours. */
+  public Optional<String> roomierGpu() {
+    Card own = choices.getFirst().gpu();
+    if (own == null) {
+      return Optional.empty();
+    }
+    Optional<String> best = Optional.empty();
+    long most = of(0).freeBytes();
+    for (Card gpu : Devices.gpus()) {
+      Choice choice = onGpu(gpu, config);
+      try {
+        boolean usable =
+            !gpu.equals(own) && BuiltInProofs.objection(gpu, choice.precision()).isEmpty();
+        long free = usable ? freeBytes(choice) : 0;
+        if (free > most) {
+          most = free;
+          best = Optional.of(gpu.name());
+        }
+      } catch (RuntimeException e) {
+        // It has no room.
+      }
+    }
+    return best;
   }
 
   /** A device that computes in main memory. */
@@ -90,7 +203,7 @@ public final class WorkerDevices implements AutoCloseable {
   }
 
   public int count() {
-    return names.size();
+    return choices.size();
   }
 
   /** The usage of each open device that reports it. */
@@ -115,14 +228,17 @@ public final class WorkerDevices implements AutoCloseable {
         .toList();
   }
 
-  /** The device names for users; with {@code auto} the device or precision that was chosen. */
+  /** The devices for users, with the precision unless that is the configured one of a CPU. */
   public String describe() {
-    String all = names.size() == 1 ? of(0).name() : String.join(", ", names);
-    return precision == null ? all + " in " + precision(0) : all;
-  }
-
-  private ComputePrecision precision(int which) {
-    return precision == null ? Devices.fastestPrecision(names.get(which)) : precision;
+    String all =
+        choices.stream()
+            .map(choice -> choice.gpu() == null ? CPU : choice.gpu().title())
+            .collect(Collectors.joining(", "));
+    Optional<Choice> gpu = choices.stream().filter(choice -> choice.gpu() != null).findFirst();
+    if (gpu.isPresent()) {
+      return all + ", in " + gpu.get().precision() + "; " + DeviceProof.AGREES;
+    }
+    return config.precision() == null ? all + " in " + choices.getFirst().precision() : all;
   }
 
   @Override

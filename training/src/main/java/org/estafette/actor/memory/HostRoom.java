@@ -1,6 +1,8 @@
 package org.estafette.actor.memory;
 
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.machine.DeviceCosts;
+import org.estafette.device.Device;
 import org.estafette.device.HostMemory;
 
 /** What the memory of a node leaves for the model, once its process is counted. */
@@ -15,23 +17,23 @@ public record HostRoom(RunConfig config, MemoryPlan.Machine machine) {
     return machine.room(config).host() - process(machine.held(), threads);
   }
 
-  /** Whether a worker with the whole model may fit. */
+  /** Whether a worker with the whole model may fit; with {@code auto}, on the CPU if need be. */
   public boolean holds(WorkerNeed worker) {
     long main = main(0) - worker.base() - worker.host();
-    return machine.gpus() == 0
-        ? worker.device() <= main
-        : main >= 0 && worker.base() + worker.device() <= machine.gpuFree();
+    boolean onCpu = worker.device() <= main;
+    boolean onGpu = main >= 0 && worker.base() + worker.device() <= machine.gpuFree();
+    return machine.gpus() == 0 ? onCpu : onGpu || (onCpu && config.device().automatic());
   }
 
   /**
-   * The bytes for a stage.
+   * The bytes for a stage, as the coordinator counts them: four for an element.
    *
    * @param table bytes of a table that a GPU holds, although it only looks rows up
    */
-  public long forStage(long streams, long table) {
+  public long forStage(Device device, long streams, long table) {
     return machine.gpus() == 0
         ? main(config.device().threadsOfEach(1, machine.processors())) - streams
-        : machine.gpuFree() - table;
+        : new DeviceCosts(device).counted(machine.gpuFree() - table);
   }
 
   /** Such as "the 4.00 GB available". */

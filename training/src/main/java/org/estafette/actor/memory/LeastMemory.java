@@ -75,7 +75,9 @@ public record LeastMemory(WorkerNeed worker) {
             new MemoryEstimate(Footprint.NONE, need, room, limited).shortage(),
             limited && need.host() > room.host()
                 ? "raise that limit"
-                : "the run needs a machine with more memory",
+                : need.host() > room.host() || config.device().automatic()
+                    ? "the run needs a machine with more memory"
+                    : "the run needs a GPU with more memory, or --device cpu",
             config.typed("stages.count")
                 ? ", or leave out --stages to hold only some layers"
                 : ""));

@@ -9,10 +9,13 @@ import org.estafette.actor.exchange.Exchange;
 import org.estafette.actor.feature.stages.ChainSettings;
 import org.estafette.actor.feature.stages.ConfiguredStages;
 import org.estafette.actor.feature.stages.StageMemoryPlan;
+import org.estafette.actor.machine.DeviceCosts;
 import org.estafette.actor.machine.WorkerChoice;
 import org.estafette.actor.memory.HostRoom;
 import org.estafette.actor.memory.MachinePlan;
+import org.estafette.actor.memory.MemoryEstimate;
 import org.estafette.actor.memory.MemoryFit;
+import org.estafette.actor.memory.MemoryNeed;
 import org.estafette.actor.memory.MemoryPlan;
 import org.estafette.actor.memory.Placement;
 import org.estafette.actor.memory.Saving;
@@ -47,16 +50,53 @@ public final class MachinePlanner {
    * @throws ConfigException if it does not, with what would fit
    */
   public static MachinePlan fit(RunInputs inputs, Placement placement, boolean remote) {
-    return new MachinePlanner(inputs, placement, MemoryPlan.Machine.here(inputs.devices()))
-        .fit(remote);
+    return here(inputs, placement).fit(remote);
+  }
+
+  static MachinePlanner here(RunInputs inputs, Placement placement) {
+    return new MachinePlanner(inputs, placement, MemoryPlan.Machine.here(inputs.devices()));
+  }
+
+  /** Whether the run fits without becoming a stage against its settings. */
+  boolean fitsAsAsked(boolean remote) {
+    return asksForStages()
+        ? basesOfStages().stream().anyMatch(size -> stages(plan, size).fits())
+        : whole(remote).choose().isPresent();
+  }
+
+  /** For users, if a GPU's memory is why the run does not {@linkplain #fitsAsAsked fit}. */
+  Optional<String> shortageOfGpu(boolean remote) {
+    if (machine.gpus() == 0 || fitsAsAsked(remote)) {
+      return Optional.empty();
+    }
+    MemoryPlan whole = whole(remote);
+    MemoryEstimate least =
+        asksForStages()
+            ? stages(plan, basesOfStages().getLast()).estimate()
+            : whole.estimate(whole.smallest());
+    return least.need().gpu() <= machine.gpuFree()
+        ? Optional.empty()
+        : Optional.of(
+            "the GPU is too small: "
+                + MemoryNeed.gigabytes(least.need().gpu())
+                + " are needed and "
+                + MemoryNeed.gigabytes(machine.gpuFree())
+                + " are free");
+  }
+
+  private boolean asksForStages() {
+    return placement.server() && plan.engine() == EngineKind.CHAIN;
+  }
+
+  private MemoryPlan whole(boolean remote) {
+    return new MemoryPlan(plan.config(), placement, machine, size -> holders(size, remote));
   }
 
   MachinePlan fit(boolean remote) {
-    if (placement.server() && plan.engine() == EngineKind.CHAIN) {
+    if (asksForStages()) {
       return inStages();
     }
-    MemoryPlan whole =
-        new MemoryPlan(plan.config(), placement, machine, size -> holders(size, remote));
+    MemoryPlan whole = whole(remote);
     RunSize size = whole.choose().orElse(null);
     if (size == null) {
       return asStage(whole);
@@ -70,11 +110,17 @@ public final class MachinePlanner {
     boolean fewer = size.workers() < placement.workers().count();
     return new MachinePlan(
         size,
-        fewer ? WorkerChoice.byMemory(size.workers()) : placement.workers(),
+        fewer ? WorkerChoice.byMemory(size.workers()) : workers(),
         whole.streams(size),
         Optional.empty(),
         whole.estimate(size),
         placement.processes());
+  }
+
+  /** They were chosen before the device was, perhaps for a GPU that is not used after all. */
+  private WorkerChoice workers() {
+    WorkerChoice chosen = placement.workers();
+    return machine.gpus() == 0 && chosen.isForGpu() ? new WorkerChoice(chosen.count(), "") : chosen;
   }
 
   private MemoryPlan.Holders holders(RunSize size, boolean remote) {
@@ -90,12 +136,18 @@ public final class MachinePlanner {
     }
   }
 
-  /** For a run that asks for stages. Only a smaller base helps if they are all here. */
-  private MachinePlan inStages() {
+  /** Only a smaller base helps stages, and only if they are all here. */
+  private List<RunSize> basesOfStages() {
     RunSize wanted = RunSize.of(plan.config().model(), 1);
     boolean rounds = placement.allowed().contains(Saving.BASE) && !plan.othersCanJoin();
+    return rounds ? MemoryFit.bases(wanted) : List.of(wanted);
+  }
+
+  /** For a run that asks for stages. */
+  private MachinePlan inStages() {
+    RunSize wanted = RunSize.of(plan.config().model(), 1);
     String refusal = "";
-    for (RunSize size : rounds ? MemoryFit.bases(wanted) : List.of(wanted)) {
+    for (RunSize size : basesOfStages()) {
       StageMemoryPlan stages = stages(plan, size);
       if (stages.fits()) {
         reportSavings(wanted, size);
@@ -113,7 +165,7 @@ public final class MachinePlanner {
     }
     RunSize wanted = whole.wanted();
     if (!placement.server()) {
-      long room = new HostRoom(plan.config(), machine).forStage(0, 0);
+      long room = new HostRoom(plan.config(), machine).forStage(inputs.devices().of(0), 0, 0);
       throw whole.refusal(room >= chains(plan, inputs.model()).smallest() ? "--stages auto" : "");
     }
     RunSize size = whole.smallest().base().map(wanted::withBase).orElse(wanted);
@@ -174,7 +226,8 @@ public final class MachinePlanner {
       return new WorkerNeed(
           shared.bytes() - shared.bytes(Footprint.Place.DEVICE),
           parts.worker().bytes() - device,
-          device);
+          // Other machines have other devices.
+          Math.max(0, new DeviceCosts(inputs.devices().of(0)).counted(device)));
     }
   }
 }

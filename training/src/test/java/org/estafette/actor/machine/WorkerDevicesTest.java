@@ -12,6 +12,7 @@ import org.estafette.actor.config.Processors;
 import org.estafette.device.ComputePrecision;
 import org.estafette.kernel.GemmBfloat16;
 import org.estafette.kernel.GemmProviders;
+import org.estafette.platform.Gpu;
 import org.junit.jupiter.api.Test;
 
 class WorkerDevicesTest {
@@ -55,6 +56,24 @@ class WorkerDevicesTest {
     }
     try (WorkerDevices devices = open("auto", ComputePrecision.BFLOAT16)) {
       assertThat(devices.of(0).description()).doesNotContain("emulated");
+    }
+  }
+
+  @Test
+  void anIdleGpuShouldBeNamedOnceWithItsRemedy() {
+    Gpu old = new Gpu(Gpu.Vendor.NVIDIA, "GTX 1660", 6L << 30, "580.65", "7.5", false, "");
+    assertThat(UnusedGpus.cautions(List.of(old, old), List.of(), true))
+        .singleElement()
+        .asString()
+        .startsWith("caution   the GTX 1660 (6 GB) is not used")
+        .contains("`estafette engine install`")
+        .doesNotContain("--engine");
+    assertThat(UnusedGpus.cautions(List.of(old), List.of("no driver"), false))
+        .satisfiesExactly(
+            line -> assertThat(line).contains("--engine torch"),
+            line -> assertThat(line).isEqualTo("caution   no driver"));
+    try (WorkerDevices devices = open("cpu", ComputePrecision.FLOAT32)) {
+      assertThat(devices.foundNoGpu()).as("the user has chosen the CPU").isFalse();
     }
   }
 

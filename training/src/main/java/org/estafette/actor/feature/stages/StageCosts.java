@@ -6,6 +6,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntFunction;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.config.StagesSection.Activations;
+import org.estafette.actor.machine.DeviceCosts;
 import org.estafette.actor.method.ConfiguredMethods;
 import org.estafette.actor.model.ConfiguredModel;
 import org.estafette.actor.plan.RunPlan;
@@ -87,6 +88,11 @@ final class StageCosts implements LayerCosts {
     List<Example> examples = packed.examples().training();
     return (double) examples.stream().mapToLong(Example::counted).sum()
         / Math.max(1, examples.stream().mapToLong(Example::length).sum());
+  }
+
+  /** The sizes here hold for any host; this says what they come to on the local devices. */
+  DeviceCosts ofDevice() {
+    return new DeviceCosts(device);
   }
 
   /** The tensors that a stage trains. */

@@ -8,6 +8,7 @@ import org.estafette.actor.config.ExchangeSection.Overlap;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.engine.Engine;
 import org.estafette.actor.exchange.Exchange;
+import org.estafette.actor.machine.DeviceCosts;
 import org.estafette.actor.memory.HostRoom;
 import org.estafette.actor.memory.LocalStages;
 import org.estafette.actor.memory.MemoryEstimate;
@@ -111,7 +112,16 @@ public final class StageMemoryPlan {
     MemoryNeed used = need(own);
     return machine.gpus() == 0
         ? Math.min(ENDLESS, room.host() - used.host()) / Math.max(1, hosts)
-        : (room.gpu() - used.gpu()) / Math.max(1, Math.ceilDiv(hosts, machine.gpus()));
+        : costs
+            .ofDevice()
+            .counted(
+                (room.gpu() - used.gpu() - contexts())
+                    / Math.max(1, Math.ceilDiv(hosts, machine.gpus())));
+  }
+
+  /** What the processes of the stages take of a GPU. */
+  private long contexts() {
+    return placement.processes() ? Math.ceilDiv(hosts, machine.gpus()) * DeviceCosts.PROCESS : 0;
   }
 
   /** The other hosts are unknown, so this one counts with an even share, or what fits of that. */
@@ -193,7 +203,9 @@ public final class StageMemoryPlan {
     if (machine.gpus() > 0) {
       long stagesOnGpus = stages.bytes() - stages.bytes(Place.HOST);
       int gpus = Math.clamp(hosts, 1, machine.gpus());
-      need = new MemoryNeed(need.host(), need(own).gpu() + stagesOnGpus / gpus);
+      int sharing = Math.ceilDiv(hosts, gpus);
+      long each = hosts == 0 ? 0 : costs.ofDevice().ofThread(stagesOnGpus / gpus / sharing);
+      need = new MemoryNeed(need.host(), need(own).gpu() + sharing * each + contexts());
     }
     return new MemoryEstimate(all, need, room, config.device().memory() > 0);
   }

@@ -4,8 +4,10 @@ import java.io.IOException;
 import java.util.Locale;
 import java.util.function.Consumer;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.Processors;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.machine.ConfiguredThreads;
+import org.estafette.actor.machine.UnusedGpus;
 import org.estafette.actor.machine.WorkerDevices;
 import org.estafette.actor.memory.HostRoom;
 import org.estafette.actor.memory.MemoryNeed;
@@ -63,7 +65,7 @@ public final class StageParts implements AutoCloseable {
     }
     try (WorkerDevices devices = WorkerDevices.open(config.device(), _ -> {})) {
       HostRoom room = new HostRoom(config, MemoryPlan.Machine.here(devices));
-      return !room.holds(facts.worker()) && room.forStage(0, 0) >= facts.layer();
+      return !room.holds(facts.worker()) && room.forStage(devices.of(0), 0, 0) >= facts.layer();
     }
   }
 
@@ -89,6 +91,14 @@ public final class StageParts implements AutoCloseable {
     WorkerDevices devices = null;
     try {
       devices = WorkerDevices.open(config.device(), line -> notices.accept("  " + line));
+      if (config.device().automatic() && isTooSmall(config, devices, source.facts())) {
+        String gpu = devices.gpus(1).getFirst();
+        String other = devices.roomierGpu().orElse("cpu");
+        devices.close();
+        notices.accept(
+            "  caution   " + gpu + " is too small for a layer; " + other + " takes over");
+        devices = WorkerDevices.open(new Processors(other, config.device().precision()), _ -> {});
+      }
       return open(config, source, devices, ownDriver, notices);
     } catch (RuntimeException e) {
       source.close();
@@ -97,6 +107,21 @@ public final class StageParts implements AutoCloseable {
       }
       throw e;
     }
+  }
+
+  private static boolean isTooSmall(RunConfig config, WorkerDevices devices, StageFacts facts) {
+    if (devices.gpus(1).isEmpty()) {
+      return false;
+    }
+    Device gpu = devices.of(0);
+    long table = tableBytes(facts, DividedModel.withoutData(config, gpu, facts));
+    HostRoom room = new HostRoom(config, MemoryPlan.Machine.here(devices));
+    // The trial of its speed will take the workspace of one more thread.
+    return room.forStage(gpu, 0, table + gpu.bytesPerThread()) < facts.layer();
+  }
+
+  private static long tableBytes(StageFacts facts, DividedModel model) {
+    return 2L * facts.vocabulary() * model.width();
   }
 
   private static StageParts open(
@@ -113,19 +138,23 @@ public final class StageParts implements AutoCloseable {
     double speed = DeviceSpeed.measure(device, model.width(), threads);
     HostRoom room = new HostRoom(config, MemoryPlan.Machine.here(devices));
     long memory =
-        room.forStage(
-            ChainSettings.streams(config, ownDriver), 2L * facts.vocabulary() * model.width());
+        room.forStage(device, ChainSettings.streams(config, ownDriver), tableBytes(facts, model));
     if (memory < facts.layer()) {
       throw new ConfigException(
           String.format(
               Locale.ROOT,
               "a stage with one layer needs %s of memory (expected at most the %s that are left"
-                  + " beside the JVM, of %s); the run needs a machine with more memory",
+                  + " beside the JVM, of %s); the run needs a machine with more memory%s",
               MemoryNeed.gigabytes(facts.layer()),
               MemoryNeed.gigabytes(Math.max(0, memory)),
-              room.describe()));
+              room.describe(),
+              device.name().equals("cpu") ? "" : ", or --device cpu"));
     }
     ComputeThreads.setDefault(threads);
+    UnusedGpus.cautions(devices, config).forEach(line -> notices.accept("  " + line));
+    if (!device.name().equals("cpu")) {
+      notices.accept("  device    " + devices.describe());
+    }
     notices.accept("  compute   a stage with " + ConfiguredThreads.inWords(threads));
     notices.accept(
         "  memory    " + MemoryNeed.gigabytes(memory) + " for layers, of " + room.describe());

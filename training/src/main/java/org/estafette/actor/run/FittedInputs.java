@@ -1,0 +1,93 @@
+package org.estafette.actor.run;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.machine.UnusedGpus;
+import org.estafette.actor.memory.MachinePlan;
+import org.estafette.actor.memory.Placement;
+import org.estafette.format.data.UnreadableDataException;
+
+/**
+ * A run's inputs on the best device into which the run fits, and how it fits. If {@code auto} has
+ * chosen a GPU that is too small with every saving, all is opened and planned again on the next
+ * device, so this holds for any engine.
+ */
+public record FittedInputs(RunInputs inputs, MachinePlan machine) implements AutoCloseable {
+  /** Opens the inputs. It may be called several times, so it should give each notice once. */
+  @FunctionalInterface
+  public interface Opener {
+    /**
+     * @param device to be applied to the configuration, whenever that is read
+     */
+    RunInputs open(UnaryOperator<RunConfig> device) throws UnreadableDataException;
+  }
+
+  /**
+   * @param remote see {@link MachinePlanner#fit}
+   * @throws ConfigException if the run does not fit, with what would
+   */
+  public static FittedInputs open(Opener opener, Placement placement, boolean remote)
+      throws UnreadableDataException {
+    String shortage;
+    List<String> others;
+    try (RunInputs first = opener.open(UnaryOperator.identity())) {
+      MachinePlanner planner = MachinePlanner.here(first, placement);
+      Optional<String> lack = planner.shortageOfGpu(remote);
+      if (lack.isEmpty()) {
+        if (placement.workers().count() > 0) {
+          UnusedGpus.cautions(first.devices(), first.plan().config()).forEach(first.notices());
+        }
+        return kept(first, planner.fit(remote));
+      }
+      if (!first.plan().config().device().automatic()) {
+        return onNamedGpu(first, planner, remote);
+      }
+      shortage = lack.get();
+      others = Stream.concat(first.devices().roomierGpu().stream(), Stream.of("cpu")).toList();
+    }
+    for (String device : others) {
+      // A resumed run looks at its machine anew.
+      try (RunInputs inputs =
+          opener.open(config -> ConfigReader.withUnrecorded(config, Map.of("device", device)))) {
+        MachinePlanner planner = MachinePlanner.here(inputs, placement);
+        if (planner.fitsAsAsked(remote)) {
+          String instead = device.equals("cpu") ? "the CPU, which is much slower" : device;
+          inputs.notices().accept("caution   " + shortage + ", so the run computes on " + instead);
+          return kept(inputs, planner.fit(remote));
+        }
+      } catch (ConfigException e) {
+        // What the first device lacks is the better explanation.
+      }
+    }
+    // As a stage, or else its refusal.
+    try (RunInputs first = opener.open(UnaryOperator.identity())) {
+      return kept(first, MachinePlanner.fit(first, placement, remote));
+    }
+  }
+
+  private static FittedInputs onNamedGpu(RunInputs inputs, MachinePlanner planner, boolean remote) {
+    try {
+      return kept(inputs, planner.fit(remote));
+    } catch (ConfigException e) {
+      throw new ConfigException(
+          e.getMessage() + "; --device cpu uses the main memory instead",
+          e.getCause() == null ? e : e.getCause());
+    }
+  }
+
+  private static FittedInputs kept(RunInputs inputs, MachinePlan machine) {
+    inputs.retain();
+    return new FittedInputs(inputs, machine);
+  }
+
+  @Override
+  public void close() {
+    inputs.close();
+  }
+}
