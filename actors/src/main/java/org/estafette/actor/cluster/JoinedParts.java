@@ -58,7 +58,7 @@ final class JoinedParts {
     if (hasProgram(run, plan)) {
       // Before anything is fetched. As a stage, the node would never start its program.
       Planner.plan(config, Facts.of(Circumstance.PROGRAM));
-      return new NodeWorkers(open(run, plan, source, ownDriver));
+      return new NodeWorkers(open(run, plan, source, ownDriver), false);
     }
     JoinedStage stage = new JoinedStage(run, plan, config, source, ownDriver);
     Optional<NodeWork> needed = stage.ifNeeded();
@@ -66,7 +66,7 @@ final class JoinedParts {
       return needed.get();
     }
     try {
-      return new NodeWorkers(open(run, plan, source, ownDriver));
+      return new NodeWorkers(open(run, plan, source, ownDriver), run.nodesValidate());
     } catch (ConfigException e) {
       return stage.insteadOf(e);
     }
@@ -154,7 +154,7 @@ final class JoinedParts {
       throw e;
     }
     try {
-      parts = read(files, plan, processes, ownDriver);
+      parts = read(files, plan, processes, ownDriver, run.nodesValidate() && processes == null);
     } catch (RuntimeException e) {
       files.release().run();
       throw e;
@@ -221,9 +221,13 @@ final class JoinedParts {
   }
 
   private static RunParts read(
-      NodeFiles files, WorkerRole.Plan plan, @Nullable Processes processes, boolean ownDriver) {
+      NodeFiles files,
+      WorkerRole.Plan plan,
+      @Nullable Processes processes,
+      boolean ownDriver,
+      boolean validates) {
     RunConfig config = files.config();
-    Placement placement = placement(config, plan);
+    Placement placement = placement(config, plan, validates);
     Consumer<String> notices = Notices.once(line -> plan.notices().accept("  " + line));
     try {
       RunData run = files.run();
@@ -248,7 +252,7 @@ final class JoinedParts {
     }
   }
 
-  private static Placement placement(RunConfig config, WorkerRole.Plan plan) {
+  private static Placement placement(RunConfig config, WorkerRole.Plan plan, boolean validates) {
     boolean open = plan.offer().workers() == 0;
     return new Placement(
         open ? WorkerChoice.ofNode(config) : new WorkerChoice(plan.offer().workers(), ""),
@@ -256,6 +260,7 @@ final class JoinedParts {
         false,
         0,
         Saving.allowed(config, open, false, config::typed),
-        Placement.possible(config, false));
+        Placement.possible(config, false),
+        validates);
   }
 }

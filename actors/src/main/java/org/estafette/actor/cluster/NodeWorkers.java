@@ -24,14 +24,24 @@ final class NodeWorkers implements NodeWork {
   private final RunParts parts;
   private final TrainingThreads threads;
   private final int count;
+  private final boolean asked;
   private final List<ActorRef<WorkerMessage>> workers = new ArrayList<>();
 
-  /** As many as the parts were placed for. */
-  NodeWorkers(RunParts parts) {
-    this(parts, new TrainingThreads(), parts.threads().workers());
+  /**
+   * As many as the parts were placed for.
+   *
+   * @param asked whether the run asks its nodes to validate
+   */
+  NodeWorkers(RunParts parts, boolean asked) {
+    this(parts, new TrainingThreads(), parts.threads().workers(), asked);
   }
 
   NodeWorkers(RunParts parts, TrainingThreads threads, int count) {
+    this(parts, threads, count, false);
+  }
+
+  private NodeWorkers(RunParts parts, TrainingThreads threads, int count, boolean asked) {
+    this.asked = asked;
     this.parts = parts;
     this.threads = threads;
     this.count = count;
@@ -49,7 +59,7 @@ final class NodeWorkers implements NodeWork {
 
   @Override
   public PortPlan portPlan() {
-    return parts.exchange().port(count, 0);
+    return parts.exchange().port(count, 0).plus(asked ? 1 : 0); // For the validated model.
   }
 
   @Override
@@ -60,6 +70,8 @@ final class NodeWorkers implements NodeWork {
   @Override
   public int start(
       ActorContext<?> context, WorkerRole.Plan plan, long run, TensorPort port, NodeFacts facts) {
+    // Also if the run does not ask: a standby that takes over may. A node has room for one scorer.
+    boolean validates = parts.engine().scores() && !parts.engine().runsPrograms();
     for (int i = 0; i < count; i++) {
       String key = count == 1 ? plan.offer().key() : plan.offer().key() + "-" + i;
       WorkerSetup worker =
@@ -70,7 +82,7 @@ final class NodeWorkers implements NodeWork {
                   parts,
                   port,
                   threads,
-                  facts,
+                  validates && i == 0 ? facts.validating() : facts,
                   plan.offer().listener())
               .in(RegionPlacement.ofNode(config()));
       workers.add(WorkerSpawner.spawn(context, worker));

@@ -179,7 +179,8 @@ final class ServerRole extends Role {
             checkpoints,
             faults == null ? FaultHooks.NONE : faults,
             new RunActor.Setup.Ending(result, salvaging),
-            hosts));
+            hosts,
+            files::servesData));
   }
 
   /**
@@ -219,12 +220,7 @@ final class ServerRole extends Role {
     }
     RunDescription description =
         RunDescription.of(
-            run,
-            checkpoints.firstRun(),
-            parts.config(),
-            port.endpoint(),
-            port.keys(),
-            guardian.getSystem());
+            run, checkpoints.firstRun(), parts, port.endpoint(), port.keys(), guardian.getSystem());
     guardian.spawn(DescriptionActor.create(description), DescriptionActor.NAME);
     guardian.spawn(
         RouteService.create(run, parts.config(), gateway::openOnDemand), RouteService.NAME);

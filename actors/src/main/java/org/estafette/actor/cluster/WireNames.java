@@ -71,6 +71,12 @@ final class WireNames {
           entry("estafette.Replaced", WorkerMessage.Replaced.class),
           entry("estafette.Ping", WorkerMessage.Ping.class),
           entry("estafette.ModelPromised", WorkerMessage.ModelPromised.class),
+          entry("estafette.PrepareScorer", WorkerMessage.PrepareScorer.class),
+          entry("estafette.MeasureHeldOut", WorkerMessage.MeasureHeldOut.class),
+          entry("estafette.MoreTokens", WorkerMessage.MoreTokens.class),
+          entry("estafette.MeasureTokens", WorkerMessage.MeasureTokens.class),
+          entry("estafette.ContinueText", WorkerMessage.ContinueText.class),
+          entry("estafette.UnloadScorer", WorkerMessage.UnloadScorer.class),
           entry("estafette.SetPace", WorkerMessage.SetPace.class),
           entry(
               "org.estafette.actor.node.WorkerMessage$Admitted",

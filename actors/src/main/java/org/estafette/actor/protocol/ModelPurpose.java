@@ -1,13 +1,18 @@
 package org.estafette.actor.protocol;
 
-/** Why the run sends its model to a worker's process. It travels in the model's {@code answers}. */
+/**
+ * Why the run sends its model to a worker's process or scorer. It travels in the model's {@code
+ * answers}.
+ */
 public enum ModelPurpose {
   /** The process is to evaluate it. */
   EVALUATE(0),
   /** All scripts are out of data, and go on with it after their loops. */
   RELEASE(1),
   /** The run is over. */
-  FINAL(2);
+  FINAL(2),
+  /** The node's scorer is to load it. Only for workers that {@link NodeFacts#validates}. */
+  SCORE(3);
 
   private final int code;
 
@@ -22,6 +27,11 @@ public enum ModelPurpose {
 
   /** The purpose with that number. */
   public static ModelPurpose of(long code) {
-    return code == RELEASE.code ? RELEASE : code == FINAL.code ? FINAL : EVALUATE;
+    for (ModelPurpose purpose : values()) {
+      if (purpose.code == code) {
+        return purpose;
+      }
+    }
+    return EVALUATE;
   }
 }

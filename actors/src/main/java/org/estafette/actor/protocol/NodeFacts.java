@@ -3,15 +3,23 @@ package org.estafette.actor.protocol;
 import org.estafette.actor.record.PlainText;
 
 /**
- * What a worker says about its machine, for display only. Nobody vouches for it, so each text is
+ * What a worker says about its machine, mostly for display. Nobody vouches for it, so each text is
  * made one short, plain line, also when it is read from the network.
  *
  * @param host the machine's name
  * @param hardware for example "8 cores, 32 GB, RTX 3060"
  * @param route how its tensors travel, for example "TLS" or "UDP, packets of 1248 bytes"
  * @param ownData whether it trains on data of its own, and not on the run's
+ * @param validates whether the worker answers {@link WorkerMessage.ForScorer}; false from releases
+ *     that do not say
  */
-public record NodeFacts(String host, String hardware, String route, boolean ownData) {
+public record NodeFacts(
+    String host, String hardware, String route, boolean ownData, boolean validates) {
+  /** Of somebody who does not validate. */
+  public NodeFacts(String host, String hardware, String route, boolean ownData) {
+    this(host, hardware, route, ownData, false);
+  }
+
   public NodeFacts {
     host = PlainText.line(host, PlainText.NAME);
     hardware = PlainText.line(hardware, 100);
@@ -20,6 +28,11 @@ public record NodeFacts(String host, String hardware, String route, boolean ownD
 
   /** These facts with a remark after the route, such as the worker's region. */
   public NodeFacts noting(String remark) {
-    return new NodeFacts(host, hardware, route + ", " + remark, ownData);
+    return new NodeFacts(host, hardware, route + ", " + remark, ownData, validates);
+  }
+
+  /** These facts for the worker that validates if the coordinator cannot. */
+  public NodeFacts validating() {
+    return new NodeFacts(host, hardware, route, ownData, true);
   }
 }

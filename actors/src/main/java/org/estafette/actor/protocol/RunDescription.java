@@ -6,6 +6,7 @@ import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.plan.ExchangeKind;
 import org.estafette.actor.plan.SharedModelKind;
+import org.estafette.actor.run.RunParts;
 import org.estafette.actor.wire.UpdateCodec;
 import org.estafette.channel.Endpoint;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  * @param protocol newest version of the control protocol that it supports
  * @param oldestProtocol oldest version that it still supports
  * @param firstRun the number that the run had at its first start; it gets another with each resume
+ * @param nodesValidate whether the coordinator cannot compute the model, and asks a node to
+ *     validate
  */
 public record RunDescription(
     long run,
@@ -38,7 +41,8 @@ public record RunDescription(
     @Nullable String release,
     int protocol,
     int oldestProtocol,
-    long firstRun)
+    long firstRun,
+    boolean nodesValidate)
     implements ControlMessage {
 
   /** As from a release that does not tell the run's first number. */
@@ -53,7 +57,19 @@ public record RunDescription(
       @Nullable String release,
       int protocol,
       int oldestProtocol) {
-    this(run, wire, config, server, keys, name, address, release, protocol, oldestProtocol, 0);
+    this(
+        run,
+        wire,
+        config,
+        server,
+        keys,
+        name,
+        address,
+        release,
+        protocol,
+        oldestProtocol,
+        0,
+        false);
   }
 
   /**
@@ -65,10 +81,11 @@ public record RunDescription(
   public static RunDescription of(
       long run,
       long firstRun,
-      RunConfig config,
+      RunParts parts,
       Endpoint server,
       @Nullable String keys,
       ActorSystem<?> system) {
+    RunConfig config = parts.config();
     ProtocolVersions any = ProtocolVersions.own(UpdateCodec.VERSION);
     ProtocolVersions own =
         SharedModelKind.of(config) == SharedModelKind.MODULES
@@ -85,7 +102,8 @@ public record RunDescription(
         own.release(),
         own.newest(),
         own.oldest(),
-        firstRun);
+        firstRun,
+        parts.nodesValidate());
   }
 
   /** The same for a run and all its resumptions, if the coordinator's release tells. */

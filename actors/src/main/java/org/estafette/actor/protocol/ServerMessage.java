@@ -313,12 +313,13 @@ public sealed interface ServerMessage {
       implements ServerMessage, ControlMessage {}
 
   /**
-   * A worker's process has evaluated the model that it was sent.
+   * A worker's process has evaluated the model that it was sent, or its scorer answers a request.
    *
    * @param id of the request
    * @param measured false if the process has no validation data
    * @param accuracy NaN if the model does not classify
    * @param failure why it failed; empty if it did not
+   * @param scored what a scorer has to add; null from a process
    */
   record Evaluated(
       int slot,
@@ -327,13 +328,40 @@ public sealed interface ServerMessage {
       boolean measured,
       double loss,
       double accuracy,
-      String failure)
+      String failure,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Scored scored)
       implements ServerMessage, ControlMessage {
+    /** From a process. */
+    public Evaluated(
+        int slot,
+        int incarnation,
+        long id,
+        boolean measured,
+        double loss,
+        double accuracy,
+        String failure) {
+      this(slot, incarnation, id, measured, loss, accuracy, failure, null);
+    }
+
     /** A failed evaluation. */
     public static Evaluated failed(int slot, int incarnation, long id, String why) {
       return new Evaluated(slot, incarnation, id, false, Double.NaN, Double.NaN, why);
     }
   }
+
+  /**
+   * The rest of an answer to {@link WorkerMessage.ForScorer}.
+   *
+   * @param loaded whether the scorer has the model
+   * @param checksum of the held-out batch in question; null if the node has none of the run's
+   * @param terms of which the loss is the mean
+   * @param text the tokens that it has written; null if none were asked for
+   */
+  record Scored(
+      boolean loaded, @Nullable Integer checksum, long terms, @Nullable List<Integer> text) {}
+
+  /** The thread of a validation on a node needs the actor's. Within this JVM only. */
+  record ScorerCall(Runnable call) implements ServerMessage {}
 
   /** {@link org.estafette.algorithm.Decision.Wasted}. */
   record Wasted(int slot, int incarnation, long round, int steps, long tokens, String reason)

@@ -10,6 +10,7 @@ import org.estafette.actor.record.PlainText;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.Update;
+import org.estafette.algorithm.model.Sampling;
 import org.estafette.algorithm.model.Score;
 import org.estafette.algorithm.train.TrainedRound;
 import org.estafette.channel.Endpoint;
@@ -296,6 +297,51 @@ public sealed interface WorkerMessage {
    * @param failure why it failed; empty if it did not
    */
   record Evaluated(long id, @Nullable Score score, String failure) implements WorkerMessage {}
+
+  /**
+   * A request of a coordinator that cannot compute the model, to a worker that {@link
+   * NodeFacts#validates}. It is answered with {@link ServerMessage.Evaluated}.
+   */
+  sealed interface ForScorer extends WorkerMessage, ControlMessage {
+    /** So many tokens take at most a third of the largest control message. */
+    int MAX_TOKENS = 16_384;
+
+    /** Of the request. */
+    long id();
+  }
+
+  /**
+   * A validation begins. The answer has the checksum of the first held-out batch, and unless it
+   * says that the model is loaded, the parameters follow.
+   *
+   * @param digest of the parameters, by which the node tells them from those of a late frame
+   * @param untrained whether they are the initial ones, which the node can make
+   */
+  record PrepareScorer(long id, String digest, boolean untrained) implements ForScorer {}
+
+  /** Measures a batch of the node's copy of the held-out data. */
+  record MeasureHeldOut(long id, int index) implements ForScorer {}
+
+  /** Tokens that come before those of the next request, which has no room for them. */
+  record MoreTokens(long id, List<Integer> tokens) implements ForScorer {}
+
+  /**
+   * Measures a batch of the coordinator's.
+   *
+   * @param tokens all inputs, and then all targets
+   */
+  record MeasureTokens(long id, List<Integer> tokens, int rows) implements ForScorer {}
+
+  /** See {@link org.estafette.algorithm.model.TextGenerator}. */
+  record ContinueText(
+      long id, List<Integer> tokens, int maxTokens, Sampling sampling, List<Integer> stops)
+      implements ForScorer {}
+
+  /** The validation is over, so the scorer's model can be freed. */
+  record UnloadScorer() implements WorkerMessage, ControlMessage {}
+
+  /** The scorer has an answer for the run. */
+  record ScorerAnswered(ServerMessage.Evaluated answer) implements WorkerMessage {}
 
   /** The training thread has failed. */
   record TrainingFailed(String what, Throwable cause) implements WorkerMessage {}

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.control.DownedNode;
 import org.estafette.actor.control.EventLog;
@@ -67,6 +68,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
    * @param checkpoints of the run
    * @param faults the fault injection of the run
    * @param hosts that hold parts of the model; the actor begins and closes this
+   * @param servesData whether any node may read the run's data
    */
   public record Setup(
       Start start,
@@ -76,7 +78,8 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
       StateCheckpoints checkpoints,
       FaultHooks faults,
       Ending ending,
-      Hosts hosts) {
+      Hosts hosts,
+      BooleanSupplier servesData) {
     /**
      * Which run the actor serves, and from where.
      *
@@ -135,7 +138,11 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
   private final MemberMonitor nodes;
   private final LinkMonitor links;
   private final ModelSource model;
-  private final @Nullable WorkerEvaluator workerEvaluator;
+  private final WorkerRequests requests;
+
+  /** Null unless a node validates for this machine. */
+  private final @Nullable ScoringNodes scoring;
+
   private final ValidationScheduler validations;
   private final CheckpointScheduler checkpoints;
   private final ScriptEndings scripts;
@@ -213,23 +220,15 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
             .lookup(DispatcherSelector.fromConfig("estafette-io-dispatcher"));
     TensorPort port = setup.port();
     Duration timeout = setup.config().workers().timeout();
-    this.workerEvaluator =
-        setup.parts().engine().scores()
-            ? null
-            : new WorkerEvaluator(
-                context, setup.start().run(), setup.start().generation(), port, timeout, workers);
+    this.requests =
+        new WorkerRequests(context, setup.start().run(), setup.start().generation(), port, timeout);
+    this.scoring =
+        setup.parts().nodesValidate()
+            ? new ScoringNodes(context.getSelf(), requests, log, setup.servesData().getAsBoolean())
+            : null;
     this.validations =
         new ValidationScheduler(
-            context,
-            model,
-            monitor,
-            setup.log().clock(),
-            config,
-            workerEvaluator == null
-                ? new Evaluator(
-                    Validator.of(setup.parts(), setup.checkpoints(), true, monitor.activity()::set),
-                    io)
-                : workerEvaluator);
+            context, model, monitor, setup.log().clock(), config, evaluator(io));
     this.checkpoints =
         new CheckpointScheduler(
             context, timers, setup.checkpoints(), model, monitor, log, config, io);
@@ -241,7 +240,8 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
             context, setup.config().workers(), handover, workers, model, validations, this::excuse);
     this.sink = new UpdateSink(u -> context.getSelf().tell(new ServerMessage.Deliver(u)));
     port.register(PeerId.SERVER, sink);
-    validations.startWithUntrained();
+    validations.startWithUntrained(
+        scoring == null ? CompletableFuture.completedFuture(true) : scoring.begun());
     model.start();
     this.gate = new StartGate(pauses, setup.config().workers().awaitNodes());
     checkpoints.startInterval();
@@ -251,6 +251,19 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
         .getSystem()
         .receptionist()
         .tell(Receptionist.register(ServerMessage.KEY, context.getSelf()));
+  }
+
+  private ModelEvaluator evaluator(Executor io) {
+    RunParts parts = setup.parts();
+    if (scoring != null) {
+      NodeScorer scorer = new NodeScorer(scoring, parts, scoring.servesData());
+      return new Evaluator(
+          Validator.of(parts, () -> scorer, setup.checkpoints(), true, monitor.activity()::set),
+          scorer::runValidation);
+    }
+    return parts.engine().scores()
+        ? new Evaluator(Validator.of(parts, setup.checkpoints(), true, monitor.activity()::set), io)
+        : new WorkerEvaluator(requests, workers);
   }
 
   @Override
@@ -303,11 +316,8 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
         setup.hosts().died(m.key(), m.status());
         gone(workers.find(m.key()), MemberMonitor.Cause.died(m.status()));
       }
-      case ServerMessage.Evaluated m -> {
-        if (workerEvaluator != null) {
-          workerEvaluator.on(m);
-        }
-      }
+      case ServerMessage.Evaluated m -> requests.on(m);
+      case ServerMessage.ScorerCall m -> m.call().run();
       case ServerMessage.OfScripts m -> scripts.on(m);
       case ServerMessage.Telemetry m -> telemetry(m);
       case ServerMessage.Validated m -> validations.done(m);
@@ -336,6 +346,9 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
       } else if (!monitor.divergenceReason().isEmpty()) {
         end(monitor.divergenceReason());
       }
+    }
+    if (scoring != null) {
+      scoring.advance();
     }
     if (ending.isEmpty()) {
       scripts.advance();
@@ -371,7 +384,10 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     boolean validate = validations.due();
     if (PortPlan.large(setup.model().layout().length() * Float.BYTES)) {
       // Each holds on to a version, so they begin together or take turns.
-      save &= !validations.inProgress() || checkpoints.urgent();
+      save &=
+          !validations.inProgress()
+              || checkpoints.urgent()
+              || (scoring != null && scoring.awaitsNode());
       validate &= !checkpoints.inProgress() && (save || !checkpoints.due());
     }
     ServerState state = save || validate ? model.current(save) : null;
@@ -427,6 +443,9 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     if (m.facts() != null) {
       links.joined(worker);
     }
+    if (scoring != null) {
+      scoring.joined(worker, m.facts());
+    }
   }
 
   private void deregister(ServerMessage.Deregister m) {
@@ -470,9 +489,10 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     if (trained) {
       leftRounds(worker, cause);
     }
-    if (workerEvaluator != null) {
-      workerEvaluator.left(worker);
+    if (scoring != null) {
+      scoring.left(worker);
     }
+    requests.left(worker);
   }
 
   /** Takes a worker whose script is out of data out of the rounds. */
@@ -545,7 +565,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
         setup.start().run(),
         setup.checkpoints().firstRun(),
         // The initial configuration, so that late joiners use the same learning-rate schedule.
-        setup.config(),
+        setup.parts(),
         setup.port().endpoint(),
         setup.port().keys(),
         getContext().getSystem());
@@ -641,6 +661,9 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     setup.faults().ending();
     log.stopping(reason);
     links.pingAll(); // For the summary; the answers come while the last checkpoint is written.
+    if (scoring != null && reason.equals(FINISHED)) {
+      scoring.finished();
+    }
     model.end(reason);
   }
 
@@ -653,6 +676,9 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     if (ending.equals(FINISHED) && !interrupted) {
       if (!validations.inProgress() && !validatedLast && last != null) {
         validatedLast = true;
+        if (scoring != null) {
+          scoring.beginLast(workers);
+        }
         validations.start(last, true);
       }
       if (validations.inProgress()) {
@@ -681,6 +707,10 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     }
     setup.hosts().close();
     model.close();
+    requests.close();
+    if (scoring != null) {
+      scoring.close(); // First, because the validation's thread is waited for.
+    }
     validations.close();
     scripts.close();
     DownedNode.ended(

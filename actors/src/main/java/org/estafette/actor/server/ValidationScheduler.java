@@ -3,6 +3,7 @@ package org.estafette.actor.server;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
 import java.util.Objects;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.DoubleSupplier;
 import org.estafette.actor.control.LiveConfig;
@@ -53,20 +54,26 @@ final class ValidationScheduler implements AutoCloseable {
     startInterval();
   }
 
-  /** Validates the model that a fine-tune begins with, while the workers already train. */
-  void startWithUntrained() {
+  /**
+   * Validates the model that a fine-tune begins with, while the workers already train.
+   *
+   * @param possible completed on the actor's thread once somebody can compute it
+   */
+  void startWithUntrained(CompletionStage<?> possible) {
     if (!(evaluator instanceof Evaluator own) || !own.validator().fineTunes()) {
       return;
     }
     inProgress = true;
     ofUntrained = true;
     monitor.awaitUntrained();
-    announce(false);
     ActorRef<ServerMessage> self = context.getSelf();
     report(
         0,
-        own.validateUntrained(
-            config.now(), early -> self.tell(new ServerMessage.Validated(0, early, "", false))));
+        possible.thenCompose(_ -> {
+          announce(false);
+          return own.validateUntrained(
+              config.now(), early -> self.tell(new ServerMessage.Validated(0, early, "", false)));
+        }));
   }
 
   private void announce(boolean last) {
@@ -114,8 +121,12 @@ final class ValidationScheduler implements AutoCloseable {
     ActorRef<ServerMessage> self = context.getSelf();
     var _ =
         validation.whenComplete((result, e) ->
-            self.tell(
-                new ServerMessage.Validated(version, result, e == null ? "" : e.toString(), true)));
+            self.tell(new ServerMessage.Validated(version, result, failure(e), true)));
+  }
+
+  /** Whoever cancels a validation says why. */
+  private static String failure(@Nullable Throwable e) {
+    return e == null || e.getCause() instanceof CancellationException ? "" : e.toString();
   }
 
   private CompletionStage<@Nullable Validation> validate(ServerState state, boolean last) {
@@ -139,7 +150,7 @@ final class ValidationScheduler implements AutoCloseable {
     if (result != null) {
       context.getLog().debug("validation {} at version {}", result.score(), m.version());
     } else if (m.failure().isEmpty()) {
-      context.getLog().debug("no worker has validation data");
+      context.getLog().debug("no worker can validate");
     } else {
       context.getLog().error("validation failed, training continues: {}", m.failure());
     }

@@ -100,7 +100,7 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
             "estafette-" + key, () -> setup.newTrainer(encoder), port::lease, faults, inbox::add);
     setup.threads().start(thread);
     this.server = new ServerRegistration(context, timers, setup);
-    this.slot = new WorkerSlot(setup, thread, faults);
+    this.slot = new WorkerSlot(setup, thread, faults, context.getSelf()::tell);
     this.local = new LocalEffects(context, key, port, thread, slot, pausable);
     this.exchange =
         setup.parts().exchange() instanceof DecentralizedExchange
@@ -177,6 +177,9 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
       case WorkerMessage.Kill m -> onKill(m);
       case WorkerMessage.Unfreeze m -> {}
       case WorkerMessage.ModelPromised m -> modelPromised = true;
+      case WorkerMessage.ForScorer m -> slot.ask(m);
+      case WorkerMessage.UnloadScorer m -> slot.unloadScorer();
+      case WorkerMessage.ScorerAnswered m -> server.tell(m.answer());
       case WorkerMessage.RunNamed m -> progress.runNamed(m.name());
       case WorkerMessage.Ping m -> progress.pinged(m.stamp());
       default -> exchange.onMessage(message);

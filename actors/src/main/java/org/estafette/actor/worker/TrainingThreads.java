@@ -3,6 +3,7 @@ package org.estafette.actor.worker;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * The training threads of a node. A thread may outlive its actor, because a step is cancelled only
@@ -10,6 +11,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class TrainingThreads {
   private final Set<TrainingThread> running = ConcurrentHashMap.newKeySet();
+  private final Set<ScoringThread> scoring = ConcurrentHashMap.newKeySet();
 
   /**
    * Starts a thread. Synchronized, because a concurrent call could prune the thread before it is
@@ -18,6 +20,13 @@ public final class TrainingThreads {
   synchronized void start(TrainingThread thread) {
     running.removeIf(t -> !t.isAlive());
     running.add(thread);
+    thread.start();
+  }
+
+  /** The same for a thread that validates. */
+  synchronized void start(ScoringThread thread) {
+    scoring.removeIf(t -> !t.isAlive());
+    scoring.add(thread);
     thread.start();
   }
 
@@ -33,11 +42,12 @@ public final class TrainingThreads {
   public boolean end(long seconds) {
     long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
     running.forEach(TrainingThread::end);
+    scoring.forEach(ScoringThread::end);
     boolean ended = true;
-    for (TrainingThread t : running) {
+    for (Thread t : Stream.concat(running.stream(), scoring.stream()).toList()) {
       try {
         t.join(Math.max(1, TimeUnit.NANOSECONDS.toMillis(until - System.nanoTime())));
-        while (t.isAlive() && t.afterLoop()) {
+        while (t.isAlive() && t instanceof TrainingThread training && training.afterLoop()) {
           t.join(100);
         }
       } catch (InterruptedException e) {

@@ -4,16 +4,18 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.estafette.actor.protocol.ModelPurpose;
+import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.actor.transport.TensorPort;
 import org.estafette.actor.transport.Traffic;
 import org.estafette.algorithm.GlobalModel;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Update;
+import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The worker's place in the run, and what depends on it: its speed, its faults, and the address at
- * which its training process receives models. Used by the worker's actor.
+ * which its training process or its scorer receives models. Used by the worker's actor.
  */
 final class WorkerSlot implements AutoCloseable {
   private final WorkerSetup setup;
@@ -21,11 +23,22 @@ final class WorkerSlot implements AutoCloseable {
   private final WorkerFaults faults;
   private final Consumer<Update> evaluations = this::forProcess;
   private final AtomicReference<Traffic.Count> traffic = new AtomicReference<>(Traffic.Count.NONE);
+  private final Consumer<WorkerMessage> tell;
+
+  /** Started by the first request. */
+  private volatile @Nullable ScoringThread scoring;
+
+  private volatile ScoringThread.@Nullable Asked asked;
   private @Nullable PeerId id;
   private int incarnation;
   private int registration;
 
-  WorkerSlot(WorkerSetup setup, TrainingThread thread, WorkerFaults faults) {
+  /**
+   * @param tell sends a message to the worker's actor, from any thread
+   */
+  WorkerSlot(
+      WorkerSetup setup, TrainingThread thread, WorkerFaults faults, Consumer<WorkerMessage> tell) {
+    this.tell = tell;
     this.setup = setup;
     this.thread = thread;
     this.faults = faults;
@@ -33,7 +46,9 @@ final class WorkerSlot implements AutoCloseable {
 
   /** Takes the slot that the run has assigned. The speed depends on it, not on start order. */
   void assign(PeerId assigned, int assignedIncarnation) {
-    close();
+    leave();
+    unloadScorer();
+    asked = new ScoringThread.Asked(assigned.slot(), assignedIncarnation);
     id = assigned;
     incarnation = assignedIncarnation;
     registration++;
@@ -69,7 +84,35 @@ final class WorkerSlot implements AutoCloseable {
     return Objects.requireNonNull(traffic.get());
   }
 
-  /** Receives a model for the training process; called on the channel's thread. */
+  /** Passes a request of the run on to the node's scorer. */
+  void ask(WorkerMessage.ForScorer request) {
+    ScoringThread.Asked as = asked;
+    if (id == null || as == null || !setup.facts().validates()) {
+      return;
+    }
+    ScoringThread scorer = scoring;
+    if (scorer == null) {
+      scorer =
+          new ScoringThread(
+              "estafette-validation-" + setup.key(),
+              setup.parts(),
+              answer -> tell.accept(new WorkerMessage.ScorerAnswered(answer)));
+      setup.threads().start(scorer);
+      scoring = scorer;
+    }
+    setup.port().register(TensorPort.evaluatorOf(id), evaluations);
+    scorer.ask(as, request);
+  }
+
+  /** Frees the model that the scorer has loaded. */
+  void unloadScorer() {
+    ScoringThread scorer = scoring;
+    if (scorer != null) {
+      scorer.unload();
+    }
+  }
+
+  /** Receives a model for the training process or the scorer; called on the channel's thread. */
   private void forProcess(Update update) {
     if (!(update instanceof GlobalModel model)) {
       update.discard();
@@ -80,12 +123,31 @@ final class WorkerSlot implements AutoCloseable {
       case EVALUATE -> thread.evaluate(request, model.parameters());
       case RELEASE -> thread.release(request, model.parameters());
       case FINAL -> thread.finishWith(request, model.parameters());
+      case SCORE -> forScorer(request, model.parameters());
     }
   }
 
-  /** Stops receiving models for the training process. */
+  private void forScorer(long request, Lease model) {
+    ScoringThread scorer = scoring;
+    ScoringThread.Asked as = asked;
+    if (scorer == null || as == null) {
+      model.close();
+    } else {
+      scorer.load(as, request, model);
+    }
+  }
+
+  /** Stops receiving models, and ends the scorer. */
   @Override
   public void close() {
+    leave();
+    ScoringThread scorer = scoring;
+    if (scorer != null) {
+      scorer.end();
+    }
+  }
+
+  private void leave() {
     if (id != null) {
       setup.port().unregister(TensorPort.evaluatorOf(id), evaluations);
       setup.port().traffic().unregister(id, traffic);

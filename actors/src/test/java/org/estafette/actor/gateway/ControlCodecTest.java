@@ -45,6 +45,7 @@ final class ControlCodecTest {
             "WorkerPaused");
     assertThat(ControlCodec.FROM_GATEWAY.names())
         .containsExactlyInAnyOrder(
+            "ContinueText",
             "Ended",
             "HostDropped",
             "HostRegistered",
@@ -53,14 +54,18 @@ final class ControlCodecTest {
             "InjectHostFault",
             "Keys",
             "Kill",
+            "MeasureHeldOut",
             "MeasureHostLink",
+            "MeasureTokens",
             "ModelPromised",
+            "MoreTokens",
             "NeighbourPull",
             "ParametersWanted",
             "Pause",
             "PeerRegistered",
             "Peers",
             "Ping",
+            "PrepareScorer",
             "Refused",
             "RegisterAgain",
             "Registered",
@@ -69,6 +74,7 @@ final class ControlCodecTest {
             "RunNamed",
             "RunOver",
             "SetPace",
+            "UnloadScorer",
             "Standbys",
             "Welcome");
   }

@@ -16,6 +16,7 @@ import java.util.stream.IntStream;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.record.Metric;
 import org.estafette.algorithm.Refusal;
+import org.estafette.algorithm.model.Sampling;
 import org.estafette.channel.Endpoint;
 import org.estafette.device.DeviceUse;
 import org.junit.jupiter.api.Test;
@@ -150,6 +151,16 @@ final class ControlMessagesTest {
         new WorkerMessage.RunNamed("tour"),
         new WorkerMessage.Ping(-5),
         new WorkerMessage.ModelPromised(),
+        new ServerMessage.Register(
+            "a", worker.getRef(), both, false, new NodeFacts("", "", "", false).validating()),
+        new WorkerMessage.PrepareScorer(1, "0a1b2c3d", true),
+        new WorkerMessage.MeasureHeldOut(1, 2),
+        new WorkerMessage.MoreTokens(1, List.of(2, -3)),
+        new WorkerMessage.MeasureTokens(1, List.of(2, -3), 1),
+        new WorkerMessage.ContinueText(1, List.of(2), 3, new Sampling(0.8, 40, 5), List.of(0)),
+        new WorkerMessage.UnloadScorer(),
+        new ServerMessage.Evaluated(
+            1, 2, 3, true, 0.5, Double.NaN, "", new ServerMessage.Scored(true, -4, 5, List.of(6))),
         new ServerMessage.OutOfData(1, 2, 3),
         new ServerMessage.ModelReceived(1, 2),
         new WorkerMessage.InjectFault(3, 2.5, 7, "{\"kind\": \"lose\"}"),

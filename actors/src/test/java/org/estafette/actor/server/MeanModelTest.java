@@ -105,7 +105,8 @@ final class MeanModelTest {
             checkpoints,
             FaultHooks.NONE,
             new RunActor.Setup.Ending(result, new Object()),
-            new Hosts(port));
+            new Hosts(port),
+            () -> true);
     return system.systemActorOf(RunActor.create(setup), "run", Props.empty());
   }
 

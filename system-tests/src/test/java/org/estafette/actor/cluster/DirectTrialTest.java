@@ -45,7 +45,8 @@ class DirectTrialTest {
           "",
           1,
           0,
-          0);
+          0,
+          false);
   private final List<String> called = new ArrayList<>();
   private String host = "auto";
 

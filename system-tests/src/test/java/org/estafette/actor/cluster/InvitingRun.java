@@ -33,6 +33,7 @@ import org.estafette.actor.run.TinyRuns;
 /** A tiny run with a gateway on the loopback interface, and its guests, all in this JVM. */
 final class InvitingRun implements AutoCloseable {
   final Coordinator coordinator;
+  final RunMonitor monitor;
   final Invitations invitations;
   final Invitation invitation;
 
@@ -50,7 +51,35 @@ final class InvitingRun implements AutoCloseable {
    * @param local workers at the coordinator, of {@code workers.count}
    */
   InvitingRun(Path dir, int local, Consumer<Metric> metrics, String... settings) throws Exception {
+    this(dir, local, metrics, TinyRuns.parts(TinyRuns.text(dir), settings(dir, settings)));
+  }
+
+  /** The same with parts that have its {@link #settings}, and that it closes. */
+  InvitingRun(Path dir, int local, Consumer<Metric> metrics, RunParts parts) throws Exception {
     this.folder = Files.createDirectories(dir.resolve("run"));
+    this.parts = parts;
+    this.monitor = new RunMonitor(parts.config().tokens(), metrics);
+    this.invitations = Invitations.open(Invitations.folderOf(folder));
+    StateCheckpoints checkpoints = parts.checkpoints(folder.resolve("checkpoints"), 3, "tiny");
+    StoredCheckpoint saved = checkpoints.latest().checkpoint();
+    this.coordinator =
+        Coordinator.start(
+            new Coordinator.Plan(
+                System.nanoTime(),
+                parts,
+                monitor,
+                checkpoints,
+                saved == null ? null : checkpoints.read(saved),
+                local,
+                parts.config().workers().count() - local,
+                new Origin("tiny", "test", hocon -> {}).at(folder)));
+    coordinator.gateway().bound().get(60, TimeUnit.SECONDS);
+    this.invitation = coordinator.gateway().openOnDemand();
+  }
+
+  /** The settings of such a run, with these on top. */
+  static String[] settings(Path dir, String... settings) {
+    Path folder = dir.resolve("run");
     List<String> all =
         new ArrayList<>(
             List.of(
@@ -61,23 +90,7 @@ final class InvitingRun implements AutoCloseable {
                 "history.record", "true",
                 "history.folder", ConfigUtil.quoteString(folder.resolve("history").toString())));
     all.addAll(List.of(settings));
-    this.parts = TinyRuns.parts(TinyRuns.text(dir), all.toArray(String[]::new));
-    this.invitations = Invitations.open(Invitations.folderOf(folder));
-    StateCheckpoints checkpoints = parts.checkpoints(folder.resolve("checkpoints"), 3, "tiny");
-    StoredCheckpoint saved = checkpoints.latest().checkpoint();
-    this.coordinator =
-        Coordinator.start(
-            new Coordinator.Plan(
-                System.nanoTime(),
-                parts,
-                new RunMonitor(parts.config().tokens(), metrics),
-                checkpoints,
-                saved == null ? null : checkpoints.read(saved),
-                local,
-                parts.config().workers().count() - local,
-                new Origin("tiny", "test", hocon -> {}).at(folder)));
-    coordinator.gateway().bound().get(60, TimeUnit.SECONDS);
-    this.invitation = coordinator.gateway().openOnDemand();
+    return all.toArray(String[]::new);
   }
 
   Guest join(String key, int workers, String... settings) {

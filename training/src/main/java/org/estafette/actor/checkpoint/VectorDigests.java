@@ -24,7 +24,8 @@ public final class VectorDigests {
     return digests;
   }
 
-  private static String of(FlatVector vector) {
+  /** That of one vector. */
+  public static String of(FlatVector vector) {
     if (vector instanceof Float32Vector floats) {
       return Manifest.hex(SafetensorsFile.crc32c(floats.segment()));
     }

@@ -132,6 +132,24 @@ public final class ServedFiles implements FileSource, AutoCloseable {
     }
   }
 
+  /** Whether every node that joins may read all of the run's data. */
+  public boolean servesData() {
+    for (Map.Entry<Part, LocalFiles> e : parts.entrySet()) {
+      if (e.getKey().isData()) {
+        try (ZipExcerpt zip =
+            new ConfiguredFiles(config).excerpt(e.getKey(), e.getValue().root())) {
+          if (!whyWithheld(e.getKey(), e.getValue(), zip == null ? List.of() : zip.names())
+              .isEmpty()) {
+            return false;
+          }
+        } catch (IOException unreadable) {
+          return false;
+        }
+      }
+    }
+    return unlisted.isEmpty() && config.network().files().serveData();
+  }
+
   /** The reason stays in this machine's log, as it may name any path. */
   private static void cannotRead(Part part, IOException e) {
     LOG.warn("nodes can neither check nor fetch the run's {}: {}", part.label, e.toString());

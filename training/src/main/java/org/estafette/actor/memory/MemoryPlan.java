@@ -175,7 +175,7 @@ public final class MemoryPlan {
     Holders parts = holders(size);
     int workers = size.workers();
     int children = placement.processes() ? workers : 0;
-    Footprint validator = placement.server() ? parts.engine().scorer() : Footprint.NONE;
+    Footprint validator = validator(parts);
     Footprint all =
         inJvms(shared.plus(parts.engine().loss()), 1 + children)
             .plus(parts.worker().times(workers))
@@ -193,6 +193,17 @@ public final class MemoryPlan {
             + validator.bytes(Place.DEVICE);
     long host = all.bytes() - all.bytes(Place.DEVICE);
     return new MemoryEstimate(all, new MemoryNeed(host, gpu), room, limited);
+  }
+
+  private Footprint validator(Holders parts) {
+    if (!placement.validates()) {
+      return placement.server() ? parts.engine().scorer() : Footprint.NONE;
+    }
+    long bytes = parts.exchange().setup().vectorBytes();
+    return parts
+        .engine()
+        .scorer()
+        .plus(Footprint.of("validation", "the coordinator's model", Place.HOST, bytes));
   }
 
   private Footprint exchange(Exchange servers, int workers) {

@@ -14,6 +14,7 @@ import org.estafette.actor.machine.WorkerChoice;
  * @param moreJvms that hold the run's data besides this one and the workers', as standbys do
  * @param allowed what the user has left open
  * @param possible what the user could change; a refusal suggests it
+ * @param validates whether this node may have to validate for a coordinator that cannot
  */
 public record Placement(
     WorkerChoice workers,
@@ -21,7 +22,19 @@ public record Placement(
     boolean processes,
     int moreJvms,
     Set<Saving> allowed,
-    Set<Saving> possible) {
+    Set<Saving> possible,
+    boolean validates) {
+  /** A machine that validates only if it hosts the run. */
+  public Placement(
+      WorkerChoice workers,
+      boolean server,
+      boolean processes,
+      int moreJvms,
+      Set<Saving> allowed,
+      Set<Saving> possible) {
+    this(workers, server, processes, moreJvms, allowed, possible, false);
+  }
+
   /** Savings that concern one machine, and leave the run as it is. */
   public static final Set<Saving> LOCAL = Set.of(Saving.WORKERS, Saving.BATCH, Saving.RECOMPUTE);
 

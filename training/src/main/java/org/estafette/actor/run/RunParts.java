@@ -24,6 +24,7 @@ import org.estafette.actor.memory.LocalStages;
 import org.estafette.actor.memory.MachinePlan;
 import org.estafette.actor.memory.MemoryEstimate;
 import org.estafette.actor.model.ConfiguredModel;
+import org.estafette.actor.plan.EngineKind;
 import org.estafette.actor.plan.RunPlan;
 import org.estafette.algorithm.data.Dataset;
 
@@ -105,6 +106,11 @@ public record RunParts(
         "this command with "
             + plan.engine().terms().setting().apply(config)
             + " (expected a run of the built-in engine)");
+  }
+
+  /** Whether this machine cannot compute the model, so that a node has to validate for it. */
+  public boolean nodesValidate() {
+    return !engine.scores() && plan.engine() != EngineKind.SCRIPT;
   }
 
   /** The model's paths, each of which has its layout; empty if it has none. */

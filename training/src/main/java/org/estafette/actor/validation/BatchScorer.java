@@ -3,6 +3,7 @@ package org.estafette.actor.validation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CancellationException;
+import java.util.function.Supplier;
 import org.estafette.actor.engine.Engine;
 import org.estafette.actor.feature.core.CoreEngine;
 import org.estafette.algorithm.data.Batch;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class BatchScorer implements AutoCloseable {
   private final Engine engine;
+  private final Supplier<Scorer> scorers;
   private final Dataset dataset;
   private final HeldOutBatches batches;
   private @Nullable Scorer own;
@@ -39,9 +41,15 @@ final class BatchScorer implements AutoCloseable {
   /**
    * @param samplePath the path that writes samples
    */
-  BatchScorer(Engine engine, Dataset dataset, HeldOutBatches batches, int samplePath) {
+  BatchScorer(
+      Engine engine,
+      Supplier<Scorer> scorers,
+      Dataset dataset,
+      HeldOutBatches batches,
+      int samplePath) {
     this.samplePath = samplePath;
     this.engine = engine;
+    this.scorers = scorers;
     this.dataset = dataset;
     this.batches = batches;
   }
@@ -51,7 +59,7 @@ final class BatchScorer implements AutoCloseable {
     checkCancelled();
     Scorer validator = own;
     if (validator == null) {
-      validator = engine.newScorer();
+      validator = scorers.get();
       own = validator;
     }
     validator.load((Float32Vector) parameters);

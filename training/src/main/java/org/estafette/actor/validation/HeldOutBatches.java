@@ -8,9 +8,10 @@ import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.CountedValidation;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.ExampleDataset;
+import org.estafette.algorithm.train.Scorer;
 
 /** What the validation batches of a dataset contain. Thread-safe. */
-final class HeldOutBatches {
+public final class HeldOutBatches {
   private final Dataset data;
   private final int batchSize;
   private final Batch batch;
@@ -21,7 +22,7 @@ final class HeldOutBatches {
    */
   private record Contents(int checksum, long tokens, long examples) {}
 
-  HeldOutBatches(Dataset data, int batchSize) {
+  public HeldOutBatches(Dataset data, int batchSize) {
     this.data = data;
     this.batchSize = batchSize;
     this.batch = newBatch();
@@ -33,7 +34,7 @@ final class HeldOutBatches {
   }
 
   /** Their number. */
-  int count() {
+  public int count() {
     return Math.clamp(data.validationBatches(batch.size()), 1, Integer.MAX_VALUE);
   }
 
@@ -42,7 +43,8 @@ final class HeldOutBatches {
     return data instanceof ExampleDataset;
   }
 
-  int checksum(int index) {
+  /** Tells whether two machines, or two starts of a run, have the same batch. */
+  public int checksum(int index) {
     return contents(index).checksum();
   }
 
@@ -83,6 +85,27 @@ final class HeldOutBatches {
       valid++;
     }
     return scores.subList(0, valid);
+  }
+
+  /**
+   * What {@link Scorer#measureBatch} measures: that batch or, if a text fills none, its whole
+   * windows and its shorter last one.
+   */
+  public List<Batch> measured(int index) {
+    Batch filled = newBatch();
+    if (!(data instanceof CountedValidation counted
+        && counted.validationSamples() < batchSize
+        && filled instanceof Batch.Tokens)) {
+      data.fillValidation(filled, index);
+      return List.of(filled);
+    }
+    List<Batch> all = new ArrayList<>();
+    if (counted.validationSamples() > 0) {
+      all.add(data.newBatch((int) counted.validationSamples()));
+      data.fillValidation(all.getFirst(), 0);
+    }
+    counted.validationTail().ifPresent(all::add);
+    return all;
   }
 
   /** A text that is shorter than the context fills no batch, and is measured as it is. */

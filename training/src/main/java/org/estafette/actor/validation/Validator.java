@@ -1,10 +1,12 @@
 package org.estafette.actor.validation;
 
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.monitor.Validation;
 import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.StateCheckpoints;
+import org.estafette.algorithm.train.Scorer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,13 +28,24 @@ public interface Validator extends AutoCloseable {
       @Nullable StateCheckpoints checkpoints,
       boolean timed,
       Consumer<String> activity) {
+    return of(parts, parts.engine()::newScorer, checkpoints, timed, activity);
+  }
+
+  /** The same with another scorer than the engine's. */
+  static Validator of(
+      RunParts parts,
+      Supplier<Scorer> scorers,
+      @Nullable StateCheckpoints checkpoints,
+      boolean timed,
+      Consumer<String> activity) {
     RunConfig config = parts.config();
     TimeAccount time = new TimeAccount(activity, parts.threads()::each);
     HeldOutBatches batches = new HeldOutBatches(parts.dataset(), config.model().stepBatch());
     boolean secret = checkpoints == null || checkpoints.ofPrivateRun();
     SampleWriter samples = new SampleWriter(config, parts.dataset(), secret, time);
     int samplePath = parts.paths().map(paths -> paths.router().route(samples.prompt())).orElse(0);
-    BatchScorer scorer = new BatchScorer(parts.engine(), parts.dataset(), batches, samplePath);
+    BatchScorer scorer =
+        new BatchScorer(parts.engine(), scorers, parts.dataset(), batches, samplePath);
     return checkpoints == null || config.model().init().isEmpty()
         ? new ScratchValidator(scorer, samples, time)
         : new FineTuneValidator(parts, checkpoints, batches, scorer, samples, time, timed);

@@ -56,6 +56,23 @@ final class MemoryPlanTest {
         Set.of(Saving.values()));
   }
 
+  @Test
+  void aNodeThatMayBeAskedToValidateShouldCountItsScorer() throws IOException {
+    WorkerChoice two = new WorkerChoice(2, "");
+    Placement plain = new Placement(two, false, false, 0, Set.of(), Set.of());
+    Placement asked = new Placement(two, false, false, 0, Set.of(), Set.of(), true);
+
+    long more =
+        estimate(asked, cpu(PLENTY)).need().host() - estimate(plain, cpu(PLENTY)).need().host();
+
+    try (RunParts parts = parts()) {
+      long model = parts.exchange().setup().vectorBytes();
+      assertThat(more)
+          .isGreaterThan(model)
+          .isEqualTo(model + parts.engine().memory().scorer().bytes());
+    }
+  }
+
   private static RunParts placed(RunParts parts, Placement placement, MemoryPlan.Machine machine) {
     try (parts) {
       return TinyRuns.fitted(parts.config(), placement, machine, _ -> {});

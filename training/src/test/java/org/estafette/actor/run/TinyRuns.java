@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.engine.CoordinatorEngine;
 import org.estafette.actor.feed.DataUse;
 import org.estafette.actor.memory.MemoryPlan;
 import org.estafette.actor.memory.Placement;
@@ -77,6 +78,24 @@ public final class TinyRuns {
     } catch (UnreadableDataException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /** The same parts on a machine that cannot compute the model. Closing either closes both. */
+  public static RunParts withoutEngine(RunParts parts) {
+    return new RunParts(
+        parts.config(),
+        parts.plan(),
+        parts.feed(),
+        parts.model(),
+        new CoordinatorEngine("a test says so"),
+        parts.exchange(),
+        parts.privacy(),
+        parts.chains(),
+        parts.machine(),
+        parts.threads(),
+        parts.usage(),
+        parts.leastMemory(),
+        parts.users());
   }
 
   /** What a worker of these parts holds, its exchange included. */

@@ -1,0 +1,338 @@
+package org.estafette.actor.server;
+
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.IntConsumer;
+import java.util.function.LongFunction;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.estafette.actor.checkpoint.VectorDigests;
+import org.estafette.actor.control.RegisteredWorker;
+import org.estafette.actor.protocol.ServerMessage.Evaluated;
+import org.estafette.actor.protocol.ServerMessage.Scored;
+import org.estafette.actor.protocol.WorkerMessage;
+import org.estafette.actor.protocol.WorkerMessage.ForScorer;
+import org.estafette.actor.record.PlainText;
+import org.estafette.actor.run.RunParts;
+import org.estafette.actor.validation.HeldOutBatches;
+import org.estafette.algorithm.data.Batch;
+import org.estafette.algorithm.model.Sampling;
+import org.estafette.algorithm.model.Score;
+import org.estafette.algorithm.model.TextGenerator;
+import org.estafette.algorithm.train.Measurement;
+import org.estafette.algorithm.train.Scorer;
+import org.estafette.memory.Float32Vector;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Has a node measure a language model that this machine cannot compute. The node gets the
+ * parameters once, and then one request for each batch, so another can take over at any batch.
+ *
+ * <p>A node that shows the checksum of the run's held-out data reads its own copy. Any other is
+ * sent the tokens, if the run serves its data.
+ */
+final class NodeScorer implements Scorer {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeScorer.class);
+
+  /** The workers of the run. Any method throws a CancellationException once the run is over. */
+  interface Nodes {
+    /**
+     * A worker that can validate; it may have to join first.
+     *
+     * @throws java.util.concurrent.CancellationException if there is none
+     */
+    RegisteredWorker choose(Set<RegisteredWorker> failed);
+
+    /** The answer to the request that is made from an id; null if the worker has left. */
+    @Nullable Evaluated ask(RegisteredWorker worker, LongFunction<ForScorer> request);
+
+    /** The same for parameters that it is to load. */
+    @Nullable Evaluated send(RegisteredWorker worker, Float32Vector parameters);
+
+    /** Lets it free them. */
+    void unload(RegisteredWorker worker);
+  }
+
+  /** The worker that was asked is of no use for this validation. */
+  private static class Unusable extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    Unusable(String why) {
+      super(why, null, false, false);
+    }
+  }
+
+  /** The worker has left, so the question is still open. */
+  private static final class Left extends Unusable {
+    private static final long serialVersionUID = 1L;
+
+    Left() {
+      super("it has left");
+    }
+  }
+
+  private final Nodes nodes;
+  private final RunParts parts;
+  private final HeldOutBatches batches;
+  private final boolean servesData;
+  private final Set<RegisteredWorker> failed = new HashSet<>();
+  private @Nullable String untrained;
+  private @Nullable Float32Vector parameters;
+  private String digest = "";
+
+  /** The worker that has these parameters. */
+  private @Nullable RegisteredWorker loaded;
+
+  private boolean hasCopy;
+
+  /**
+   * @param servesData whether a node without the run's data may see the held-out part
+   */
+  NodeScorer(Nodes nodes, RunParts parts, boolean servesData) {
+    this.nodes = nodes;
+    this.parts = parts;
+    this.batches = new HeldOutBatches(parts.dataset(), parts.config().model().stepBatch());
+    this.servesData = servesData;
+  }
+
+  @Override
+  public void load(Float32Vector next) {
+    String ofNext = VectorDigests.of(next);
+    if (!ofNext.equals(digest)) {
+      unload();
+    }
+    parameters = next;
+    digest = ofNext;
+  }
+
+  @Override
+  public Score score(long count) {
+    long all = Math.min(count, batches.count());
+    return sum(LongStream.range(0, all).mapToObj(this::measureBatch).toList()).score();
+  }
+
+  @Override
+  public Measurement measureBatch(long index) {
+    int number = Math.toIntExact(index);
+    List<Batch> contents = batches.measured(number);
+    return onNode(worker -> {
+      if (hasCopy) {
+        Evaluated answer = ask(worker, id -> new WorkerMessage.MeasureHeldOut(id, number));
+        if (showsCopy(answer, number)) {
+          return measurement(answer, contents);
+        }
+      }
+      return sum(contents.stream().map(batch -> measure(worker, batch)).toList());
+    });
+  }
+
+  @Override
+  public Measurement measure(Batch batch) {
+    return onNode(worker -> measure(worker, batch));
+  }
+
+  private Measurement measure(RegisteredWorker worker, Batch batch) {
+    if (!(batch instanceof Batch.Tokens text)) {
+      throw new IllegalArgumentException("rows of features (expected tokens to send to a node)");
+    }
+    List<Integer> rest =
+        sendAllButLast(
+            worker,
+            IntStream.concat(
+                Arrays.stream(text.inputs(), 0, text.tokens()),
+                Arrays.stream(text.targets(), 0, text.tokens())));
+    return measurement(
+        ask(worker, id -> new WorkerMessage.MeasureTokens(id, rest, text.size())), List.of(batch));
+  }
+
+  @Override
+  public TextGenerator generator() {
+    return this::generate;
+  }
+
+  private int[] generate(
+      int[] prompt, int maxTokens, Sampling sampling, Set<Integer> stops, IntConsumer out) {
+    int most = Math.min(maxTokens, ForScorer.MAX_TOKENS);
+    Evaluated answer =
+        onNode(worker -> {
+          List<Integer> rest = sendAllButLast(worker, Arrays.stream(prompt));
+          // A sample that fails is no reason to take the validation from the node.
+          return present(
+              nodes.ask(
+                  worker,
+                  id ->
+                      new WorkerMessage.ContinueText(
+                          id, rest, most, sampling, List.copyOf(stops))));
+        });
+    List<Integer> text = scored(checked(answer)).text();
+    if (text == null || text.size() > most || text.stream().anyMatch(t -> t == null || t < 0)) {
+      throw new Unusable("the node's answer is no text of at most " + most + " tokens");
+    }
+    text.forEach(out::accept);
+    return text.stream().mapToInt(Integer::intValue).toArray();
+  }
+
+  /** Returns the piece that is to go with the request itself. */
+  private List<Integer> sendAllButLast(RegisteredWorker worker, IntStream tokens) {
+    List<Integer> rest = tokens.boxed().toList();
+    while (rest.size() > ForScorer.MAX_TOKENS) {
+      List<Integer> piece = List.copyOf(rest.subList(0, ForScorer.MAX_TOKENS));
+      ask(worker, id -> new WorkerMessage.MoreTokens(id, piece));
+      rest = rest.subList(ForScorer.MAX_TOKENS, rest.size());
+    }
+    return List.copyOf(rest);
+  }
+
+  /** Tries one worker after another. */
+  private <T> T onNode(Function<RegisteredWorker, T> work) {
+    while (true) {
+      RegisteredWorker worker = loaded == null ? nodes.choose(failed) : loaded;
+      try {
+        if (loaded == null) {
+          loaded = worker;
+          prepare(worker);
+        }
+        return work.apply(worker);
+      } catch (Unusable e) {
+        if (!(e instanceof Left)) {
+          LOG.warn("{} cannot validate: {}", worker.id(), e.getMessage());
+        }
+        failed.add(worker);
+        unload();
+      }
+    }
+  }
+
+  /** The request comes first, because a frame could overtake the worker's registration. */
+  private void prepare(RegisteredWorker worker) {
+    boolean toMake = isUntrained();
+    Evaluated ready = ask(worker, id -> new WorkerMessage.PrepareScorer(id, digest, toMake));
+    hasCopy = showsCopy(ready, 0);
+    if (!toMake || !scored(ready).loaded()) {
+      checked(present(nodes.send(worker, Objects.requireNonNull(parameters, "nothing is loaded"))));
+    }
+  }
+
+  /** Whether the parameters are new adapters, which a node can make from the seed. */
+  private boolean isUntrained() {
+    if (untrained == null) {
+      boolean adapters = parts.model().seeded() && parts.config().model().lora().isPresent();
+      untrained = adapters ? VectorDigests.of(parts.model().initialParameters()) : "";
+    }
+    return digest.equals(untrained);
+  }
+
+  /**
+   * Whether the worker has the run's batch of that index.
+   *
+   * @throws Unusable if it has not, and may not see it
+   */
+  private boolean showsCopy(Evaluated answer, int index) {
+    boolean same = Objects.equals(scored(answer).checksum(), batches.checksum(index));
+    if (!same && !servesData) {
+      throw new Unusable("its held-out data is not the run's, which this machine keeps to itself");
+    }
+    return same;
+  }
+
+  private Evaluated ask(RegisteredWorker worker, LongFunction<ForScorer> request) {
+    return checked(present(nodes.ask(worker, request)));
+  }
+
+  private static Evaluated present(@Nullable Evaluated answer) {
+    if (answer == null) {
+      throw new Left();
+    }
+    return answer;
+  }
+
+  private static Evaluated checked(Evaluated answer) {
+    String failure = PlainText.line(answer.failure(), PlainText.REASON);
+    if (!failure.isEmpty()) {
+      throw new Unusable(failure);
+    }
+    return answer;
+  }
+
+  private static Scored scored(Evaluated answer) {
+    Scored scored = answer.scored();
+    if (scored == null) {
+      throw new Unusable("its answer is incomplete");
+    }
+    return scored;
+  }
+
+  /** Only score and terms are the node's word. The loss of a model that has diverged is NaN. */
+  private static Measurement measurement(Evaluated answer, List<Batch> of) {
+    long tokens = of.stream().mapToLong(Batch::unpadded).sum();
+    long terms = scored(answer).terms();
+    double accuracy = answer.accuracy();
+    if (!answer.measured() || terms < 1 || terms > tokens || accuracy < 0 || accuracy > 1) {
+      throw new Unusable(
+          String.format(
+              Locale.ROOT,
+              "its answer is no score of %d tokens (%d terms, accuracy %s)",
+              tokens,
+              terms,
+              accuracy));
+    }
+    long counted = of.stream().mapToLong(Batch::counted).sum();
+    return new Measurement(
+        new Score(answer.loss(), accuracy), of.size(), tokens, tokens, counted, terms);
+  }
+
+  private static Measurement sum(List<Measurement> all) {
+    if (all.size() == 1) {
+      return all.getFirst();
+    }
+    long terms = all.stream().mapToLong(Measurement::terms).sum();
+    long tokens = all.stream().mapToLong(Measurement::tokens).sum();
+    return new Measurement(
+        new Score(
+            all.stream().mapToDouble(m -> m.terms() * m.score().loss()).sum() / terms,
+            all.stream().mapToDouble(m -> m.terms() * m.score().accuracy()).sum() / terms),
+        all.stream().mapToLong(Measurement::batches).sum(),
+        tokens,
+        tokens,
+        all.stream().mapToLong(Measurement::counted).sum(),
+        terms);
+  }
+
+  private void unload() {
+    if (loaded != null) {
+      nodes.unload(loaded);
+      loaded = null;
+    }
+  }
+
+  /**
+   * Runs a validation that uses this scorer on a thread of its own, since it may wait for long.
+   * Afterwards its node frees the parameters, and those that have failed get another try.
+   */
+  void runValidation(Runnable validation) {
+    Runnable whole =
+        () -> {
+          synchronized (this) { // The next one may be started as soon as this has its result.
+            try {
+              validation.run();
+            } finally {
+              unload();
+              failed.clear();
+              parameters = null;
+            }
+          }
+        };
+    Thread.ofPlatform().daemon().name("estafette-validation").start(whole);
+  }
+
+  /** The nodes are about to end. */
+  @Override
+  public void close() {}
+}

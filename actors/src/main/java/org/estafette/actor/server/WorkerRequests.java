@@ -1,0 +1,115 @@
+package org.estafette.actor.server;
+
+import akka.actor.Cancellable;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.javadsl.ActorContext;
+import java.time.Duration;
+import java.util.function.Consumer;
+import org.estafette.actor.control.RegisteredWorker;
+import org.estafette.actor.protocol.ModelPurpose;
+import org.estafette.actor.protocol.ServerMessage;
+import org.estafette.actor.protocol.ServerMessage.Evaluated;
+import org.estafette.actor.transport.TensorPort;
+import org.estafette.algorithm.GlobalModel;
+import org.estafette.algorithm.Header;
+import org.estafette.algorithm.Outcome;
+import org.estafette.algorithm.PeerId;
+import org.estafette.memory.Lease;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The requests of a run that cannot evaluate its model itself, one at a time. Each ends with the
+ * worker's answer, a timeout, or the worker's departure. Used by the actor's thread.
+ */
+final class WorkerRequests implements AutoCloseable {
+  /** Time allowed for an answer, in multiples of the worker timeout. */
+  private static final int TIMEOUTS = 10;
+
+  private final ActorContext<ServerMessage> context;
+  private final long run;
+  private final long generation;
+  private final TensorPort port;
+  private final Duration timeout;
+  private @Nullable Request request;
+  private long lastId;
+
+  private record Request(
+      long id, RegisteredWorker asked, Consumer<@Nullable Evaluated> then, Cancellable timeout) {}
+
+  WorkerRequests(
+      ActorContext<ServerMessage> context,
+      long run,
+      long generation,
+      TensorPort port,
+      Duration workerTimeout) {
+    this.context = context;
+    this.run = run;
+    this.generation = generation;
+    this.port = port;
+    this.timeout = workerTimeout.multipliedBy(TIMEOUTS);
+  }
+
+  /**
+   * Begins to wait for an answer, and returns the id with which to ask for it.
+   *
+   * @param extra time besides the usual
+   * @param then receives the answer, or null if the worker has left
+   */
+  long await(RegisteredWorker worker, Duration extra, Consumer<@Nullable Evaluated> then) {
+    long id = ++lastId;
+    Duration limit = timeout.plus(extra);
+    Evaluated none = failed(worker, id, "no answer within " + limit);
+    request = new Request(id, worker, then, context.scheduleOnce(limit, context.getSelf(), none));
+    return id;
+  }
+
+  /** Asks by sending a model; takes over the lease. */
+  void send(RegisteredWorker worker, long id, Lease parameters, ModelPurpose purpose) {
+    ActorRef<ServerMessage> self = context.getSelf();
+    Header header = new Header(run, PeerId.SERVER, 0, id, generation, id, 0);
+    port.send(
+        worker.endpoint(),
+        TensorPort.evaluatorOf(worker.id()),
+        new GlobalModel(header, parameters, purpose.code(), new Outcome.Welcome(), null),
+        why -> self.tell(failed(worker, id, "not sent: " + why)));
+  }
+
+  private static Evaluated failed(RegisteredWorker worker, long id, String why) {
+    return Evaluated.failed(worker.id().slot(), worker.incarnation(), id, why);
+  }
+
+  /** A worker has answered. */
+  void on(Evaluated m) {
+    Request r = request;
+    if (r != null && m.id() == r.id() && isFrom(r.asked(), m)) {
+      close();
+      r.then().accept(m);
+    }
+  }
+
+  /**
+   * A script may have registered again meanwhile. A scorer may still answer the server before a
+   * failover, whose requests had the same ids.
+   */
+  private static boolean isFrom(RegisteredWorker worker, Evaluated m) {
+    return m.slot() == worker.id().slot()
+        && (m.scored() == null || m.incarnation() == worker.incarnation());
+  }
+
+  void left(RegisteredWorker worker) {
+    Request r = request;
+    if (r != null && r.asked().equals(worker)) {
+      close();
+      r.then().accept(null);
+    }
+  }
+
+  /** Forgets the pending request. */
+  @Override
+  public void close() {
+    if (request != null) {
+      request.timeout().cancel();
+      request = null;
+    }
+  }
+}
