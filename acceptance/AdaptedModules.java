@@ -46,7 +46,6 @@ public final class AdaptedModules implements CommandProvider, Callable<Integer> 
     return Map.of(
         "modules", modules,
         "transposed", form.isTransposed(),
-        "vocabulary", form.vocabulary(),
         "characters", form.text().length(),
         "kept", ModelArchitecture.parse(form.text()).layout().equals(form.layout()));
   }

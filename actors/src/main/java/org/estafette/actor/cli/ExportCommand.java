@@ -5,24 +5,33 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import org.estafette.actor.checkpoint.GgufExport;
 import org.estafette.actor.checkpoint.ModelExport;
 import org.estafette.actor.checkpoint.StoredCheckpoint;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.machine.ConfiguredThreads;
 import org.estafette.actor.model.BaseSettings;
 import org.estafette.format.gguf.GgufModel;
 import org.estafette.format.gguf.GgufType;
+import org.estafette.format.hub.Hub;
+import org.estafette.format.hub.HubName;
+import org.estafette.format.model.BaseWeights;
 import org.estafette.format.model.GenerationConfig;
 import org.estafette.format.model.ModelArchitecture;
 import org.estafette.format.model.ModelFolder;
-import org.estafette.format.model.Transformers;
+import org.estafette.format.model.ProcessorFiles;
 import org.estafette.format.safetensors.Dtype;
 import org.estafette.format.safetensors.SafetensorsWriter;
 import org.estafette.kernel.ComputeThreads;
+import org.estafette.kernel.WeightFormat;
 import org.estafette.memory.Float32Vector;
+import org.estafette.memory.StoredMatrix;
 import org.estafette.memory.TensorSpec;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -149,20 +158,35 @@ final class ExportCommand implements Callable<Integer> {
       System.err.println(
           "  caution   " + folder.path() + " has no tokenizer, so the export has none");
     }
+    Map<String, byte[]> files = new TreeMap<>(GenerationConfig.complete(tokenizer, config));
+    if (form.isMultimodal()) {
+      files.putAll(processorOf(folder));
+    }
+    // Most tensors of such a model have no adapter, and one may have billions of weights.
+    Map<String, StoredMatrix> copied =
+        form.whyNotBuiltIn().isEmpty()
+            ? Map.of()
+            : BaseWeights.merged(folder, form.layout(), Set.of())
+                .copiedIn(WeightFormat.valueOf(type.toUpperCase(Locale.ROOT)));
     new ModelExport(
             form.layout(),
-            tensorsOf(folder),
-            Transformers.names(),
+            tensorsOf(folder, copied.keySet()),
+            copied,
+            form.savedNames(),
             config,
-            GenerationConfig.complete(tokenizer, config))
+            files)
         .write(target, written);
     System.out.println("  model     " + target + ", " + type);
   }
 
   /** Reads each tensor into the same memory, with its adapter merged into the original weights. */
-  private static SafetensorsWriter.Values tensorsOf(ModelFolder folder) {
+  private static SafetensorsWriter.Values tensorsOf(ModelFolder folder, Set<String> copied) {
     long largest =
-        folder.form().layout().tensors().stream().mapToLong(TensorSpec::size).max().orElse(0);
+        folder.form().layout().tensors().stream()
+            .filter(t -> !copied.contains(t.name()))
+            .mapToLong(TensorSpec::size)
+            .max()
+            .orElse(1);
     Float32Vector buffer = Float32Vector.allocate(largest);
     return tensor -> {
       folder.readTensor(tensor, buffer);
@@ -170,14 +194,37 @@ final class ExportCommand implements Callable<Integer> {
     };
   }
 
+  /** Training leaves them alone, so they are those of the model that it began with. */
+  private static Map<String, byte[]> processorOf(ModelFolder folder) throws IOException {
+    if (folder.adapters() != null) {
+      return processorOf(folder.adapters().base());
+    }
+    Path original = runOf(folder).map(run -> Path.of(run.model().init())).orElse(folder.path());
+    HubName name = HubName.of(original);
+    Path found = name == null ? original : Hub.cachedFolder(name);
+    Map<String, byte[]> files = found == null ? Map.of() : ProcessorFiles.in(found);
+    if (files.isEmpty()) {
+      System.err.println(
+          "  caution   found no processor_config.json or preprocessor_config.json in "
+              + original
+              + "; copy them from the published model if the export is to read more than text");
+    }
+    return files;
+  }
+
+  /** The configuration of the run in whose folder a checkpoint is. */
+  private static Optional<RunConfig> runOf(ModelFolder folder) {
+    Path conf = folder.path().toAbsolutePath().normalize().resolve("../../config.conf").normalize();
+    return !StoredModel.isExternal(folder.path()) && Files.isRegularFile(conf)
+        ? Optional.of(ConfigReader.recorded(conf, Map.of()))
+        : Optional.empty();
+  }
+
   private static String originalDtype(ModelFolder folder) {
     String type = folder.form().dtype();
     // The checkpoints of release 1e0611e0 all say float32, but their run knows better.
-    Path conf = folder.path().toAbsolutePath().normalize().resolve("../../config.conf").normalize();
-    if (type.equals("float32")
-        && !StoredModel.isExternal(folder.path())
-        && Files.isRegularFile(conf)) {
-      String begun = BaseSettings.architecture(ConfigReader.recorded(conf, Map.of()));
+    if (type.equals("float32")) {
+      String begun = runOf(folder).map(BaseSettings::architecture).orElse("");
       type = begun.isEmpty() ? type : ModelArchitecture.parse(begun).dtype();
     }
     return type.equals("float16") || type.equals("bfloat16") ? type : "float32";

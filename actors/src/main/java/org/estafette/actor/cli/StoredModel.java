@@ -24,6 +24,7 @@ final class StoredModel {
    * @param base the value of {@code --base}; null if it is not given
    */
   static ModelFolder open(Path path, @Nullable Path base) throws IOException {
+    ModelFolder.refuseGguf(path);
     StoredCheckpoint checkpoint = isExternal(path) ? null : CheckpointLocator.open(path);
     if (checkpoint != null && ModuleFiles.areIn(checkpoint)) {
       throw StoredPaths.notOneModel(checkpoint);

@@ -51,6 +51,14 @@ public final class GgufModel {
    *     or would find other tokens in ordinary text
    */
   public static GgufModel of(ModelFolder folder, GgufType type) throws IOException {
+    String reason = folder.form().whyNotBuiltIn().orElse(null);
+    if (reason != null) {
+      throw new ModelFileException(
+          folder.path()
+              + " cannot become a GGUF file here: "
+              + reason
+              + "; export it as a folder, and give that to llama.cpp's convert_hf_to_gguf.py");
+    }
     try {
       return new GgufModel(folder, type);
     } catch (IllegalArgumentException e) {

@@ -62,6 +62,14 @@ public final class Snapshot {
     return listed != null && listed.contains(file);
   }
 
+  /** Whether the name of one of the commit's files ends like this; false without the Hub. */
+  public boolean hasAny(String ending) throws IOException {
+    if (listed == null) {
+      listed = source.files();
+    }
+    return listed != null && listed.stream().anyMatch(file -> file.endsWith(ending));
+  }
+
   private boolean isCached(String file) throws ModelFileException {
     if (!FILE.matcher(file).matches()) {
       throw new ModelFileException(

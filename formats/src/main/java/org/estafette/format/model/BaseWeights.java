@@ -191,6 +191,21 @@ public final class BaseWeights {
   }
 
   /**
+   * The tensors that an export in a format can copy from their files, by name. These include
+   * vectors in float32, which some models keep so beside matrices of 16 bits.
+   */
+  public Map<String, StoredMatrix> copiedIn(WeightFormat format) throws IOException {
+    Map<String, StoredMatrix> copied = new HashMap<>();
+    for (BaseTensor t : tensors) {
+      boolean exact = t.spec().shape().size() < 2 && t.stored() == WeightFormat.FLOAT32;
+      if (t.origin() == Origin.FILE && (exact || t.stored() == format)) {
+        copied.put(t.name(), t.source().get());
+      }
+    }
+    return copied;
+  }
+
+  /**
    * The weights in a format. If they are stored in another, the first call on a machine converts
    * them, with the caller's compute threads.
    *

@@ -2,6 +2,7 @@ package org.estafette.format.model;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +19,8 @@ import org.estafette.format.tokenizer.HubTokenizer;
 
 /** Fetches those files of a model or adapter on the Hub that {@link ModelFolder} reads. */
 public final class HubModel {
+  private static final String ONLY_GGUF = ", only GGUF files" + ModelFolder.INSTEAD_OF_GGUF;
+
   private HubModel() {}
 
   /** The folder in the cache if a path spells a name on the Hub, else the path itself. */
@@ -44,9 +47,18 @@ public final class HubModel {
     List<String> weights = supportedWeights(snapshot);
     if (snapshot.has(AdapterConfig.NAME)) {
       snapshot.fetchPresent(List.of(FileDigests.NAME, BaseFormat.NAME));
+    } else if (keepsOtherModalities(snapshot)) {
+      snapshot.fetchPresent(ProcessorFiles.NAMES);
     }
     HubTokenizer.fetchPresent(snapshot);
     snapshot.fetch(weights);
+  }
+
+  private static boolean keepsOtherModalities(Snapshot snapshot) throws IOException {
+    ObjectNode config =
+        ConfigJson.parse(Files.readString(snapshot.folder().resolve(ModelFolder.CONFIG)));
+    return ModelArchitecture.isMultimodal(config)
+        && ModelArchitecture.whyNotBuiltIn(config).isPresent();
   }
 
   /** Checks the configuration, and names the files with the weights. */
@@ -60,7 +72,10 @@ public final class HubModel {
     }
     if (!snapshot.has(ModelFolder.CONFIG)) {
       throw snapshot.missing(
-          ModelFolder.CONFIG, " (expected a model in the format of transformers, or an adapter)");
+          ModelFolder.CONFIG,
+          snapshot.hasAny(".gguf")
+              ? ONLY_GGUF
+              : " (expected a model in the format of transformers, or an adapter)");
     }
     check(
         snapshot,
@@ -98,6 +113,9 @@ public final class HubModel {
 
   private static IOException withoutWeights(Snapshot snapshot, String expected, String pickle)
       throws IOException {
+    if (snapshot.hasAny(".gguf")) {
+      return snapshot.missing(expected, ONLY_GGUF);
+    }
     return snapshot.missing(
         expected,
         snapshot.has(pickle) || snapshot.has(pickle + ".index.json")

@@ -395,6 +395,15 @@ public final class ModelArchitecture {
     return nested;
   }
 
+  /** Whether its layout has parts for images or sound too. */
+  public boolean isMultimodal() {
+    return listed != null && isMultimodal(json);
+  }
+
+  static boolean isMultimodal(ObjectNode config) {
+    return config.hasNonNull("vision_config") || config.hasNonNull("audio_config");
+  }
+
   /** Maps the names of the layout's tensors to those in a checkpoint or an export. */
   public UnaryOperator<String> savedNames() {
     return listed == null ? Transformers.names() : UnaryOperator.identity();

@@ -40,6 +40,10 @@ public record ModelFolder(
     Path path, ModelArchitecture form, @Nullable StoredAdapter adapters, @Nullable HubName name) {
   static final String CONFIG = "config.json";
 
+  static final String INSTEAD_OF_GGUF =
+      " (expected a model in the format of transformers); take the model that was converted to"
+          + " GGUF, and let --base-format q8_0 or q4_0 make that smaller";
+
   /** A tokenizer has one of these, and the first one that is there is read. */
   private static final List<String> VOCABULARIES =
       List.of("tokenizer.json", "vocab.json", "tokenizer.model");
@@ -56,6 +60,13 @@ public record ModelFolder(
   /** Whether a path is such a folder. */
   public static boolean is(Path path) {
     return Files.isRegularFile(path.resolve(CONFIG)) || hasAdapters(path);
+  }
+
+  /** Refuses a file of llama.cpp, which users may take for a model that can be trained. */
+  public static void refuseGguf(Path path) throws ModelFileException {
+    if (path.toString().endsWith(".gguf") && Files.isRegularFile(path)) {
+      throw new ModelFileException(path + " is a GGUF file" + INSTEAD_OF_GGUF);
+    }
   }
 
   /** Whether a path is the folder of an adapter. */
@@ -93,6 +104,7 @@ public record ModelFolder(
     if (name != null) {
       return open(HubModel.fetch(name), base);
     }
+    refuseGguf(path);
     if (!is(path)) {
       throw new ModelFileException(
           path

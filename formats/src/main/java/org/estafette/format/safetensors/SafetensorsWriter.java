@@ -18,6 +18,7 @@ import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Layout;
+import org.estafette.memory.StoredMatrix;
 import org.estafette.memory.TensorSpec;
 
 /**
@@ -132,15 +133,45 @@ public final class SafetensorsWriter {
 
   /** Adds a tensor of a file as it is. The file must stay open until this one is written. */
   public void copy(SafetensorsFile file, StoredTensor tensor) {
-    MemorySegment bytes = file.segment(tensor);
+    add(
+        tensor.name(),
+        tensor.dtype(),
+        tensor.shape(),
+        tensor.bytes(),
+        copyOf(file.segment(tensor)));
+  }
+
+  /**
+   * Adds a tensor in the type in which it is stored.
+   *
+   * @param name in the file
+   * @throws IllegalArgumentException if it is quantized
+   */
+  public void copy(TensorSpec spec, StoredMatrix stored, String name) {
+    Dtype dtype =
+        switch (stored.format()) {
+          case FLOAT32 -> Dtype.F32;
+          case BFLOAT16 -> Dtype.BF16;
+          case FLOAT16 -> Dtype.F16;
+          default ->
+              throw new IllegalArgumentException(
+                  name + " is in " + stored.format() + " (expected floating-point numbers)");
+        };
     Data data =
         sink -> {
-          for (long done = 0; done < bytes.byteSize(); done += CHUNK) {
-            sink.write(
-                bytes.asSlice(done, Math.min(CHUNK, bytes.byteSize() - done)).asByteBuffer());
-          }
+          copyOf(stored.bytes()).writeTo(sink);
+          stored.release();
         };
-    add(tensor.name(), tensor.dtype(), tensor.shape(), tensor.bytes(), data);
+    List<Long> shape = spec.shape().stream().map(Integer::longValue).toList();
+    add(name, dtype, shape, stored.bytes().byteSize(), data);
+  }
+
+  private static Data copyOf(MemorySegment bytes) {
+    return sink -> {
+      for (long done = 0; done < bytes.byteSize(); done += CHUNK) {
+        sink.write(bytes.asSlice(done, Math.min(CHUNK, bytes.byteSize() - done)).asByteBuffer());
+      }
+    };
   }
 
   /** Whether no tensor was added. */

@@ -21,12 +21,27 @@ enum TokenizerClass {
       Map.of("bos_token", Gpt2Files.END, "eos_token", Gpt2Files.END, "unk_token", Gpt2Files.END)),
   QWEN2(
       "Qwen2Tokenizer",
-      Map.of("eos_token", Gpt2Files.END, "unk_token", Gpt2Files.END, "pad_token", Gpt2Files.END));
+      Map.of("eos_token", Gpt2Files.END, "unk_token", Gpt2Files.END, "pad_token", Gpt2Files.END)),
+  QWEN3_5("Qwen3_5Tokenizer", QWEN2.defaultTokens);
 
   private static final String KEY = "tokenizer_class";
 
   /** Model types for which transformers disregards the class that the files name. */
-  private static final Set<String> FOLLOW_THE_FILE = Set.of("mistral", "phi3", "granite", "olmo2");
+  private static final Set<String> FOLLOW_THE_FILE =
+      Set.of(
+          """
+          aria beam ernie4_5 ernie4_5_moe flex_olmo fuyu glm glm4 glm4_moe glm4_moe_lite glm4v
+          glm4v_moe got_ocr2 gpt_bigcode granite granitemoe granitemoehybrid granitemoeshared
+          hyperclovax jamba kimi_k25 kimi_linear llava llava_next mimo_v2_flash minicpm3
+          minicpm_ocr minicpmv4_6 minicpmv4_7 minimax_m2 ministral ministral3 mistral mistral3
+          mistral_large4 mixtral nemotron olmo2 olmo3 olmo_hybrid persimmon phi3 phimoe smolvlm
+          stablelm vipllava\
+          """
+              .split("\\s"));
+
+  /** Their published files name Qwen2's class, which would split words at combining marks. */
+  private static final Set<String> LIKE_QWEN3_5 =
+      Set.of("qwen3_5", "qwen3_5_moe", "qwen3_5_moe_text", "qwen4_exp");
 
   private final String written;
 
@@ -65,6 +80,8 @@ enum TokenizerClass {
     } else if ((type.equals("qwen2") || (type.equals("qwen3") && declared.isEmpty()))
         && isByteLevel(files)) {
       chosen = QWEN2;
+    } else if (LIKE_QWEN3_5.contains(type) && isByteLevel(files)) {
+      chosen = QWEN3_5;
     } else if (!declared.isEmpty()) {
       chosen = named(declared, files);
     } else {

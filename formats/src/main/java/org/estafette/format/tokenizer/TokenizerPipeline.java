@@ -24,6 +24,11 @@ final class TokenizerPipeline {
       "(?i:'s|'t|'re|'ve|'m|'ll|'d)|[^\\r\\n\\p{L}\\p{N}]?\\p{L}+|\\p{N}|"
           + " ?[^\\s\\p{L}\\p{N}]+[\\r\\n]*|\\s*[\\r\\n]+|\\s+(?!\\S)|\\s+";
 
+  /** Combining marks, such as the vowels of Hindi, belong to their word. */
+  private static final String QWEN3_5_WORDS =
+      "(?i:'s|'t|'re|'ve|'m|'ll|'d)|[^\\r\\n\\p{L}\\p{N}]?[\\p{L}\\p{M}]+|\\p{N}|"
+          + " ?[^\\s\\p{L}\\p{M}\\p{N}]+[\\r\\n]*|\\s*[\\r\\n]+|\\s+(?!\\S)|\\s+";
+
   private TokenizerPipeline() {}
 
   /**
@@ -46,7 +51,8 @@ final class TokenizerPipeline {
             llama(
                 json, !Boolean.FALSE.equals(prefix), Boolean.TRUE.equals(settings.flag("legacy")));
         case GPT2 -> gpt2(json, Boolean.TRUE.equals(prefix));
-        case QWEN2 -> qwen2(json, Boolean.TRUE.equals(prefix));
+        case QWEN2 -> qwen(json, QWEN2_WORDS, Boolean.TRUE.equals(prefix));
+        case QWEN3_5 -> qwen(json, QWEN3_5_WORDS, Boolean.TRUE.equals(prefix));
       }
       return JSON.writeValueAsString(json).getBytes(StandardCharsets.UTF_8);
     } catch (IOException e) {
@@ -102,13 +108,13 @@ final class TokenizerPipeline {
     Gpt2Files.bytes(json.putObject("decoder"));
   }
 
-  private static void qwen2(ObjectNode json, boolean prefix) {
+  private static void qwen(ObjectNode json, String regex, boolean prefix) {
     bpe(json, false);
     json.putObject("normalizer").put("type", "NFC");
     ArrayNode steps =
         json.putObject("pre_tokenizer").put("type", "Sequence").putArray("pretokenizers");
     ObjectNode words = steps.addObject().put("type", "Split").put("behavior", "Isolated");
-    words.put("invert", false).putObject("pattern").put("Regex", QWEN2_WORDS);
+    words.put("invert", false).putObject("pattern").put("Regex", regex);
     Gpt2Files.bytes(steps.addObject()).put("add_prefix_space", prefix).put("use_regex", false);
     Gpt2Files.bytes(json.putObject("decoder"));
   }

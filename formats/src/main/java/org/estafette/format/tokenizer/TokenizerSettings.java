@@ -1,7 +1,9 @@
 package org.estafette.format.tokenizer;
 
+import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -18,7 +20,9 @@ final class TokenizerSettings {
   /** The key of the added tokens in {@link #CONFIG}. */
   static final String ADDED = "added_tokens_decoder";
 
-  private static final ObjectMapper JSON = new ObjectMapper();
+  /** Python writes Infinity into the config.json of some models. */
+  private static final ObjectMapper JSON =
+      JsonMapper.builder().enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS).build();
 
   private final Map<String, byte[]> files;
   private final JsonNode config;

@@ -71,6 +71,23 @@ final class HubModelTest {
     assertRefused("bert");
     Files.delete(model.resolve("config.json"));
     assertRefused("org/tiny has no config.json");
+    Files.writeString(model.resolve("tiny-Q4_K_M.gguf"), "GGUF");
+    assertRefused("only GGUF files (expected a model in the format of transformers); take the");
+    Files.writeString(
+        model.resolve("config.json"),
+        TinyFolders.config(
+            "'model_type': 'gpt_oss', 'quantization_config': {'quant_method': 'mxfp4'}"));
+    assertRefused("take a copy in bfloat16");
+  }
+
+  @Test
+  void aMultimodalModelOfAnotherFamilyShouldComeWithItsProcessor() throws IOException {
+    Path mixture = TinyFolders.mixture(dir.resolve("mixture"));
+    Files.writeString(mixture.resolve("processor_config.json"), "{}");
+    hub.publish("org/tiny", "main", mixture);
+    ModelFolder folder = ModelFolder.open(NAME);
+    assertThat(folder.form().whyNotBuiltIn()).isPresent();
+    assertThat(ProcessorFiles.in(folder.path())).containsOnlyKeys("processor_config.json");
   }
 
   @Test

@@ -41,10 +41,58 @@ public final class TinyFolders {
     return folder;
   }
 
+  /**
+   * A model of any family, with a tokenizer.
+   *
+   * @param config the keys of config.json, in single quotes
+   * @param tensors shapes by name, in single quotes; names may have ranges such as {0-3}
+   */
+  public static Path listed(Path folder, String config, String tensors) throws IOException {
+    model(folder, "");
+    Files.writeString(folder.resolve("config.json"), ("{" + config + "}").replace('\'', '"'));
+    Layout.Builder layout = Layout.builder();
+    TensorRanges.read(ConfigJson.parse(("{" + tensors + "}").replace('\'', '"')))
+        .forEach((name, shape) -> layout.add(name, shape.stream().mapToInt(n -> n).toArray()));
+    weights(folder, layout.build(), UnaryOperator.identity(), 0);
+    return folder;
+  }
+
+  /** A multimodal mixture of experts, stored under other names than transformers gives it. */
+  public static Path mixture(Path folder) throws IOException {
+    return listed(
+        folder,
+        """
+        'model_type': 'mistral3', 'architectures': ['Mistral3ForConditionalGeneration'],
+        'dtype': 'float32', 'tie_word_embeddings': true, 'vision_config': {'hidden_size': 64},
+        'text_config': {'vocab_size': 512, 'hidden_size': 32, 'num_hidden_layers': 11,
+          'num_nextn_predict_layers': 1, 'num_kv_shared_layers': 9, 'eos_token_id': 2,
+          'max_position_embeddings': 99, 'dtype': 'float32', 'time_step_limit': [0, Infinity]}\
+        """,
+        """
+        'language_model.model.embed_tokens.weight': [512, 32],
+        'language_model.model.layers.{0-11}.self_attn.q_proj.weight': [32, 32],
+        'language_model.model.layers.{0-11}.self_attn.k_proj.weight': [8, 32],
+        'language_model.model.layers.{0-11}.norm.weight': [32],
+        'language_model.model.layers.0.conv1d.weight': [32, 32, 32],
+        'language_model.model.layers.0.mlp.gate.weight': [32, 32],
+        'language_model.model.layers.0.mlp.experts.{0-2}.up_proj.weight': [32, 32],
+        'language_model.model.layers.1.mlp.experts.down_proj': [3, 32, 32],
+        'language_model.model.layers.1.mlp.experts.down_proj_bias': [32, 32],
+        'language_model.model.layers.1.rotary_emb.inv_freq': [4],
+        'mtp.layers.0.self_attn.q_proj.weight': [32, 32],
+        'vision_tower.input_max': [],
+        'vision_tower.layers.0.self_attn.q_proj.weight': [512, 128]\
+        """);
+  }
+
   /** Replaces the weights by those of such a configuration. */
   public static void weights(Path folder, String more, UnaryOperator<String> names, int seed)
       throws IOException {
-    Layout layout = ModelArchitecture.parse(config(more)).layout();
+    weights(folder, ModelArchitecture.parse(config(more)).layout(), names, seed);
+  }
+
+  static void weights(Path folder, Layout layout, UnaryOperator<String> names, int seed)
+      throws IOException {
     Float32Vector values = Float32Vector.allocate(layout.length());
     for (TensorSpec tensor : layout.tensors()) {
       for (long i = 0; i < tensor.size(); i++) {
@@ -88,8 +136,7 @@ public final class TinyFolders {
     return tensors;
   }
 
-  private static void write(
-      Path file, Layout layout, Float32Vector values, UnaryOperator<String> names)
+  static void write(Path file, Layout layout, Float32Vector values, UnaryOperator<String> names)
       throws IOException {
     Files.deleteIfExists(file);
     try (FileChannel out =

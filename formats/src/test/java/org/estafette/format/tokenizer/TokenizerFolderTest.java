@@ -71,6 +71,26 @@ class TokenizerFolderTest {
         .contains("PreTrainedTokenizerFast");
   }
 
+  /** Its published files name Qwen2's class, which transformers replaces by one of its own. */
+  @Test
+  void qwen35ShouldKeepCombiningMarksInTheirWord() throws IOException {
+    // The bytes of "x" and of a combining acute accent, as a byte-level BPE spells them.
+    Files.writeString(
+        folder.resolve("tokenizer.json"),
+        """
+        {"added_tokens": [], "pre_tokenizer": {"type": "ByteLevel"}, "model": {"type": "BPE",
+         "vocab": {"x": 0, "\u00cc": 1, "\u0123": 2, "x\u00cc": 3}, "merges": [["x", "\u00cc"]]}}\
+        """);
+    Files.writeString(
+        folder.resolve("tokenizer_config.json"), "{\"tokenizer_class\": \"Qwen2Tokenizer\"}");
+    assertThat(TokenizerFolder.open(folder).encode("x\u0301")).containsExactly(0, 1, 2);
+    Files.writeString(
+        folder.resolve("config.json"), "{\"model_type\": \"qwen3_5\", \"limit\": Infinity}");
+    Tokenizer opened = TokenizerFolder.open(folder);
+    assertThat(opened.encode("x\u0301")).containsExactly(3, 2);
+    assertThat(Tokenizers.of(opened.files()).encode("x\u0301")).containsExactly(3, 2);
+  }
+
   @Test
   void aSettingThatIsNotFollowedShouldBeRefusedByName() throws IOException {
     assertThatThrownBy(() -> stories("{\"split_special_tokens\": true}"))

@@ -10,12 +10,14 @@ import org.estafette.format.safetensors.Dtype;
 import org.estafette.format.safetensors.SafetensorsWriter;
 import org.estafette.format.safetensors.WeightFiles;
 import org.estafette.memory.Layout;
+import org.estafette.memory.StoredMatrix;
 
 /**
  * A model to export as a Hugging Face folder, without training state.
  *
  * @param layout its tensors
  * @param parameters gives their values, one tensor at a time
+ * @param copied those that are written as they are stored instead, by name
  * @param names maps tensor names of the layout to those in the files
  * @param config contents of config.json; empty for none
  * @param files further files by name, such as those of the tokenizer
@@ -23,9 +25,19 @@ import org.estafette.memory.Layout;
 public record ModelExport(
     Layout layout,
     SafetensorsWriter.Values parameters,
+    Map<String, StoredMatrix> copied,
     UnaryOperator<String> names,
     Map<String, Object> config,
     Map<String, byte[]> files) {
+  /** A model of which every tensor is converted. */
+  public ModelExport(
+      Layout layout,
+      SafetensorsWriter.Values parameters,
+      UnaryOperator<String> names,
+      Map<String, Object> config,
+      Map<String, byte[]> files) {
+    this(layout, parameters, Map.of(), names, config, files);
+  }
 
   /**
    * Writes the folder atomically.
@@ -54,7 +66,7 @@ public record ModelExport(
     disk.makeFolder(temporary);
     try {
       FolderWriter out = new FolderWriter(disk, temporary);
-      weights.write(WeightFiles.MODEL, layout, parameters, names, out);
+      weights.write(WeightFiles.MODEL, layout, parameters, copied, names, out);
       if (!config.isEmpty()) {
         out.json(Checkpoint.CONFIG, config);
       }

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 import org.estafette.format.safetensors.Dtype;
@@ -13,6 +14,7 @@ import org.estafette.format.safetensors.SafetensorsWriter;
 import org.estafette.format.safetensors.WeightFiles;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Layout;
+import org.estafette.memory.StoredMatrix;
 import org.estafette.memory.TensorSpec;
 
 /**
@@ -42,16 +44,29 @@ record WeightWriter(Dtype dtype, long maxFileBytes) {
         singleName, layout, (to, t) -> to.add(t, vector, names.apply(t.name()), dtype), names, out);
   }
 
-  /** The same for tensors that are read one at a time. */
+  /**
+   * The same for tensors that are read one at a time.
+   *
+   * @param copied those that are written as they are stored
+   */
   void write(
       String singleName,
       Layout layout,
       SafetensorsWriter.Values values,
+      Map<String, StoredMatrix> copied,
       UnaryOperator<String> names,
       FolderWriter out)
       throws IOException {
-    write(
-        singleName, layout, (to, t) -> to.add(t, values, names.apply(t.name()), dtype), names, out);
+    BiConsumer<SafetensorsWriter, TensorSpec> add =
+        (to, t) -> {
+          StoredMatrix stored = copied.get(t.name());
+          if (stored == null) {
+            to.add(t, values, names.apply(t.name()), dtype);
+          } else {
+            to.copy(t, stored, names.apply(t.name()));
+          }
+        };
+    write(singleName, layout, add, names, out);
   }
 
   private void write(
