@@ -11,7 +11,9 @@ permissions:
 
 env:
   # Turns off the linter, which every change has passed.
+  # GitHub does not promise that CI can be overwritten; Maven reads MAVEN_ARGS since 3.9.
   CI: ""
+  MAVEN_ARGS: -P-lint
 
 jobs:
   parts:
@@ -51,7 +53,7 @@ jobs:
           distribution: temurin
           java-version: "25"
           cache: maven
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
       - name: Run

@@ -17,7 +17,9 @@ concurrency:
 
 env:
   # Turns off the linter, whose verdict is the same on all platforms.
+  # GitHub does not promise that CI can be overwritten; Maven reads MAVEN_ARGS since 3.9.
   CI: ""
+  MAVEN_ARGS: -P-lint
 
 defaults:
   run:
@@ -68,7 +70,7 @@ jobs:
         id: release
         if: ${{ !cancelled() && steps.build.outcome == 'success' }}
         run: dev/release --platform ${{ matrix.platform }}
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         if: ${{ !cancelled() && steps.release.outcome == 'success' }}
         with:
           name: ${{ matrix.platform }}

@@ -12,6 +12,7 @@ import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.Notices;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.discovery.JoinException;
+import org.estafette.actor.engine.Engine;
 import org.estafette.actor.feature.regions.RegionPlacement;
 import org.estafette.actor.feed.DataUse;
 import org.estafette.actor.feed.RunData;
@@ -31,7 +32,7 @@ import org.estafette.actor.plan.Facts;
 import org.estafette.actor.plan.Planner;
 import org.estafette.actor.process.Processes;
 import org.estafette.actor.protocol.RunDescription;
-import org.estafette.actor.run.MachinePlanner;
+import org.estafette.actor.run.FittedInputs;
 import org.estafette.actor.run.RunBuilder;
 import org.estafette.actor.run.RunInputs;
 import org.estafette.actor.run.RunParts;
@@ -163,6 +164,9 @@ final class JoinedParts {
       if (processes == null) {
         Optional.ofNullable(parts.engine().facts().get("core"))
             .ifPresent(core -> plan.notices().accept("  core      " + core));
+        if (parts.engine().site() != Engine.Site.CPU) {
+          plan.notices().accept("  device    " + parts.engine().facts().get("device"));
+        }
         plan.notices().accept("  compute   " + parts.threads().describe());
         plan.notices().accept("  memory    " + parts.memory().orElseThrow().describe());
       }
@@ -234,9 +238,12 @@ final class JoinedParts {
       // With its own data, each worker has a share, and only the open data tells how many fit.
       for (int workers = placement.workers().count(); ; ) {
         DataUse use = run == null ? DataUse.of(config) : new DataUse.Own(workers, run);
-        try (RunInputs inputs =
-            RunInputs.open(config, use, ReadProgress.NONE, notices, processes)) {
-          MachinePlan machine = MachinePlanner.fit(inputs, placement, ownDriver);
+        FittedInputs.Opener opener =
+            device ->
+                RunInputs.open(device.apply(config), use, ReadProgress.NONE, notices, processes);
+        try (FittedInputs fitted = FittedInputs.open(opener, placement, ownDriver)) {
+          RunInputs inputs = fitted.inputs();
+          MachinePlan machine = fitted.machine();
           if (run == null || processes != null || machine.workers().count() >= workers) {
             RunParts parts = RunBuilder.build(inputs, machine, Map.of());
             inputs.afterClose(files.release());

@@ -15,6 +15,7 @@ import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.engine.Engine;
 import org.estafette.actor.exchange.Exchange;
 import org.estafette.actor.machine.ConfiguredThreads;
+import org.estafette.actor.machine.DeviceCosts;
 import org.estafette.actor.machine.WorkerDevices;
 import org.estafette.actor.model.RunSize;
 import org.estafette.device.Device;
@@ -186,11 +187,12 @@ public final class MemoryPlan {
     if (machine.gpus() == 0) {
       return new MemoryEstimate(all, new MemoryNeed(all.bytes(), 0), room, limited);
     }
-    // The first GPU has most workers, and the validator.
+    // The first GPU has most workers and the validator, and every process opens it.
     long gpu =
         shared.bytes(Place.DEVICE) * (1 + Math.ceilDiv(children, machine.gpus()))
             + parts.worker().bytes(Place.DEVICE) * Math.ceilDiv(workers, machine.gpus())
-            + validator.bytes(Place.DEVICE);
+            + validator.bytes(Place.DEVICE)
+            + children * DeviceCosts.PROCESS;
     long host = all.bytes() - all.bytes(Place.DEVICE);
     return new MemoryEstimate(all, new MemoryNeed(host, gpu), room, limited);
   }

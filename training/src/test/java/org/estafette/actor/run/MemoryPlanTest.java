@@ -15,6 +15,7 @@ import java.util.Set;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.machine.DeviceCosts;
 import org.estafette.actor.machine.WorkerChoice;
 import org.estafette.actor.memory.MemoryEstimate;
 import org.estafette.actor.memory.MemoryNeed;
@@ -216,6 +217,13 @@ final class MemoryPlanTest {
     assertThatThrownBy(() -> estimate(placement(3, false), two))
         .hasMessageContaining("on a GPU (expected at most")
         .hasMessageContaining("--workers 2");
+  }
+
+  @Test
+  void eachChildProcessTakesRoomOnTheGpu() throws IOException {
+    MemoryPlan.Machine gpu = new MemoryPlan.Machine(4, HELD, PLENTY, 1, PLENTY);
+    assertThat(estimate(placement(2, true), gpu).need().gpu())
+        .isEqualTo(estimate(placement(2, false), gpu).need().gpu() + 2 * DeviceCosts.PROCESS);
   }
 
   @Test
