@@ -25,6 +25,10 @@ Summary: Makes any training loop a worker of an Estafette run
 License: Apache-2.0
 Requires-Python: >=3.9
 Requires-Dist: numpy
+Provides-Extra: torch
+Requires-Dist: torch>=2.14; extra == "torch"
+Requires-Dist: transformers>=5.27,<6; extra == "torch"
+Requires-Dist: peft>=0.22; extra == "torch"
 """
 INFO = f"estafette-{VERSION}.dist-info"
 COMMAND = b"[console_scripts]\nestafette = estafette._launcher:main\n"

@@ -27,7 +27,8 @@ def main() -> NoReturn:
             " the wheel for this platform). Install that wheel, or unpack a release and use its"
             " estafette"
         )
-    start(script, sys.argv[1:], {**_environment(), "ESTAFETTE_COMMAND": _own_name()})
+    own = {"ESTAFETTE_COMMAND": _own_name(), "ESTAFETTE_LAUNCHER_PYTHON": sys.executable}
+    start(script, sys.argv[1:], {**_environment(), **own})
 
 
 def start(script: Path, arguments: Sequence[str], environment: Mapping[str, str]) -> NoReturn:

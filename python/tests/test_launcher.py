@@ -56,6 +56,12 @@ def test_python3_is_the_interpreter_of_the_wheels_environment(tmp_path: Path) ->
 
 
 @posix
+def test_java_is_told_which_python_runs_the_command(tmp_path: Path) -> None:
+    installed(tmp_path, 'echo "$ESTAFETTE_LAUNCHER_PYTHON"')
+    assert command(tmp_path).stdout.strip() == sys.executable
+
+
+@posix
 def test_a_closed_pipe_ends_the_command_as_it_ends_any_other(tmp_path: Path) -> None:
     installed(tmp_path, "kill -PIPE $$")
     assert command(tmp_path).returncode == -signal.SIGPIPE

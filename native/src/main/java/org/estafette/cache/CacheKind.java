@@ -65,7 +65,7 @@ public enum CacheKind {
 
   /** Whether {@link CacheFiles#makeOnce} makes it, with a lock and a part beside it. */
   boolean isMadeOnce() {
-    return this == BASE || this == TOKENS || this == ENGINE;
+    return this == BASE || this == TOKENS;
   }
 
   /** Its name for users. */

@@ -69,7 +69,7 @@ final class CacheCommand implements Callable<Integer> {
 
     @Parameters(
         paramLabel = "NAME",
-        description = "IDs or kinds, as `estafette cache` shows them. Default: all.")
+        description = "IDs or kinds, as `estafette cache` shows them. Default: all but the engine.")
     List<String> names = new ArrayList<>();
 
     @Override
@@ -80,7 +80,7 @@ final class CacheCommand implements Callable<Integer> {
       try {
         results =
             cache.clean(
-                entry -> names.isEmpty() || isNamed(entry),
+                entry -> names.isEmpty() ? entry.kind() != CacheKind.ENGINE : isNamed(entry),
                 line -> System.err.println("  " + line));
       } catch (IOException e) {
         throw new ConfigException(

@@ -11,6 +11,7 @@ import org.estafette.actor.cli.client.TextTable;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.cache.Cache;
 import org.estafette.cache.CacheFiles;
+import org.estafette.cache.CacheKind;
 import org.estafette.cache.Sizes;
 import org.estafette.cache.UserCache;
 import org.estafette.format.chat.VisibleText;
@@ -19,6 +20,7 @@ import org.estafette.format.hub.Hub;
 /**
  * What {@code estafette cache} prints. The components are names in its JSON.
  *
+ * @param bytes of the entries that count towards the bound
  * @param entries with those first that were used last
  */
 record CacheListing(
@@ -43,6 +45,10 @@ record CacheListing(
           listed.lastUsed().truncatedTo(ChronoUnit.SECONDS).toString(),
           listed.inUse(),
           listed.entry().path().toString());
+    }
+
+    boolean bounded() {
+      return !kind.equals(CacheKind.ENGINE.toString());
     }
 
     String line() {
@@ -70,7 +76,7 @@ record CacheListing(
     cache.links().forEach(link -> outside.add(new Outside(link.toString(), "a link")));
     return new CacheListing(
         cache.folder().toString(),
-        entries.stream().mapToLong(Entry::bytes).sum(),
+        entries.stream().filter(Entry::bounded).mapToLong(Entry::bytes).sum(),
         cache
             .bound()
             .orElseGet(() -> ConfigReader.read(null, Map.of()).network().files().cacheSize()),
@@ -101,13 +107,16 @@ record CacheListing(
       lines.add("");
     }
     lines.add(
-        (entries.isEmpty() ? "nothing" : Sizes.bytes(bytes))
+        (entries.stream().noneMatch(Entry::bounded) ? "nothing" : Sizes.bytes(bytes))
             + " in the cache "
             + folder
             + ", of at most "
             + Sizes.bytes(boundBytes)
             + " (files.cache-size)");
-    if (bytes > boundBytes && !entries.stream().allMatch(Entry::inUse)) {
+    if (!entries.stream().allMatch(Entry::bounded)) {
+      lines.add("an engine is not counted, and only `estafette cache clean engine` removes it");
+    }
+    if (bytes > boundBytes && !entries.stream().filter(Entry::bounded).allMatch(Entry::inUse)) {
       lines.add("the next run that adds to it removes what is unused, as `cache clean` does now");
     }
     lines.add("neither bounded nor cleaned:");

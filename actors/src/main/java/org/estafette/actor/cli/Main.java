@@ -72,6 +72,7 @@ public final class Main {
               "Set up and extend",
               List.of(
                   DoctorCommand.class,
+                  EngineCommand.class,
                   CacheCommand.class,
                   CompileCommand.class,
                   ClasspathCommand.class)));

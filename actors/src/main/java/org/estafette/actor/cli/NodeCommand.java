@@ -147,6 +147,8 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
   public Integer call() throws Exception {
     if (parent != null) {
       exitWithParent(parent);
+    } else {
+      EngineOffer.enable(System.out, plain);
     }
     Map<String, String> overrides = new LinkedHashMap<>(TrainingOptions.parse(set));
     if (parent != null) {

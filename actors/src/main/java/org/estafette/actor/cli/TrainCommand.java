@@ -218,6 +218,9 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
       options.defaults = TrainingProgram.settings();
     }
     PrintStream out = options.json ? System.err : System.out;
+    if (!dryRun) {
+      EngineOffer.enable(out, options.plain);
+    }
     List<String> typed = options.set;
     MachineSetup setup = setUp(typed, invite ? "gateway" : "cluster");
     if (!invite

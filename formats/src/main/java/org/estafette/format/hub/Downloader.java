@@ -13,7 +13,6 @@ import org.estafette.format.ModelFileException;
 import org.estafette.format.download.PartialFile;
 import org.estafette.format.download.Retries;
 import org.estafette.format.download.Transfer;
-import org.estafette.format.hub.HubHttp.Answer;
 import org.estafette.platform.Flock;
 
 /** Brings files of one commit into the cache. A file appears there only with the right hash. */
@@ -156,15 +155,7 @@ final class Downloader {
 
     @Override
     public InputStream open(PartialFile partial) throws IOException {
-      Answer answer = api.open(pinned, file.name(), partial.length());
-      if (answer.status() == 200) {
-        partial.clear(); // The server sends the whole file.
-      } else if (!answer.header("Content-Range").startsWith("bytes " + partial.length() + "-")) {
-        answer.close();
-        partial.clear();
-        throw new TransferException("the server sent another part than was asked for", null);
-      }
-      return answer.body();
+      return api.open(pinned, file.name(), partial.length()).bodyAfter(partial);
     }
 
     @Override

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.Set;
 import javax.net.ssl.SSLHandshakeException;
 import org.estafette.format.ModelFileException;
+import org.estafette.format.download.PartialFile;
 import org.estafette.format.download.Retries;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +25,7 @@ final class HubHttp implements AutoCloseable {
   private static final int MAX_REDIRECTS = 10;
 
   private final URI endpoint;
-  private final String token;
+  private final String authorization;
   private final Proxies proxies;
   private final HttpClient client;
 
@@ -40,6 +41,18 @@ final class HubHttp implements AutoCloseable {
       return headers.firstValue(name).orElse("");
     }
 
+    /** The bytes that follow those of a partial file, which is cleared if all of them come. */
+    InputStream bodyAfter(PartialFile partial) throws IOException {
+      if (status == 200) {
+        partial.clear(); // The server sends the whole file.
+      } else if (!header("Content-Range").startsWith("bytes " + partial.length() + "-")) {
+        close();
+        partial.clear();
+        throw new TransferException("the server sent another part than was asked for", null);
+      }
+      return body;
+    }
+
     @Override
     public void close() throws IOException {
       body.close();
@@ -47,8 +60,21 @@ final class HubHttp implements AutoCloseable {
   }
 
   HubHttp(HubSettings settings) throws IOException {
-    this.endpoint = settings.endpoint();
-    this.token = settings.token();
+    this(settings, settings.endpoint(), bearer(settings.token()));
+  }
+
+  private static String bearer(String token) {
+    return token.isEmpty() ? "" : "Bearer " + token;
+  }
+
+  /**
+   * For another server than the Hub.
+   *
+   * @param authorization the header that only this server gets; empty for none
+   */
+  HubHttp(HubSettings settings, URI endpoint, String authorization) throws IOException {
+    this.endpoint = endpoint;
+    this.authorization = authorization;
     this.proxies = new Proxies(settings);
     allowProxyPassword(settings);
     HttpClient.Builder builder =
@@ -71,7 +97,7 @@ final class HubHttp implements AutoCloseable {
   }
 
   boolean hasToken() {
-    return !token.isEmpty();
+    return !authorization.isEmpty();
   }
 
   /**
@@ -83,7 +109,12 @@ final class HubHttp implements AutoCloseable {
    * @throws TransferException if there is no response, or one that asks to try again
    */
   Answer send(String method, String path, long from, Duration timeout) throws IOException {
-    URI target = URI.create(endpoint + path);
+    return send(method, URI.create(endpoint + path), from, timeout);
+  }
+
+  /** The same for an address on any host. */
+  Answer send(String method, URI address, long from, Duration timeout) throws IOException {
+    URI target = address;
     String tag = "";
     for (int hop = 0; hop <= MAX_REDIRECTS; hop++) {
       HttpResponse<InputStream> response = exchange(method, target, from, timeout);
@@ -109,7 +140,7 @@ final class HubHttp implements AutoCloseable {
       target = next(target, headers.firstValue("Location").orElse(""));
     }
     throw new ModelFileException(
-        endpoint + path + " redirects more than " + MAX_REDIRECTS + " times (expected a file)");
+        address + " redirects more than " + MAX_REDIRECTS + " times (expected a file)");
   }
 
   private HttpResponse<InputStream> exchange(String method, URI target, long from, Duration timeout)
@@ -124,7 +155,7 @@ final class HubHttp implements AutoCloseable {
       request.header("Range", "bytes=" + from + "-");
     }
     if (hasToken() && isHub(target)) {
-      request.header("Authorization", "Bearer " + token);
+      request.header("Authorization", authorization);
     }
     URI proxy = proxies.of(target);
     String password = proxy == null ? null : Proxies.authorization(proxy);

@@ -64,6 +64,23 @@ final class CacheCommandTest {
   }
 
   @Test
+  void anEngineShouldStandOutsideOfTheBoundAndGoOnlyByName() throws IOException {
+    Path library = file("cache/engines/torch-cu132-0123abcd/venv/lib/torch.so", 5000);
+    Path mark = file("cache/engines/torch-cu132-0123abcd/complete", 0);
+    Path base = base(1, 1000);
+    UserCache.limit(2000);
+    UserCache.get().trim(_ -> {});
+    assertThat(base).exists();
+    assertThat(run("cache"))
+        .contains("the PyTorch engine, build cu132\n", "1 kB in the cache", "is not counted");
+    run("cache clean");
+    assertThat(base).doesNotExist();
+    assertThat(library).exists();
+    assertThat(run("cache clean engine")).contains("freed 5 kB");
+    assertThat(mark.getParent()).doesNotExist();
+  }
+
+  @Test
   void aRunShouldKeepItsBaseAndTokensAndRemoveTheRestBeyondItsBound() throws IOException {
     Path old = base(1, 1000);
     TinyFolders.model(dir.resolve("base"), "'hidden_size': 32, 'intermediate_size': 64");

@@ -36,6 +36,16 @@ record EngineFolder(Path path) {
     return path.resolve("venv");
   }
 
+  /** Has uv, the lock and the log. */
+  Path setup() {
+    return path.resolve("setup");
+  }
+
+  /** The cache of uv, until the environment is complete. */
+  Path downloads() {
+    return path.resolve("downloads");
+  }
+
   Interpreter probe(Tools tools) {
     return Interpreter.probe(tools, tools.pythonIn(environment()), "installed by Estafette");
   }

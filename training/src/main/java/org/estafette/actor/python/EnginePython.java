@@ -60,11 +60,11 @@ public final class EnginePython {
    * @throws ConfigException if {@link #VARIABLE} names one that cannot be used
    */
   public static Found find() {
-    return find(Platform.current().tools(environment()), UserCache.get());
+    return find(Platform.current().tools(environment(System.getenv())), UserCache.get());
   }
 
-  static Map<String, String> environment() {
-    Map<String, String> environment = new HashMap<>(System.getenv());
+  static Map<String, String> environment(Map<String, String> variables) {
+    Map<String, String> environment = new HashMap<>(variables);
     Optional.ofNullable(System.getProperty(VARIABLE)).ifPresent(p -> environment.put(VARIABLE, p));
     return environment;
   }
@@ -131,13 +131,8 @@ public final class EnginePython {
     return offer.test(why);
   }
 
-  /**
-   * Lets a dialogue answer {@link #offer}.
-   *
-   * @return ends that
-   */
-  public static Runnable offerThrough(Predicate<String> dialogue) {
+  /** Lets a dialogue answer {@link #offer}. */
+  public static void offerThrough(Predicate<String> dialogue) {
     offer = dialogue;
-    return () -> offer = _ -> false;
   }
 }

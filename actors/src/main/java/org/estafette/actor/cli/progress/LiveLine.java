@@ -11,6 +11,14 @@ final class LiveLine {
   private static final long MEASURE_NANOS = 5_000_000_000L;
   private static final String CLEAR = "\r\u001b[2K";
 
+  /** Guards the terminal, of which a process has one. */
+  private static final Object SCREEN = new Object();
+
+  /** The line that is on the screen, if any. */
+  private static @Nullable LiveLine visible;
+
+  private static boolean paused;
+
   private final PrintStream out;
   private final IntSupplier terminalColumns;
   private final LongSupplier nanos;
@@ -24,6 +32,21 @@ final class LiveLine {
     this.nanos = nanos;
     this.columns = columns.getAsInt();
     this.measuredAt = nanos.getAsLong();
+  }
+
+  /** See {@link ProgressDisplay#pause}. */
+  static Runnable pause() {
+    synchronized (SCREEN) {
+      paused = true;
+      if (visible != null) {
+        visible.print(CLEAR, false);
+      }
+    }
+    return () -> {
+      synchronized (SCREEN) {
+        paused = false;
+      }
+    };
   }
 
   boolean drawn() {
@@ -41,12 +64,22 @@ final class LiveLine {
     }
     // One column stays free: some terminals wrap as soon as the last one is written.
     shown = text.apply(columns - 1);
-    print(CLEAR + shown);
+    synchronized (SCREEN) {
+      if (!paused) {
+        print(CLEAR + shown, true);
+      }
+    }
   }
 
   void message(String line) {
     String whole = line + System.lineSeparator();
-    print(shown == null ? whole : CLEAR + whole + CLEAR + shown);
+    synchronized (SCREEN) {
+      if (paused) {
+        print(System.lineSeparator() + whole, false); // The last line is somebody else's.
+      } else {
+        print(shown == null ? whole : CLEAR + whole + CLEAR + shown, shown != null);
+      }
+    }
   }
 
   /** Leaves the line on the screen, and the cursor below it. */
@@ -61,11 +94,16 @@ final class LiveLine {
   private void end(String with) {
     if (shown != null) {
       shown = null;
-      print(with);
+      synchronized (SCREEN) {
+        if (!paused) {
+          print(with, false);
+        }
+      }
     }
   }
 
-  private void print(String text) {
+  private void print(String text, boolean endsWithLine) {
+    visible = endsWithLine ? this : null;
     out.print(text);
     out.flush();
   }

@@ -1,0 +1,137 @@
+package org.estafette.actor.cli;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.estafette.actor.cli.progress.ProgressDisplay;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.python.EngineInstall;
+import org.estafette.actor.python.EnginePython;
+import org.estafette.format.download.Retries;
+import org.estafette.platform.Platform;
+import org.jspecify.annotations.Nullable;
+
+/** Asks the user of a terminal whether to install the PyTorch engine: once, whoever wants it. */
+final class EngineOffer implements Predicate<String> {
+  /** Nobody may be watching, as when a node in a detached terminal finds its run hours later. */
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+  private static final Duration POLL = Duration.ofMillis(50);
+  private static final String LATER = "; `estafette engine install` installs it at any time";
+
+  private final Map<String, String> environment;
+  private final InputStream in;
+  private final PrintStream out;
+  private final InstallPrinter printer;
+  private final Duration patience;
+  private @Nullable Boolean installed;
+
+  EngineOffer(
+      Map<String, String> environment,
+      InputStream in,
+      PrintStream out,
+      boolean plain,
+      Duration patience) {
+    this.environment = environment;
+    this.in = in;
+    this.out = out;
+    this.printer = new InstallPrinter(out, plain);
+    this.patience = patience;
+  }
+
+  /** From now on this process offers the engine, if it has a terminal. */
+  static void enable(PrintStream out, boolean plain) {
+    // Looking for the terminal takes time, which a run that needs no engine does not spend.
+    EngineOffer offer = new EngineOffer(System.getenv(), System.in, out, plain, PATIENCE);
+    EnginePython.offerThrough(
+        why -> Platform.current().terminal().isInteractive() && offer.test(why));
+  }
+
+  @Override
+  public synchronized boolean test(String why) {
+    if (installed == null) {
+      installed = offer(why);
+    }
+    return installed;
+  }
+
+  private boolean offer(String why) {
+    EngineInstall install;
+    try {
+      install = EngineInstall.of(null, environment);
+    } catch (ConfigException noBuild) {
+      return false; // The caller names the command, which gives the reason.
+    }
+    if (install.isOverridden()) {
+      return false;
+    }
+    if (install.isInstalled()) {
+      return true;
+    }
+    if (install.isDeclined()) {
+      return false;
+    }
+    Runnable resume = ProgressDisplay.pause();
+    try {
+      printer.line("engine    " + why);
+      install.describe().forEach(printer::line);
+      install.checkRoom();
+      if (!agrees(install)) {
+        return false;
+      }
+      printer.install(install);
+      return true;
+    } catch (IOException e) {
+      printer.line("caution   " + String.valueOf(e.getMessage()).replace("\n", "\n            "));
+      return false;
+    } finally {
+      resume.run();
+    }
+  }
+
+  private boolean agrees(EngineInstall install) throws IOException {
+    // What was typed before the question is no answer to it.
+    var _ = in.readNBytes(in.available());
+    while (true) {
+      out.print("  Install the PyTorch engine now? [Y/n] ");
+      out.flush();
+      String answer = answer();
+      if (answer == null) {
+        out.println();
+        printer.line("engine    not installed, since nobody has answered" + LATER);
+        return false;
+      }
+      if (answer.matches("|y|yes")) {
+        return true;
+      }
+      if (answer.matches("n|no")) {
+        install.decline();
+        printer.line("engine    not installed, and you will not be asked again" + LATER);
+        return false;
+      }
+    }
+  }
+
+  /** A read that blocks could neither time out nor be interrupted. Null if there is none. */
+  private @Nullable String answer() throws IOException {
+    StringBuilder line = new StringBuilder();
+    for (long polls = patience.dividedBy(POLL); polls > 0; polls--) {
+      while (in.available() > 0) {
+        int next = in.read();
+        if (next < 0) {
+          return null;
+        }
+        if (next == '\n') {
+          return line.toString().strip().toLowerCase(Locale.ROOT);
+        }
+        line.append((char) next);
+      }
+      Retries.sleep(POLL);
+    }
+    return null;
+  }
+}

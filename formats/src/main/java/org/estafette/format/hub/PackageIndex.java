@@ -1,0 +1,133 @@
+package org.estafette.format.hub;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.estafette.format.download.PartialFile;
+import org.estafette.format.download.Retries;
+import org.estafette.format.download.Transfer;
+import org.estafette.format.hub.HubHttp.Answer;
+import org.estafette.platform.Sha256;
+
+/**
+ * Fetches a wheel from an index of Python packages, with the proxies and authorities of the Hub.
+ */
+public final class PackageIndex {
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+  private static final int MAX_PAGE_BYTES = 64 << 20;
+
+  /**
+   * A file that is known in advance, so that no index can replace it.
+   *
+   * @param size in bytes
+   */
+  public record Wheel(String name, long size, String sha256) {}
+
+  private final HubSettings settings;
+
+  /** With the variables of an environment. */
+  public PackageIndex(Map<String, String> variables) {
+    this.settings = new HubSettings(variables::get);
+  }
+
+  /** The mirror that uv or pip would take from the environment; empty for the usual index. */
+  public String mirror() {
+    return settings.get("UV_DEFAULT_INDEX", "UV_INDEX_URL", "PIP_INDEX_URL");
+  }
+
+  /** Goes on with an earlier attempt. The target appears only with the right hash. */
+  public void fetch(Wheel wheel, Path target, Consumer<String> notices) throws IOException {
+    // uv lets a name and an equals sign stand before the address.
+    String given = mirror().replaceFirst("^[\\w.-]+=", "").replaceFirst("/+$", "");
+    URI index = HubSettings.address(given.isEmpty() ? "https://pypi.org/simple" : given);
+    if (index == null) {
+      // The value is not shown, as it may hold a password.
+      throw new IOException(
+          "the index in UV_DEFAULT_INDEX, UV_INDEX_URL or PIP_INDEX_URL is not usable (expected an"
+              + " address that begins with https:// or http://)");
+    }
+    String login = Objects.requireNonNullElse(Proxies.authorization(index), "");
+    URI open = URI.create(index.toString().replaceFirst("//[^/]*@", "//"));
+    try (HubHttp http = new HubHttp(settings, open, login)) {
+      Retries retries = HubPatience.retries(notices);
+      URI page = URI.create(open + "/" + wheel.name().split("-", -1)[0] + "/");
+      URI file = retries.get(() -> link(http, page, wheel));
+      Path partial = target.resolveSibling(target.getFileName() + ".partial");
+      String hash = PartialFile.fetch(new FromIndex(http, file, wheel), partial, target, retries);
+      if (!hash.equals(wheel.sha256())) {
+        throw new IOException(
+            "it arrived twice with the hash " + hash + " (expected " + wheel.sha256() + ")");
+      }
+    } catch (UncheckedIOException e) {
+      throw Objects.requireNonNull(e.getCause());
+    }
+  }
+
+  private static URI link(HubHttp http, URI page, Wheel wheel) throws IOException {
+    String text;
+    try (Answer answer = get(http, page, 0)) {
+      text = new String(answer.body().readNBytes(MAX_PAGE_BYTES), StandardCharsets.UTF_8);
+    }
+    String name = Pattern.quote(wheel.name());
+    Matcher link =
+        Pattern.compile("href=[\"']([^\"'#]*" + name + "(\\?[^\"'#]*)?)[\"'#]").matcher(text);
+    URI file = null;
+    try {
+      if (link.find()) {
+        file = HubSettings.address(page.resolve(link.group(1).replace("&amp;", "&")).toString());
+      }
+    } catch (IllegalArgumentException malformed) {
+      // As good as none.
+    }
+    if (file == null) {
+      throw new IOException(page + " does not list it");
+    }
+    return file;
+  }
+
+  private static Answer get(HubHttp http, URI address, long from) throws IOException {
+    Answer answer = http.send("GET", address, from, TIMEOUT);
+    if (answer.status() != 200 && answer.status() != 206) {
+      answer.close();
+      throw new IOException(address.getHost() + " answers " + answer.status());
+    }
+    return answer;
+  }
+
+  private record FromIndex(HubHttp http, URI file, Wheel wheel) implements Transfer {
+    @Override
+    public long size() {
+      return wheel.size();
+    }
+
+    @Override
+    public String digest() {
+      return wheel.sha256();
+    }
+
+    @Override
+    public MessageDigest newDigest() {
+      return Sha256.start();
+    }
+
+    @Override
+    public InputStream open(PartialFile partial) throws IOException {
+      return get(http, file, partial.length()).bodyAfter(partial);
+    }
+
+    @Override
+    public IOException endedEarly(long length) {
+      return new TransferException("the transfer ended early", null);
+    }
+  }
+}
