@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.Notices;
 import org.estafette.actor.config.RunConfig;
@@ -21,6 +22,7 @@ import org.estafette.actor.plan.EngineKind;
 import org.estafette.actor.plan.Facts;
 import org.estafette.actor.plan.Planner;
 import org.estafette.actor.run.FittedInputs;
+import org.estafette.actor.run.MachinePlanner;
 import org.estafette.actor.run.RunBuilder;
 import org.estafette.actor.run.RunInputs;
 import org.estafette.actor.run.RunParts;
@@ -49,13 +51,13 @@ final class MachineSetup {
 
   private final TrainingOptions options;
   private final List<String> typed;
-  private final boolean local;
   private final boolean processes;
   private final int moreJvms;
 
   /** Whether the number of workers is ours to choose. */
   private boolean open;
 
+  private boolean local;
   private @Nullable WorkerChoice choice;
   private @Nullable LocalStages stages;
   private OpenedRun run;
@@ -98,6 +100,11 @@ final class MachineSetup {
 
   OpenedRun run() {
     return run;
+  }
+
+  /** Whether workers train on this machine, once the run is {@link #fit}. */
+  boolean local() {
+    return local;
   }
 
   /** The stages that this machine starts in place of workers, once the run is {@link #fit}. */
@@ -188,8 +195,30 @@ final class MachineSetup {
           return parts;
         }
         choice = machine.workers();
+      } catch (ConfigException e) {
+        if (!leavesTrainingToNodes(progress, once)) {
+          throw e;
+        }
+        once.accept(
+            "note      no worker starts here, because this machine cannot compute the model");
+        local = false;
+        choice = null;
       }
       run = FolderChoice.open(options, this::choose);
+    }
+  }
+
+  /** Whoever has asked for workers here, or lets nobody join, is told what they lack instead. */
+  private boolean leavesTrainingToNodes(ReadProgress progress, Consumer<String> notices) {
+    RunConfig config = run.config();
+    boolean joinable = config.network().gateway().enabled() || config.listensForNodes();
+    if (!local || !joinable || options.workers != null || options.userSets("workers.count")) {
+      return false;
+    }
+    try (RunInputs inputs = run.openInputs(progress, notices)) {
+      return MachinePlanner.onlyCoordinates(inputs);
+    } catch (ConfigException | IOException e) {
+      return false; // The first refusal stands.
     }
   }
 

@@ -161,7 +161,7 @@ final class ScoringNodes implements NodeScorer.Nodes {
             .max(Comparator.comparingDouble(merit).thenComparing(w -> w.equals(chosen)))
             .orElse(null);
     chosen = best;
-    note(best == null ? whyNobody() : best.id() + " validates the model for this machine");
+    note(best == null ? whyNobody() : "on " + best.id());
     return best;
   }
 
@@ -177,16 +177,17 @@ final class ScoringNodes implements NodeScorer.Nodes {
                     : "no node can do it (expected one of this release with a copy of the run's"
                         + " data, which this machine keeps to itself)";
     return last
-        ? "the final model is not validated, and cannot become the best checkpoint: "
+        ? "the final model is not possible, so it cannot become the best checkpoint: "
             + why
             + "; `estafette evaluate` measures it on a machine that can compute it"
-        : "validation is skipped: " + why;
+        : "is skipped: " + why;
   }
 
+  /** With that first word, the terminal shows it too. */
   private void note(String text) {
     if (!text.equals(lastNote)) {
       lastNote = text;
-      log.event(Metric.RunKind.NOTE, text);
+      log.event(Metric.RunKind.NOTE, Metric.VALIDATING + " " + text);
     }
   }
 

@@ -165,8 +165,8 @@ final class NodeValidationTest {
 
       assertThat(curve().getLast().tokens()).isEqualTo(run.coordinator.now().tokens());
       assertThat(curve().getLast().sample()).isNotNull();
-      assertThat(notes()).anyMatch(note -> note.startsWith("worker-2 validates"));
-      assertThat(notes()).noneMatch(note -> note.contains("skipped") || note.contains("not valid"));
+      assertThat(notes()).anyMatch(note -> note.equals("validating on worker-2"));
+      assertThat(notes()).noneMatch(note -> note.contains("skipped") || note.contains("not poss"));
     }
   }
 
@@ -186,7 +186,8 @@ final class NodeValidationTest {
 
       RunResult result = run.coordinator.result().get();
       assertThat(result.checkpoint()).exists();
-      assertThat(notes()).anyMatch(note -> note.startsWith("the final model is not validated"));
+      assertThat(notes())
+          .anyMatch(note -> note.startsWith("validating the final model is not possible"));
     }
   }
 

@@ -92,6 +92,17 @@ public final class MachinePlanner {
     return new MemoryPlan(plan.config(), placement, machine, size -> holders(size, remote));
   }
 
+  /** Whether this machine can host the run, but cannot compute its model. */
+  public static boolean onlyCoordinates(RunInputs inputs) {
+    RunPlan plan = inputs.plan();
+    if (plan.engine() == EngineKind.CHAIN || plan.engine() == EngineKind.SCRIPT) {
+      return false;
+    }
+    try (RunParts probe = RunBuilder.probe(inputs, plan, RunSize.of(plan.config().model(), 0))) {
+      return probe.nodesValidate();
+    }
+  }
+
   MachinePlan fit(boolean remote) {
     if (asksForStages()) {
       return inStages();

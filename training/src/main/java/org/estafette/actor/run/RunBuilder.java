@@ -10,6 +10,7 @@ import java.util.function.Supplier;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.engine.CoordinatorEngine;
 import org.estafette.actor.engine.Engine;
 import org.estafette.actor.engine.JavaEngine;
 import org.estafette.actor.engine.ScriptEngine;
@@ -126,7 +127,9 @@ public final class RunBuilder {
       ConfiguredCodecs codecs = new ConfiguredCodecs(config, model.layout(), devices.of(0));
       Exchange exchange = exchange(new Exchange.Setup(plan, feed, model.spec(), codecs, privacy));
       Supplier<WorkerNeed> least =
-          new Lazy<>(() -> MachinePlanner.leastOfWorker(inputs, plan, model, exchange));
+          engine instanceof CoordinatorEngine
+              ? () -> new WorkerNeed(0, 0, 0) // Only a node's own engine knows.
+              : new Lazy<>(() -> MachinePlanner.leastOfWorker(inputs, plan, model, exchange));
       return new RunParts(
           config,
           plan,
