@@ -275,6 +275,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
     try (RunParts parts =
         setup.openParts(
             new ReadProgressPrinter(out, options.plain), line -> out.println("  " + line))) {
+      nodesOnly = !setup.local();
       parts.engine().prepare();
       RunFolder folder = setup.run().begin();
       try {
@@ -321,6 +322,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
           }
         };
     try (RunParts parts = setup.openParts(new ReadProgressPrinter(out, options.plain), notices)) {
+      nodesOnly = !setup.local();
       out.println("  compute   " + parts.threads().describe());
       out.println("  memory    " + parts.memory().orElseThrow().describe());
       return setup.run();
