@@ -1,0 +1,355 @@
+"""What the PyTorch engine computes, against transformers reading one example at a time."""
+
+from __future__ import annotations
+
+import contextlib
+import functools
+import random
+from collections.abc import Callable, Iterator
+from pathlib import Path
+from typing import Any
+
+import numpy as np
+import pytest
+import torch
+import transformers
+from safetensors.torch import save_file
+from torch.utils._python_dispatch import TorchDispatchMode
+from torch.utils._pytree import tree_leaves
+
+import tiny_models
+from engine_node import ADAMW, SCALE, Chat, EngineError, Node, batch
+from estafette_engine import devices, head, passes
+from estafette_engine.model import LanguageModel
+
+Models = Callable[[str], Path]
+FAMILIES = list(tiny_models.MODELS)
+#: Their convolutions and recurrences would carry one example into the next.
+LEAKING = {"qwen3_5", "lfm2"}
+
+
+def chat(seed: int, length: int, system: tuple[int, ...] = (9, 8, 7)) -> Chat:
+    own = random.Random(seed).choices(range(3, 380), k=length - len(system))
+    return [*system, *own], min(length - 1, 4)
+
+
+#: Some fit the smallest sliding window, and most begin alike.
+CHATS = [chat(1, 7), chat(2, 23), chat(3, 8), chat(4, 5, ()), chat(5, 14), chat(1, 6)]
+PACKS = batch(CHATS[:3], CHATS[3:])
+PAIRS = batch([chat(1, 9), chat(2, 7)], [chat(1, 6), chat(3, 12)])
+
+
+@pytest.fixture(scope="module")
+def models(tmp_path_factory: pytest.TempPathFactory) -> Models:
+    root = tmp_path_factory.mktemp("models")
+    return functools.cache(lambda name: tiny_models.save(root / name, name))
+
+
+@pytest.fixture(autouse=True)
+def small_chunks(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Even a tiny vocabulary has several."""
+    monkeypatch.setattr(head, "CPU_CHUNK", 128 * 64)
+
+
+def merged(node: Node, values: dict[str, torch.Tensor], folder: Path) -> Any:
+    """The model of transformers that has these values."""
+    tensors = {**node.base} if node.matrices else values
+    for name in node.matrices:
+        tensors[name] = tensors[name] + SCALE * values[name + ":B"] @ values[name + ":A"]
+    folder.mkdir(exist_ok=True)
+    transformers.AutoConfig.for_model(**node.config).save_pretrained(folder)
+    save_file({n: t.contiguous() for n, t in tensors.items()}, folder / "model.safetensors")
+    return tiny_models.load(folder)
+
+
+def log_probability(model: Any, example: Chat) -> torch.Tensor:
+    tokens, prompt = torch.tensor(example[0]), example[1]
+    logits = model(input_ids=tokens[None, :-1]).logits[0, prompt - 1 :]
+    return logits.log_softmax(-1).gather(1, tokens[prompt:, None]).sum()
+
+
+def reference(node: Node, folder: Path) -> tuple[float, torch.Tensor]:
+    """Loss and gradient of CHATS. That of the adapters follows from the merged matrices'."""
+    model = merged(node, node.values, folder)
+    counted = sum(len(tokens) - prompt for tokens, prompt in CHATS)
+    loss = -sum(log_probability(model, example) for example in CHATS) / counted
+    loss.backward()
+    gradients = {
+        name: torch.zeros_like(p) if p.grad is None else p.grad for name, p in model.named_parameters()
+    }
+    stored = transformers.core_model_loading.revert_weight_conversion(model, gradients)
+    if not node.matrices:
+        return loss.item(), node.flat(stored)
+    own = {}
+    for name in node.matrices:
+        own[name + ":A"] = SCALE * node.values[name + ":B"].T @ stored[name]
+        own[name + ":B"] = SCALE * stored[name] @ node.values[name + ":A"].T
+    return loss.item(), node.flat(own)
+
+
+def error(seen: torch.Tensor, expected: torch.Tensor) -> float:
+    return float((seen - expected).norm() / expected.norm())
+
+
+@pytest.mark.parametrize("kind", ["lora", "q4_0", "all"])
+@pytest.mark.parametrize("family", FAMILIES)
+def test_packed_examples_give_the_loss_and_gradient_of_separate_ones(
+    models: Models, tmp_path: Path, family: str, kind: str
+) -> None:
+    node = Node(models(family), lora=kind != "all", base=kind)
+    loss, gradient = reference(node, tmp_path)
+    for _ in "as it is", "with recomputation":
+        answer = node.on("gradient", PACKS)
+        assert answer["loss"] == pytest.approx(loss, abs=1e-5)
+        assert error(answer["vector"], gradient) < 1e-4
+        node.server.model.recompute()
+    assert node.on("score", PACKS)["loss"] == pytest.approx(loss, abs=1e-5)
+    assert (node.server.model.packable == 0) == (family in LEAKING)
+    assert node.server.model._head is not None, "its logits are not in chunks"
+    assert all("vis" in name or "audio" in name for name in node.unused)
+
+
+@pytest.mark.parametrize("family", sorted(LEAKING))
+def test_a_leak_is_found_by_trying_and_not_only_by_the_config(models: Models, family: str) -> None:
+    node = Node(models(family))
+    node.on("score", PACKS)
+    with contextlib.suppress(RuntimeError):  # Refusing the mask is as good.
+        assert not node.server.model._keeps_examples_apart()
+
+
+@pytest.mark.parametrize("precision, tolerance", [("bfloat16", 0.25), ("float16", 0.03)])
+@pytest.mark.parametrize("family", FAMILIES)
+def test_sixteen_bits_are_close(
+    models: Models, family: str, precision: str, tolerance: float
+) -> None:
+    for lora in True, False:
+        exact = Node(models(family), lora, base="q8_0").on("gradient", PACKS)
+        rounded = Node(models(family), lora, precision, "q8_0").on("gradient", PACKS)
+        assert rounded["loss"] == pytest.approx(exact["loss"], rel=tolerance / 10)
+        assert 0 < error(rounded["vector"], exact["vector"]) < tolerance
+
+
+def test_a_model_that_changes_its_logits_in_an_unknown_way_computes_them_itself(
+    models: Models, tmp_path: Path
+) -> None:
+    def soften(_: Any, __: Any, output: Any) -> None:
+        output.logits = output.logits.asinh()
+
+    node = Node(models("qwen3"))
+    node.server.weights.skeleton.model.register_forward_hook(soften)
+    model = merged(node, node.values, tmp_path)
+    model.register_forward_hook(soften)
+    expected = -log_probability(model, CHATS[0]).item() / 3
+    assert node.on("score", batch(CHATS[:1]))["loss"] == pytest.approx(expected, abs=1e-5)
+
+
+@pytest.mark.parametrize("family", FAMILIES)
+def test_reading_token_by_token_gives_the_logits_of_the_whole_text(
+    models: Models, tmp_path: Path, family: str
+) -> None:
+    node = Node(models(family), base="q8_0")
+    text = np.array(chat(7, 14)[0], np.int32)
+    with torch.no_grad():
+        expected = merged(node, node.values, tmp_path)(input_ids=torch.tensor(text)[None].long())
+    for start, end in [(0, 10), (10, 11), (11, 12), (0, 3)]:
+        answer = node.ask("read", text[start:end].tobytes(), length=end - start, anew=start == 0)
+        assert error(answer["vector"], expected.logits[0, end - 1]) < 1e-4
+        assert node.server._replicas[1]._cache is not None
+
+
+def test_steps_are_those_of_adamw_with_clipping(models: Models) -> None:
+    node = Node(models("qwen3_5"), lora=False)
+    values = {name: t.clone().requires_grad_() for name, t in node.values.items()}
+    trained = [t for name, t in values.items() if name not in node.unused]
+    groups = [
+        {"params": [t for t in trained if t.dim() >= 2], "weight_decay": ADAMW["decay"]},
+        {"params": [t for t in trained if t.dim() < 2], "weight_decay": 0},
+    ]
+    adamw = torch.optim.AdamW(groups, 1e-3, (ADAMW["beta1"], ADAMW["beta2"]), eps=1e-4)
+    node.ask("optimize", **{**ADAMW, "epsilon": 1e-4})
+    losses = []
+    for _ in range(3):
+        node.ask("put", node.flat(values).detach().numpy().tobytes(), replica=2)
+        answer = node.on("gradient", PACKS, replica=2)
+        for name, gradient in node.named(answer["vector"]).items():
+            values[name].grad = gradient
+        norm = torch.nn.utils.clip_grad_norm_(trained, ADAMW["clip"]).item()
+        adamw.step()
+        losses.append(answer["loss"])
+        node.on("step", PACKS, rate=1e-3)
+    end = node.ask("end")
+    assert norm > ADAMW["clip"] and end["norm"] == pytest.approx(norm, rel=1e-4)
+    assert end["losses"] == pytest.approx(losses, abs=1e-5)
+    assert torch.allclose(node.ask("get")["vector"], node.flat(values), atol=1e-6)
+
+
+def test_dpo_has_the_loss_and_gradient_of_its_formula(models: Models, tmp_path: Path) -> None:
+    node = Node(models("qwen3"), lora=False)
+    start = {name: 0.98 * tensor for name, tensor in node.values.items()}
+    before, now = merged(node, start, tmp_path / "a"), merged(node, node.values, tmp_path / "b")
+    margins = torch.stack([
+        sum(s * (log_probability(now, c) - log_probability(before, c)) for s, c in zip((1, -1), pair))
+        for pair in [(chat(1, 9), chat(1, 6)), (chat(2, 7), chat(3, 12))]
+    ])
+    loss = -torch.nn.functional.logsigmoid(0.3 * margins).mean()
+    loss.backward()
+    node.ask("dpo", node.flat(start).numpy().tobytes(), beta=0.3)
+    for _ in "computed", "remembered":
+        answer = node.on("gradient", PAIRS)
+        assert answer["loss"] == pytest.approx(loss.item(), abs=1e-5)
+        assert error(answer["vector"], node.flat({n: p.grad for n, p in now.named_parameters()})) < 1e-4
+    assert node.on("score", PAIRS)["accuracy"] == (margins > 0).float().mean()
+
+
+def test_float16_skips_a_step_that_overflows_and_goes_on(models: Models) -> None:
+    node = Node(models("qwen3"), precision="float16")
+    node.ask("optimize", **ADAMW)
+    optimizer = node.server._replicas[1].optimizer
+    optimizer.scaler = torch.amp.GradScaler("cpu", 2.0**40, backoff_factor=2.0**-30)
+    node.on("step", PACKS, rate=1e-2)
+    assert node.ask("get")["vector"].equal(node.flat(node.values))
+    for _ in range(3):
+        node.on("step", PACKS, rate=1e-2)
+    losses = node.ask("end")["losses"]
+    assert losses[3] < losses[1] == losses[0] and optimizer.steps == 3
+
+
+def test_out_of_memory_leads_to_smaller_passes_then_recomputation_with_the_same_step(
+    models: Models, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    node = Node(models("qwen3"))
+    whole = node.on("gradient", PACKS)
+    computes = LanguageModel.log_probabilities
+    fits: Callable[[LanguageModel, passes.Pass], bool]
+
+    def limited(model: LanguageModel, step: passes.Pass) -> torch.Tensor:
+        if not fits(model, step):
+            raise torch.OutOfMemoryError("CUDA out of memory")
+        return computes(model, step)
+
+    monkeypatch.setattr(LanguageModel, "log_probabilities", limited)
+    # In the second case, the last pass fails after others have added their gradients.
+    for fits, recomputes in [
+        (lambda _, step: step.inputs.size < 30, False),
+        (lambda model, step: model.recomputes or step.inputs.size < 20, True),
+    ]:
+        answer = node.on("gradient", PACKS)
+        assert answer["tokens"] < 30 and answer["recomputes"] == recomputes
+        assert error(answer["vector"], whole["vector"]) < 1e-5
+
+    node.ask("optimize", **ADAMW)
+    node.on("step", PACKS, rate=1e-2)
+    values = node.ask("get")["vector"]
+    fits = lambda _, step: False  # noqa: E731
+    with pytest.raises(EngineError, match="memory: OutOfMemoryError"):
+        node.on("step", PACKS, rate=1e-2)
+    monkeypatch.undo()
+    node.build("q8_0")
+    assert node.ask("get")["vector"].equal(values)
+    node.on("step", PACKS, rate=1e-2)
+    assert len(node.ask("end")["losses"]) == node.ask("get", moment=0)["steps"] == 2
+
+
+def test_a_mac_sees_few_shapes_and_gets_the_same_gradient(
+    models: Models, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    assert len({devices.few_lengths(n) for n in range(1, 2049)}) <= 20
+    assert all(n <= devices.few_lengths(n) <= 1.25 * n + 32 for n in range(1, 5000))
+    for family in "qwen3", "lfm2":
+        exact = Node(models(family)).on("gradient", PACKS)
+        with monkeypatch.context() as mac:
+            mac.setattr(devices.Device, "padded", staticmethod(devices.few_lengths))
+            assert error(Node(models(family)).on("gradient", PACKS)["vector"], exact["vector"]) < 1e-5
+
+
+def test_a_config_cannot_name_code_and_a_wrong_one_is_explained(models: Models) -> None:
+    node = Node(models("qwen3"))
+    plain = node.config
+    node.config = {
+        **plain, "auto_map": {"AutoModelForCausalLM": "evil.Model"},
+        "_attn_implementation": "evil/kernel", "attn_implementation": "evil/kernel",
+    }
+    node.build("bfloat16")
+    assert node.server.weights.skeleton.model.config._attn_implementation == "sdpa"
+    for change, message in [
+        ({"model_type": "qwen99"}, "lacks the family qwen99"),
+        ({"model_type": "t5"}, "no causal language model"),
+        ({"intermediate_size": 32}, r"has the shape \[64, 96\] \(expected \[64, 32\]"),
+        ({"tie_word_embeddings": False}, "lack the tensor lm_head.weight"),
+    ]:
+        node.config = {**plain, **change}
+        with pytest.raises(EngineError, match="unsupported: .*" + message):
+            node.build("bfloat16")
+
+
+class StrictDevice(TorchDispatchMode):
+    """Makes `meta` behave like a GPU: it refuses operands on the CPU, and counts the times that
+    the host has to wait for queued work."""
+
+    COPIES = {torch.ops.aten._to_copy.default, torch.ops.aten.copy_.default}
+
+    def __init__(self) -> None:
+        super().__init__()
+        self.waits = 0
+        self._queued = False
+
+    def __torch_dispatch__(self, op: Any, _: Any, args: Any = (), kwargs: Any = None) -> Any:
+        kwargs = kwargs or {}
+        tensors = [t for t in tree_leaves((args, kwargs)) if isinstance(t, torch.Tensor)]
+        there = any(t.is_meta for t in tensors)
+        here = any(not t.is_meta and t.dim() > 0 for t in tensors)
+        target = kwargs.get("device", args[0].device) if op in self.COPIES else None
+        if there and op is torch.ops.aten._local_scalar_dense.default:
+            return self._wait(1)
+        if there and target is not None and target.type == "cpu":
+            return self._wait(args[0] if here else torch.ones(args[0].shape, dtype=args[0].dtype))
+        if here and target is not None and target.type == "meta":
+            return op(*args, **kwargs) if kwargs.get("non_blocking") else self._wait(op(*args, **kwargs))
+        assert not (there and here), f"{op} has an operand on the CPU"
+        self._queued |= there and not op.is_view
+        return op(*args, **kwargs)
+
+    def _wait(self, result: Any) -> Any:
+        self.waits += self._queued
+        self._queued = False
+        return result
+
+
+@contextlib.contextmanager
+def as_gpu(monkeypatch: pytest.MonkeyPatch) -> Iterator[StrictDevice]:
+    """Supplies the few things that `meta` lacks."""
+    monkeypatch.setattr(torch.optim.adam, "_device_dtype_check_for_fused", lambda *_: None)
+    monkeypatch.setattr(devices.Device, "free_bytes", lambda _: 0)
+    monkeypatch.setattr(devices, "QUEUES_COPIES", ("meta",))
+    monkeypatch.setattr(torch.Tensor, "pin_memory", lambda tensor: tensor)
+    with StrictDevice() as device:
+        yield device
+
+
+@pytest.mark.parametrize("family, kind", [
+    *((family, "q4_0") for family in FAMILIES), ("qwen3", "all"), ("qwen3", "dpo")
+])
+def test_a_round_waits_once_for_a_device_that_refuses_operands_on_the_cpu(
+    models: Models, monkeypatch: pytest.MonkeyPatch, family: str, kind: str
+) -> None:
+    twin = Node(models(family))
+    twin.on("score", PACKS)
+    found = twin.server.model
+    with as_gpu(monkeypatch) as device:
+        node = Node(models(family), lora=kind != "all", base=kind, device="meta")
+        # What a model finds out once needs values, which this device has not.
+        model = node.server.model
+        model.packable = found.packable
+        model._head = head.Head(model._output, model.device, found._head.scale, found._head.cap)
+        values = node.flat(node.values).numpy().tobytes()
+        if kind == "dpo":
+            node.ask("dpo", values, beta=0.1)
+        node.ask("optimize", **ADAMW)
+        for _ in "first round", "second round":
+            device.waits = 0
+            node.ask("put", values)
+            for packs in [PAIRS] * 2 if kind == "dpo" else [PACKS, batch([chat(1, 9)], [chat(2, 9)])]:
+                node.on("step", packs, rate=1e-3)
+            node.ask("end")
+            node.ask("get")
+        assert device.waits == 1

@@ -1,0 +1,25 @@
+"""Connects to the node, and serves it until it closes the connection."""
+
+import os
+import signal
+import traceback
+
+from .link import Link
+
+
+def main() -> None:
+    # Ctrl+C reaches every process of the terminal, but the node still has to finish.
+    signal.signal(signal.SIGINT, signal.SIG_IGN)
+    link = Link.connect(os.environ["ESTAFETTE_SOCKET"])
+    try:
+        from .server import Server
+    except Exception as error:  # A broken installation fails in many ways.
+        traceback.print_exc()
+        link.send({"error": f"{type(error).__name__}: {error}"})
+        return
+    Server(link).serve()
+
+
+if __name__ == "__main__":
+    main()
+    os._exit(0)  # An orderly exit takes a second, and there is nothing to save.

@@ -1,0 +1,130 @@
+"""All that differs between CPUs and the GPUs of each make."""
+
+import contextlib
+import platform
+from collections.abc import Callable
+from dataclasses import dataclass
+from typing import Any
+
+import numpy as np
+import numpy.typing as npt
+import torch
+
+from .link import Message
+
+PRECISIONS = {"float32": torch.float32, "bfloat16": torch.bfloat16, "float16": torch.float16}
+
+# On a Mac, copies that do not block have delivered wrong data.
+QUEUES_COPIES = ("cuda", "xpu")
+
+
+def survey() -> list[Message]:
+    """The devices that PyTorch sees, with the CPU last. It allocates nothing on them."""
+    found = [_cuda(i) for i in range(torch.cuda.device_count() if torch.cuda.is_available() else 0)]
+    found += [_xpu(i) for i in range(torch.xpu.device_count() if torch.xpu.is_available() else 0)]
+    if torch.backends.mps.is_available():
+        found.append(_mps())
+    # Without instructions for bfloat16, a CPU is several times as fast in float32.
+    fast = torch.cpu._is_avx512_bf16_supported() or torch.cpu._is_amx_tile_supported()
+    kernels = torch.backends.cpu.get_cpu_capability()
+    return [*found, _entry("cpu", "the CPU", 0, "bfloat16" if fast else "float32", kernels)]
+
+
+def _entry(name: str, title: str, memory: int, precision: str, build: str) -> Message:
+    return {"name": name, "title": title, "memory": memory, "precision": precision, "build": build}
+
+
+def _cuda(index: int) -> Message:
+    card = torch.cuda.get_device_properties(index)
+    if torch.version.hip:
+        # PyTorch claims bfloat16 for every AMD card, but those before RDNA 3 only emulate it.
+        native = not card.gcnArchName.startswith(("gfx10", "gfx900", "gfx906"))
+        precision = "bfloat16" if native else "float16"
+        build = f"ROCm {torch.version.hip}"
+    else:
+        # Before Volta, consumer cards are slower in float16 than in float32.
+        precision = "bfloat16" if card.major >= 8 else "float16" if card.major == 7 else "float32"
+        build = f"CUDA {torch.version.cuda}"
+    return _entry(f"cuda:{index}", card.name, card.total_memory, precision, build)
+
+
+def _xpu(index: int) -> Message:
+    card = torch.xpu.get_device_properties(index)
+    native = torch.xpu.is_bf16_supported(including_emulation=False)
+    precision = "bfloat16" if native else "float16"
+    return _entry(f"xpu:{index}", card.name, card.total_memory, precision, card.driver_version)
+
+
+def _mps() -> Message:
+    native = torch.backends.mps.is_macos_or_newer(14, 0)
+    return _entry(
+        "mps",
+        torch.backends.mps.get_name(),
+        torch.mps.recommended_max_memory(),
+        "bfloat16" if native else "float32",
+        f"macOS {platform.mac_ver()[0]}",
+    )
+
+
+def is_out_of_memory(error: BaseException) -> bool:
+    """Only some allocators raise the exception that is meant for it."""
+    signs = ("out of memory", "can't allocate memory", "not enough memory", "_alloc_failed")
+    return isinstance(error, (torch.OutOfMemoryError, MemoryError)) or (
+        isinstance(error, RuntimeError) and any(sign in str(error).lower() for sign in signs)
+    )
+
+
+@dataclass(frozen=True)
+class Device:
+    place: torch.device
+    dtype: torch.dtype
+    """Of matrix products and activations. What is trained stays in float32."""
+
+    @staticmethod
+    def open(name: str, precision: str) -> "Device":
+        place = torch.device(name)
+        if place.index is not None:
+            torch.accelerator.set_device_index(place.index)
+        return Device(place, PRECISIONS[precision])
+
+    @property
+    def is_cpu(self) -> bool:
+        return self.place.type == "cpu"
+
+    def free_bytes(self) -> int:
+        if self.place.type == "mps":
+            return torch.mps.recommended_max_memory() - torch.mps.driver_allocated_memory()
+        return 0 if self.is_cpu else torch.accelerator.get_memory_info(self.place)[0]
+
+    def upload(self, values: npt.NDArray[np.int64]) -> torch.Tensor:
+        """Copies without waiting for the work that the device has queued."""
+        tensor = torch.from_numpy(values)
+        if self.place.type in QUEUES_COPIES:
+            return tensor.pin_memory().to(self.place, non_blocking=True)
+        return tensor.to(self.place)
+
+    def autocast(self) -> contextlib.AbstractContextManager[Any]:
+        if self.dtype == torch.float32:
+            return contextlib.nullcontext()
+        return torch.autocast(self.place.type, self.dtype)
+
+    @property
+    def padded(self) -> Callable[[int], int]:
+        """Rounds a length up, for a device that should see only a few."""
+        return few_lengths if self.place.type == "mps" else int
+
+    def release_cache(self) -> None:
+        if self.place.type == "mps":
+            torch.mps.empty_cache()
+        elif self.place.type in ("cuda", "xpu"):
+            torch.accelerator.empty_cache()
+
+    def end_round(self) -> None:
+        if self.place.type == "mps":
+            self.release_cache()  # A Mac lets the cache grow until the system swaps.
+
+
+def few_lengths(length: int) -> int:
+    """Four lengths for each doubling: a Mac keeps memory for every shape that it has seen."""
+    step = max(32, 1 << max(0, (length - 1).bit_length() - 3))
+    return -(-length // step) * step

@@ -1,0 +1,134 @@
+"""Frozen weights that stay as small as they are stored, and are expanded only while in use."""
+
+import contextlib
+import inspect
+from collections.abc import Callable
+from dataclasses import dataclass
+from typing import Any
+
+import torch
+from torch import Tensor, nn
+from torch.nn.utils import parametrize
+
+BLOCK = 32
+FLOATS = {"float32": torch.float32, "bfloat16": torch.bfloat16, "float16": torch.float16}
+# ggml's formats: each block has a scale in float16, and then its levels.
+BLOCK_BYTES = {"q8_0": 34, "q4_0": 18}
+
+
+def stored_bytes(shape: list[int], format: str) -> int:
+    size = torch.Size(shape).numel()
+    return size * FLOATS[format].itemsize if format in FLOATS else size // BLOCK * BLOCK_BYTES[format]
+
+
+@dataclass(frozen=True)
+class Stored:
+    """A tensor in one of the node's formats."""
+
+    values: Tensor
+    """Floats, or levels: an int8 for each weight in q8_0, and a uint8 for two in q4_0."""
+    scales: Tensor | None = None
+
+    @staticmethod
+    def of(data: Tensor, shape: list[int], format: str) -> "Stored":
+        if format in FLOATS:
+            return Stored(data.view(FLOATS[format]).view(shape))
+        blocks = data.view(-1, BLOCK_BYTES[format])
+        scales = blocks[:, :2].contiguous().view(torch.float16).view(*shape[:-1], -1)
+        levels = blocks[:, 2:].contiguous().view(*shape[:-1], -1)
+        return Stored(levels.view(torch.int8) if format == "q8_0" else levels, scales)
+
+    @property
+    def shape(self) -> torch.Size:
+        if self.scales is None:
+            return self.values.shape
+        return torch.Size([*self.scales.shape[:-1], self.scales.shape[-1] * BLOCK])
+
+    def map(self, change: Callable[[Tensor], Tensor]) -> "Stored":
+        """Moves it, or takes some of its rows."""
+        return Stored(change(self.values), None if self.scales is None else change(self.scales))
+
+    def expand(self, dtype: torch.dtype) -> Tensor:
+        if self.scales is None:
+            return self.values.to(dtype)
+        levels = self.values.unflatten(-1, (self.scales.shape[-1], -1))
+        if levels.dtype == torch.uint8:
+            levels = torch.cat([levels & 15, levels >> 4], -1).view(torch.int8).sub_(8)
+        expanded = torch.empty(self.shape, dtype=dtype, device=levels.device)
+        torch.mul(levels, self.scales.float().unsqueeze(-1), out=expanded.view(levels.shape))
+        return expanded
+
+
+class _Expanded(nn.Module):
+    """Gives a module its weight whenever it asks."""
+
+    def __init__(self, stored: Stored, dtype: torch.dtype) -> None:
+        super().__init__()
+        self.stored = stored
+        self.dtype = dtype
+        self.rows: Tensor | None = None
+
+    def forward(self, _: Tensor) -> Tensor:
+        if self.rows is not None:
+            rows, self.rows = self.rows, None
+            return self.stored.map(lambda part: part[rows]).expand(self.dtype)
+        weight = self.stored.expand(self.dtype)
+        weight.__dict__["stored"] = self.stored
+        return weight
+
+    def select_rows(self, _: nn.Module, arguments: tuple[Tensor]) -> Tensor:
+        """Has an embedding expand only the rows that it looks up."""
+        [tokens] = arguments
+        self.rows = tokens.flatten()
+        return torch.arange(tokens.numel(), device=tokens.device).view(tokens.shape)
+
+
+def prepared(stored: Stored, place: torch.device, dtype: torch.dtype) -> Stored:
+    """The tensor on a device that computes in `dtype`, in whichever form is smaller."""
+    values = stored.values
+    if stored.scales is None:
+        if values.dim() < 2:
+            # Some, such as the decay of a linear attention, are stored in float32 for a reason.
+            values = values if values.dtype == torch.float32 else values.to(dtype)
+        elif values.dtype.itemsize >= dtype.itemsize:
+            values = values.to(dtype)
+    return Stored(values, stored.scales).map(lambda part: part.to(place))
+
+
+def attach(module: nn.Module, name: str, stored: Stored, dtype: torch.dtype) -> None:
+    """Makes a prepared tensor the module's parameter of that name."""
+    setattr(module, name, nn.Parameter(stored.values, requires_grad=False))
+    if stored.values.dtype.itemsize >= dtype.itemsize:
+        return
+    expanded = _Expanded(stored, dtype)
+    parametrize.register_parametrization(module, name, expanded, unsafe=True)
+    if isinstance(module, nn.Embedding) and len(inspect.signature(module.forward).parameters) == 1:
+        module.padding_idx = None  # It only concerns the gradient, and would be out of range.
+        module.register_forward_pre_hook(expanded.select_rows)
+
+
+def weight_of(module: nn.Module) -> Stored:
+    """A module's weight, without expanding it."""
+    if parametrize.is_parametrized(module, "weight"):
+        stored: Stored = module.get_submodule("parametrizations.weight.0").__dict__["stored"]
+        return stored
+    return Stored(module.get_parameter("weight"))
+
+
+def expanding_again() -> contextlib.AbstractContextManager[Any]:
+    """Within it, autograd keeps weights for the backward pass as they are stored."""
+
+    def pack(tensor: Tensor) -> Any:
+        stored = getattr(tensor if tensor._base is None else tensor._base, "stored", None)
+        if stored is None:
+            return tensor.detach()
+        return stored, tensor.dtype, (tensor.size(), tensor.stride(), tensor.storage_offset())
+
+    def unpack(packed: Any) -> Tensor:
+        if isinstance(packed, Tensor):
+            return packed
+        stored, dtype, view = packed
+        weight: Tensor = stored.expand(dtype).as_strided(*view)
+        return weight
+
+    return torch.autograd.graph.saved_tensors_hooks(pack, unpack)

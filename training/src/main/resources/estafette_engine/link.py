@@ -1,0 +1,56 @@
+"""The connection to the node: lines of JSON, each followed by as many bytes as it announces."""
+
+import json
+import socket
+import sys
+from typing import Any
+from urllib.parse import urlsplit
+
+Message = dict[str, Any]
+
+SKIPPED_BYTES = 1 << 20
+
+
+class Link:
+    def __init__(self, connection: socket.socket) -> None:
+        self._connection = connection
+        self._reader = connection.makefile("rb")
+        self._unread = 0
+
+    @staticmethod
+    def connect(address: str) -> "Link":
+        """Connects to a Unix socket, or to tcp://HOST:PORT/TOKEN."""
+        if sys.platform == "win32" or address.startswith("tcp://"):
+            parts = urlsplit(address)
+            connection = socket.create_connection((parts.hostname, parts.port or 0))
+            connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+            connection.sendall(parts.path[1:].encode() + b"\n")
+        else:
+            connection = socket.socket(socket.AF_UNIX)
+            connection.connect(address)
+        return Link(connection)
+
+    def receive(self) -> Message | None:
+        """The next request, or None if the node has gone."""
+        line = self._reader.readline()
+        if not line.endswith(b"\n"):
+            return None
+        request: Message = json.loads(line)
+        self._unread = request.get("bytes", 0)
+        return request
+
+    def read(self, into: memoryview) -> None:
+        """Reads the next bytes of the current request."""
+        if self._reader.readinto(into) != into.nbytes:
+            raise ConnectionError("the node has closed the connection")
+        self._unread -= into.nbytes
+
+    def send(self, answer: Message) -> None:
+        # A request that failed early has left its bytes behind.
+        while self._unread:
+            self.read(memoryview(bytearray(min(self._unread, SKIPPED_BYTES))))
+        self._connection.sendall(json.dumps(answer, allow_nan=False).encode() + b"\n")
+
+    def write(self, data: memoryview) -> None:
+        """Writes the next bytes of the current answer."""
+        self._connection.sendall(data)

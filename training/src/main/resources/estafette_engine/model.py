@@ -1,0 +1,188 @@
+"""Forward passes of any causal language model of transformers."""
+
+import contextlib
+import functools
+import inspect
+import math
+from collections.abc import Iterator
+from typing import Any
+
+import numpy as np
+import torch
+from torch import Tensor, nn
+from torch.utils.checkpoint import checkpoint
+from transformers import masking_utils
+from transformers.modeling_layers import GradientCheckpointingLayer
+
+from . import frozen, passes
+from .devices import is_out_of_memory
+from .head import Head
+from .passes import Example, Pass, Unit
+from .skeleton import Unsupported
+from .weights import Weights
+
+# In every pass, transformers would wait for the device to see whether the positions start again.
+# Ours do so only in packs, which bring their own mask.
+setattr(masking_utils, "find_packed_sequence_indices", lambda _: None)
+
+# Keys of config.json that shorten what attention sees, in a way that a mask of ours would undo.
+WINDOWS = ("sliding_window", "attention_chunk_size")
+MASKED_LAYERS = {"full_attention", "sliding_attention", "chunked_attention"}
+
+
+class _HeadReached(Exception):
+    """Ends a forward pass before the output layer."""
+
+
+class LanguageModel:
+    """It learns how to treat a family from the model itself, once that has values."""
+
+    def __init__(self, weights: Weights, tokens: int, recompute: bool) -> None:
+        self.weights = weights
+        self.device = weights.device
+        self.tokens = tokens
+        """The most in a pass, unless a single unit has more."""
+        self.recomputes = False
+        self._model = weights.skeleton.model
+        self._output = self._model.get_output_embeddings()
+        if self._output is None:
+            raise Unsupported(f"{type(self._model).__name__} has no output layer for tokens")
+        if recompute:
+            self.recompute()
+
+    def recompute(self) -> bool:
+        """From now on keeps only each layer's input for the backward pass, if that is new."""
+        layers = [m for m in self._model.modules() if isinstance(m, GradientCheckpointingLayer)]
+        if self.recomputes or not layers:
+            return False
+        for layer in layers:
+            # transformers would do this only in training mode, which also turns on dropout.
+            setattr(layer, "forward", functools.partial(_checkpointed, layer.forward))
+        self.recomputes = True
+        return True
+
+    def divide(self, batch: list[Unit]) -> Iterator[Pass]:
+        return passes.divide(batch, self.tokens, self.packable, self.device.padded)
+
+    def log_probabilities(self, step: Pass) -> Tensor:
+        """For each example of the pass, the sum over its counted targets."""
+        head = self._head
+        places, targets, owners = self.device.upload(step.counted)
+        with self.device.autocast():
+            if head is not None:
+                each = head.log_probabilities(self._hidden(step)[places], targets)
+            else:
+                with self._only(places), frozen.expanding_again():
+                    logits = self._model(**self._arguments(step)).logits.flatten(0, -2).float()
+                each = -nn.functional.cross_entropy(logits, targets, reduction="none")
+        # A sum along a mask gives the same bits every time, which index_add does not.
+        own = owners == torch.arange(len(step.examples), device=owners.device)[:, None]
+        return each.where(own, 0).sum(1)
+
+    def _arguments(self, step: Pass) -> dict[str, Any]:
+        arguments: dict[str, Any] = {"input_ids": self.device.upload(step.inputs)}
+        if step.positions is not None and step.last_readers is not None:
+            last = self.device.upload(step.last_readers)
+            index = torch.arange(len(last), device=last.device)
+            hidden = (index > index[:, None]) | (index[:, None] > last)
+            mask = torch.zeros(hidden.shape, dtype=self.device.dtype, device=last.device)
+            mask.masked_fill_(hidden, torch.finfo(mask.dtype).min)
+            arguments["attention_mask"] = mask[None, None]
+            arguments["position_ids"] = self.device.upload(step.positions)
+        return {**arguments, "use_cache": False}
+
+    def _hidden(self, step: Pass) -> Tensor:
+        """What the output layer would get for each token."""
+        reached: list[Tensor] = []
+
+        def stop(_: nn.Module, arguments: tuple[Tensor]) -> None:
+            reached.append(arguments[0])
+            raise _HeadReached
+
+        with self._output.register_forward_pre_hook(stop), frozen.expanding_again():
+            with contextlib.suppress(_HeadReached):
+                self._model(**self._arguments(step))
+        return reached.pop().flatten(0, -2)
+
+    def _only(self, places: Tensor | slice) -> contextlib.AbstractContextManager[Any]:
+        """Has the model compute the logits of these tokens alone."""
+        hook: contextlib.AbstractContextManager[Any] = self._output.register_forward_pre_hook(
+            lambda _, arguments: arguments[0].flatten(0, -2)[places][None]
+        )
+        return hook
+
+    def next_logits(self, tokens: passes.Ints, cache: Any) -> tuple[Tensor, Any]:
+        """The logits after these tokens, which follow those in the cache, and the new cache."""
+        inputs = self.device.upload(tokens[None])
+        earlier = {} if cache is None else {"cache": cache}
+        with torch.no_grad(), self.device.autocast(), self._only(slice(-1, None)):
+            with self._chunked_output():
+                result = self._model(input_ids=inputs, use_cache=True, **earlier)
+        return result.logits.flatten().float(), getattr(result, "cache", None)
+
+    @contextlib.contextmanager
+    def _chunked_output(self) -> Iterator[None]:
+        """Spares the output layer expanding all of its weights at once."""
+        if not isinstance(self._output, nn.Linear):
+            yield
+            return
+        setattr(self._output, "forward", Head(self._output, self.device, 1, None).logits)
+        try:
+            yield
+        finally:
+            delattr(self._output, "forward")
+
+    @functools.cached_property
+    def _head(self) -> Head | None:
+        def logits() -> Tensor:
+            return self.next_logits(np.array([1]), None)[0]
+
+        return Head.find(self._output, self.device, logits)
+
+    @functools.cached_property
+    def packable(self) -> int:
+        """The longest example that may share a row with others; 0 if none may."""
+        config = self._model.config.get_text_config(decoder=True).to_dict()
+        # GPT-Neo's window, for one, counts the tokens of the row and not those of the example.
+        odd_windows = [key for key in config if key.endswith("window_size") and config[key]]
+        takes_positions = "position_ids" in inspect.signature(self._model.forward).parameters
+        if odd_windows or not takes_positions or set(config.get("layer_types") or []) - MASKED_LAYERS:
+            return 0
+        longest = min([passes.LONGEST_PACK, *(config[key] for key in WINDOWS if config.get(key))])
+        try:
+            return int(longest) if self._keeps_examples_apart() else 0
+        except Exception as error:
+            if is_out_of_memory(error):
+                raise
+            return 0  # It does not take such a mask.
+
+    def _keeps_examples_apart(self) -> bool:
+        """Tries a pack, since convolutions and recurrences ignore masks without a word."""
+        tokens = [np.array([3, 5, 7, 11]), np.array([3, 13, 17, 19])]
+        pair = tuple(Example(each, each) for each in tokens)
+        [pack] = passes.divide([pair], passes.LONGEST_PACK, passes.LONGEST_PACK)
+        [rows] = passes.divide([pair], passes.LONGEST_PACK, 0)
+        embedded: list[Tensor] = []
+
+        def watch(_: nn.Module, __: Any, output: Tensor) -> Tensor:
+            embedded.append(output.detach().requires_grad_())
+            return embedded[-1].clone()
+
+        with torch.enable_grad(), self.device.autocast():
+            with self._model.get_input_embeddings().register_forward_hook(watch):
+                second = self._hidden(pack)[-3:].float()
+            total = (second * torch.linspace(1, 2, second.shape[1], device=second.device)).sum()
+        [influence] = torch.autograd.grad(total, embedded[0])
+        with torch.no_grad(), self.device.autocast():
+            alone = self._hidden(rows)[-3:].float()
+        error = float((second.detach() - alone).norm() / alone.norm())
+        tolerance = math.sqrt(torch.finfo(self.device.dtype).eps)
+        return not influence[0, 1:4].any() and error < tolerance
+
+
+def _checkpointed(forward: Any, *arguments: Any, **named: Any) -> Any:
+    if not torch.is_grad_enabled():
+        return forward(*arguments, **named)
+    return checkpoint(
+        functools.partial(forward, **named), *arguments, use_reentrant=False, preserve_rng_state=False
+    )

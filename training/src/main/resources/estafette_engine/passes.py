@@ -1,0 +1,149 @@
+"""Divides a batch into forward passes. It all happens on the host, so that no device is asked."""
+
+from collections.abc import Callable, Iterator
+from dataclasses import dataclass
+
+import numpy as np
+import numpy.typing as npt
+
+Ints = npt.NDArray[np.int64]
+
+# The marks among a batch's targets that end an example, as in the node's Batch.Tokens.
+END = -2
+PADDING = -3
+
+# Attention under a mask computes every pair of tokens, so longer packs do not pay.
+LONGEST_PACK = 2048
+
+
+@dataclass(frozen=True)
+class Example:
+    """Its tokens up to the last one that the loss depends on. Negative targets do not count."""
+
+    inputs: Ints
+    targets: Ints
+
+    def __len__(self) -> int:
+        return len(self.inputs)
+
+
+Unit = tuple[Example, ...]
+"""Examples that must share a pass: a single one, or a chosen and a rejected answer."""
+
+
+@dataclass(frozen=True)
+class Pass:
+    examples: list[Example]
+    inputs: Ints
+    """Rows × tokens."""
+    positions: Ints | None
+    """Of each token of a pack in its example. None if each example has a row of its own."""
+    last_readers: Ints | None
+    """For each token of a pack, the last one that may attend to it."""
+    counted: Ints
+    """For each target: its token's index in the pass, the target, and its example's index.
+    Padding belongs to an example after the last."""
+
+
+def units(inputs: Ints, targets: Ints, pairs: bool) -> list[Unit]:
+    """With `pairs`, even rows hold the chosen answers and odd rows the rejected ones."""
+    rows = [list(_examples(*row)) for row in zip(inputs, targets)]
+    if pairs:
+        return [pair for both in zip(rows[::2], rows[1::2]) for pair in zip(*both, strict=True)]
+    return [(example,) for row in rows for example in row if example.targets[-1] >= 0]
+
+
+def _examples(inputs: Ints, targets: Ints) -> Iterator[Example]:
+    used = int(np.count_nonzero(targets != PADDING))
+    start = 0
+    for end in [*(np.flatnonzero(targets == END) + 1).tolist(), used]:
+        if end > start:
+            needed = start + 1 + int(np.flatnonzero(targets[start:end] >= 0).max(initial=0))
+            yield Example(inputs[start:needed], targets[start:needed])
+        start = end
+
+
+def divide(
+    batch: list[Unit], tokens: int, packable: int, padded: Callable[[int], int] = int
+) -> Iterator[Pass]:
+    """Passes of at most so many tokens, or of one unit.
+
+    Examples of up to `packable` tokens are packed, and each other one gets a row of its own.
+    """
+    if len({len(example) for unit in batch for example in unit}) == 1 and len(batch[0]) == 1:
+        packable = 0  # Rows need no padding then, and attention is faster without a mask.
+    short = [unit for unit in batch if _longest(unit) <= packable]
+    # Sorting brings examples together that begin alike.
+    short.sort(key=lambda unit: unit[0].inputs.tobytes())
+    for examples in _filled(short, min(tokens, LONGEST_PACK), _packed_size):
+        yield _pack(examples, padded) if len(examples) > 1 else _rows(examples, padded)
+    long = sorted((unit for unit in batch if _longest(unit) > packable), key=_longest, reverse=True)
+    for examples in _filled(long, tokens, lambda rows: len(rows) * max(map(len, rows))):
+        yield _rows(examples, padded)
+
+
+def _longest(unit: Unit) -> int:
+    return max(map(len, unit))
+
+
+def _filled(
+    batch: list[Unit], tokens: int, size: Callable[[list[Example]], int]
+) -> Iterator[list[Example]]:
+    examples: list[Example] = []
+    for unit in batch:
+        if examples and size([*examples, *unit]) > tokens:
+            yield examples
+            examples = []
+        examples += unit
+    if examples:
+        yield examples
+
+
+def _shared(before: Example, example: Example) -> int:
+    """The tokens with which both begin."""
+    most = min(len(before), len(example))
+    return int(np.flatnonzero(before.inputs[:most] != example.inputs[:most]).min(initial=most))
+
+
+def _packed_size(examples: list[Example]) -> int:
+    return sum(map(len, examples)) - sum(map(_shared, examples, examples[1:]))
+
+
+def _pack(examples: list[Example], padded: Callable[[int], int]) -> Pass:
+    """One row, in which an example reuses the tokens with which the one before it began too."""
+    length = padded(_packed_size(examples))
+    inputs = np.zeros((1, length), np.int64)
+    positions = np.zeros((1, length), np.int64)
+    last_readers = np.arange(length, dtype=np.int64)
+    places: list[Ints] = []
+    end = 0
+    for i, example in enumerate(examples):
+        shared = _shared(examples[i - 1], example) if i else 0
+        start, end = end, end + len(example) - shared
+        own = np.arange(start, end, dtype=np.int64)
+        places.append(np.concatenate([places[-1][:shared], own]) if i else own)
+        inputs[0, own] = example.inputs[shared:]
+        positions[0, own] = np.arange(shared, len(example))
+        if end > start:
+            last_readers[places[-1]] = end - 1
+    return Pass(examples, inputs, positions, last_readers, _counted(examples, places, padded))
+
+
+def _rows(examples: list[Example], padded: Callable[[int], int]) -> Pass:
+    """Padding comes after an example's tokens, where a causal model does not look."""
+    length = padded(max(map(len, examples)))
+    inputs = np.zeros((len(examples), length), np.int64)
+    for row, example in zip(inputs, examples):
+        row[: len(example)] = example.inputs
+    places = [i * length + np.arange(len(e), dtype=np.int64) for i, e in enumerate(examples)]
+    return Pass(examples, inputs, None, None, _counted(examples, places, padded))
+
+
+def _counted(examples: list[Example], places: list[Ints], padded: Callable[[int], int]) -> Ints:
+    owners = np.repeat(np.arange(len(examples)), [len(example) for example in examples])
+    targets = np.concatenate([example.targets for example in examples])
+    real = np.stack([np.concatenate(places), targets, owners])[:, targets >= 0]
+    counted = np.zeros((3, padded(max(1, real.shape[1]))), np.int64)
+    counted[2] = len(examples)
+    counted[:, : real.shape[1]] = real
+    return counted

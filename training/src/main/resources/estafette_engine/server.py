@@ -1,0 +1,221 @@
+"""Answers the node's requests, one at a time. Each `op` is the method `do_OP`."""
+
+import gc
+import math
+import platform
+import traceback
+from collections.abc import Iterator
+
+import numpy as np
+import peft
+import torch
+import transformers
+from torch import Tensor
+
+from . import devices, frozen, passes
+from .devices import Device
+from .link import Link, Message
+from .losses import CrossEntropy, Dpo, Loss
+from .model import LanguageModel
+from .optimizer import Optimizer
+from .replica import Replica
+from .skeleton import Unsupported
+from .weights import Weights
+
+# Vectors pass through a buffer of so many elements, between the socket and the device.
+STAGING = 1 << 19
+
+Answer = tuple[Message, Tensor | None]
+
+
+class Server:
+    """Holds one model at a time, and any number of replicas of it."""
+
+    device: Device
+    weights: Weights
+    model: LanguageModel
+
+    def __init__(self, link: Link) -> None:
+        self._link = link
+        self._replicas: dict[int, Replica] = {}
+        self._loss: Loss = CrossEntropy()
+        self._staging = torch.empty(STAGING)
+
+    def serve(self) -> None:
+        versions = {module.__name__: module.__version__ for module in (torch, transformers, peft)}
+        versions["python"] = platform.python_version()
+        self._link.send({"versions": versions, "devices": devices.survey()})
+        while (request := self._link.receive()) is not None:
+            self.handle(request)
+
+    def handle(self, request: Message) -> None:
+        answer, vector = self._answer(request)
+        self._link.send({**answer, "bytes": 0 if vector is None else 4 * len(vector)})
+        if vector is not None:
+            for part, staging in self._staged(vector):
+                self._link.write(staging.copy_(part).numpy().data)
+
+    def _answer(self, request: Message) -> Answer:
+        try:
+            for replica in request.get("closed", []):
+                self._close(replica)
+            answer: Answer | None = getattr(self, "do_" + request["op"])(request)
+            return answer or ({}, None)
+        except Unsupported as error:
+            return {"error": str(error), "kind": "unsupported"}, None
+        except Exception as error:
+            traceback.print_exc()
+            kind = "memory" if devices.is_out_of_memory(error) else "other"
+            return {"error": f"{type(error).__name__}: {error}", "kind": kind}, None
+
+    def _close(self, replica: int) -> None:
+        if self._replicas.pop(replica, None) is not None and hasattr(self, "weights"):
+            self.weights.unbind()
+
+    def _staged(self, vector: Tensor) -> Iterator[tuple[Tensor, Tensor]]:
+        return ((part, self._staging[: len(part)]) for part in vector.split(STAGING))
+
+    def _read(self, into: Tensor, add: bool = False) -> None:
+        for part, staging in self._staged(into):
+            self._link.read(staging.numpy().data)
+            if add:
+                part.add_(staging.to(part.device))
+            else:
+                part.copy_(staging)
+
+    def _ints(self, *shape: int) -> passes.Ints:
+        values = np.empty(shape, np.int32)
+        self._link.read(values.data)
+        return values.astype(np.int64)
+
+    def _batch(self, request: Message) -> list[passes.Unit]:
+        inputs, targets = self._ints(2, request["rows"], request["length"])
+        return passes.units(inputs, targets, self._loss.pairs)
+
+    def _replica(self, request: Message) -> Replica:
+        if request["replica"] not in self._replicas:
+            self._replicas[request["replica"]] = Replica(self.model)
+        return self._replicas[request["replica"]]
+
+    def _optimizer(self, request: Message) -> Optimizer:
+        optimizer = self._replica(request).optimizer
+        assert optimizer is not None
+        return optimizer
+
+    def _vector(self, request: Message) -> Tensor:
+        if "moment" in request:
+            return self._optimizer(request).moments[request["moment"]]
+        return self._replica(request).values
+
+    def _savings(self) -> Message:
+        return {"tokens": self.model.tokens, "recomputes": self.model.recomputes}
+
+    def _drop_model(self) -> None:
+        for name in ("model", "weights"):
+            self.__dict__.pop(name, None)
+        gc.collect()
+        if hasattr(self, "device"):
+            self.device.release_cache()
+
+    # The device and the model.
+
+    def do_use(self, request: Message) -> Answer:
+        """Starts anew on a device."""
+        self._replicas.clear()
+        self._loss = CrossEntropy()
+        self._drop_model()
+        torch.set_num_threads(request["threads"])
+        self.device = Device.open(request["device"], request["precision"])
+        return {"free": self.device.free_bytes()}, None
+
+    def do_build(self, request: Message) -> Answer:
+        """Begins a model. Replicas stay, so that the base can be replaced in the midst of a round."""
+        self._drop_model()
+        self.weights = Weights(request, self.device)
+        if isinstance(self._loss, Dpo):
+            self._loss.forget()
+        wanted = [group.names for group in self.weights.wanted]
+        return {"wanted": wanted, "unused": self.weights.unused}, None
+
+    def do_freeze(self, request: Message) -> None:
+        """Takes one of the wanted groups of tensors."""
+        tensors = []
+        for each in request["tensors"]:
+            data = torch.empty(frozen.stored_bytes(each["shape"], each["format"]), dtype=torch.uint8)
+            self._link.read(data.numpy().data)
+            tensors.append(frozen.Stored.of(data, each["shape"], each["format"]))
+        self.weights.freeze(self.weights.wanted[request["group"]], tensors)
+
+    def do_complete(self, request: Message) -> None:
+        self.weights.complete()
+        self.model = LanguageModel(self.weights, request["tokens"], request["recomputes"])
+
+    def do_dpo(self, request: Message) -> None:
+        """Has the loss compare pairs, with the given values as the reference."""
+        reference = torch.empty(self.weights.length, device=self.device.place)
+        self._read(reference)
+        self._loss = Dpo(request["beta"], reference)
+
+    # The vectors of a replica.
+
+    def do_put(self, request: Message) -> None:
+        self._read(self._vector(request))
+        if "steps" in request:
+            self._optimizer(request).steps = request["steps"]
+
+    def do_add(self, request: Message) -> None:
+        self._read(self._vector(request), add=True)
+
+    def do_get(self, request: Message) -> Answer:
+        steps = {"steps": self._optimizer(request).steps} if "moment" in request else {}
+        return steps, self._vector(request)
+
+    # Training.
+
+    def do_optimize(self, request: Message) -> None:
+        replica = self._replica(request)
+        replica.optimizer = Optimizer(request, replica.values, self.weights.trained, self.device)
+
+    def do_reset(self, request: Message) -> None:
+        self._optimizer(request).reset()
+
+    def do_step(self, request: Message) -> Answer:
+        batch = self._batch(request)
+        loss = self._replica(request).step(self.model, self._loss, batch, request["rate"])
+        # Only a CPU has its loss by now.
+        return {"loss": _number(float(loss)) if self.device.is_cpu else None, **self._savings()}, None
+
+    def do_end(self, request: Message) -> Answer:
+        losses, norm, size = self._replica(request).end_round()
+        finite = math.isfinite(size + sum(losses))
+        if not finite:
+            self._optimizer(request).reset()  # Its moments would spoil all later rounds.
+        self.device.end_round()
+        return {"losses": [_number(loss) for loss in losses], "norm": _number(norm)}, None
+
+    # Measuring and writing.
+
+    def do_score(self, request: Message) -> Answer:
+        replica = self._replica(request)
+        loss, accuracy = replica.score(self.model, self._loss, self._batch(request)).tolist()
+        return {"loss": _number(loss), "accuracy": _number(accuracy), **self._savings()}, None
+
+    def do_gradient(self, request: Message) -> Answer:
+        replica, batch = self._replica(request), self._batch(request)
+        gradient = torch.empty_like(replica.values)
+        loss = replica.gradient(self.model, self._loss, batch, gradient)
+        return {"loss": _number(float(loss)), **self._savings()}, gradient
+
+    def do_read(self, request: Message) -> Answer:
+        replica = self._replica(request)
+        if request["anew"]:
+            replica.forget_text()
+        return {}, replica.read(self.model, self._ints(request["length"]))
+
+    def do_forget(self, request: Message) -> None:
+        self._replica(request).forget_text()
+
+
+def _number(value: float) -> float | None:
+    """JSON has neither NaN nor infinities."""
+    return value if math.isfinite(value) else None

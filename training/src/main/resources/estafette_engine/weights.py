@@ -1,0 +1,155 @@
+"""Gives a skeleton its weights: frozen ones, adapters, and views of the vector that is trained."""
+
+import re
+from dataclasses import dataclass
+
+import torch
+from peft import LoraConfig, inject_adapter_in_model
+from torch import Tensor, nn
+
+from . import frozen
+from .devices import Device
+from .frozen import Stored
+from .link import Message
+from .skeleton import Group, Skeleton
+
+ADAPTER = "default"
+
+
+@dataclass(frozen=True)
+class Spec:
+    """A tensor's place in the node's vector."""
+
+    shape: list[int]
+    offset: int
+
+    @property
+    def end(self) -> int:
+        return self.offset + torch.Size(self.shape).numel()
+
+    def view(self, vector: Tensor) -> Tensor:
+        return vector[self.offset : self.end].view(self.shape)
+
+
+class Weights:
+    """The frozen tensors arrive group by group, and `complete` must follow the last."""
+
+    def __init__(self, recipe: Message, device: Device) -> None:
+        self.device = device
+        self.length: int = recipe["length"]
+        adapters: list[Message] = recipe["adapters"]
+        self.skeleton = Skeleton(recipe["config"], device.dtype if adapters else torch.float32)
+        specs = {t["name"]: Spec(t["shape"], t["offset"]) for t in recipe["vector"]}
+        self.trained: list[Spec] = []
+        """The parts of the vector that get a gradient."""
+        self._views: list[tuple[Tensor, Spec]] = []
+        self._gathered: list[tuple[Tensor, Tensor]] = []
+        self._filled: dict[str, Tensor | Stored] = {}
+        self._bound: tuple[Tensor, Tensor | None] | None = None
+        if adapters:
+            self._add_adapters(adapters, specs)
+        whole = self.skeleton.groups(list(specs))
+        for group in whole:
+            self._train(group, [specs[name] for name in group.names])
+        self.wanted = self.skeleton.groups(recipe["frozen"])
+        used = {name for group in whole + self.wanted for name in group.names}
+        self.unused = [name for name in [*specs, *recipe["frozen"]] if name not in used]
+
+    def _placeholder(self) -> nn.Parameter:
+        return nn.Parameter(torch.empty(0, device=self.device.place))
+
+    def _add_adapters(self, adapters: list[Message], specs: dict[str, Spec]) -> None:
+        model = self.skeleton.model
+        by_module = {self.skeleton.module_of(adapter["matrix"]): adapter for adapter in adapters}
+        targets = "|".join(map(re.escape, by_module))
+        inject_adapter_in_model(LoraConfig(target_modules=targets), model, low_cpu_mem_usage=True)
+        for name, adapter in by_module.items():
+            layer = model.get_submodule(name)
+            # The run decides each rank and scale, so PEFT's own matrices are only replaced.
+            layer.scaling[ADAPTER] = adapter["scale"]
+            layer.cast_input_dtype_enabled = False  # Autocast does that without a copy.
+            for side in "AB":
+                matrix, spec = self._placeholder(), specs.pop(adapter[side])
+                if ADAPTER in layer.lora_A:
+                    getattr(layer, f"lora_{side}")[ADAPTER].weight = matrix
+                else:
+                    getattr(layer, f"lora_embedding_{side}")[ADAPTER] = matrix
+                self._views.append((matrix, spec))
+                self.trained.append(spec)
+
+    def _train(self, group: Group, specs: list[Spec]) -> None:
+        if group.converter is None:
+            self._views.append((self._variable(group.key, torch.Size(specs[0].shape)), specs[0]))
+        else:
+            # Converting the indices of the stored weights tells where each of them goes.
+            indices = [torch.arange(s.offset, s.end).view(s.shape) for s in specs]
+            for key, index in group.convert(indices).items():
+                self._gathered.append((self._variable(key, index.shape), index.to(self.device.place)))
+        if isinstance(self.skeleton.expected[group.key], nn.Parameter):
+            self.trained += specs
+
+    def _variable(self, key: str, shape: torch.Size) -> Tensor:
+        self.skeleton.check(key, shape)
+        is_parameter = isinstance(self.skeleton.expected[key], nn.Parameter)
+        variable = self._placeholder() if is_parameter else self._placeholder().detach()
+        self._set(key, variable)
+        return variable
+
+    def freeze(self, group: Group, tensors: list[Stored]) -> None:
+        for key, stored in self._converted(group, tensors).items():
+            self.skeleton.check(key, stored.shape)
+            if isinstance(self.skeleton.expected[key], nn.Parameter):
+                self._set(key, frozen.prepared(stored, self.device.place, self.device.dtype))
+            else:
+                self._set(key, stored.expand(self.skeleton.expected[key].dtype))
+
+    def _converted(self, group: Group, tensors: list[Stored]) -> dict[str, Stored]:
+        if group.converter is None:
+            return {group.key: tensors[0]}
+        scales = [tensor.scales for tensor in tensors if tensor.scales is not None]
+        if len({t.values.dtype for t in tensors}) > 1 or (scales and not group.keeps_rows()):
+            tensors, scales = [Stored(t.expand(self.device.dtype)) for t in tensors], []
+        values = group.convert([tensor.values for tensor in tensors])
+        converted = group.convert(scales) if scales else {}
+        return {key: Stored(part.contiguous(), converted.get(key)) for key, part in values.items()}
+
+    def _set(self, key: str, value: Tensor | Stored) -> None:
+        module, name = self.skeleton.places[key]
+        if isinstance(value, Stored):
+            frozen.attach(module, name, value, self.device.dtype)
+        else:
+            setattr(module, name, value)
+        self._filled[key] = value
+
+    def complete(self) -> None:
+        for key, owner in self.skeleton.ties(set(self._filled)).items():
+            self._set(key, self._filled[owner])
+        for module in self.skeleton.model.modules():
+            for name, buffer in module.named_buffers(recurse=False):
+                setattr(module, name, buffer.to(self.device.place))
+
+    def bind(self, values: Tensor, gradient: Tensor | None = None) -> None:
+        """Has the model compute with these values, and add its gradient to that vector."""
+        if self._bound is None or self._bound[0] is not values or self._bound[1] is not gradient:
+            for variable, spec in self._views:
+                variable.data = spec.view(values)
+                if variable.requires_grad:
+                    variable.grad = None if gradient is None else spec.view(gradient)
+            self._bound = values, gradient
+        for variable, index in self._gathered:
+            variable.data = values[index]
+            variable.grad = None
+
+    def collect(self, gradient: Tensor) -> None:
+        """After a backward pass, adds the gradients of the parameters that are no views."""
+        for variable, index in self._gathered:
+            if variable.grad is not None:
+                gradient.index_add_(0, index.flatten(), variable.grad.flatten())
+                variable.grad = None
+
+    def unbind(self) -> None:
+        """Lets go of the vectors, so that they can be freed."""
+        for variable in [v for v, _ in self._views] + [v for v, _ in self._gathered]:
+            variable.grad = None
+            variable.data = variable.new_empty(0)
+        self._bound = None
