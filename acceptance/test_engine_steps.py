@@ -5,6 +5,7 @@ from __future__ import annotations
 import contextlib
 import functools
 import random
+import sys
 from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
@@ -152,7 +153,9 @@ def test_reading_token_by_token_gives_the_logits_of_the_whole_text(
     with torch.no_grad():
         expected = merged(node, node.values, tmp_path)(input_ids=torch.tensor(text)[None].long())
     for start, end in [(0, 10), (10, 11), (11, 12), (0, 3)]:
-        answer = node.ask("read", text[start:end].tobytes(), length=end - start, anew=start == 0)
+        answer = node.ask(
+            "read", text[start:end].tobytes(), length=end - start, anew=start == 0,
+            vocabulary=tiny_models.VOCABULARY)
         assert error(answer["vector"], expected.logits[0, end - 1]) < 1e-4
         assert node.server._replicas[1]._cache is not None
 
@@ -318,7 +321,7 @@ class StrictDevice(TorchDispatchMode):
 @contextlib.contextmanager
 def as_gpu(monkeypatch: pytest.MonkeyPatch) -> Iterator[StrictDevice]:
     """Supplies the few things that `meta` lacks."""
-    monkeypatch.setattr(torch.optim.adam, "_device_dtype_check_for_fused", lambda *_: None)
+    monkeypatch.setattr(sys.modules["torch.optim.adam"], "_device_dtype_check_for_fused", lambda *_: None)
     monkeypatch.setattr(devices.Device, "free_bytes", lambda _: 0)
     monkeypatch.setattr(devices, "QUEUES_COPIES", ("meta",))
     monkeypatch.setattr(torch.Tensor, "pin_memory", lambda tensor: tensor)

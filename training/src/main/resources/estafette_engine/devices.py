@@ -34,6 +34,12 @@ def _entry(name: str, title: str, memory: int, precision: str, build: str) -> Me
     return {"name": name, "title": title, "memory": memory, "precision": precision, "build": build}
 
 
+def _card(name: str, card: Any, precision: str, build: str) -> Message:
+    # Each make has its own word for it.
+    integrated = any(getattr(card, key, False) for key in ("is_integrated", "is_integrated_gpu"))
+    return {**_entry(name, card.name, card.total_memory, precision, build), "integrated": integrated}
+
+
 def _cuda(index: int) -> Message:
     card = torch.cuda.get_device_properties(index)
     if torch.version.hip:
@@ -45,14 +51,14 @@ def _cuda(index: int) -> Message:
         # Before Volta, consumer cards are slower in float16 than in float32.
         precision = "bfloat16" if card.major >= 8 else "float16" if card.major == 7 else "float32"
         build = f"CUDA {torch.version.cuda}"
-    return _entry(f"cuda:{index}", card.name, card.total_memory, precision, build)
+    return _card(f"cuda:{index}", card, precision, build)
 
 
 def _xpu(index: int) -> Message:
     card = torch.xpu.get_device_properties(index)
     native = torch.xpu.is_bf16_supported(including_emulation=False)
     precision = "bfloat16" if native else "float16"
-    return _entry(f"xpu:{index}", card.name, card.total_memory, precision, card.driver_version)
+    return _card(f"xpu:{index}", card, precision, card.driver_version)
 
 
 def _mps() -> Message:

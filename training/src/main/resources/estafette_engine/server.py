@@ -210,10 +210,10 @@ class Server:
         replica = self._replica(request)
         if request["anew"]:
             replica.forget_text()
-        return {}, replica.read(self.model, self._ints(request["length"]))
-
-    def do_forget(self, request: Message) -> None:
-        self._replica(request).forget_text()
+        logits = replica.read(self.model, self._ints(request["length"]))
+        # Some models pad their output layer, and some cut it short.
+        missing = request["vocabulary"] - len(logits)
+        return {}, torch.nn.functional.pad(logits, (0, missing), value=-math.inf)
 
 
 def _number(value: float) -> float | None:

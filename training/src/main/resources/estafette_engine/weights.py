@@ -38,7 +38,8 @@ class Weights:
         self.device = device
         self.length: int = recipe["length"]
         adapters: list[Message] = recipe["adapters"]
-        self.skeleton = Skeleton(recipe["config"], device.dtype if adapters else torch.float32)
+        dtype = device.dtype if recipe["frozen"] else torch.float32
+        self.skeleton = Skeleton(recipe["config"], dtype)
         specs = {t["name"]: Spec(t["shape"], t["offset"]) for t in recipe["vector"]}
         self.trained: list[Spec] = []
         """The parts of the vector that get a gradient."""

@@ -15,7 +15,6 @@ import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.LossSection;
 import org.estafette.actor.config.ModelSection;
 import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.engine.JavaEngine;
 import org.estafette.actor.engine.MappedModel;
 import org.estafette.actor.feature.core.CoreEngine;
 import org.estafette.actor.feed.DataUse;
@@ -36,6 +35,7 @@ import org.estafette.algorithm.path.Modules;
 import org.estafette.algorithm.path.PathScores;
 import org.estafette.algorithm.train.DeviceValidator;
 import org.estafette.algorithm.train.GradientReport;
+import org.estafette.algorithm.train.LocalScorer;
 import org.estafette.algorithm.train.Measurement;
 import org.estafette.format.data.UnreadableDataException;
 import org.estafette.format.model.ModelFolder;
@@ -315,11 +315,16 @@ final class EvaluateCommand implements Callable<Integer> {
   /** A checkpoint as a folder whose weights can be mapped; null if it is none. */
   private static @Nullable ModelFolder folder(RunParts parts, StoredCheckpoint checkpoint)
       throws IOException {
-    if (!parts.javaEngine().isMappable() || !ModelFolder.is(checkpoint.folder())) {
+    if (!parts.engine().isMappable() || !ModelFolder.is(checkpoint.folder())) {
       return null;
     }
     ModelFolder folder = ModelFolder.open(checkpoint.folder());
-    return parts.javaEngine().canMap(folder) ? folder : null;
+    return canMap(parts, folder) ? folder : null;
+  }
+
+  private static boolean canMap(RunParts parts, ModelFolder folder) {
+    return parts.engine().isMappable()
+        && parts.model().spec().base().equals(folder.form().layout());
   }
 
   private void refuseFormat() {
@@ -402,7 +407,7 @@ final class EvaluateCommand implements Callable<Integer> {
                 + " began with (expected a run's folder or one of its checkpoints, or other data)");
       }
       boolean replaced = given.containsKey("model.init") || given.containsKey("model.adapter");
-      if (!replaced && parts.javaEngine().canMap(model.folder())) {
+      if (!replaced && canMap(parts, model.folder())) {
         measureMapped(parts, limit(true), model.folder(), location);
       } else {
         refuseFormat();
@@ -446,6 +451,10 @@ final class EvaluateCommand implements Callable<Integer> {
     Map<String, String> settings = new LinkedHashMap<>(defaults);
     // A model's loss should not depend on the processor that measures it.
     settings.put("compute.precision", "float32");
+    settings.putAll(inference.settings());
+    if (inference.engine.equals("auto") && (gradients || diagnostics.choose())) {
+      settings.put("engine", "java"); // Only it can measure these.
+    }
     settings.putAll(chats.settings());
     settings.putAll(given);
     if (data != null) {
@@ -473,8 +482,7 @@ final class EvaluateCommand implements Callable<Integer> {
   private void measureMapped(RunParts parts, long limit, ModelFolder folder, Path of)
       throws IOException {
     try (MappedModel weights = inference.map(folder)) {
-      JavaEngine engine = parts.javaEngine();
-      Supplier<DeviceValidator> validator = () -> engine.newScorer(weights);
+      Supplier<LocalScorer> validator = () -> parts.engine().newScorer(weights);
       measure(validator, parts.dataset(), limit, weights.parameters(), null, of);
     }
   }
@@ -485,20 +493,20 @@ final class EvaluateCommand implements Callable<Integer> {
       Float32Vector parameters,
       @Nullable Float32Vector average,
       Path of) {
-    measure(parts.javaEngine()::newScorer, parts.dataset(), limit, parameters, average, of);
+    measure(parts.engine()::newScorer, parts.dataset(), limit, parameters, average, of);
   }
 
   /**
    * @param average the running mean of the parameters; null if there is none
    */
   private void measure(
-      Supplier<DeviceValidator> validators,
+      Supplier<LocalScorer> validators,
       Dataset dataset,
       long limit,
       Float32Vector parameters,
       @Nullable Float32Vector average,
       Path of) {
-    try (DeviceValidator validator = validators.get()) {
+    try (LocalScorer validator = validators.get()) {
       validator.load(parameters);
       Measurement measured = validator.measure(limit);
       double ofAverage = Double.NaN;

@@ -11,14 +11,19 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.Processors;
 import org.estafette.actor.engine.MappedModel;
+import org.estafette.actor.engine.torch.TorchDevices;
+import org.estafette.actor.engine.torch.TorchSearch;
+import org.estafette.actor.engine.torch.TorchText;
+import org.estafette.actor.machine.EngineChoice;
 import org.estafette.actor.machine.WorkerDevices;
-import org.estafette.algorithm.model.Generator;
 import org.estafette.algorithm.model.Sampling;
+import org.estafette.algorithm.model.TextGenerator;
 import org.estafette.algorithm.model.TextLimits;
 import org.estafette.algorithm.model.lora.LoraModel;
 import org.estafette.algorithm.tokenizer.ByteTokenizer;
@@ -30,6 +35,7 @@ import org.estafette.device.ComputePrecision;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceArena;
 import org.estafette.device.DeviceVector;
+import org.estafette.format.model.ModelArchitecture;
 import org.estafette.format.model.ModelFolder;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -107,12 +113,6 @@ final class GenerateCommand implements Callable<Integer> {
   long seed = 1;
 
   @Option(
-      names = "--device",
-      paramLabel = "D",
-      description = "auto, cpu or cuda:N. Default: ${DEFAULT-VALUE}.")
-  String device = "auto";
-
-  @Option(
       names = "--speed",
       description = "Print the weights' format, and the tokens per second, on standard error.")
   boolean speed;
@@ -162,16 +162,12 @@ final class GenerateCommand implements Callable<Integer> {
     PrintStream out = new PrintStream(System.out, false, StandardCharsets.UTF_8);
     // A byte-level model continues past the end of a document.
     Set<Integer> stops = chat ? ChatTurns.stops(tokenizer) : bytes ? Set.of() : tokenizer.stops();
-    try (WorkerDevices devices =
-            WorkerDevices.open(
-                new Processors(device, ComputePrecision.FLOAT32),
-                line -> System.err.println("  " + line));
-        LoadedModel model = new LoadedModel(devices.of(0), seen)) {
+    try (LoadedModel model = new LoadedModel(seen)) {
       if (paths == null) {
         model.load(folder);
       }
       if (conversation == null) {
-        Generator generator = model.generator(paths, text);
+        TextGenerator generator = model.generator(paths, text);
         out.print(start);
         complete(generator, seen, tokenizer, text, stops, out);
       } else {
@@ -186,32 +182,68 @@ final class GenerateCommand implements Callable<Integer> {
 
   /** The model on its device. One with paths is loaded when the first prompt has chosen a path. */
   private final class LoadedModel implements AutoCloseable {
-    private final Device on;
+
     private final int context;
     private final Deque<Runnable> closers = new ArrayDeque<>();
-    private @Nullable Generator generator;
+    private @Nullable TextGenerator generator;
 
-    LoadedModel(Device on, int context) {
-      this.on = on;
+    LoadedModel(int context) {
       this.context = context;
     }
 
     void load(ModelFolder folder) throws IOException {
+      Optional<TorchDevices> torch = torch(folder.form());
+      Device on = torch.isPresent() ? null : builtInDevice();
       MappedModel weights = inference.map(folder);
       closers.push(weights::close);
-      LoraModel model = weights.create(on, folder.form().create(on, TextLimits.ofOneText(context)));
+      generator = on == null ? inTorch(torch.get(), weights) : builtIn(on, weights);
+      if (speed) {
+        torch.ifPresent(devices -> tell("device    " + devices.facts().get("device")));
+        tell("base      " + weights.describe());
+      }
+    }
+
+    /** Empty if the built-in engine computes. */
+    private Optional<TorchDevices> torch(ModelArchitecture form) {
+      // On a GPU, float32 would double the memory of a model that is stored in 16 bits.
+      Processors asked = inference.processors(null);
+      EngineChoice choice = EngineChoice.of(asked, form);
+      if (choice.want() == EngineChoice.Want.NOT) {
+        return Optional.empty();
+      }
+      try (TorchSearch search = new TorchSearch(choice, asked, GenerateCommand::tell)) {
+        Optional<TorchDevices> found = search.devices(TorchSearch.familyOf(form));
+        found.ifPresent(devices -> closers.push(devices::close));
+        return found;
+      }
+    }
+
+    private TextGenerator inTorch(TorchDevices devices, MappedModel weights) throws IOException {
+      TorchText text =
+          new TorchText(devices, weights, context, inference.threadCount(), GenerateCommand::tell);
+      closers.push(text::close);
+      return text.generator();
+    }
+
+    private Device builtInDevice() {
+      WorkerDevices devices =
+          WorkerDevices.open(inference.processors(ComputePrecision.FLOAT32), GenerateCommand::tell);
+      closers.push(devices::close);
+      return devices.of(0);
+    }
+
+    private TextGenerator builtIn(Device on, MappedModel weights) throws IOException {
+      LoraModel model =
+          weights.create(on, weights.form().create(on, TextLimits.ofOneText(context)));
       closers.push(model::close);
       DeviceArena arena = on.allocate("adapters", model.layout().length());
       closers.push(arena::close);
       DeviceVector adapters = arena.all().slice(0, model.layout().length());
       on.upload(weights.parameters(), adapters);
-      generator = model.generator(adapters);
-      if (speed) {
-        System.err.println("  base      " + weights.describe());
-      }
+      return model.generator(adapters);
     }
 
-    Generator generator(@Nullable StoredPaths paths, int[] text) {
+    TextGenerator generator(@Nullable StoredPaths paths, int[] text) {
       if (generator == null && paths != null) {
         int number = chosen != null ? chosen : paths.route(text);
         System.err.println(
@@ -235,6 +267,10 @@ final class GenerateCommand implements Callable<Integer> {
     }
   }
 
+  private static void tell(String line) {
+    System.err.println("  " + line);
+  }
+
   private static int[] beginning(Tokenizer tokenizer, String start) {
     int[] text = new DocumentMarks(tokenizer).begun(tokenizer.encode(start));
     // Without a BOS token, a text starts after the EOS token of the previous one.
@@ -256,7 +292,7 @@ final class GenerateCommand implements Callable<Integer> {
 
   /** Streams the continuation of a text, followed by a line break, and returns it. */
   private String complete(
-      Generator generator,
+      TextGenerator generator,
       int context,
       Tokenizer tokenizer,
       int[] text,

@@ -31,7 +31,8 @@ final class GroupedHelp {
           group("Data and loss", "--validation --fields --chat-template --tokenizer --loss"),
           group("More machines", "--invite --host --port --nodes-only --keys --join --regions"),
           group(
-              "Workers and devices", "--device --workers --threads --processes --standby --faults"),
+              "Workers and devices",
+              "--engine --device --workers --threads --processes --standby --faults"),
           group("Large and stored models", "--base-format --stages --paths --base --init"),
           group("Tables", "--label --ignore --categorical --modality --site"),
           group("Output", "--verbose --plain --json --help --version"));

@@ -1,12 +1,15 @@
 package org.estafette.actor.cli;
 
 import java.io.IOException;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ModelSection;
+import org.estafette.actor.config.Processors;
 import org.estafette.actor.engine.MappedModel;
 import org.estafette.actor.machine.ConfiguredThreads;
+import org.estafette.device.ComputePrecision;
 import org.estafette.format.model.BaseFormat;
 import org.estafette.format.model.ModelFolder;
 import org.estafette.kernel.ComputeThreads;
@@ -30,6 +33,36 @@ final class InferenceOptions {
       description = "Threads that compute. Default: one for each core.")
   @Nullable Integer threads;
 
+  @Option(names = "--device", paramLabel = "D", description = "auto, cpu, cuda:N, mps or xpu:N.")
+  @Nullable String device;
+
+  @Option(names = "--engine", paramLabel = "E", description = "auto, java or torch (PyTorch).")
+  String engine = "auto";
+
+  /** The keys that say where to compute. A run's engine was that of the machine that trained it. */
+  Map<String, String> settings() {
+    Map<String, String> settings = new LinkedHashMap<>();
+    settings.put("engine", Processors.Engine.named(engine).toString());
+    if (device != null) {
+      settings.put("device", TrainingOptions.quoted(device));
+    }
+    return settings;
+  }
+
+  /**
+   * Where to compute without a run.
+   *
+   * @param precision null for the device's fastest
+   */
+  Processors processors(@Nullable ComputePrecision precision) {
+    return new Processors(
+        device == null ? "auto" : device, precision, 0, 0, Processors.Engine.named(engine));
+  }
+
+  int threadCount() {
+    return threads == null ? ConfiguredThreads.processors() : threads;
+  }
+
   /** Takes the keys that stand for these options out of the settings of {@code --set}. */
   void takeFrom(Map<String, String> settings) {
     String base = settings.remove(ModelSection.BASE.name());
@@ -40,7 +73,7 @@ final class InferenceOptions {
 
   /** Checks the options, and gives the calling thread its helpers. */
   ComputeThreads.Scope begin() {
-    int count = threads == null ? ConfiguredThreads.processors() : threads;
+    int count = threadCount();
     TrainingOptions.atLeast(1, "--threads", count);
     given();
     return ComputeThreads.use(count);

@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import org.estafette.actor.config.BundledFaultPlans;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.Processors;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.feature.stages.ChainSettings;
 import org.estafette.actor.feed.ConfigSource;
@@ -159,8 +160,11 @@ final class TrainingOptions {
   @Option(
       names = "--device",
       paramLabel = "D",
-      description = "auto, cpu or cuda:N; several: cuda:0,cuda:1 or cuda:*.")
+      description = "auto, cpu, cuda:N, mps or xpu:N; several: cuda:0,cuda:1 or cuda:*.")
   @Nullable String device;
+
+  @Option(names = "--engine", paramLabel = "E", description = "auto, java or torch (PyTorch).")
+  @Nullable String engine;
 
   @Option(
       names = "--out",
@@ -261,6 +265,7 @@ final class TrainingOptions {
     put(settings, "tokens", tokens);
     put(settings, "epochs", epochs);
     put(settings, "seed", seed);
+    put(settings, "engine", engine == null ? null : Processors.Engine.named(engine));
     put(settings, "device", device == null ? null : quoted(device));
     if (faults != null) {
       settings.put("faults.plan", quoted(faultPlan(faults)));

@@ -227,6 +227,7 @@ final class WorkerChildren implements AutoCloseable {
       command.addAll(List.of("--set", "compute.memory=" + config.device().memory()));
     }
     command.addAll(List.of("--device", config.device().names()));
+    command.addAll(List.of("--engine", config.device().engine().toString()));
     if (!program.isEmpty()) {
       command.add("--");
       command.addAll(program);

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.estafette.actor.config.CoreSection;
+import org.estafette.actor.config.Processors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -65,8 +66,11 @@ final class WorkerOptions {
   @Option(
       names = "--device",
       paramLabel = "D",
-      description = "auto, cpu or cuda:N; several: cuda:0,cuda:1 or cuda:*.")
+      description = "auto, cpu, cuda:N, mps or xpu:N; several: cuda:0,cuda:1 or cuda:*.")
   @Nullable String device;
+
+  @Option(names = "--engine", paramLabel = "E", description = "auto, java or torch (PyTorch).")
+  @Nullable String engine;
 
   /** Checks the options, and adds their settings. */
   void addTo(Map<String, String> overrides) throws IOException {
@@ -88,6 +92,9 @@ final class WorkerOptions {
     TableFlags.put(overrides, TableFlags.IGNORE, ignore);
     if (base != null) {
       overrides.put("model.init", TrainingOptions.nameOrLocation(StoredModel.pinned(base)));
+    }
+    if (engine != null) {
+      overrides.put("engine", Processors.Engine.named(engine).toString());
     }
     if (device != null) {
       overrides.put("device", TrainingOptions.quoted(device));

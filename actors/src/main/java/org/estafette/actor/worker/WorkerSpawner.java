@@ -6,6 +6,7 @@ import akka.actor.typed.MailboxSelector;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Adapter;
 import java.util.OptionalDouble;
+import org.estafette.actor.engine.Engine;
 import org.estafette.actor.mailbox.MailboxRegistry;
 import org.estafette.actor.method.ConfiguredMailbox;
 import org.estafette.actor.protocol.WorkerMessage;
@@ -20,7 +21,7 @@ public final class WorkerSpawner {
    */
   public static ActorRef<WorkerMessage> spawn(ActorContext<?> context, WorkerSetup setup) {
     ActorRef<WorkerMessage> worker =
-        setup.port().activeFaults() == null && !setup.parts().engine().runsPrograms()
+        setup.port().activeFaults() == null && setup.parts().engine().site() != Engine.Site.PROCESS
             ? start(context, setup, setup.key())
             : context.spawn(WorkerRestarter.create(setup), setup.key());
     context.watch(worker);

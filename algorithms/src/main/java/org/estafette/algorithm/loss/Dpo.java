@@ -140,6 +140,11 @@ public final class Dpo extends LossModel {
   /** The pairs of the batch. */
   @Override
   public int terms(Batch batch) {
+    return pairs(batch);
+  }
+
+  /** The pairs of a batch of preferences. */
+  public static int pairs(Batch batch) {
     return AnswerCursor.answers(batch) / 2;
   }
 
@@ -210,7 +215,7 @@ public final class Dpo extends LossModel {
   /** {@code loss.kind = "dpo"}. */
   @AutoService(LossProvider.class)
   public static final class Provider implements LossProvider {
-    private static final Option<Double> BETA =
+    public static final Option<Double> BETA =
         Option.number(
             "beta", 0.1, Range.above(0), "Higher values keep the model closer to where it began.");
 

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * Measures a model on validation data. It holds the model's activations and at most one vector,
  * none for a decoder on the CPU. Used by one thread at a time.
  */
-public final class DeviceValidator implements Scorer {
+public final class DeviceValidator implements LocalScorer {
   private final Device device;
   private final Model model;
   private final Dataset data;
@@ -140,7 +140,7 @@ public final class DeviceValidator implements Scorer {
     return pass().measure(given);
   }
 
-  /** See {@link DeviceTrainer#measure}. */
+  @Override
   public Measurement measure(long batches) {
     return pass().measure(batches);
   }

@@ -14,7 +14,7 @@ public final class RoundTally {
   }
 
   /** The same if only {@code counted} of the tokens enter the loss. */
-  void set(int steps, long tokens, long counted, double meanLoss, double learningRate) {
+  public void set(int steps, long tokens, long counted, double meanLoss, double learningRate) {
     this.steps = steps;
     this.counted = counted;
     this.tokens = tokens;

@@ -15,7 +15,7 @@ import org.estafette.device.DeviceVector;
  * One pass over validation data that counts no sample twice: the full batches, then the samples
  * that are left over, then the shorter last window of a text.
  */
-final class ValidationPass {
+public final class ValidationPass {
   private final Model model;
   private final Dataset data;
   private final Batch batch;
@@ -34,7 +34,7 @@ final class ValidationPass {
   /**
    * @param batch of the size that the model was made for; overwritten
    */
-  ValidationPass(Model model, Dataset data, Batch batch, DeviceVector parameters) {
+  public ValidationPass(Model model, Dataset data, Batch batch, DeviceVector parameters) {
     this.model = model;
     this.data = data;
     this.batch = batch;
@@ -46,7 +46,7 @@ final class ValidationPass {
    *
    * @throws IllegalArgumentException if the model cannot read any of the data
    */
-  Measurement measure(long limit) {
+  public Measurement measure(long limit) {
     if (data instanceof ExampleDataset packed) {
       addFull(Math.min(limit, data.validationBatches(batch.size())));
       return result(packed.examples().validation().stream().mapToLong(Example::length).sum());
@@ -81,7 +81,7 @@ final class ValidationPass {
   }
 
   /** The mean over the first full batches, or over all data if it fills none. */
-  Score score(long limit) {
+  public Score score(long limit) {
     if (data instanceof TableDataset) {
       return measure(limit).score(); // A table is often so small that its last rows matter.
     }
@@ -94,7 +94,7 @@ final class ValidationPass {
   }
 
   /** Measures one of the batches over which {@link #score} is the mean. */
-  Measurement measureBatch(long index) {
+  public Measurement measureBatch(long index) {
     if (fillsNoBatch()) {
       return measure(Long.MAX_VALUE);
     }
@@ -103,7 +103,7 @@ final class ValidationPass {
   }
 
   /** Measures a batch in which something counts. */
-  Measurement measure(Batch given) {
+  public Measurement measure(Batch given) {
     add(model.score(given, parameters), given);
     return result(tokens);
   }

@@ -1,7 +1,9 @@
 package org.estafette.actor.config;
 
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.Range;
 import org.estafette.algorithm.method.Scope;
@@ -15,18 +17,51 @@ import org.jspecify.annotations.Nullable;
  * @param precision {@code estafette.compute.precision}; null for each device's fastest
  * @param threads {@code estafette.compute.threads}; 0 for an equal share of the cores
  * @param memory {@code estafette.compute.memory} in bytes; 0 for what is available
+ * @param engine {@code estafette.engine}
  */
 public record Processors(
-    String names, @Nullable ComputePrecision precision, int threads, long memory) {
+    String names, @Nullable ComputePrecision precision, int threads, long memory, Engine engine) {
+  /** What the user has asked to compute with. */
+  public enum Engine {
+    AUTO,
+    JAVA,
+    TORCH;
+
+    /**
+     * @throws ConfigException if there is none of that name
+     */
+    public static Engine named(String name) {
+      if (ENGINE.read(name) == null) {
+        throw new ConfigException("--engine " + name + " (expected auto, java or torch)");
+      }
+      return valueOf(name.toUpperCase(Locale.ROOT));
+    }
+
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
   /** The CPU alone. */
   public static final Processors CPU = new Processors("cpu", ComputePrecision.FLOAT32);
 
+  private static final Option<String> ENGINE =
+      Option.choice(
+              "engine",
+              "auto",
+              List.of("auto", "java", "torch"),
+              "\"java\" is built in, and \"torch\" is PyTorch. \"auto\" takes PyTorch for a"
+                  + " pretrained model if it has a GPU, or if only it knows the model's family"
+                  + " (docs/engines.md).")
+          .in(Scope.MACHINE);
   private static final Option<String> DEVICE =
       Option.text(
               "device",
               "auto",
-              "\"auto\" (a GPU if there is one), \"cpu\", \"cuda:N\", \"cuda:*\" (all GPUs), or a"
-                  + " comma-separated list that is assigned to workers in turn.")
+              "\"auto\" (a GPU if there is one), \"cpu\", \"cuda:N\", \"cuda:*\" (all GPUs),"
+                  + " \"mps\" (Apple), \"xpu:N\" (Intel), or a comma-separated list that is"
+                  + " assigned to workers in turn.")
           .in(Scope.MACHINE);
   private static final Option<String> PRECISION =
       Option.choice(
@@ -56,11 +91,11 @@ public record Processors(
           .or("auto")
           .in(Scope.MACHINE);
 
-  static final Keys KEYS = new Keys().add(DEVICE, PRECISION, THREADS, MEMORY);
+  static final Keys KEYS = new Keys().add(ENGINE, DEVICE, PRECISION, THREADS, MEMORY);
 
   /** These devices, with all of the machine's cores and memory. */
   public Processors(String names, @Nullable ComputePrecision precision) {
-    this(names, precision, 0, 0);
+    this(names, precision, 0, 0, Engine.AUTO);
   }
 
   static Processors read(SectionReader v) {
@@ -69,7 +104,8 @@ public record Processors(
         v.get(DEVICE),
         precision.equals("auto") ? null : ComputePrecision.of(precision),
         v.get(THREADS).orElse(0),
-        v.get(MEMORY).orElse(0L));
+        v.get(MEMORY).orElse(0L),
+        Engine.named(v.get(ENGINE)));
   }
 
   /** Whether the choice of the device is ours. */
@@ -89,6 +125,11 @@ public record Processors(
 
   /** The same with that many threads for each worker. */
   public Processors withThreads(int other) {
-    return new Processors(names, precision, other, memory);
+    return new Processors(names, precision, other, memory, engine);
+  }
+
+  /** The entries of {@link #names}. */
+  public List<String> entries() {
+    return Stream.of(names.split(",", -1)).map(String::strip).toList();
   }
 }

@@ -23,6 +23,7 @@ import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.loss.CrossEntropy;
 import org.estafette.algorithm.loss.Loss;
 import org.estafette.algorithm.loss.LossProvider;
+import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.OptionValues;
 import org.estafette.algorithm.model.Model;
 import org.estafette.device.Device;
@@ -34,8 +35,8 @@ import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Footprint;
 import org.estafette.memory.Pages;
 
-/** The loss of a run's objective, as the built-in engine computes it. */
-final class ConfiguredLoss {
+/** The loss of a run's objective, with its options and its reference model. */
+public final class ConfiguredLoss {
   private static final String KEY = "estafette." + MethodKind.LOSS.key();
 
   private final MethodChoice choice;
@@ -51,7 +52,7 @@ final class ConfiguredLoss {
    * @param initial reads the parameters that the run began with
    * @throws ConfigException if the loss cannot be made
    */
-  ConfiguredLoss(
+  public ConfiguredLoss(
       RunPlan plan, Dataset dataset, Supplier<Float32Vector> initial, Consumer<String> notices) {
     RunConfig config = plan.config();
     this.automatic = config.loss().automatic();
@@ -140,6 +141,16 @@ final class ConfiguredLoss {
     }
   }
 
+  /** The value of one of its options. */
+  public <T> T option(Option<T> option) {
+    return options.get(option);
+  }
+
+  /** The initial parameters, for a loss that has asked for them. */
+  public Float32Vector reference() {
+    return references.getFirst();
+  }
+
   /** What the initial parameters take that the loss has asked for. */
   Footprint footprint() {
     long elements = references.stream().mapToLong(Float32Vector::length).sum();
@@ -150,12 +161,12 @@ final class ConfiguredLoss {
   /**
    * Frees the reference at once: fitting a run into memory makes one for each size that it tries.
    */
-  void close() {
+  public void close() {
     references.forEach(Pages::release);
   }
 
   /** The loss for the first lines of a run; empty for the usual one. */
-  Optional<String> describe() {
+  public Optional<String> describe() {
     if (choice.name().equals(CrossEntropy.NAME)) {
       return Optional.empty();
     }

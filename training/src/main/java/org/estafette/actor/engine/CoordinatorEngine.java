@@ -3,8 +3,8 @@ package org.estafette.actor.engine;
 import java.util.Map;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.codec.PushEncoder;
+import org.estafette.algorithm.train.LocalScorer;
 import org.estafette.algorithm.train.LocalTrainer;
-import org.estafette.algorithm.train.Scorer;
 import org.estafette.memory.Footprint;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +36,7 @@ public final class CoordinatorEngine implements Engine {
   }
 
   @Override
-  public Scorer newScorer() {
+  public LocalScorer newScorer() {
     throw new ConfigException("this machine cannot compute the model: " + why);
   }
 

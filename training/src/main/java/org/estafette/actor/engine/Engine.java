@@ -9,8 +9,8 @@ import org.estafette.actor.model.ConfiguredModel;
 import org.estafette.actor.model.RunSize;
 import org.estafette.actor.plan.RunPlan;
 import org.estafette.algorithm.codec.PushEncoder;
+import org.estafette.algorithm.train.LocalScorer;
 import org.estafette.algorithm.train.LocalTrainer;
-import org.estafette.algorithm.train.Scorer;
 import org.estafette.memory.Footprint;
 import org.jspecify.annotations.Nullable;
 
@@ -79,7 +79,17 @@ public interface Engine extends AutoCloseable {
   boolean scores();
 
   /** A new model for validation and samples, which holds no memory for training. */
-  Scorer newScorer();
+  LocalScorer newScorer();
+
+  /** Whether stored weights can stand in for the parameters when the loss is only measured. */
+  default boolean isMappable() {
+    return false;
+  }
+
+  /** A scorer on stored weights of the run's layout, if it {@link #isMappable}. */
+  default LocalScorer newScorer(MappedModel weights) {
+    throw new UnsupportedOperationException("this engine maps no weights");
+  }
 
   /** Computed without allocating. */
   Memory memory();

@@ -29,7 +29,6 @@ import org.estafette.algorithm.train.LocalTrainer;
 import org.estafette.algorithm.train.TrainerOptions;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceMemoryException;
-import org.estafette.format.model.ModelFolder;
 import org.estafette.memory.Coverage;
 import org.estafette.memory.CoverageBytes;
 import org.estafette.memory.Float32Vector;
@@ -69,7 +68,7 @@ public class JavaEngine implements Engine {
    *
    * @throws ConfigException if it cannot
    */
-  private static void checkGradients(RunConfig config, Supplier<Model> models) {
+  public static void checkGradients(RunConfig config, Supplier<Model> models) {
     MethodChoice gradient = config.inner().gradient();
     if (!MethodKind.GRADIENT.provider(gradient).forwardOnly()) {
       return;
@@ -189,7 +188,7 @@ public class JavaEngine implements Engine {
     return newScorer(of.createValidated(devices.of(0)));
   }
 
-  /** A scorer on stored weights that {@link #canMap} accepts. */
+  @Override
   public final DeviceValidator newScorer(MappedModel weights) {
     Device device = devices.of(0);
     LanguageModel plain = (LanguageModel) setup.model().plain(device, models.limitsOfValidation());
@@ -200,15 +199,10 @@ public class JavaEngine implements Engine {
     return new DeviceValidator(devices.of(0), model, feed.dataset(), config.model().stepBatch());
   }
 
-  /** Whether stored weights can stand in for the parameters when the loss is only measured. */
+  @Override
   public final boolean isMappable() {
     // Another loss may need the parameters, as DPO does for its reference.
     return setup.model().spec().decoder() && !setup.plan().objective().needsReference();
-  }
-
-  /** Whether those of this folder can. */
-  public final boolean canMap(ModelFolder folder) {
-    return isMappable() && setup.model().spec().base().equals(folder.form().layout());
   }
 
   /** Measures gradients at these parameters, on that many batches of validation data. */

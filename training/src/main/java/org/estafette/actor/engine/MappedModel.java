@@ -9,10 +9,12 @@ import org.estafette.actor.model.SharedBase;
 import org.estafette.algorithm.model.FrozenBase;
 import org.estafette.algorithm.model.LanguageModel;
 import org.estafette.algorithm.model.lora.FrozenModels;
+import org.estafette.algorithm.model.lora.LoraLayout;
 import org.estafette.algorithm.model.lora.LoraModel;
 import org.estafette.device.Device;
 import org.estafette.device.HostMemory;
 import org.estafette.format.model.BaseWeights;
+import org.estafette.format.model.ModelArchitecture;
 import org.estafette.format.model.ModelFolder;
 import org.estafette.format.model.StoredAdapter;
 import org.estafette.kernel.WeightFormat;
@@ -26,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * stays beside its base.
  */
 public final class MappedModel implements AutoCloseable {
+  private final ModelArchitecture form;
   private final SharedBase weights;
   private final Consumer<String> notices;
   private final @Nullable StoredAdapter adapter;
@@ -38,6 +41,7 @@ public final class MappedModel implements AutoCloseable {
    */
   public MappedModel(ModelFolder folder, Optional<WeightFormat> format, Consumer<String> notices)
       throws IOException {
+    this.form = folder.form();
     this.weights = new SharedBase(BaseWeights.unmerged(folder), format, notices);
     this.notices = Notices.once(notices);
     this.adapter = folder.adapters();
@@ -82,6 +86,20 @@ public final class MappedModel implements AutoCloseable {
   private FrozenBase streamed(Device device) {
     notices.accept("memory    is short, so the weights are read from disk each time they are used");
     return weights.streamedOn(device);
+  }
+
+  public ModelArchitecture form() {
+    return form;
+  }
+
+  /** The weights below the adapter, in the format that was asked for. */
+  public StoredWeights stored() {
+    return weights.open();
+  }
+
+  /** What the {@link #parameters} are; empty for a whole model. */
+  public Optional<LoraLayout> adapters() {
+    return Optional.ofNullable(adapter).map(StoredAdapter::layout);
   }
 
   /** The adapter's tensors; none for a whole model. */

@@ -10,8 +10,8 @@ import org.estafette.actor.plan.ExchangeKind;
 import org.estafette.actor.process.Processes;
 import org.estafette.actor.process.TrainerPlan;
 import org.estafette.algorithm.codec.PushEncoder;
+import org.estafette.algorithm.train.LocalScorer;
 import org.estafette.algorithm.train.LocalTrainer;
-import org.estafette.algorithm.train.Scorer;
 import org.estafette.memory.Footprint;
 import org.jspecify.annotations.Nullable;
 
@@ -60,7 +60,7 @@ public final class ScriptEngine implements Engine {
   }
 
   @Override
-  public Scorer newScorer() {
+  public LocalScorer newScorer() {
     return Objects.requireNonNull(scorers, "only the programs can validate").newScorer();
   }
 

@@ -19,7 +19,7 @@ import org.estafette.memory.TensorSpec;
  * on the CPU in float32. This guards the devices and drivers that we cannot test.
  */
 public final class DeviceProof {
-  static final String AGREES = "agrees with the reference";
+  public static final String AGREES = "agrees with the reference";
 
   /** The device that is proved. */
   @FunctionalInterface

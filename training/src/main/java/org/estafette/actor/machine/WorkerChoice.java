@@ -1,6 +1,8 @@
 package org.estafette.actor.machine;
 
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
@@ -9,9 +11,11 @@ import org.estafette.actor.config.MethodKind;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.model.BaseSettings;
 import org.estafette.actor.plan.EngineKind;
+import org.estafette.actor.python.Gpus;
 import org.estafette.device.Devices;
 import org.estafette.format.model.ModelArchitecture;
 import org.estafette.kernel.GemmProviders;
+import org.estafette.platform.Gpu;
 
 /**
  * How many workers a machine starts if the user does not say. Memory may {@linkplain MemoryFit
@@ -102,7 +106,7 @@ public record WorkerChoice(int count, String reason) {
     }
     return isFixed(config) || !config.tuned()
         ? new WorkerChoice(config.workers().count(), "")
-        : choose(config, machine.get(), most(config));
+        : forTorch(config).orElseGet(() -> choose(config, machine.get(), most(config)));
   }
 
   /** For a node that joins a run. As many nodes may join as the run expects workers. */
@@ -113,7 +117,32 @@ public record WorkerChoice(int count, String reason) {
   static WorkerChoice ofNode(RunConfig config, Supplier<Machine> machine) {
     return isFixed(config) || !config.tuned()
         ? new WorkerChoice(1, "")
-        : choose(config, machine.get(), most(config) / config.workers().count());
+        : forTorch(config)
+            .orElseGet(
+                () -> choose(config, machine.get(), most(config) / config.workers().count()));
+  }
+
+  /** Workers on one device of PyTorch would only take turns. */
+  private static Optional<WorkerChoice> forTorch(RunConfig config) {
+    if (!EngineChoice.of(config).isLikelyTorch()) {
+      return Optional.empty();
+    }
+    List<String> named = config.device().entries();
+    boolean all = config.device().automatic() || named.getFirst().endsWith(":*");
+    int devices = all ? gpusAlike(Gpus.forTraining()) : (int) named.stream().distinct().count();
+    return Optional.of(
+        devices > 1 ? new WorkerChoice(devices, "one for each device") : new WorkerChoice(1, ""));
+  }
+
+  /** One PyTorch serves one make, and a much smaller GPU is left out. */
+  private static int gpusAlike(List<Gpu> gpus) {
+    Optional<Gpu> largest = gpus.stream().max(Comparator.comparingLong(Gpu::memory));
+    return (int)
+        gpus.stream()
+            .filter(gpu ->
+                gpu.vendor() == largest.orElseThrow().vendor()
+                    && 2 * gpu.memory() >= largest.orElseThrow().memory())
+            .count();
   }
 
   private static WorkerChoice choose(RunConfig config, Machine machine, int most) {

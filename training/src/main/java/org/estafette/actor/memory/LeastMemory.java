@@ -5,6 +5,7 @@ import java.util.Locale;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.machine.EngineChoice;
 import org.estafette.actor.machine.WorkerDevices;
 import org.estafette.actor.plan.EngineKind;
 import org.estafette.memory.Footprint;
@@ -46,6 +47,9 @@ public record LeastMemory(WorkerNeed worker) {
     // With a core, each node decides how much of the model it trains.
     if (EngineKind.of(config).hasCore() || SAVINGS.stream().anyMatch(key -> typedIn(config, key))) {
       return;
+    }
+    if (EngineChoice.of(config).want() != EngineChoice.Want.NOT) {
+      return; // PyTorch has other devices, and may round the base for itself.
     }
     try (WorkerDevices devices = WorkerDevices.open(config.device(), _ -> {})) {
       MemoryPlan.Machine machine = MemoryPlan.Machine.here(devices);

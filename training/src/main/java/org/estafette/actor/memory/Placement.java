@@ -46,4 +46,11 @@ public record Placement(
     }
     return possible;
   }
+
+  /** The same with one more saving that the run may choose. */
+  public Placement allowing(Saving saving) {
+    Set<Saving> more = EnumSet.of(saving);
+    more.addAll(allowed);
+    return new Placement(workers, server, processes, moreJvms, more, possible, validates);
+  }
 }

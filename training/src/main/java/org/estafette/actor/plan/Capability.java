@@ -8,6 +8,7 @@ public enum Capability {
   /** The engine takes {@code Feed.batches} and applies {@code Feed.transform} to each. */
   RUNS_BATCHES(Question.ENGINE, "an engine that trains on the run's batches"),
   WHOLE_PASSES(Question.ENGINE, "a worker that computes all layers and any loss itself"),
+  PAIRS(Question.ENGINE, "an engine that computes the loss of preferences"),
   FULL_MODEL_ONLY(Question.ENGINE, "a worker that computes the full model, and nothing else"),
   FURTHER_GRADIENTS(Question.ENGINE, "an engine whose optimizer can choose its gradients"),
   ONE_OPTIMIZER(Question.ENGINE, "one optimizer that takes all steps of a round"),

@@ -4,6 +4,9 @@ package org.estafette.actor.plan;
 public enum Circumstance {
   /** The user has given a program for the workers of this machine. */
   PROGRAM,
+  /** This machine has chosen PyTorch, though the settings leave the engine open. */
+  TORCH,
+
   /** This node reaches the run only through its gateway. */
   GUEST,
   /** Other processes stand by for the server. */

@@ -5,6 +5,7 @@ import static org.estafette.actor.plan.Capability.FURTHER_GRADIENTS;
 import static org.estafette.actor.plan.Capability.NEW_MOMENTS;
 import static org.estafette.actor.plan.Capability.NO_REGIONS;
 import static org.estafette.actor.plan.Capability.ONE_OPTIMIZER;
+import static org.estafette.actor.plan.Capability.PAIRS;
 import static org.estafette.actor.plan.Capability.PUSH_ON_DEVICE;
 import static org.estafette.actor.plan.Capability.RUNS_BATCHES;
 import static org.estafette.actor.plan.Capability.SINGLE_SERVER;
@@ -13,6 +14,7 @@ import static org.estafette.actor.plan.Question.ENGINE;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.estafette.actor.config.Processors;
 import org.estafette.actor.config.RunConfig;
 
 /** Who computes a step. */
@@ -24,6 +26,7 @@ public enum EngineKind implements Choice {
           .offers(
               RUNS_BATCHES,
               WHOLE_PASSES,
+              PAIRS,
               FULL_MODEL_ONLY,
               FURTHER_GRADIENTS,
               ONE_OPTIMIZER,
@@ -31,13 +34,13 @@ public enum EngineKind implements Choice {
               NEW_MOMENTS)),
 
   /** The same for a model with a core, which is trained beside it. */
-  CORE(core("core").offers(RUNS_BATCHES, WHOLE_PASSES, FURTHER_GRADIENTS, PUSH_ON_DEVICE)),
+  CORE(core("core").offers(RUNS_BATCHES, WHOLE_PASSES, PAIRS, FURTHER_GRADIENTS, PUSH_ON_DEVICE)),
 
   /** The same, but some workers of this machine train nothing else. */
   CORE_ONLY(
       core("weak workers")
           .asked(_ -> "a worker that trains only the core", "workers that train all parameters")
-          .offers(RUNS_BATCHES, WHOLE_PASSES, FURTHER_GRADIENTS)
+          .offers(RUNS_BATCHES, WHOLE_PASSES, PAIRS, FURTHER_GRADIENTS)
           .lacks("a weak worker completes its push in main memory", PUSH_ON_DEVICE)
           .limited(Limits::hasCore, Limits::coreOfAdapters)),
 
@@ -46,12 +49,28 @@ public enum EngineKind implements Choice {
       Terms.of(ENGINE, "stages")
           .asked(config -> "--stages " + config.features().stages().inWords(), "no --stages")
           .offers(RUNS_BATCHES)
-          .lacks("a chain computes only the mean cross-entropy", WHOLE_PASSES)
+          .lacks("a chain computes only the mean cross-entropy", WHOLE_PASSES, PAIRS)
           .lacks("no stage has the whole model", FULL_MODEL_ONLY, FURTHER_GRADIENTS, ONE_OPTIMIZER)
           .lacks("a chain's push is put together in main memory", PUSH_ON_DEVICE)
           .needs(FULL_MODEL_ONLY, "a chain divides the layers of the full model")
           .needs(SINGLE_SERVER, "a chain gets its parameters from the coordinator's server")
           .limited(Limits::servesTokens, Limits::microBatch, Limits::layersOfStages)),
+
+  /** A process with PyTorch, which we start. */
+  TORCH(
+      Terms.of(ENGINE, "PyTorch engine")
+          .asked(
+              config ->
+                  config.device().engine() == Processors.Engine.TORCH
+                      ? "--engine torch"
+                      : "the PyTorch engine",
+              "--engine java and a model that it can compute")
+          .offers(RUNS_BATCHES, PAIRS, FULL_MODEL_ONLY, FURTHER_GRADIENTS, ONE_OPTIMIZER)
+          .lacks("PyTorch computes only the cross-entropy and DPO of whole batches", WHOLE_PASSES)
+          .lacks("PyTorch hands its parameters over in main memory", PUSH_ON_DEVICE)
+          .lacks("PyTorch has one set of moments for each worker", NEW_MOMENTS)
+          .needs(FULL_MODEL_ONLY, "PyTorch computes the model as transformers defines it")
+          .limited(Limits::ofTransformers)),
 
   /** The user's own program. */
   SCRIPT(
@@ -64,6 +83,7 @@ public enum EngineKind implements Choice {
           .lacks(
               "only your program knows the layers of its model, and it computes its own loss",
               WHOLE_PASSES,
+              PAIRS,
               FULL_MODEL_ONLY)
           .needs(
               NO_REGIONS, "your program gets the models that it evaluates from the main server"));
@@ -105,6 +125,9 @@ public enum EngineKind implements Choice {
       asked.add(CORE_ONLY);
     } else if (config.features().core().enabled()) {
       asked.add(CORE);
+    }
+    if (config.device().engine() == Processors.Engine.TORCH || facts.has(Circumstance.TORCH)) {
+      asked.add(TORCH);
     }
     return asked.isEmpty() ? List.of(JAVA) : asked;
   }

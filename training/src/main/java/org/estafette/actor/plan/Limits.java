@@ -1,11 +1,13 @@
 package org.estafette.actor.plan;
 
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import org.estafette.actor.config.CoreSection;
 import org.estafette.actor.config.PrivacySection;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.config.StagesSection;
+import org.estafette.algorithm.loss.Dpo;
 import org.estafette.algorithm.privacy.PrivacyAccountant;
 
 /** What single choices ask of their values, of the data and of the model. */
@@ -153,5 +155,23 @@ final class Limits {
 
   private static Optional<String> when(boolean broken, String format, Object... values) {
     return broken ? Optional.of(String.format(Locale.ROOT, format, values)) : Optional.empty();
+  }
+
+  /** PyTorch has the language models of transformers, and DPO as its loss of preferences. */
+  static Optional<String> ofTransformers(RunPlan plan) {
+    String kind = plan.config().model().kind().name();
+    if (!plan.config().model().external()
+        && !List.of("pretrained", "gpt", "llama").contains(kind)) {
+      return Optional.of(
+          "--engine torch with model.kind = "
+              + kind
+              + ", which transformers lacks (expected a language model, or --engine java)");
+    }
+    return plan.objective() == Objective.PREFERENCES && !plan.loss().name().equals(Dpo.NAME)
+        ? Optional.of(
+            "the PyTorch engine with the loss "
+                + plan.loss().name()
+                + " (expected dpo, or --engine java)")
+        : Optional.empty();
   }
 }

@@ -1,5 +1,6 @@
 package org.estafette.actor.plan;
 
+import static org.estafette.actor.plan.Capability.PAIRS;
 import static org.estafette.actor.plan.Capability.WHOLE_PASSES;
 import static org.estafette.actor.plan.Question.OBJECTIVE;
 
@@ -17,7 +18,7 @@ public enum Objective implements Choice {
   PREFERENCES(
       loss("preferences")
           .asked(config -> "the loss " + config.loss().kind(true).name(), "chats or text as data")
-          .needs(WHOLE_PASSES, "the loss of preferences compares whole answers")),
+          .needs(PAIRS, "the loss of preferences compares whole answers")),
 
   /** Any other loss. */
   OTHER(

@@ -52,7 +52,7 @@ public record PlanRefusal(
     return other == null ? need : need + ", but " + lack;
   }
 
-  boolean concerns(Choice choice) {
+  public boolean concerns(Choice choice) {
     return of == choice || other == choice;
   }
 

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.lang.foreign.MemorySegment;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedSelectorException;
@@ -16,11 +17,11 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.locks.LockSupport;
 
 /** The connection to a process: one line of JSON per message. Used by one thread. */
 final class ProcessLink implements AutoCloseable {
   private static final int MAX_LINE_BYTES = 16 << 20;
+  private static final long PIECE = 1 << 20;
   private static final ObjectMapper JSON =
       new ObjectMapper(
           JsonFactory.builder()
@@ -30,23 +31,95 @@ final class ProcessLink implements AutoCloseable {
 
   private final SocketChannel channel;
   private final Selector readable;
+  private final Selector writable;
   private final ByteBuffer incoming = ByteBuffer.allocate(1 << 16).flip();
 
   ProcessLink(SocketChannel channel) throws IOException {
     this.channel = channel;
     this.readable = Selector.open();
+    this.writable = Selector.open();
     channel.configureBlocking(false);
     channel.register(readable, SelectionKey.OP_READ);
+    channel.register(writable, SelectionKey.OP_WRITE);
   }
 
   void send(Map<String, ?> message) throws IOException {
     byte[] text = JSON.writeValueAsBytes(message);
-    ByteBuffer line = ByteBuffer.allocate(text.length + 1).put(text).put((byte) '\n').flip();
-    while (line.hasRemaining()) {
-      if (channel.write(line) == 0) {
-        LockSupport.parkNanos(100_000); // The process has not read the last command yet.
+    write(
+        ByteBuffer.allocate(text.length + 1).put(text).put((byte) '\n').flip(),
+        Double.POSITIVE_INFINITY);
+  }
+
+  /**
+   * Sends bytes that a message has announced.
+   *
+   * @param seconds for which the process may take none
+   */
+  void send(MemorySegment bytes, double seconds) throws IOException {
+    for (long at = 0; at < bytes.byteSize(); at += PIECE) {
+      write(bytes.asSlice(at, Math.min(PIECE, bytes.byteSize() - at)).asByteBuffer(), seconds);
+    }
+  }
+
+  private void write(ByteBuffer bytes, double seconds) throws IOException {
+    while (bytes.hasRemaining()) {
+      if (channel.write(bytes) == 0 && !await(writable, seconds)) {
+        throw hangs(seconds);
       }
     }
+  }
+
+  /** As {@link #send(MemorySegment, double)}, in the other direction. */
+  void receive(MemorySegment bytes, double seconds) throws IOException {
+    for (long at = 0; at < bytes.byteSize(); at += PIECE) {
+      ByteBuffer piece = bytes.asSlice(at, Math.min(PIECE, bytes.byteSize() - at)).asByteBuffer();
+      int buffered = Math.min(incoming.remaining(), piece.remaining());
+      piece.put(incoming.slice(incoming.position(), buffered));
+      incoming.position(incoming.position() + buffered);
+      while (piece.hasRemaining()) {
+        if (read(piece) == 0 && !await(readable, seconds)) {
+          throw hangs(seconds);
+        }
+      }
+    }
+  }
+
+  /** Whether a message begins to arrive, or the connection ends, within that time. */
+  boolean awaitMessage(double seconds) throws IOException {
+    return incoming.hasRemaining() || await(readable, seconds);
+  }
+
+  private static boolean await(Selector selector, double seconds) throws IOException {
+    double until = System.nanoTime() + seconds * 1e9;
+    boolean interrupted = false;
+    try {
+      for (double left = seconds * 1e3; left > 0; left = (until - System.nanoTime()) / 1e6) {
+        interrupted |= Thread.interrupted(); // Or the selector would not wait.
+        if (selector.select(_ -> {}, left < Long.MAX_VALUE ? (long) Math.ceil(left) : 0) > 0) {
+          return true;
+        }
+      }
+      return false;
+    } catch (ClosedSelectorException e) {
+      throw new IOException("closed its connection", e); // The process has ended.
+    } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
+  private int read(ByteBuffer into) throws IOException {
+    int read = channel.read(into);
+    if (read < 0) {
+      throw new IOException("closed its connection");
+    }
+    return read;
+  }
+
+  static SocketTimeoutException hangs(double seconds) {
+    return new SocketTimeoutException(
+        String.format(Locale.ROOT, "hangs: no answer in %.0f s", seconds));
   }
 
   /**
@@ -70,23 +143,11 @@ final class ProcessLink implements AutoCloseable {
           throw new IOException("a line of more than 16 MiB (expected one JSON object per line)");
         }
       }
-      double left = (until - System.nanoTime()) / 1e6;
-      if (left <= 0) {
-        throw new SocketTimeoutException(
-            String.format(Locale.ROOT, "hangs: no answer in %.0f s", seconds));
+      if (!await(readable, (until - System.nanoTime()) / 1e9)) {
+        throw hangs(seconds);
       }
-      try {
-        readable.select(left < Long.MAX_VALUE ? (long) Math.ceil(left) : 0);
-        readable.selectedKeys().clear();
-      } catch (ClosedSelectorException e) {
-        throw new IOException("closed its connection", e); // The process has ended.
-      }
-      incoming.clear();
-      int read = channel.read(incoming);
+      read(incoming.clear());
       incoming.flip();
-      if (read < 0) {
-        throw new IOException("closed its connection");
-      }
     }
   }
 
@@ -111,6 +172,7 @@ final class ProcessLink implements AutoCloseable {
     try {
       channel.close();
       readable.close();
+      writable.close();
     } catch (IOException e) {
       // The connection is no longer used.
     }

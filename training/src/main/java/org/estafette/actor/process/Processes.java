@@ -128,7 +128,8 @@ public final class Processes implements AutoCloseable {
         index,
         i -> {
           StartingProcess process =
-              StartingProcess.start(platform, transport, command, environment(i), file(i, ".out"));
+              StartingProcess.start(
+                  platform, transport, toString(), command, environment(i), file(i, ".out"));
           LOG.info("started {} for worker {} of this node", process, i);
           return process;
         });

@@ -22,11 +22,13 @@ final class StartingProcess {
    * Starts a process and opens a private socket for it to connect to.
    *
    * @param transport as for {@link Listener#open}
+   * @param name in messages
    * @throws ProcessFailure if there is no such program or transport
    */
   static StartingProcess start(
       Platform platform,
       String transport,
+      String name,
       List<String> command,
       Map<String, String> environment,
       Path output) {
@@ -39,7 +41,7 @@ final class StartingProcess {
     Map<String, String> all = new LinkedHashMap<>(environment);
     all.put("ESTAFETTE_SOCKET", listener.address());
     try {
-      TrainingProcess process = TrainingProcess.start(platform, command, all, output);
+      TrainingProcess process = TrainingProcess.start(platform, name, command, all, output);
       process.onExit(listener::close);
       return new StartingProcess(process, listener);
     } catch (ProcessFailure e) {
@@ -54,6 +56,15 @@ final class StartingProcess {
    * @throws ProcessFailure if it ends first, or does not follow the protocol
    */
   JoinedProcess join() {
+    return new JoinedProcess(process, connect());
+  }
+
+  /**
+   * Waits until it connects.
+   *
+   * @throws ProcessFailure if it ends first
+   */
+  ProcessLink connect() {
     ProcessLink link;
     try {
       link = new ProcessLink(listener.accept());
@@ -64,7 +75,11 @@ final class StartingProcess {
     }
     // Processes that it has started may hold the connection open.
     process.onExit(link::close);
-    return new JoinedProcess(process, link);
+    return link;
+  }
+
+  TrainingProcess process() {
+    return process;
   }
 
   /** Kills the process; a pending {@link #join} fails. */

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import org.estafette.actor.invitation.GivenInvitation;
 import org.estafette.platform.Platform;
 
-/** A process that runs the user's training script. Its output goes to a file. */
+/** A process that runs the user's training script, or an engine. Its output goes to a file. */
 final class TrainingProcess {
   private final Platform platform;
   private final String name;
@@ -34,7 +34,11 @@ final class TrainingProcess {
    * @throws ProcessFailure if there is no such program
    */
   static TrainingProcess start(
-      Platform platform, List<String> command, Map<String, String> environment, Path output) {
+      Platform platform,
+      String name,
+      List<String> command,
+      Map<String, String> environment,
+      Path output) {
     ProcessBuilder builder =
         new ProcessBuilder(command)
             .redirectErrorStream(true)
@@ -42,7 +46,7 @@ final class TrainingProcess {
     builder.environment().remove(GivenInvitation.VARIABLE); // Programs log their environment.
     platform.scripts().environment().forEach(builder.environment()::putIfAbsent);
     builder.environment().putAll(environment);
-    String name = String.join(" ", command);
+
     long outputOffset = output.toFile().length();
     try {
       Process process = platform.processes().start(builder);

@@ -5,6 +5,7 @@ import java.util.Optional;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ModelSection;
 import org.estafette.actor.engine.Engine;
+import org.estafette.actor.engine.JavaEngine;
 import org.estafette.actor.exchange.Exchange;
 import org.estafette.actor.feature.stages.ChainSettings;
 import org.estafette.actor.feature.stages.ConfiguredStages;
@@ -54,7 +55,17 @@ public final class MachinePlanner {
   }
 
   static MachinePlanner here(RunInputs inputs, Placement placement) {
-    return new MachinePlanner(inputs, placement, MemoryPlan.Machine.here(inputs.devices()));
+    String missing = inputs.engine().missing();
+    if (!missing.isEmpty() && (!placement.server() || placement.workers().count() > 0)) {
+      throw new ConfigException(
+          missing
+              + (placement.server()
+                  ? "; with --invite and no --workers, only the machines that join need it"
+                  : ""));
+    }
+    boolean rounds = !placement.server() && inputs.mayRoundBase();
+    return new MachinePlanner(
+        inputs, rounds ? placement.allowing(Saving.BASE) : placement, inputs.engine().machine());
   }
 
   /** Whether the run fits without becoming a stage against its settings. */
@@ -113,6 +124,14 @@ public final class MachinePlanner {
       return asStage(whole);
     }
     reportSavings(whole.wanted(), size);
+    if (!placement.server() && !size.base().equals(whole.wanted().base())) {
+      inputs
+          .notices()
+          .accept(
+              "caution   other workers may have a more exact frozen model; `train --set model.base="
+                  + size.base().orElseThrow()
+                  + "` gives all the same");
+    }
     if (whole.streams(size)) {
       inputs
           .notices()
@@ -230,7 +249,14 @@ public final class MachinePlanner {
     RunSize least = keys.recompute().isEmpty() ? size.recomputed() : size;
     Engine.Setup setup =
         new Engine.Setup(plan, inputs.feed(), model, least, false, inputs.devices(), _ -> {});
-    try (Engine engine = RunBuilder.engine(setup, inputs.processes())) {
+    if (model.spec().whyNotBuiltIn().isPresent()) {
+      return new WorkerNeed(0, 0, 0); // Each node's PyTorch has its own ways to save.
+    }
+    // The others may have the built-in engine, which needs less.
+    try (Engine engine =
+        plan.engine() == EngineKind.TORCH
+            ? new JavaEngine(setup)
+            : RunBuilder.engine(setup, inputs)) {
       MemoryPlan.Holders parts = MemoryPlan.Holders.of(engine, exchange, false);
       Footprint shared = parts.engine().shared();
       long device = parts.worker().bytes(Footprint.Place.DEVICE);

@@ -14,6 +14,8 @@ import org.estafette.actor.engine.CoordinatorEngine;
 import org.estafette.actor.engine.Engine;
 import org.estafette.actor.engine.JavaEngine;
 import org.estafette.actor.engine.ScriptEngine;
+import org.estafette.actor.engine.torch.TorchDevices;
+import org.estafette.actor.engine.torch.TorchEngine;
 import org.estafette.actor.exchange.CentralExchange;
 import org.estafette.actor.exchange.DecentralizedExchange;
 import org.estafette.actor.exchange.Exchange;
@@ -39,7 +41,6 @@ import org.estafette.actor.plan.FeedKind;
 import org.estafette.actor.plan.Planner;
 import org.estafette.actor.plan.RunPlan;
 import org.estafette.actor.plan.SharedModelKind;
-import org.estafette.actor.process.Processes;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.format.data.UnreadableDataException;
 import org.jspecify.annotations.Nullable;
@@ -119,9 +120,7 @@ public final class RunBuilder {
       boolean streams =
           plan.engine() == EngineKind.CHAIN || (machine != null && machine.streamsBase());
       Engine engine =
-          engine(
-              new Engine.Setup(plan, feed, model, size, streams, devices, notices),
-              inputs.processes());
+          engine(new Engine.Setup(plan, feed, model, size, streams, devices, notices), inputs);
       opened.push(engine::close);
       ConfiguredPrivacy privacy = new ConfiguredPrivacy(plan, model.layout(), feed.budget()::steps);
       ConfiguredCodecs codecs = new ConfiguredCodecs(config, model.layout(), devices.of(0));
@@ -144,7 +143,7 @@ public final class RunBuilder {
                   : Optional.empty()),
           Optional.ofNullable(machine),
           new ConfiguredThreads(config.device()),
-          new ProcessUsage(engine.runsPrograms(), devices::uses),
+          new ProcessUsage(engine.site() == Engine.Site.PROCESS, devices::uses),
           () -> LeastMemory.of(least.get(), devices.gpus(1).isEmpty()),
           users);
     } catch (RuntimeException e) {
@@ -177,7 +176,7 @@ public final class RunBuilder {
     return other;
   }
 
-  static Engine engine(Engine.Setup setup, @Nullable Processes processes) {
+  static Engine engine(Engine.Setup setup, RunInputs inputs) {
     RunPlan plan = setup.plan();
     return switch (plan.engine()) {
       case JAVA ->
@@ -190,8 +189,17 @@ public final class RunBuilder {
       case SCRIPT ->
           new ScriptEngine(
               setup,
-              processes,
-              plan.feed() == FeedKind.PROGRAMS_OWN ? null : new JavaEngine(setup));
+              inputs.processes(),
+              plan.feed() == FeedKind.PROGRAMS_OWN
+                      || setup.model().spec().whyNotBuiltIn().isPresent()
+                  ? null
+                  : new JavaEngine(setup));
+      case TORCH -> {
+        TorchDevices torch = inputs.engine().torch();
+        yield torch == null
+            ? new CoordinatorEngine(inputs.engine().missing())
+            : new TorchEngine(setup, torch, inputs.mayRoundBase());
+      }
     };
   }
 

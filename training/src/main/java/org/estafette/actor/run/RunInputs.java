@@ -4,7 +4,6 @@ import java.util.function.Consumer;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.Notices;
-import org.estafette.actor.config.Processors;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.feature.paths.RoutedData;
 import org.estafette.actor.feed.DataUse;
@@ -18,7 +17,6 @@ import org.estafette.actor.method.ConfiguredPeers;
 import org.estafette.actor.model.ConfiguredModel;
 import org.estafette.actor.plan.Circumstance;
 import org.estafette.actor.plan.ConfigAdvice;
-import org.estafette.actor.plan.EngineKind;
 import org.estafette.actor.plan.ExchangeKind;
 import org.estafette.actor.plan.Facts;
 import org.estafette.actor.plan.Planner;
@@ -40,7 +38,7 @@ public final class RunInputs implements AutoCloseable {
   private final RunPlan plan;
   private final Feed feed;
   private final ConfiguredModel model;
-  private final WorkerDevices devices;
+  private final ChosenEngine engine;
   private final @Nullable Processes processes;
   private final Consumer<String> notices;
   private final RefCount users = new RefCount(this::free);
@@ -49,15 +47,16 @@ public final class RunInputs implements AutoCloseable {
   private RunInputs(
       SettledData data,
       Facts facts,
-      WorkerDevices devices,
+      ChosenEngine engine,
       @Nullable Processes processes,
       Consumer<String> notices) {
     RunConfig config = data.config();
     this.model =
-        new ConfiguredModel(config, config.model(), data.dataset(), devices.of(0), notices);
+        new ConfiguredModel(
+            config, config.model(), data.dataset(), engine.devices().of(0), notices);
     this.plan = Planner.plan(config, facts.with(model.spec().facts()));
     this.feed = new Feed(plan, data.dataset(), data.run());
-    this.devices = devices;
+    this.engine = engine;
     this.processes = processes;
     this.notices = notices;
   }
@@ -97,26 +96,26 @@ public final class RunInputs implements AutoCloseable {
     UnusedKeys.report(config, once);
     ConfigAdvice.advise(config, once);
     UserCache.limit(config.network().files().cacheSize());
-    // Programs may use GPUs that we cannot open.
-    WorkerDevices devices =
-        WorkerDevices.open(
-            EngineKind.of(config) == EngineKind.SCRIPT ? Processors.CPU : config.device(), once);
-    try {
+    try (ChosenEngine.Search search = new ChosenEngine.Search(first, once)) {
+      facts = facts.with(Circumstance.TORCH, search.requiresTorch());
+      Planner.plan(config, facts.with(Circumstance.OPEN_LENGTH, !settled));
       SettledData read = use.read(config, new Datasets(facts, progress, once));
       Dataset dataset = read.dataset();
-      Facts withData =
-          facts.with(new Facts.Data(Feed.isPreferences(dataset), Routing.supports(dataset)));
-      Planner.plan(read.config(), withData);
+      facts = facts.with(new Facts.Data(Feed.isPreferences(dataset), Routing.supports(dataset)));
+      Planner.plan(read.config(), facts);
       SettledData data =
           RoutedData.routed(use instanceof DataUse.New ? RoutedData.withoutRouter(read) : read);
       UnusedKeys.report(config, data.dataset(), once);
-      return new RunInputs(data, withData, devices, processes, once);
+      ChosenEngine engine = search.finish();
+      try {
+        return new RunInputs(
+            data, facts.with(Circumstance.TORCH, engine.isTorch()), engine, processes, once);
+      } catch (RuntimeException e) {
+        engine.close();
+        throw e;
+      }
     } catch (IllegalArgumentException e) {
-      devices.close();
       throw new ConfigException(String.valueOf(e.getMessage()));
-    } catch (UnreadableDataException | RuntimeException e) {
-      devices.close();
-      throw e;
     }
   }
 
@@ -154,7 +153,19 @@ public final class RunInputs implements AutoCloseable {
   }
 
   WorkerDevices devices() {
-    return devices;
+    return engine.devices();
+  }
+
+  /**
+   * Whether this machine may round the frozen model for itself. A GPU with a rounded base is worth
+   * more than a CPU without, unless the run has chosen the format.
+   */
+  boolean mayRoundBase() {
+    return engine.torch() != null && plan.config().model().base().isEmpty();
+  }
+
+  ChosenEngine engine() {
+    return engine;
   }
 
   @Nullable Processes processes() {
@@ -180,7 +191,7 @@ public final class RunInputs implements AutoCloseable {
       processes.close();
     }
     model.close();
-    devices.close();
+    engine.close();
     afterClose.run();
   }
 }

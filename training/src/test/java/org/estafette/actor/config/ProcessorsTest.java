@@ -31,7 +31,9 @@ class ProcessorsTest {
     RunConfig run =
         ConfigReader.read(null, Map.of("compute.threads", "3", "compute.memory", "6GB"));
     assertThat(run.device())
-        .isEqualTo(new Processors("auto", run.device().precision(), 3, 6_000_000_000L));
+        .isEqualTo(
+            new Processors(
+                "auto", run.device().precision(), 3, 6_000_000_000L, Processors.Engine.AUTO));
     String sent = ConfigReader.renderForNodes(run);
     assertThat(sent).doesNotContain("threads", "memory");
     Processors node = ConfigReader.parse(sent, Map.of("compute.threads", "5"), _ -> {}).device();

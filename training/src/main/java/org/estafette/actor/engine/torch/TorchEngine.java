@@ -1,0 +1,227 @@
+package org.estafette.actor.engine.torch;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.ExchangeSection;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.engine.ConfiguredLoss;
+import org.estafette.actor.engine.Engine;
+import org.estafette.actor.engine.JavaEngine;
+import org.estafette.actor.engine.MappedModel;
+import org.estafette.actor.feed.Feed;
+import org.estafette.actor.machine.ConfiguredThreads;
+import org.estafette.actor.method.ConfiguredMethods;
+import org.estafette.actor.model.ConfiguredModel;
+import org.estafette.actor.model.ModelSpec;
+import org.estafette.actor.model.RunSize;
+import org.estafette.actor.plan.Objective;
+import org.estafette.actor.plan.Refinement;
+import org.estafette.algorithm.codec.PushEncoder;
+import org.estafette.algorithm.data.Batch;
+import org.estafette.algorithm.loss.Dpo;
+import org.estafette.algorithm.train.AdamW;
+import org.estafette.algorithm.train.DeviceTrainer;
+import org.estafette.algorithm.train.LocalScorer;
+import org.estafette.algorithm.train.LocalTrainer;
+import org.estafette.algorithm.train.TrainerOptions;
+import org.estafette.device.Device;
+import org.estafette.kernel.WeightFormat;
+import org.estafette.memory.Footprint;
+import org.estafette.memory.Layout;
+import org.jspecify.annotations.Nullable;
+
+/** Workers and validation compute in processes with PyTorch, one for each device. */
+public final class TorchEngine implements Engine {
+  private final Setup setup;
+  private final RunConfig config;
+  private final TorchDevices devices;
+  private final boolean pairs;
+  private final ConfiguredLoss loss;
+  private final List<TorchHost> hosts;
+
+  /**
+   * Starts nothing yet.
+   *
+   * @param mayRound whether a device that runs out of memory may round the frozen weights
+   */
+  public TorchEngine(Setup setup, TorchDevices devices, boolean mayRound) {
+    this.setup = setup;
+    this.config = setup.plan().config();
+    this.devices = devices;
+    this.pairs = setup.plan().objective() == Objective.PREFERENCES;
+    ConfiguredModel model = setup.model();
+    ModelSpec spec = model.spec();
+    if (spec.transformersConfig().isEmpty()) {
+      throw new ConfigException(
+          "--engine torch with a model that transformers cannot describe (expected its usual"
+              + " options, or --engine java)");
+    }
+    this.loss =
+        new ConfiguredLoss(
+            setup.plan(), setup.feed().dataset(), model::initialParameters, setup.notices());
+    TorchHost.Preferences preferences =
+        pairs ? new TorchHost.Preferences(loss.option(Dpo.Provider.BETA), loss.reference()) : null;
+    TorchHost.Task task =
+        spec.adapters()
+            .map(adapters ->
+                new TorchHost.Task(
+                    Recipe.of(spec.transformersConfig(), adapters),
+                    smaller -> smaller.map(model::openedBase).orElseGet(model::openedBase),
+                    mayRound ? smallerFormats(setup.size()) : List.of(),
+                    preferences))
+            .orElseGet(() ->
+                new TorchHost.Task(
+                    new Recipe(spec.transformersConfig(), spec.base(), List.of()),
+                    _ -> null,
+                    List.of(),
+                    preferences));
+    this.hosts = IntStream.range(0, devices.count()).mapToObj(i -> host(i, task)).toList();
+    Replica none =
+        new Replica(
+            0,
+            (_, _, _) -> {
+              throw new IllegalStateException(
+                  "a model that is only looked at was asked to compute");
+            },
+            () -> {});
+    setup.feed().checkTransform(() -> new TorchModel(none, model.layout(), pairs, true));
+    JavaEngine.checkGradients(config, () -> new TorchModel(none, model.layout(), pairs, true));
+  }
+
+  private static List<WeightFormat> smallerFormats(RunSize size) {
+    int now = size.base().map(WeightFormat::ordinal).orElse(0);
+    return Stream.of(WeightFormat.Q8_0, WeightFormat.Q4_0)
+        .filter(format -> format.ordinal() > now)
+        .toList();
+  }
+
+  private TorchHost host(int index, TorchHost.Task task) {
+    int all = config.device().threadsOfAll(setup.size().workers(), ConfiguredThreads.processors());
+    int threads = Math.max(1, all / devices.count());
+    return new TorchHost(
+        devices, index, threads, task, Passes.of(setup.size(), devices.of(index)), setup.notices());
+  }
+
+  /**
+   * The optimizer, if the engine can take whole rounds with it. Otherwise it only gives gradients.
+   */
+  private Optional<AdamW> ownOptimizer(TrainerOptions options) {
+    return options.optimizer() instanceof AdamW adam
+            && options.steps() == 0
+            && !setup.plan().has(Refinement.TRANSFORM)
+        ? Optional.of(adam)
+        : Optional.empty();
+  }
+
+  @Override
+  public LocalTrainer newTrainer(int index, @Nullable PushEncoder encoder) {
+    Feed feed = setup.feed();
+    TrainerOptions options = ConfiguredMethods.trainer(config, feed.budget().steps(), encoder);
+    Layout layout = setup.model().layout();
+    Device cpu = setup.devices().cpu();
+    int step = config.model().stepBatch();
+    Replica replica = hosts.get(index % hosts.size()).newReplica();
+    Optional<AdamW> adam = ownOptimizer(options);
+    if (adam.isEmpty()) {
+      DeviceTrainer trainer =
+          new DeviceTrainer(
+              cpu, new TorchModel(replica, layout, pairs, true), feed.dataset(), step, options);
+      trainer.trainOn(feed.batches(index), feed.transform(), config.seed());
+      return trainer;
+    }
+    replica.optimize(adam.get(), options.clipNorm());
+    Batch.Tokens batch = (Batch.Tokens) feed.dataset().newBatch(step);
+    return new TorchTrainer(
+        replica, layout.length(), batch, feed.batches(index), pairs, options, cpu);
+  }
+
+  @Override
+  public boolean scores() {
+    return true;
+  }
+
+  @Override
+  public LocalScorer newScorer() {
+    return new TorchScorer(hosts.getFirst(), setup, pairs, () -> {});
+  }
+
+  @Override
+  public boolean isMappable() {
+    return !pairs && setup.model().form().isPresent();
+  }
+
+  @Override
+  public LocalScorer newScorer(MappedModel weights) {
+    TorchHost own = host(0, TorchText.task(weights));
+    return new TorchScorer(own, setup, false, own::close);
+  }
+
+  @Override
+  public Memory memory() {
+    TrainerOptions options = ConfiguredMethods.trainer(config, 1, null);
+    Layout layout = setup.model().layout();
+    TorchMemory memory = new TorchMemory(setup, devices);
+    if (ownOptimizer(options).isPresent()) {
+      boolean overlaps = config.exchange().overlap() != ExchangeSection.Overlap.OFF;
+      long base = overlaps ? Float.BYTES * layout.length() : 0;
+      // Parameters, gradient and two moments.
+      return memory.of(
+          4, Footprint.of("worker", "base of an overlapped round", Footprint.Place.HOST, base));
+    }
+    int vectors = 2 + options.optimizer().moments() + (options.steps() > 0 ? 1 : 0);
+    long elements = vectors * layout.length() + options.optimizer().workspace(layout);
+    return memory.of(
+        2,
+        Footprint.of(
+            "worker", "vectors of the optimizer", Footprint.Place.HOST, Float.BYTES * elements));
+  }
+
+  @Override
+  public Site site() {
+    return Site.PROCESS;
+  }
+
+  /** With one device, a model that the engine cannot compute is refused before the run begins. */
+  @Override
+  public void prepare() {
+    setup.model().openBase();
+    if (hosts.size() == 1) {
+      hosts.getFirst().newReplica().close();
+    }
+  }
+
+  @Override
+  public Map<String, String> facts() {
+    Map<String, String> facts = new LinkedHashMap<>();
+    loss.describe().ifPresent(text -> facts.put("loss", text));
+    facts.putAll(devices.facts());
+    if (ownOptimizer(ConfiguredMethods.trainer(config, 1, null)).isEmpty()) {
+      facts.merge(
+          "engine",
+          "PyTorch gives only the gradients, because the engine's own steps are plain AdamW; that"
+              + " is slower on a GPU",
+          (why, slow) -> why + "; " + slow);
+    }
+    return facts;
+  }
+
+  @Override
+  public List<String> gpus(int workers) {
+    return IntStream.range(0, Math.min(workers, devices.count()))
+        .mapToObj(devices::of)
+        .filter(device -> !device.isCpu())
+        .map(TorchDevice::title)
+        .toList();
+  }
+
+  @Override
+  public void close() {
+    hosts.forEach(TorchHost::close);
+    loss.close();
+  }
+}

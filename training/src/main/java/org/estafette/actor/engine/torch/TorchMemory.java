@@ -1,0 +1,88 @@
+package org.estafette.actor.engine.torch;
+
+import java.util.List;
+import org.estafette.actor.engine.Engine;
+import org.estafette.actor.model.ConfiguredModel;
+import org.estafette.actor.model.ModelSpec;
+import org.estafette.actor.model.RunSize;
+import org.estafette.actor.plan.Objective;
+import org.estafette.format.model.ModelArchitecture;
+import org.estafette.memory.Footprint;
+import org.estafette.memory.Footprint.Place;
+import org.estafette.memory.HiddenWeights;
+import org.estafette.memory.Layout;
+
+/**
+ * Estimates what the engine holds. PyTorch allocates as it goes, so this is rougher than the plan
+ * of the built-in engine; on a GPU, the engine saves more by itself if that turns out to be needed.
+ */
+record TorchMemory(Engine.Setup setup, TorchDevices devices) {
+  private static final String ENGINE = "PyTorch";
+
+  /** The interpreter with its libraries, as measured on Linux. */
+  private static final long RUNTIME = 800_000_000;
+
+  /** What a GPU's libraries add in main memory, and on the GPU for kernels, logits and gaps. */
+  private static final long FOR_GPU = 700_000_000;
+
+  /** Numbers that autograd keeps, for each input and output of a hidden matrix. */
+  private static final double KEPT = 1.3;
+
+  /**
+   * @param workerVectors of the model's size that a worker keeps on the device
+   * @param inJava what its trainer holds in this process
+   */
+  Engine.Memory of(int workerVectors, Footprint inJava) {
+    long vector = Float.BYTES * setup.model().layout().length();
+    long gpu = devices.gpus() == 0 ? 0 : FOR_GPU;
+    boolean pairs = setup.plan().objective() == Objective.PREFERENCES;
+    Footprint shared =
+        Footprint.of(
+                ENGINE, "Python and its libraries", Place.HOST, devices.count() * (RUNTIME + gpu))
+            .plus(Footprint.of(ENGINE, "kernels and workspace", Place.DEVICE, gpu))
+            .plus(Footprint.of("base", "frozen weights", Place.DEVICE, baseBytes()))
+            .plus(Footprint.of(ENGINE, "activations", Place.DEVICE, activationBytes(pairs)))
+            .plus(
+                Footprint.of(
+                    "loss", "the engine's reference model", Place.DEVICE, pairs ? vector : 0));
+    return new Engine.Memory(
+        shared,
+        shared,
+        Footprint.of("loss", "the model that the run began with", Place.HOST, pairs ? vector : 0),
+        Footprint.of("worker", "vectors in the engine", Place.DEVICE, workerVectors * vector)
+            .plus(inJava),
+        Footprint.of("validation", "parameters", Place.DEVICE, vector));
+  }
+
+  private long baseBytes() {
+    ConfiguredModel model = setup.model();
+    Layout base = model.spec().base();
+    if (model.spec().adapters().isEmpty()) {
+      return elementBytes() == Float.BYTES ? 0 : 2 * base.length(); // Autocast rounds a copy.
+    }
+    return base.tensors().stream()
+        .mapToLong(t -> Math.min(model.baseBytes(t.name()), elementBytes() * t.size()))
+        .sum();
+  }
+
+  private int elementBytes() {
+    return devices.of(0).precision().equals("float32") ? Float.BYTES : 2;
+  }
+
+  private long activationBytes(boolean pairs) {
+    RunSize size = setup.size();
+    ModelSpec spec = setup.model().spec();
+    List<HiddenWeights> hidden = spec.base().hidden();
+    int layers =
+        Math.max(1, setup.model().form().map(ModelArchitecture::layers).orElse(spec.layers()));
+    double numbers = KEPT * hidden.stream().mapToLong(h -> h.rows() + h.columns()).sum();
+    if (size.recompute()) {
+      // Each layer's input is about a twentieth of it, and the backward pass holds one layer twice.
+      numbers *= Math.min(1, 0.05 + 2.0 / layers);
+    }
+    long tokens =
+        Math.max(Passes.of(size, devices.of(0)).tokens(), (pairs ? 2L : 1L) * size.context());
+    // Norms compute in float32 whatever the precision.
+    return (long) (tokens * numbers * Math.max(3, elementBytes()));
+  }
+}

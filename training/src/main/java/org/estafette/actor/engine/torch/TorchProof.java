@@ -1,0 +1,42 @@
+package org.estafette.actor.engine.torch;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.estafette.actor.machine.DeviceProof;
+import org.estafette.actor.machine.ProofModel;
+import org.estafette.actor.python.Gpus;
+
+/** Has a device of PyTorch compute the {@link ProofModel}. */
+final class TorchProof {
+  private TorchProof() {}
+
+  /**
+   * @param process is using the device, and has no model that is still needed
+   */
+  static DeviceProof of(TorchProcess process, TorchDevice device) {
+    List<String> identity =
+        new ArrayList<>(
+            List.of(
+                "torch",
+                process.versions().toString(),
+                device.name(),
+                device.title(),
+                device.build()));
+    Gpus.present().forEach(gpu -> identity.add(gpu.driver()));
+    identity.add(process.python().toString()); // Two installations of one version may differ.
+    return new DeviceProof(
+        identity,
+        device.precision(),
+        (model, gradient) -> load(process, model).gradient(model.batch(), gradient));
+  }
+
+  /** Gives the process that model, with its parameters. */
+  static Replica load(TorchProcess process, ProofModel model) {
+    Passes passes = new Passes(model.batch().tokens(), false);
+    process.build(
+        Recipe.of(model.architecture().content(), model.adapters()), model.base(), passes);
+    Replica replica = new Replica(0, process::ask, () -> {});
+    replica.put(model.parameters());
+    return replica;
+  }
+}

@@ -1,0 +1,170 @@
+package org.estafette.actor.process;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.estafette.device.Cancellation;
+import org.estafette.platform.Platform;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A process of our own that computes for a node, and answers one request at a time. Requests and
+ * answers are lines of JSON, each followed by the number of {@code bytes} that it names. Only
+ * {@link #close} may be called by a second thread.
+ */
+public final class EngineProcess implements AutoCloseable {
+  /** A step of a large model takes minutes on a CPU, and so may a first import from a slow disk. */
+  private static final double PATIENCE_SECONDS = 3600;
+
+  private static final double POLL_SECONDS = 0.1;
+
+  private final StartingProcess starting;
+  private final Path output;
+  private volatile @Nullable ProcessLink link;
+  private @Nullable JsonNode greeting;
+
+  /** Whether the answer to a cancelled request is still to come. */
+  private boolean abandoned;
+
+  private boolean worked;
+  private volatile @Nullable ProcessFailure failure;
+
+  private EngineProcess(StartingProcess starting, Path output) {
+    this.starting = starting;
+    this.output = output;
+  }
+
+  /**
+   * Starts it, without waiting for it.
+   *
+   * @param name in messages
+   * @param environment added to this process's own
+   * @throws ProcessFailure if it cannot be started
+   */
+  public static EngineProcess start(
+      String name, List<String> command, Map<String, String> environment) {
+    Path output;
+    try {
+      output = Files.createTempFile("estafette-engine-", ".log");
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot create a file for the output of " + name, e);
+    }
+    String transport = System.getenv().getOrDefault(Listener.TRANSPORT, "");
+    return new EngineProcess(
+        StartingProcess.start(Platform.current(), transport, name, command, environment, output),
+        output);
+  }
+
+  /**
+   * The message with which it begins; the first call waits for it.
+   *
+   * @throws ProcessFailure if it ends first
+   */
+  public JsonNode greeting() {
+    if (greeting == null) {
+      link = starting.connect();
+      try {
+        greeting = link().receive(PATIENCE_SECONDS);
+      } catch (IOException e) {
+        throw lost(e);
+      }
+    }
+    return greeting;
+  }
+
+  /**
+   * Sends a request, and waits for its answer. A {@link Cancellation} ends the wait, though not the
+   * work of the process.
+   *
+   * @param data follows the request
+   * @param into receives the bytes that follow the answer; if there are any, they must fill it
+   * @throws ProcessFailure if the process has ended or hangs
+   */
+  public JsonNode ask(Map<String, ?> request, List<MemorySegment> data, MemorySegment into) {
+    if (failure != null) {
+      throw failure;
+    }
+    greeting();
+    try {
+      if (abandoned) {
+        long bytes = awaitAnswer().path("bytes").asLong();
+        link().receive(Arena.ofAuto().allocate(bytes), PATIENCE_SECONDS);
+      }
+      Map<String, Object> line = new HashMap<>(request);
+      line.put("bytes", data.stream().mapToLong(MemorySegment::byteSize).sum());
+      link().send(line);
+      for (MemorySegment part : data) {
+        link().send(part, PATIENCE_SECONDS);
+      }
+      JsonNode answer = awaitAnswer();
+      long bytes = answer.path("bytes").asLong();
+      if (bytes != 0 && bytes != into.byteSize()) {
+        throw new IOException("sent " + bytes + " bytes (expected " + into.byteSize() + ")");
+      }
+      link().receive(into.asSlice(0, bytes), PATIENCE_SECONDS);
+      return answer;
+    } catch (IOException e) {
+      throw lost(e);
+    }
+  }
+
+  private JsonNode awaitAnswer() throws IOException {
+    abandoned = true;
+    for (double waited = 0; !link().awaitMessage(POLL_SECONDS); waited += POLL_SECONDS) {
+      Cancellation.check();
+      if (waited > PATIENCE_SECONDS) {
+        throw ProcessLink.hangs(waited);
+      }
+    }
+    abandoned = false;
+    return link().receive(PATIENCE_SECONDS);
+  }
+
+  private ProcessLink link() {
+    return Objects.requireNonNull(link);
+  }
+
+  private ProcessFailure lost(IOException cause) {
+    return giveUp(Objects.requireNonNullElse(cause.getMessage(), "closed its connection"));
+  }
+
+  /**
+   * Ends it after a fault. The file with its output stays.
+   *
+   * @param what has happened, unless it has exited
+   */
+  public ProcessFailure giveUp(String what) {
+    ProcessFailure lost = starting.process().failure(what, worked);
+    failure = lost;
+    close();
+    return lost;
+  }
+
+  /** Notes that it has completed a round, so that replacing it is worthwhile. */
+  public void worked() {
+    worked = true;
+  }
+
+  /** Whether a request has found it dead. */
+  public boolean hasFailed() {
+    return failure != null;
+  }
+
+  /** Kills it, since it has nothing to save, and waits until its memory is free. */
+  @Override
+  public void close() {
+    starting.abort();
+    starting.process().end(10);
+    if (failure == null) {
+      output.toFile().delete();
+    }
+  }
+}

@@ -1,0 +1,114 @@
+package org.estafette.actor.run;
+
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.estafette.actor.config.Processors;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.engine.torch.TorchDevices;
+import org.estafette.actor.engine.torch.TorchSearch;
+import org.estafette.actor.machine.EngineChoice;
+import org.estafette.actor.machine.WorkerDevices;
+import org.estafette.actor.memory.MemoryPlan;
+import org.estafette.actor.model.BaseSettings;
+import org.estafette.actor.plan.EngineKind;
+import org.estafette.actor.plan.RunPlan;
+import org.estafette.format.model.ModelArchitecture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a machine computes with: the built-in engine on its devices, or PyTorch on others.
+ *
+ * @param devices of the built-in engine; only the CPU if that does not take the steps
+ * @param torch null unless PyTorch computes
+ * @param missing why nothing here can compute the model; empty if something can
+ */
+record ChosenEngine(WorkerDevices devices, @Nullable TorchDevices torch, String missing)
+    implements AutoCloseable {
+  /** Chooses in two parts, so that PyTorch's imports run while the data is read. */
+  static final class Search implements AutoCloseable {
+    private final RunConfig config;
+    private final Consumer<String> notices;
+    private final EngineChoice choice;
+    private final @Nullable TorchSearch torch;
+    private @Nullable WorkerDevices devices;
+
+    /**
+     * @throws ConfigException if a device that the user has named is missing
+     */
+    Search(RunPlan plan, Consumer<String> notices) {
+      this.config = plan.config();
+      this.notices = notices;
+      this.choice =
+          plan.engine() == EngineKind.SCRIPT ? EngineChoice.JAVA : EngineChoice.of(config);
+      if (choice.want() != EngineChoice.Want.NOT) {
+        this.torch = new TorchSearch(choice, config.device(), notices);
+        return;
+      }
+      this.torch = null;
+      if (!choice.reason().isEmpty()) {
+        notices.accept("note      the built-in engine computes, because " + choice.reason());
+      }
+      // Programs may use GPUs that we cannot open.
+      boolean programs = EngineKind.of(config) == EngineKind.SCRIPT;
+      this.devices = WorkerDevices.open(programs ? Processors.CPU : config.device(), notices);
+    }
+
+    /** Whether only PyTorch will do. */
+    boolean requiresTorch() {
+      return choice.want() == EngineChoice.Want.REQUIRED;
+    }
+
+    /**
+     * @throws ConfigException if PyTorch is installed and needed, and has no working device
+     */
+    ChosenEngine finish() {
+      if (torch == null) {
+        ChosenEngine builtIn = new ChosenEngine(Objects.requireNonNull(devices), null, "");
+        devices = null;
+        return builtIn;
+      }
+      // Whether this machine can do without is known only when its workers are.
+      String missing = requiresTorch() ? torch.whyMissing().orElse("") : "";
+      TorchDevices found = missing.isEmpty() ? torch.devices(family()).orElse(null) : null;
+      Processors own = found == null && missing.isEmpty() ? config.device() : Processors.CPU;
+      return new ChosenEngine(WorkerDevices.open(own, notices), found, missing);
+    }
+
+    private String family() {
+      String text = BaseSettings.architecture(config);
+      return text.isEmpty() ? "" : TorchSearch.familyOf(ModelArchitecture.parse(text));
+    }
+
+    @Override
+    public void close() {
+      if (torch != null) {
+        torch.close();
+      }
+      if (devices != null) {
+        devices.close();
+      }
+    }
+  }
+
+  /** Whether the plan's engine is PyTorch. */
+  boolean isTorch() {
+    return torch != null || !missing.isEmpty();
+  }
+
+  /** The machine as it is now, with the GPUs of this engine. */
+  MemoryPlan.Machine machine() {
+    MemoryPlan.Machine here = MemoryPlan.Machine.here(devices);
+    return torch == null || torch.gpus() == 0
+        ? here
+        : new MemoryPlan.Machine(
+            here.processors(), here.held(), here.available(), torch.gpus(), torch.freeBytes());
+  }
+
+  @Override
+  public void close() {
+    if (torch != null) {
+      torch.close();
+    }
+    devices.close();
+  }
+}
