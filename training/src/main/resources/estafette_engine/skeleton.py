@@ -76,10 +76,12 @@ class Skeleton:
         )
         return (name, None) if key not in self.expected and name in self.expected else (key, pattern)
 
-    def module_of(self, matrix: str) -> str:
-        """The name of the module whose weight is stored under this name."""
+    def module_of(self, matrix: str) -> str | None:
+        """The module whose weight is stored under this name; None if text does not pass it."""
         key, pattern = self._rename(matrix)
-        if key not in self.expected or pattern is not None:
+        if key not in self.expected:
+            return None
+        if pattern is not None:
             raise Unsupported(
                 f"transformers has no layer of its own for {matrix}, so it cannot have an adapter"
                 " (expected model.lora.targets without it)"
@@ -132,8 +134,12 @@ def _build(content: Message, dtype: torch.dtype) -> Any:
 
 def _without_code(value: Any) -> Any:
     """Leaves out the keys with which a config.json can name code to fetch and run."""
+    if isinstance(value, list):
+        return [_without_code(item) for item in value]
     if not isinstance(value, dict):
         return value
+    if "__float__" in value:
+        return float(value["__float__"])  # This is how transformers spells an infinity.
     return {
         key: _without_code(item)
         for key, item in value.items()

@@ -11,7 +11,7 @@ from . import frozen
 from .devices import Device
 from .frozen import Stored
 from .link import Message
-from .skeleton import Group, Skeleton
+from .skeleton import Group, Skeleton, Unsupported
 
 ADAPTER = "default"
 
@@ -61,7 +61,9 @@ class Weights:
 
     def _add_adapters(self, adapters: list[Message], specs: dict[str, Spec]) -> None:
         model = self.skeleton.model
-        by_module = {self.skeleton.module_of(adapter["matrix"]): adapter for adapter in adapters}
+        by_module = {name: a for a in adapters if (name := self.skeleton.module_of(a["matrix"]))}
+        if not by_module:
+            raise Unsupported("no adapter is in the part of the model that reads text")
         targets = "|".join(map(re.escape, by_module))
         inject_adapter_in_model(LoraConfig(target_modules=targets), model, low_cpu_mem_usage=True)
         for name, adapter in by_module.items():

@@ -15,6 +15,7 @@ import org.estafette.actor.engine.JavaEngine;
 import org.estafette.actor.engine.MappedModel;
 import org.estafette.actor.feed.Feed;
 import org.estafette.actor.machine.ConfiguredThreads;
+import org.estafette.actor.machine.WorkerChoice;
 import org.estafette.actor.method.ConfiguredMethods;
 import org.estafette.actor.model.ConfiguredModel;
 import org.estafette.actor.model.ModelSpec;
@@ -102,7 +103,9 @@ public final class TorchEngine implements Engine {
 
   private TorchHost host(int index, TorchHost.Task task) {
     int all = config.device().threadsOfAll(setup.size().workers(), ConfiguredThreads.processors());
-    int threads = Math.max(1, all / devices.count());
+    // The operations of a narrow model are too short to share, and its threads would only spin.
+    boolean shares = WorkerChoice.isLarge(config) || config.device().threads() > 0;
+    int threads = shares ? Math.max(1, all / devices.count()) : 1;
     return new TorchHost(
         devices, index, threads, task, Passes.of(setup.size(), devices.of(index)), setup.notices());
   }

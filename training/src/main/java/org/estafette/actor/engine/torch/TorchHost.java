@@ -12,6 +12,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.estafette.device.Cancellation;
 import org.estafette.device.DeviceMemoryException;
@@ -89,12 +90,21 @@ final class TorchHost implements AutoCloseable {
    * is lost.
    */
   Replica newReplica() {
-    turn.lock();
-    try {
+    return inOneTurn(() -> {
       TorchProcess own = running();
       int id = ++replicas;
       return new Replica(
-          id, (request, data, into) -> ask(own, request, data, into), () -> closedReplicas.add(id));
+          id,
+          (request, data, into) -> inOneTurn(() -> ask(own, request, data, into)),
+          () -> closedReplicas.add(id));
+    });
+  }
+
+  /** Does work of many short requests, such as a text, without waiting for a step before each. */
+  <T> T inOneTurn(Supplier<T> work) {
+    turn.lock();
+    try {
+      return work.get();
     } finally {
       turn.unlock();
     }
@@ -176,28 +186,23 @@ final class TorchHost implements AutoCloseable {
 
   private JsonNode ask(
       TorchProcess own, Map<String, ?> request, List<MemorySegment> data, MemorySegment into) {
-    turn.lock();
-    try {
-      Map<String, Object> all = new HashMap<>(request);
-      all.put("closed", Stream.generate(closedReplicas::poll).takeWhile(Objects::nonNull).toList());
-      while (true) {
-        try {
-          JsonNode answer = own.ask(all, data, into);
-          notePasses(answer);
-          if (answer.has("losses")) {
-            own.worked();
-          }
-          return answer;
-        } catch (DeviceMemoryException e) {
-          if ("add".equals(request.get("op"))) {
-            throw e; // A part of it may be done.
-          }
-          roundBase(e);
-          build(own);
+    Map<String, Object> all = new HashMap<>(request);
+    all.put("closed", Stream.generate(closedReplicas::poll).takeWhile(Objects::nonNull).toList());
+    while (true) {
+      try {
+        JsonNode answer = own.ask(all, data, into);
+        notePasses(answer);
+        if (answer.has("losses")) {
+          own.worked();
         }
+        return answer;
+      } catch (DeviceMemoryException e) {
+        if ("add".equals(request.get("op"))) {
+          throw e; // A part of it may be done.
+        }
+        roundBase(e);
+        build(own);
       }
-    } finally {
-      turn.unlock();
     }
   }
 

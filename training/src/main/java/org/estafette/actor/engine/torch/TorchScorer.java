@@ -76,7 +76,9 @@ final class TorchScorer implements LocalScorer {
   @Override
   public TextGenerator generator() {
     // No second try here: the caller has seen the first tokens already.
-    return new Generator(spec.vocabulary(), context, () -> replica().reader());
+    Generator generator = new Generator(spec.vocabulary(), context, () -> replica().reader());
+    return (prompt, most, sampling, stops, out) ->
+        host.inOneTurn(() -> generator.generate(prompt, most, sampling, stops, out));
   }
 
   private <T> T pass(Function<ValidationPass, T> work) {

@@ -10,7 +10,6 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.Processors;
-import org.estafette.actor.machine.ConfiguredThreads;
 import org.estafette.actor.machine.DeviceProof;
 import org.estafette.actor.machine.EngineChoice;
 import org.estafette.actor.process.ProcessFailure;
@@ -199,7 +198,7 @@ public final class TorchSearch implements AutoCloseable {
   private Optional<TorchDevices.Proved> prove(TorchProcess with, TorchDevice device) {
     String what = (device.isCpu() ? "the CPU" : "the " + device.describe()) + " through PyTorch ";
     try {
-      long free = with.use(device, ConfiguredThreads.processors());
+      long free = with.use(device, 1);
       DeviceProof.Verdict verdict = TorchProof.of(with, device).verdict();
       if (verdict.agrees()) {
         return Optional.of(new TorchDevices.Proved(device, free));
