@@ -1,7 +1,9 @@
 """Gives a skeleton its weights: frozen ones, adapters, and views of the vector that is trained."""
 
+import functools
 import re
 from dataclasses import dataclass
+from typing import Any
 
 import torch
 from peft import LoraConfig, inject_adapter_in_model
@@ -70,7 +72,8 @@ class Weights:
             layer = model.get_submodule(name)
             # The run decides each rank and scale, so PEFT's own matrices are only replaced.
             layer.scaling[ADAPTER] = adapter["scale"]
-            layer.cast_input_dtype_enabled = False  # Autocast does that without a copy.
+            if ADAPTER in layer.lora_A:
+                layer.forward = functools.partial(_adapted, layer)
             for side in "AB":
                 matrix, spec = self._placeholder(), specs.pop(adapter[side])
                 if ADAPTER in layer.lora_A:
@@ -156,3 +159,11 @@ class Weights:
             variable.grad = None
             variable.data = variable.new_empty(0)
         self._bound = None
+
+
+def _adapted(layer: Any, inputs: Tensor) -> Tensor:
+    """What PEFT's linear layer computes, without its copy of the input in float32 and with two
+    fewer passes over the output."""
+    outputs: Tensor = layer.base_layer(inputs)
+    low = inputs.flatten(0, -2) @ layer.lora_A[ADAPTER].weight.T * layer.scaling[ADAPTER]
+    return outputs.flatten(0, -2).addmm(low, layer.lora_B[ADAPTER].weight.T).view(outputs.shape)

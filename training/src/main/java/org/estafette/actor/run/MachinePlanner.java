@@ -105,13 +105,7 @@ public final class MachinePlanner {
 
   /** Whether this machine can host the run, but cannot compute its model. */
   public static boolean onlyCoordinates(RunInputs inputs) {
-    RunPlan plan = inputs.plan();
-    if (plan.engine() == EngineKind.CHAIN || plan.engine() == EngineKind.SCRIPT) {
-      return false;
-    }
-    try (RunParts probe = RunBuilder.probe(inputs, plan, RunSize.of(plan.config().model(), 0))) {
-      return probe.nodesValidate();
-    }
+    return !inputs.engine().missing().isEmpty();
   }
 
   MachinePlan fit(boolean remote) {

@@ -126,9 +126,7 @@ public final class RunBuilder {
       ConfiguredCodecs codecs = new ConfiguredCodecs(config, model.layout(), devices.of(0));
       Exchange exchange = exchange(new Exchange.Setup(plan, feed, model.spec(), codecs, privacy));
       Supplier<WorkerNeed> least =
-          engine instanceof CoordinatorEngine
-              ? () -> new WorkerNeed(0, 0, 0) // Only a node's own engine knows.
-              : new Lazy<>(() -> MachinePlanner.leastOfWorker(inputs, plan, model, exchange));
+          new Lazy<>(() -> MachinePlanner.leastOfWorker(inputs, plan, model, exchange));
       return new RunParts(
           config,
           plan,

@@ -64,6 +64,8 @@ final class TorchProcess implements AutoCloseable {
     }
     own.put("CUDA_DEVICE_ORDER", "PCI_BUS_ID"); // As nvidia-smi numbers them.
     own.put("PYTORCH_ENABLE_MPS_FALLBACK", "1");
+    // A tenth of the default: threads that spin longer slow each other down on a busy machine.
+    own.put("GOMP_SPINCOUNT", "30000");
     own.keySet().removeAll(System.getenv().keySet());
     // transformers must not fetch kernels, which are code.
     own.putAll(Map.of("HF_HUB_OFFLINE", "1", "USE_HUB_KERNELS", "0", "PYTHONUNBUFFERED", "1"));
