@@ -52,9 +52,6 @@ public record EngineChoice(Want want, String reason) {
     if (choice.want != Want.FOR_GPU) {
       return choice;
     }
-    if (config.features().stages().count() != 1) {
-      return new EngineChoice(Want.NOT, "PyTorch cannot divide a model into stages");
-    }
     return Planner.refusals(config, Facts.of(Circumstance.TORCH, Circumstance.OPEN_LENGTH)).stream()
         .filter(refusal -> refusal.concerns(EngineKind.TORCH))
         .findFirst()

@@ -53,6 +53,7 @@ final class PlannerTest {
       delimiter = '|',
       textBlock =
           """
+          PyTorch engine | epochs, preferences, async, sync, regions, gossip or relay, your own strategy, several exchanges, differential privacy, secure aggregation, personal tensors
           your own program | async, sync, gossip or relay, your own strategy, differential privacy, secure aggregation, personal tensors
           stages | epochs, async, sync, your own strategy, differential privacy, secure aggregation, personal tensors
           core | weak workers, epochs, preferences, other losses, partial pushes, async, sync, regions, gossip or relay, your own strategy, differential privacy, secure aggregation, personal tensors

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param build what computes on it, such as "CUDA 13.2"
  * @param integrated whether it is a part of the processor
  */
-public record TorchDevice(
+record TorchDevice(
     String name, String title, long memory, String precision, String build, boolean integrated) {
   /** Families whose activations exceed the range of float16, as Unsloth has found. */
   private static final List<String> OVERFLOWING =
@@ -31,7 +31,7 @@ public record TorchDevice(
         entry.path("integrated").asBoolean());
   }
 
-  public boolean isCpu() {
+  boolean isCpu() {
     return name.equals("cpu");
   }
 
@@ -56,7 +56,7 @@ public record TorchDevice(
   }
 
   /** For example "NVIDIA GeForce RTX 4060 (8 GB)", in the binary units that its box has. */
-  public String describe() {
+  String describe() {
     return isCpu() ? "cpu" : title + " (" + Math.round(memory / (double) (1L << 30)) + " GB)";
   }
 }
