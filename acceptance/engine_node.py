@@ -85,13 +85,14 @@ class Node:
             values[name + ":B"] = 0.1 * torch.randn(outputs, RANK, generator=random)
         return values
 
-    def build(self, base: str, tokens: int = 512) -> None:
+    def build(self, base: str, tokens: int = 512, frozen: bool = False) -> None:
         """Sends the base in that format; `self.base` then has what it stands for."""
-        vector = [dict(name=n, shape=t.shape, offset=self.offsets[n]) for n, t in self.values.items()]
+        vector = [
+            dict(name=n, shape=t.shape, offset=self.offsets[n]) for n, t in self.values.items()]
         adapters = [dict(matrix=m, A=m + ":A", B=m + ":B", scale=SCALE) for m in self.matrices]
         built = self.ask(
             "build", config=self.config, length=self.length, vector=vector, adapters=adapters,
-            frozen=list(self.tensors) if adapters else [])
+            frozen=list(self.tensors) if adapters or frozen else [])
         self.unused = built["unused"]
         self.base = {name: tensor.float() for name, tensor in self.tensors.items()}
         for group, names in enumerate(built["wanted"]):

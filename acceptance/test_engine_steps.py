@@ -37,7 +37,16 @@ def chat(seed: int, length: int, system: tuple[int, ...] = (9, 8, 7)) -> Chat:
 #: Some fit the smallest sliding window, and most begin alike.
 CHATS = [chat(1, 7), chat(2, 23), chat(3, 8), chat(4, 5, ()), chat(5, 14), chat(1, 6)]
 PACKS = batch(CHATS[:3], CHATS[3:])
+EQUALLY_LONG = batch([chat(1, 9)], [chat(2, 9)])
 PAIRS = batch([chat(1, 9), chat(2, 7)], [chat(1, 6), chat(3, 12)])
+
+
+def cases(kinds: list[str], in_ci: set[str]) -> list[Any]:
+    """Each kind for each family. CI has time only for those that it names as "family kind"."""
+    return [
+        pytest.param(family, kind, marks=[] if f"{family} {kind}" in in_ci else pytest.mark.nightly)
+        for family in FAMILIES for kind in kinds
+    ]
 
 
 @pytest.fixture(scope="module")
@@ -76,7 +85,7 @@ def reference(node: Node, folder: Path) -> tuple[float, torch.Tensor]:
     loss = -sum(log_probability(model, example) for example in CHATS) / counted
     loss.backward()
     gradients = {
-        name: torch.zeros_like(p) if p.grad is None else p.grad for name, p in model.named_parameters()
+        n: torch.zeros_like(p) if p.grad is None else p.grad for n, p in model.named_parameters()
     }
     stored = transformers.core_model_loading.revert_weight_conversion(model, gradients)
     if not node.matrices:
@@ -92,8 +101,8 @@ def error(seen: torch.Tensor, expected: torch.Tensor) -> float:
     return float((seen - expected).norm() / expected.norm())
 
 
-@pytest.mark.parametrize("kind", ["lora", "q4_0", "all"])
-@pytest.mark.parametrize("family", FAMILIES)
+@pytest.mark.parametrize("family, kind", cases(
+    ["lora", "q4_0", "all"], {"qwen3_moe q4_0", "qwen3_moe all", *(f"{f} lora" for f in FAMILIES)}))
 def test_packed_examples_give_the_loss_and_gradient_of_separate_ones(
     models: Models, tmp_path: Path, family: str, kind: str
 ) -> None:
@@ -118,11 +127,10 @@ def test_a_leak_is_found_by_trying_and_not_only_by_the_config(models: Models, fa
         assert not node.server.model._keeps_examples_apart()
 
 
-@pytest.mark.parametrize("precision, tolerance", [("bfloat16", 0.25), ("float16", 0.03)])
-@pytest.mark.parametrize("family", FAMILIES)
-def test_sixteen_bits_are_close(
-    models: Models, family: str, precision: str, tolerance: float
-) -> None:
+@pytest.mark.parametrize("family, precision", cases(["bfloat16", "float16"], {"qwen3 bfloat16"}))
+def test_sixteen_bits_are_close(models: Models, family: str, precision: str) -> None:
+    # Rounding sends some tokens to other experts, and the random Gemma's attention is very sharp.
+    tolerance = 0.25 if precision == "bfloat16" else 0.1
     for lora in True, False:
         exact = Node(models(family), lora, base="q8_0").on("gradient", PACKS)
         rounded = Node(models(family), lora, precision, "q8_0").on("gradient", PACKS)
@@ -144,11 +152,11 @@ def test_a_model_that_changes_its_logits_in_an_unknown_way_computes_them_itself(
     assert node.on("score", batch(CHATS[:1]))["loss"] == pytest.approx(expected, abs=1e-5)
 
 
-@pytest.mark.parametrize("family", FAMILIES)
+@pytest.mark.parametrize("family, base", cases(["q8_0"], {"qwen3_5 q8_0"}))
 def test_reading_token_by_token_gives_the_logits_of_the_whole_text(
-    models: Models, tmp_path: Path, family: str
+    models: Models, tmp_path: Path, family: str, base: str
 ) -> None:
-    node = Node(models(family), base="q8_0")
+    node = Node(models(family), base=base)
     text = np.array(chat(7, 14)[0], np.int32)
     with torch.no_grad():
         expected = merged(node, node.values, tmp_path)(input_ids=torch.tensor(text)[None].long())
@@ -190,17 +198,19 @@ def test_dpo_has_the_loss_and_gradient_of_its_formula(models: Models, tmp_path: 
     node = Node(models("qwen3"), lora=False)
     start = {name: 0.98 * tensor for name, tensor in node.values.items()}
     before, now = merged(node, start, tmp_path / "a"), merged(node, node.values, tmp_path / "b")
-    margins = torch.stack([
-        sum(s * (log_probability(now, c) - log_probability(before, c)) for s, c in zip((1, -1), pair))
-        for pair in [(chat(1, 9), chat(1, 6)), (chat(2, 7), chat(3, 12))]
+    rewards = torch.stack([
+        log_probability(now, answer) - log_probability(before, answer)
+        for answer in [chat(1, 9), chat(2, 7), chat(1, 6), chat(3, 12)]
     ])
+    margins = rewards[:2] - rewards[2:]
     loss = -torch.nn.functional.logsigmoid(0.3 * margins).mean()
     loss.backward()
+    gradient = node.flat({name: p.grad for name, p in now.named_parameters()})
     node.ask("dpo", node.flat(start).numpy().tobytes(), beta=0.3)
     for _ in "computed", "remembered":
         answer = node.on("gradient", PAIRS)
         assert answer["loss"] == pytest.approx(loss.item(), abs=1e-5)
-        assert error(answer["vector"], node.flat({n: p.grad for n, p in now.named_parameters()})) < 1e-4
+        assert error(answer["vector"], gradient) < 1e-4
     assert node.on("score", PAIRS)["accuracy"] == (margins > 0).float().mean()
 
 
@@ -262,7 +272,8 @@ def test_a_mac_sees_few_shapes_and_gets_the_same_gradient(
         exact = Node(models(family)).on("gradient", PACKS)
         with monkeypatch.context() as mac:
             mac.setattr(devices.Device, "padded", staticmethod(devices.few_lengths))
-            assert error(Node(models(family)).on("gradient", PACKS)["vector"], exact["vector"]) < 1e-5
+            padded = Node(models(family)).on("gradient", PACKS)
+        assert error(padded["vector"], exact["vector"]) < 1e-5
 
 
 def test_a_config_cannot_name_code_and_a_wrong_one_is_explained(models: Models) -> None:
@@ -307,7 +318,8 @@ class StrictDevice(TorchDispatchMode):
         if there and target is not None and target.type == "cpu":
             return self._wait(args[0] if here else torch.ones(args[0].shape, dtype=args[0].dtype))
         if here and target is not None and target.type == "meta":
-            return op(*args, **kwargs) if kwargs.get("non_blocking") else self._wait(op(*args, **kwargs))
+            copied = op(*args, **kwargs)
+            return copied if kwargs.get("non_blocking") else self._wait(copied)
         assert not (there and here), f"{op} has an operand on the CPU"
         self._queued |= there and not op.is_view
         return op(*args, **kwargs)
@@ -321,7 +333,8 @@ class StrictDevice(TorchDispatchMode):
 @contextlib.contextmanager
 def as_gpu(monkeypatch: pytest.MonkeyPatch) -> Iterator[StrictDevice]:
     """Supplies the few things that `meta` lacks."""
-    monkeypatch.setattr(sys.modules["torch.optim.adam"], "_device_dtype_check_for_fused", lambda *_: None)
+    adam = sys.modules["torch.optim.adam"]
+    monkeypatch.setattr(adam, "_device_dtype_check_for_fused", lambda *_: None)
     monkeypatch.setattr(devices.Device, "free_bytes", lambda _: 0)
     monkeypatch.setattr(devices, "QUEUES_COPIES", ("meta",))
     monkeypatch.setattr(torch.Tensor, "pin_memory", lambda tensor: tensor)
@@ -330,7 +343,7 @@ def as_gpu(monkeypatch: pytest.MonkeyPatch) -> Iterator[StrictDevice]:
 
 
 @pytest.mark.parametrize("family, kind", [
-    *((family, "q4_0") for family in FAMILIES), ("qwen3", "all"), ("qwen3", "dpo")
+    *cases(["q4_0"], {"qwen3 q4_0"}), ("qwen3", "all"), ("qwen3", "dpo")
 ])
 def test_a_round_waits_once_for_a_device_that_refuses_operands_on_the_cpu(
     models: Models, monkeypatch: pytest.MonkeyPatch, family: str, kind: str
@@ -351,7 +364,7 @@ def test_a_round_waits_once_for_a_device_that_refuses_operands_on_the_cpu(
         for _ in "first round", "second round":
             device.waits = 0
             node.ask("put", values)
-            for packs in [PAIRS] * 2 if kind == "dpo" else [PACKS, batch([chat(1, 9)], [chat(2, 9)])]:
+            for packs in [PAIRS, PAIRS] if kind == "dpo" else [PACKS, EQUALLY_LONG]:
                 node.on("step", packs, rate=1e-3)
             node.ask("end")
             node.ask("get")

@@ -37,7 +37,8 @@ def _entry(name: str, title: str, memory: int, precision: str, build: str) -> Me
 def _card(name: str, card: Any, precision: str, build: str) -> Message:
     # Each make has its own word for it.
     integrated = any(getattr(card, key, False) for key in ("is_integrated", "is_integrated_gpu"))
-    return {**_entry(name, card.name, card.total_memory, precision, build), "integrated": integrated}
+    entry = _entry(name, card.name, card.total_memory, precision, build)
+    return {**entry, "integrated": integrated}
 
 
 def _cuda(index: int) -> Message:

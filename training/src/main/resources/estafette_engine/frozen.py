@@ -18,7 +18,9 @@ BLOCK_BYTES = {"q8_0": 34, "q4_0": 18}
 
 def stored_bytes(shape: list[int], format: str) -> int:
     size = torch.Size(shape).numel()
-    return size * FLOATS[format].itemsize if format in FLOATS else size // BLOCK * BLOCK_BYTES[format]
+    if format in FLOATS:
+        return size * FLOATS[format].itemsize
+    return size // BLOCK * BLOCK_BYTES[format]
 
 
 @dataclass(frozen=True)
@@ -51,7 +53,7 @@ class Stored:
     def expand(self, dtype: torch.dtype) -> Tensor:
         if self.scales is None:
             return self.values.to(dtype)
-        levels = self.values.unflatten(-1, (self.scales.shape[-1], -1))
+        levels = self.values.reshape(*self.scales.shape, -1)
         if levels.dtype == torch.uint8:
             levels = torch.cat([levels & 15, levels >> 4], -1).view(torch.int8).sub_(8)
         expanded = torch.empty(self.shape, dtype=dtype, device=levels.device)

@@ -60,7 +60,7 @@ class Head:
                 Stored(values, None if weight.scales is None else weight.scales[i * size :][:size]),
                 None if self.layer.bias is None else self.layer.bias[i * size :][:size],
             )
-            for i, values in enumerate(weight.values.split(size))
+            for i, values in enumerate(torch.split(weight.values, size))
         ]
 
     def _logits(self, hidden: Tensor, weight: Stored, bias: Tensor | None) -> Tensor:
@@ -82,5 +82,5 @@ class Head:
             checkpoint(part, hidden, *chunk, use_reentrant=False, preserve_rng_state=False)
             for chunk in self._chunks(len(hidden))
         ]
-        chosen, totals = torch.stack(parts, -1)
-        return chosen.sum(-1) - totals.logsumexp(-1)
+        both = torch.stack(parts, -1)
+        return both[0].sum(-1) - both[1].logsumexp(-1)

@@ -146,7 +146,8 @@ class LanguageModel:
         # GPT-Neo's window, for one, counts the tokens of the row and not those of the example.
         odd_windows = [key for key in config if key.endswith("window_size") and config[key]]
         takes_positions = "position_ids" in inspect.signature(self._model.forward).parameters
-        if odd_windows or not takes_positions or set(config.get("layer_types") or []) - MASKED_LAYERS:
+        other_layers = set(config.get("layer_types") or []) - MASKED_LAYERS
+        if odd_windows or other_layers or not takes_positions:
             return 0
         longest = min([passes.LONGEST_PACK, *(config[key] for key in WINDOWS if config.get(key))])
         try:
@@ -183,6 +184,5 @@ class LanguageModel:
 def _checkpointed(forward: Any, *arguments: Any, **named: Any) -> Any:
     if not torch.is_grad_enabled():
         return forward(*arguments, **named)
-    return checkpoint(
-        functools.partial(forward, **named), *arguments, use_reentrant=False, preserve_rng_state=False
-    )
+    layer = functools.partial(forward, **named)
+    return checkpoint(layer, *arguments, use_reentrant=False, preserve_rng_state=False)

@@ -95,7 +95,7 @@ class Replica:
         """Waits for the steps. Returns their losses, the last gradient's norm, and a sum of norms
         that is finite if the values and moments are."""
         assert self.optimizer is not None
-        size = torch.stack([norm(vector) for vector in (self.values, *self.optimizer.moments)]).sum()
+        size = torch.stack([norm(each) for each in (self.values, *self.optimizer.moments)]).sum()
         *losses, last_norm, total = torch.stack([*self._losses, self.optimizer.norm, size]).tolist()
         self._losses.clear()
         return losses, last_norm, total

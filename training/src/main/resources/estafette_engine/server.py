@@ -73,7 +73,7 @@ class Server:
             self.weights.unbind()
 
     def _staged(self, vector: Tensor) -> Iterator[tuple[Tensor, Tensor]]:
-        return ((part, self._staging[: len(part)]) for part in vector.split(STAGING))
+        return ((part, self._staging[: len(part)]) for part in torch.split(vector, STAGING))
 
     def _read(self, into: Tensor, add: bool = False) -> None:
         for part, staging in self._staged(into):
@@ -129,7 +129,7 @@ class Server:
         return {"free": self.device.free_bytes()}, None
 
     def do_build(self, request: Message) -> Answer:
-        """Begins a model. Replicas stay, so that the base can be replaced in the midst of a round."""
+        """Begins a model. Replicas stay, so that the base can be replaced within a round."""
         self._drop_model()
         self.weights = Weights(request, self.device)
         if isinstance(self._loss, Dpo):
@@ -141,7 +141,8 @@ class Server:
         """Takes one of the wanted groups of tensors."""
         tensors = []
         for each in request["tensors"]:
-            data = torch.empty(frozen.stored_bytes(each["shape"], each["format"]), dtype=torch.uint8)
+            size = frozen.stored_bytes(each["shape"], each["format"])
+            data = torch.empty(size, dtype=torch.uint8)
             self._link.read(data.numpy().data)
             tensors.append(frozen.Stored.of(data, each["shape"], each["format"]))
         self.weights.freeze(self.weights.wanted[request["group"]], tensors)
@@ -183,7 +184,8 @@ class Server:
         batch = self._batch(request)
         loss = self._replica(request).step(self.model, self._loss, batch, request["rate"])
         # Only a CPU has its loss by now.
-        return {"loss": _number(float(loss)) if self.device.is_cpu else None, **self._savings()}, None
+        known = _number(float(loss)) if self.device.is_cpu else None
+        return {"loss": known, **self._savings()}, None
 
     def do_end(self, request: Message) -> Answer:
         losses, norm, size = self._replica(request).end_round()

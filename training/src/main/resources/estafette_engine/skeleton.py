@@ -6,7 +6,7 @@ from typing import Any
 
 import torch
 import transformers
-from accelerate import init_empty_weights
+from accelerate import init_empty_weights  # type: ignore[import-untyped]
 from torch import Tensor, nn
 from transformers import core_model_loading as loading
 from transformers.conversion_mapping import get_model_conversion_mapping
@@ -32,7 +32,7 @@ class Group:
         """The parameters by their keys, given a tensor for each of `names`."""
         if self.converter is None:
             return {self.key: tensors[0]}
-        converter = copy.deepcopy(self.converter)
+        converter: Any = copy.deepcopy(self.converter)
         for name, pattern, tensor in zip(self.names, self.patterns, tensors):
             converter.add_tensor(self.key, name, pattern, tensor)
         converted = converter.convert(self.key, model=self.model, config=self.model.config)
@@ -41,7 +41,8 @@ class Group:
     def keeps_rows(self) -> bool:
         """Whether converting only stacks and joins, so that quantized blocks can stay whole."""
         joins = (loading.MergeModulelist, loading.Concatenate)
-        return self.converter is None or all(isinstance(o, joins) for o in self.converter.operations)
+        operations = [] if self.converter is None else self.converter.operations
+        return all(isinstance(operation, joins) for operation in operations)
 
 
 class Skeleton:
@@ -63,8 +64,8 @@ class Skeleton:
         for name in sorted(names, key=loading.dot_natural_key):
             key, pattern = self._rename(name)
             if key in self.expected:
-                converter = next((c for c in self._converters if pattern in c.source_patterns), None)
-                group = groups.setdefault(key, Group(self.model, key, converter))
+                matching = (c for c in self._converters if pattern in c.source_patterns)
+                group = groups.setdefault(key, Group(self.model, key, next(matching, None)))
                 group.names.append(name)
                 group.patterns.append(pattern or name)
         return list(groups.values())
@@ -74,7 +75,9 @@ class Skeleton:
         key, pattern = loading.rename_source_key(
             name, self._renamings, self._converters, prefix, self.expected
         )
-        return (name, None) if key not in self.expected and name in self.expected else (key, pattern)
+        if key not in self.expected and name in self.expected:
+            return name, None
+        return key, pattern
 
     def module_of(self, matrix: str) -> str | None:
         """The module whose weight is stored under this name; None if text does not pass it."""
@@ -107,7 +110,7 @@ class Skeleton:
 
 
 def _build(content: Message, dtype: torch.dtype) -> Any:
-    family = content.get("model_type")
+    family = str(content.get("model_type"))
     if family not in transformers.CONFIG_MAPPING:
         raise Unsupported(
             f"transformers {transformers.__version__} lacks the family {family} (expected a later"
@@ -115,6 +118,7 @@ def _build(content: Message, dtype: torch.dtype) -> Any:
         )
     config = transformers.CONFIG_MAPPING[family].from_dict(_without_code(content))
     multimodal = config.get_text_config(decoder=True) is not config
+    kind: Any
     if multimodal and type(config) in transformers.MODEL_FOR_IMAGE_TEXT_TO_TEXT_MAPPING:
         kind = transformers.MODEL_FOR_IMAGE_TEXT_TO_TEXT_MAPPING[type(config)]
     elif type(config) in transformers.MODEL_FOR_CAUSAL_LM_MAPPING:
@@ -123,8 +127,9 @@ def _build(content: Message, dtype: torch.dtype) -> Any:
         raise Unsupported(f"transformers has no causal language model of the family {family}")
     # PyTorch's fused attention cannot cap its scores.
     capped = getattr(config.get_text_config(decoder=True), "attn_logit_softcapping", None)
+    attention = "eager" if capped else None
     with init_empty_weights(include_buffers=False):
-        model = kind._from_config(config, dtype=dtype, attn_implementation="eager" if capped else None)
+        model = kind._from_config(config, dtype=dtype, attn_implementation=attention)
     model.tie_weights()
     if multimodal:
         _drop_other_modalities(model)

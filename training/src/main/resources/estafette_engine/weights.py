@@ -90,7 +90,8 @@ class Weights:
             # Converting the indices of the stored weights tells where each of them goes.
             indices = [torch.arange(s.offset, s.end).view(s.shape) for s in specs]
             for key, index in group.convert(indices).items():
-                self._gathered.append((self._variable(key, index.shape), index.to(self.device.place)))
+                variable = self._variable(key, index.shape)
+                self._gathered.append((variable, index.to(self.device.place)))
         if isinstance(self.skeleton.expected[group.key], nn.Parameter):
             self.trained += specs
 
