@@ -24,7 +24,8 @@ SIZES = {
     64: "hidden_size n_embd d_model word_embed_proj_dim embedding_size emb_dim lru_width",
     32: "moe_intermediate_size shared_expert_intermediate_size shared_intermediate_size"
         " expert_ffn_hidden_size q_lora_rank kv_lora_rank hidden_size_per_layer_input",
-    16: "head_dim v_head_dim global_head_dim kv_channels linear_key_head_dim linear_value_head_dim",
+    16: "head_dim v_head_dim global_head_dim kv_channels linear_key_head_dim linear_value_head_dim"
+        " mamba_d_state ssm_state_size mamba_chunk_size chunk_size",
     8: "qk_rope_head_dim qk_nope_head_dim rotary_dim",
     4: "num_hidden_layers n_layer n_layers num_layers num_attention_heads n_head n_heads"
        " num_key_value_heads num_experts num_local_experts n_routed_experts moe_num_experts"

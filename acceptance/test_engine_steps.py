@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import functools
+import json
 import random
 import sys
 from collections.abc import Callable, Iterator
@@ -67,7 +68,7 @@ def merged(node: Node, values: dict[str, torch.Tensor], folder: Path) -> Any:
     for name in node.matrices:
         tensors[name] = tensors[name] + SCALE * values[name + ":B"] @ values[name + ":A"]
     folder.mkdir(exist_ok=True)
-    transformers.AutoConfig.for_model(**node.config).save_pretrained(folder)
+    (folder / "config.json").write_text(json.dumps(node.config))
     save_file({n: t.contiguous() for n, t in tensors.items()}, folder / "model.safetensors")
     return tiny_models.load(folder)
 

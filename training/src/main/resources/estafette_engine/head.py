@@ -2,6 +2,7 @@
 
 from collections.abc import Callable
 from dataclasses import dataclass
+from typing import TypeGuard
 
 import torch
 from torch import Tensor, nn
@@ -26,12 +27,17 @@ class Head:
     cap: float | None
 
     @staticmethod
+    def is_linear(layer: nn.Module) -> TypeGuard[nn.Linear]:
+        """A subclass may compute something else, as one that normalizes its weights does."""
+        return isinstance(layer, nn.Linear) and type(layer).forward is nn.Linear.forward
+
+    @staticmethod
     def find(layer: nn.Module, device: Device, logits: Callable[[], Tensor]) -> "Head | None":
         """Finds out what a model does with the output of its last layer, by replacing that output.
 
         Each family has other keys for it. Returns None if it does something else.
         """
-        if not isinstance(layer, nn.Linear):
+        if not Head.is_linear(layer):
             return None
         tiny, huge = 2.0**-10, 2.0**24
         given = torch.linspace(-200, 200, layer.out_features)

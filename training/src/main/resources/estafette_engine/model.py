@@ -123,7 +123,7 @@ class LanguageModel:
     @contextlib.contextmanager
     def _chunked_output(self) -> Iterator[None]:
         """Spares the output layer expanding all of its weights at once."""
-        if not isinstance(self._output, nn.Linear):
+        if not Head.is_linear(self._output):
             yield
             return
         setattr(self._output, "forward", Head(self._output, self.device, 1, None).logits)
