@@ -14,7 +14,7 @@ PAGES = [ROOT / "docs/getting-started.md", *sorted({*ROOT.glob("docs/guides/*.md
 #: Guides that only the long tests follow, because other tests in CI cover their features.
 NIGHTLY = {
     "add-a-machine", "divide-a-model", "fine-tune-a-model", "study-stale-updates",
-    "train-on-your-text", "train-over-a-slow-link", "train-with-pytorch",
+    "train-on-your-gpu", "train-on-your-text", "train-over-a-slow-link", "train-with-pytorch",
 }
 
 
