@@ -31,7 +31,8 @@ SIZES = {
        " num_key_value_heads num_experts num_local_experts n_routed_experts moe_num_experts"
        " linear_num_key_heads linear_num_value_heads",
     2: "num_experts_per_tok moe_topk moe_k",
-    1: "n_group topk_group first_k_dense_replace pad_token_id bos_token_id eos_token_id",
+    1: "n_group topk_group first_k_dense_replace pad_token_id bos_token_id eos_token_id"
+       " n_input_layers n_output_layers",
 }
 
 
