@@ -2,6 +2,8 @@
 
 import os
 import signal
+import threading
+import time
 import traceback
 
 from .link import Link
@@ -11,6 +13,7 @@ def main() -> None:
     # Ctrl+C reaches every process of the terminal, but the node still has to finish.
     signal.signal(signal.SIGINT, signal.SIG_IGN)
     link = Link.connect(os.environ["ESTAFETTE_SOCKET"])
+    threading.Thread(target=_end_with_node, args=[link], daemon=True).start()
     try:
         from .server import Server
     except Exception as error:  # A broken installation fails in many ways.
@@ -18,6 +21,13 @@ def main() -> None:
         link.send({"error": f"{type(error).__name__}: {error}"})
         return
     Server(link).serve()
+
+
+def _end_with_node(link: Link) -> None:
+    """A step can take minutes, in which a restarted node would find its GPU's memory taken."""
+    while not link.is_closed():
+        time.sleep(1)
+    os._exit(0)
 
 
 if __name__ == "__main__":

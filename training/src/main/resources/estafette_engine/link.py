@@ -1,6 +1,7 @@
 """The connection to the node: lines of JSON, each followed by as many bytes as it announces."""
 
 import json
+import select
 import socket
 import sys
 from typing import Any
@@ -29,6 +30,14 @@ class Link:
             connection = socket.socket(socket.AF_UNIX)
             connection.connect(address)
         return Link(connection)
+
+    def is_closed(self) -> bool:
+        """Whether the node has gone. Another thread may ask, since it takes nothing."""
+        try:
+            readable = select.select([self._connection], [], [], 0)[0]
+            return bool(readable) and not self._connection.recv(1, socket.MSG_PEEK)
+        except OSError:
+            return True
 
     def receive(self) -> Message | None:
         """The next request, or None if the node has gone."""

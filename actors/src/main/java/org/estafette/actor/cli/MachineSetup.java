@@ -54,6 +54,9 @@ final class MachineSetup {
   private final boolean processes;
   private final int moreJvms;
 
+  /** Noted at first, because {@link #choose} adds a number of its own to the options. */
+  private final boolean asksForWorkers;
+
   /** Whether the number of workers is ours to choose. */
   private boolean open;
 
@@ -78,6 +81,7 @@ final class MachineSetup {
     this.processes = processes;
     this.moreJvms = moreJvms;
 
+    this.asksForWorkers = options.workers != null || options.userSets("workers.count");
     options.digestLater = true;
     this.run = FolderChoice.open(options, this::choose);
     if (options.resume && run.config().network().gateway().enabled() && beganAlone(run.config())) {
@@ -212,7 +216,7 @@ final class MachineSetup {
   private boolean leavesTrainingToNodes(ReadProgress progress, Consumer<String> notices) {
     RunConfig config = run.config();
     boolean joinable = config.network().gateway().enabled() || config.listensForNodes();
-    if (!local || !joinable || options.workers != null || options.userSets("workers.count")) {
+    if (!local || !joinable || asksForWorkers) {
       return false;
     }
     try (RunInputs inputs = run.openInputs(progress, notices)) {

@@ -168,7 +168,9 @@ final class TorchHost implements AutoCloseable {
       String remedy =
           task.recipe().adapters().isEmpty()
               ? "--lora, a shorter --context,"
-              : "a shorter --context, --set model.base=q4_0,";
+              : roundings > 0
+                  ? "a shorter --context,"
+                  : "a shorter --context, a smaller model.base,";
       throw new DeviceMemoryException(
           device
               + " is out of memory with every saving (expected "
