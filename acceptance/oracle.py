@@ -29,8 +29,11 @@ def load(folder: Path, adapter: Path | None = None, tokens: int | None = None) -
     assert not any(report.values()), report
     if tokens:
         model.resize_token_embeddings(tokens, mean_resizing=False)
-    if adapter is None:
-        return model.eval()
+    return model.eval() if adapter is None else with_adapter(model, adapter)
+
+
+def with_adapter(model: Any, adapter: Path) -> Any:
+    """A missing tensor of the adapter fails."""
     with warnings.catch_warnings():
         warnings.filterwarnings("error", message=".*(missing adapter keys|Unexpected keyword).*")
         return peft.PeftModel.from_pretrained(model, adapter).eval()
@@ -76,6 +79,12 @@ def _answers(
 def answer_loss(model: Any, tokenizer_folder: Path, chats: list[list[dict[str, str]]]) -> float:
     """The mean loss on the answers of chats of two turns, in the tokenizer's template."""
     return sum(loss for loss, _ in _answers(model, tokenizer_folder, chats)) / len(chats)
+
+
+def held_out_loss(model: Any, tokenizer_folder: Path, chats: list[list[dict[str, str]]]) -> float:
+    """The same with each token counting alike, as in a run's validation."""
+    each = _answers(model, tokenizer_folder, chats)
+    return sum(loss * tokens for loss, tokens in each) / sum(tokens for _, tokens in each)
 
 
 def margin(model: Any, tokenizer_folder: Path, pairs: list[dict[str, Any]]) -> float:

@@ -1,0 +1,72 @@
+"""Starts the PyTorch engine with the faults of a folder: faulty_engine.py FOLDER -c CODE ARGUMENT
+
+See `pythons.Faulty`, which writes that folder. The engine itself has no hooks for tests.
+"""
+
+from __future__ import annotations
+
+import collections
+import json
+import os
+import signal
+import sys
+import time
+from pathlib import Path
+from typing import Any
+
+folder, code = Path(sys.argv[1]), sys.argv[3]
+faults = json.loads((folder / "faults.json").read_text())
+with (folder / "starts").open("a") as starts:
+    print(os.getpid(), file=starts)
+first = len((folder / "starts").read_text().split()) == 1
+if faults.get("never_starts"):
+    sys.exit("libtorch.so is damaged")
+if "broken_library" in faults:
+    (folder / f"{faults['broken_library']}.py").write_text("raise OSError('undefined symbol')")
+    sys.modules.pop(faults["broken_library"], None)
+    sys.path.insert(0, str(folder))
+
+
+def patch() -> None:
+    import torch
+    from estafette_engine.model import LanguageModel
+    from estafette_engine.server import Server
+
+    handle, compute = Server.handle, LanguageModel.log_probabilities
+    seen: collections.Counter[str] = collections.Counter()
+    formats: set[str] = set()
+
+    def faulty_handle(self: Server, request: dict[str, Any]) -> None:
+        op = request["op"]
+        seen[op] += 1
+        if op == "build":
+            formats.clear()
+        formats.update(tensor["format"] for tensor in request.get("tensors", []))
+        if [op, seen[op]] == faults.get("dies_at") and (first or faults.get("again")):
+            os.kill(os.getpid(), signal.SIGKILL)
+        handle(self, request)
+
+    def faulty_compute(self: LanguageModel, step: Any) -> Any:
+        if seen["step"] >= faults.get("slow_from", sys.maxsize) and torch.is_grad_enabled():
+            (folder / "slow").touch()
+            time.sleep(faults.get("seconds", 1))
+        saves = {
+            "passes": len(step.examples) == 1, "recomputation": self.recomputes,
+            "q8_0": "q8_0" in formats, "more": False,
+        }
+        # The proof comes before the first step.
+        if seen["step"] and torch.is_grad_enabled():
+            if not all(saves[each] for each in faults.get("memory_needs", [])):
+                raise torch.OutOfMemoryError("CUDA out of memory. Tried to allocate 2.00 GiB")
+        return compute(self, step) * faults.get("wrong_by", 1)
+
+    setattr(Server, "handle", faulty_handle)
+    setattr(LanguageModel, "log_probabilities", faulty_compute)
+
+
+sys.argv = ["-c", *sys.argv[4:]]
+if "broken_library" not in faults:
+    sys.path.insert(0, sys.argv[1])
+    signal.signal(signal.SIGINT, signal.SIG_DFL)  # Ignoring it is up to the engine.
+    patch()
+exec(code)
