@@ -33,14 +33,21 @@ public final class ServerRig implements AutoCloseable {
   public static final int DIMENSION = 3;
   public static final long RUN = 7;
 
-  public final VectorPool pool = VectorPool.unbounded("test", Precision.FLOAT64, DIMENSION);
-  public final PooledEffects effects = new PooledEffects(pool);
+  public final VectorPool pool;
+  public final PooledEffects effects;
   public final Server server;
   public long generation = 1;
   public double now;
 
   public ServerRig(Server server) {
+    this(server, VectorPool.unbounded("test", Precision.FLOAT64, DIMENSION));
+  }
+
+  /** For a server whose vectors are those of this pool. */
+  public ServerRig(Server server, VectorPool pool) {
     this.server = server;
+    this.pool = pool;
+    this.effects = new PooledEffects(pool);
   }
 
   /** A plan with the common settings: ten local steps, four shards. */

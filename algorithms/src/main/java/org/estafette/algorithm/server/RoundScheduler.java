@@ -19,6 +19,9 @@ final class RoundScheduler {
   /** Steps of a round from which its mean learning rate is estimated. */
   private static final int RATE_SAMPLES = 8;
 
+  /** Fewer are copied too quickly to matter. */
+  private static final long MANY_PARAMETERS = 1 << 23;
+
   private final ServerPlan plan;
   private final KnownWorkers knownWorkers;
   private final Workers crew;
@@ -187,15 +190,33 @@ final class RoundScheduler {
                     knownWorkers.fastestSpeed(),
                     synchronous ? knownWorkers.slowestSpeed() : Double.NaN,
                     assigned,
-                    shouldOverlap(member, plan.localSteps().fastest())
-                        ? member.overlap.cost()
-                        : member.overhead,
+                    exchangeCost(member),
                     () -> knownWorkers.shareOf(member),
                     step -> plan.rate().at(first.scheduleStep() + step * first.scheduleStride()),
                     Math.ceilDiv(
                         left,
                         Math.max(
                             1, unassignedWorkers > 0 ? unassignedWorkers : knownWorkers.live())))));
+  }
+
+  /** The seconds that an exchange costs the member, or what they are worth if it overlaps. */
+  private double exchangeCost(KnownWorkers.Member member) {
+    if (!shouldOverlap(member, plan.localSteps().fastest())) {
+      return member.overhead;
+    }
+    return outlastsCopies()
+        ? member.overlap.costWithCopies(model.parameters().length())
+        : member.overlap.cost();
+  }
+
+  /**
+   * Whether overlapped rounds are long beside a worker's copies of the parameters. A lone worker
+   * has nobody to merge with, so short rounds gain nothing that would be worth that time.
+   */
+  private boolean outlastsCopies() {
+    return knownWorkers.live() == 1
+        && !plan.localSteps().longRoundsAlone()
+        && model.parameters().length() >= MANY_PARAMETERS;
   }
 
   private Assignment assign(
@@ -209,7 +230,9 @@ final class RoundScheduler {
     member.overtaken = false;
     member.assignedAt = at;
     member.waiting = false;
-    member.overlaps = shouldOverlap(member, member.busySteps);
+    // A round that was lengthened for the copies is too short for the rest of an exchange.
+    member.overlaps =
+        shouldOverlap(member, outlastsCopies() ? plan.localSteps().fastest() : member.busySteps);
     if (!member.overlaps) {
       return new Assignment(round, order, reason);
     }

@@ -17,6 +17,7 @@ import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Lease;
 import org.estafette.memory.Precision;
+import org.estafette.memory.VectorPool;
 import org.estafette.testing.ServerRig;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -102,6 +103,29 @@ class OverlappedOrdersTest {
       rig.give(rig.push(0, 3, 0.1));
       assertThat(of(rig, 0).order().steps()).isEqualTo(1);
       assertThat(of(rig, 0).overlapped()).isNotNull();
+    }
+  }
+
+  @Test
+  void theRoundsOfALoneWorkerThatOverlapsShouldOutlastItsCopiesUntilASecondJoins() {
+    int length = 1 << 23; // Its copies take 0.067 s, which is 3 % of 2.2 s.
+    ServerPlan plan = ServerRig.bySpeed(1000, new LocalSteps.ByCost(1, 0.3), GraceWindow.NONE);
+    try (ServerRig rig =
+        new ServerRig(
+            new ParameterServer(
+                plan.withOverlap(0.1),
+                Precision.FLOAT32.zeros(length),
+                new LinearOuter(new Rules.Sgd(1), length, Precision.FLOAT32)),
+            VectorPool.unbounded("test", Precision.FLOAT32, length))) {
+      rig.start(1);
+      rig.now = 0.6; // A step takes 0.5 s, and an exchange 0.1 s.
+      rig.give(rig.push(0, 2, 0.1));
+      assertThat(of(rig, 0).order().steps()).isEqualTo(8);
+      assertThat(of(rig, 0).overlapped().steps()).isEqualTo(8);
+      rig.pull(1, 1);
+      rig.now += 4.1;
+      rig.give(rig.push(0, 3, 0.1));
+      assertThat(of(rig, 0).overlapped().steps()).isEqualTo(1);
     }
   }
 
