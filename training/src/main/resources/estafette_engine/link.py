@@ -11,6 +11,9 @@ Message = dict[str, Any]
 
 SKIPPED_BYTES = 1 << 20
 
+# With the usual 8 to 208 KiB, both sides wake each other too often while a vector passes.
+SEND_BUFFER_BYTES = 1 << 20
+
 
 class Link:
     def __init__(self, connection: socket.socket) -> None:
@@ -28,6 +31,7 @@ class Link:
             connection.sendall(parts.path[1:].encode() + b"\n")
         else:
             connection = socket.socket(socket.AF_UNIX)
+            connection.setsockopt(socket.SOL_SOCKET, socket.SO_SNDBUF, SEND_BUFFER_BYTES)
             connection.connect(address)
         return Link(connection)
 

@@ -1,5 +1,6 @@
 """Divides a batch into forward passes. It all happens on the host, so that no device is asked."""
 
+from bisect import bisect_left
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 
@@ -55,10 +56,12 @@ def units(inputs: Ints, targets: Ints, pairs: bool) -> list[Unit]:
 
 def _examples(inputs: Ints, targets: Ints) -> Iterator[Example]:
     used = int(np.count_nonzero(targets != PADDING))
+    counted = [0, *(targets >= 0).nonzero()[0].tolist()]
     start = 0
-    for end in [*(np.flatnonzero(targets == END) + 1).tolist(), used]:
+    for end in [*((targets == END).nonzero()[0] + 1).tolist(), used]:
         if end > start:
-            needed = start + 1 + int(np.flatnonzero(targets[start:end] >= 0).max(initial=0))
+            # The device idles meanwhile, and a call of NumPy for each example would add up.
+            needed = 1 + max(start, counted[bisect_left(counted, end) - 1])
             yield Example(inputs[start:needed], targets[start:needed])
         start = end
 

@@ -2,6 +2,7 @@ package org.estafette.actor.process;
 
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
+import java.net.StandardSocketOptions;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
@@ -10,6 +11,9 @@ import java.nio.file.Path;
 
 /** A Unix socket in a folder that only this user can enter. */
 final class UnixListener implements Listener {
+  /** With the usual 8 to 208 KiB, both sides wake each other too often while a vector passes. */
+  private static final int SEND_BUFFER_BYTES = 1 << 20;
+
   private final Path folder;
   private final ServerSocketChannel socket;
 
@@ -43,7 +47,7 @@ final class UnixListener implements Listener {
 
   @Override
   public SocketChannel accept() throws IOException {
-    return socket.accept();
+    return socket.accept().setOption(StandardSocketOptions.SO_SNDBUF, SEND_BUFFER_BYTES);
   }
 
   @Override
