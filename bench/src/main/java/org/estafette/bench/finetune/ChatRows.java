@@ -9,13 +9,13 @@ import java.util.List;
 import java.util.Map;
 
 /** One epoch of LoRA on chats, by TRL and by Estafette with its defaults. */
-final class ChatRows {
+public final class ChatRows {
   private final Workspace workspace;
 
   /** The adapters that are trained so far, by row. */
   private final Map<String, Path> adapters = new LinkedHashMap<>();
 
-  ChatRows(Workspace workspace) {
+  public ChatRows(Workspace workspace) {
     this.workspace = workspace;
   }
 
@@ -39,7 +39,8 @@ final class ChatRows {
     return rows;
   }
 
-  private ObjectNode peer(String row, String mode) throws IOException, InterruptedException {
+  /** Runs TRL in one of the modes of its script. */
+  public ObjectNode peer(String row, String mode) throws IOException, InterruptedException {
     Path out = workspace.folder().resolve(row);
     Path chats = workspace.chats().resolve("train.jsonl");
     Measured cost =
@@ -51,24 +52,35 @@ final class ChatRows {
 
   private ObjectNode ours(String row, String verb, String... more)
       throws IOException, InterruptedException {
-    RunRecord run = new RunRecord(workspace, row);
+    return ours(row, command(row, verb, "1", more));
+  }
+
+  /** A call of the launcher that trains on the chats, to which more arguments may be added. */
+  public List<String> command(String row, String verb, String epochs, String... more) {
     List<String> command =
         Workspace.estafette(
             verb,
             "--out",
-            run.folder(),
+            new RunRecord(workspace, row).folder(),
             "--model",
             workspace.model(),
             "--data",
             workspace.chats(),
             "--lora",
             "--epochs",
-            1);
+            epochs);
     command.addAll(List.of(more));
+    return command;
+  }
+
+  /** Runs such a command, and keeps its adapters for the {@link #judge}. */
+  public ObjectNode ours(String row, List<String> command)
+      throws IOException, InterruptedException {
+    RunRecord run = new RunRecord(workspace, row);
     ObjectNode figures = run.figures(workspace.run(row, command));
     JsonNode summary = run.summary();
     adapters.put(row, run.folder().resolve(summary.get("checkpoint").asText()));
-    if (verb.equals("train")) {
+    if (command.contains("train")) {
       // Validation runs beside the workers, so it costs its processor time spread over the cores.
       double validating = summary.at("/fine_tune/time/processor_seconds").asDouble();
       figures.put(Results.VALIDATING, validating / Runtime.getRuntime().availableProcessors());
@@ -78,7 +90,7 @@ final class ChatRows {
   }
 
   /** Has transformers score the new adapters and the untrained model, in one process. */
-  void judge(Results results) throws IOException, InterruptedException {
+  public void judge(Results results) throws IOException, InterruptedException {
     if (adapters.isEmpty()) {
       return;
     }

@@ -2,10 +2,6 @@ package org.estafette.bench.finetune;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.nio.file.Files;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +29,6 @@ final class CoordinatorRows {
   }
 
   private ObjectNode measure(String row, String... model) throws IOException, InterruptedException {
-    int port = freePort();
     RunRecord run = new RunRecord(workspace, row);
     List<String> command =
         Workspace.estafette(
@@ -48,7 +43,7 @@ final class CoordinatorRows {
             "--workers",
             NODES,
             "--port",
-            port,
+            Nodes.freePort(),
             "--tokens",
             100_000_000);
     Workspace.set(command, model);
@@ -64,60 +59,22 @@ final class CoordinatorRows {
         "evaluation.every=0.000001",
         "evaluation.batches=1",
         "evaluation.sample=0");
-    List<Process> nodes = new ArrayList<>();
-    try {
-      Measured.Enough allHavePushed =
-          () -> {
-            // Eight JVMs that start beside it would keep the coordinator from answering them.
-            if (nodes.isEmpty() && Files.readString(run.log()).contains("node --join")) {
-              for (int i = 0; i < NODES; i++) {
-                nodes.add(startNode(row + "-node-" + i, port));
-              }
-            }
-            return allHavePushed(run, nodes);
-          };
-      return run.figures(Measured.runUntil(command, run.log(), allHavePushed));
-    } finally {
-      nodes.forEach(Process::destroy);
-      for (Process node : nodes) {
-        node.waitFor();
-      }
+    Map<String, List<String>> nodes = new LinkedHashMap<>();
+    for (int i = 0; i < NODES; i++) {
+      String name = row + "-node-" + i;
+      List<String> node =
+          Workspace.estafette(
+              "node", "--key", name, "--workers", 1, "--threads", 1, "--set", "cluster.timeout=5m");
+      // Eight busy nodes must not keep the coordinator from answering heartbeats.
+      node.addFirst("nice");
+      nodes.put(name, node);
+    }
+    try (Nodes joining = new Nodes(workspace, run, nodes)) {
+      return run.figures(joining.runUntil(command, () -> allHavePushed(run)));
     }
   }
 
-  private Process startNode(String name, int port) throws IOException {
-    List<String> command =
-        Workspace.estafette(
-            "node",
-            "--join",
-            "127.0.0.1:" + port,
-            "--key",
-            name,
-            "--workers",
-            1,
-            "--threads",
-            1,
-            "--set",
-            "cluster.timeout=5m");
-    // Eight busy nodes must not keep the coordinator from answering heartbeats.
-    command.addFirst("nice");
-    return new ProcessBuilder(command)
-        .directory(workspace.folder().toFile())
-        .redirectErrorStream(true)
-        .redirectOutput(workspace.log(name).toFile())
-        .start();
-  }
-
-  private boolean allHavePushed(RunRecord run, List<Process> nodes) throws IOException {
-    if (!nodes.stream().allMatch(Process::isAlive)) {
-      throw new IOException("a node has ended; its log is in " + workspace.folder());
-    }
+  private static boolean allHavePushed(RunRecord run) throws IOException {
     return run.pushes().values().stream().filter(own -> own.size() >= PUSHES).count() == NODES;
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
   }
 }

@@ -5,12 +5,12 @@ package org.estafette.bench.finetune;
  *
  * @param measured NaN if a row that it needs is missing
  */
-record Goal(String what, double measured, double least, double most) {
-  static Goal atLeast(String what, double measured, double least) {
+public record Goal(String what, double measured, double least, double most) {
+  public static Goal atLeast(String what, double measured, double least) {
     return new Goal(what, measured, least, Double.POSITIVE_INFINITY);
   }
 
-  static Goal atMost(String what, double measured, double most) {
+  public static Goal atMost(String what, double measured, double most) {
     return new Goal(what, measured, Double.NEGATIVE_INFINITY, most);
   }
 
@@ -21,7 +21,7 @@ record Goal(String what, double measured, double least, double most) {
     return Double.isInfinite(least) ? "≤ " + most : least + " … " + most;
   }
 
-  String verdict() {
+  public String verdict() {
     if (Double.isNaN(measured)) {
       return "not measured";
     }

@@ -31,7 +31,9 @@ final class Goals {
     for (String row : List.of("lora", "all")) {
       goals.add(
           atLeast(
-              row + ": speed on all cores against one", ratio(RATE, row, row + "-one-core"), 1.85));
+              row + ": speed on all cores against one",
+              results.ratio(RATE, row, row + "-one-core"),
+              1.85));
     }
     goals.addAll(steps("lora", results.fastest("peft"), 1.45, 0.6));
     goals.addAll(steps("lora-float32", "peft-float32", 1.45, 0.6));
@@ -42,12 +44,19 @@ final class Goals {
     goals.addAll(largeModel("qwen3-4b-recompute"));
     goals.add(
         atMost(
-            "chats: loss on q8_0 against bfloat16", ratio(OWN_LOSS, "chats-q8_0", "chats"), 1.01));
+            "chats: loss on q8_0 against bfloat16",
+            results.ratio(OWN_LOSS, "chats-q8_0", "chats"),
+            1.01));
     goals.add(
         atMost(
-            "chats: loss on q4_0 against bfloat16", ratio(OWN_LOSS, "chats-q4_0", "chats"), 1.05));
+            "chats: loss on q4_0 against bfloat16",
+            results.ratio(OWN_LOSS, "chats-q4_0", "chats"),
+            1.05));
     goals.add(
-        atLeast("generate: speed against llama.cpp", ratio(RATE, "generate", "llama.cpp"), 0.8));
+        atLeast(
+            "generate: speed against llama.cpp",
+            results.ratio(RATE, "generate", "llama.cpp"),
+            0.8));
     goals.addAll(chats(results.fastest("trl")));
     for (String row : results.with(ESTIMATE)) {
       double share = results.get(row, ESTIMATE) / results.get(row, PEAK);
@@ -58,8 +67,8 @@ final class Goals {
 
   private List<Goal> steps(String row, String peer, double speed, double memory) {
     return List.of(
-        atLeast(row + ": speed against " + peer, ratio(RATE, row, peer), speed),
-        atMost(row + ": memory against " + peer, ratio(PEAK, row, peer), memory));
+        atLeast(row + ": speed against " + peer, results.ratio(RATE, row, peer), speed),
+        atMost(row + ": memory against " + peer, results.ratio(PEAK, row, peer), memory));
   }
 
   private List<Goal> coordinator() {
@@ -83,24 +92,20 @@ final class Goals {
 
   private List<Goal> chats(String trl) {
     return List.of(
-        atMost("chats: time against " + trl, ratio(SECONDS, "chats", trl), 0.5),
-        atMost("chats: memory against " + trl, ratio(PEAK, "chats", trl), 0.5),
-        atMost("chats: loss against " + trl, ratio(LOSS, "chats", trl), 1),
+        atMost("chats: time against " + trl, results.ratio(SECONDS, "chats", trl), 0.5),
+        atMost("chats: memory against " + trl, results.ratio(PEAK, "chats", trl), 0.5),
+        atMost("chats: loss against " + trl, results.ratio(LOSS, "chats", trl), 1),
         atMost(
             "chats: loss of two workers against one",
-            ratio(LOSS, "chats-two-workers", "chats"),
+            results.ratio(LOSS, "chats-two-workers", "chats"),
             1.05),
         atMost(
             "chats: loss of four unequal workers against one",
-            ratio(LOSS, "chats-four-unequal", "chats"),
+            results.ratio(LOSS, "chats-four-unequal", "chats"),
             1.1),
         atMost(
             "chats: share of validation and samples",
             results.get("chats", VALIDATING) / results.get("chats", SECONDS),
             0.1));
-  }
-
-  private double ratio(String figure, String row, String other) {
-    return results.get(row, figure) / results.get(other, figure);
   }
 }

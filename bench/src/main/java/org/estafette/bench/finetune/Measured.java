@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * @param seconds on the clock
  * @param peakBytes the most resident memory of its processes together
  */
-record Measured(double seconds, long peakBytes) {
+public record Measured(double seconds, long peakBytes) {
   private static final long POLL_MILLIS = 100;
 
   /** Our exit status after a signal and the checkpoint that follows it. */
@@ -64,7 +64,7 @@ record Measured(double seconds, long peakBytes) {
     return new Measured((System.nanoTime() - start) / 1e9, peak);
   }
 
-  ObjectNode figures() {
+  public ObjectNode figures() {
     return Workspace.JSON
         .createObjectNode()
         .put(Results.SECONDS, seconds)

@@ -13,9 +13,9 @@ import org.estafette.bench.Benchmarks;
 import org.estafette.bench.Machine;
 
 /** The figures of all rows. Each row is written to the file as soon as it is measured. */
-final class Results {
-  static final String SECONDS = "seconds";
-  static final String PEAK = "peak_bytes";
+public final class Results {
+  public static final String SECONDS = "seconds";
+  public static final String PEAK = "peak_bytes";
   static final String ESTIMATE = "estimated_bytes";
   static final String RATE = "tokens_per_second";
   static final String PARAMETERS = "parameters";
@@ -23,24 +23,25 @@ final class Results {
   static final String VALIDATING = "validating_seconds";
 
   /** As the run has measured it, on the base that it trained on. */
-  static final String OWN_LOSS = "own_loss";
+  public static final String OWN_LOSS = "own_loss";
 
   /** As transformers measures it, in float32. */
-  static final String LOSS = "loss";
+  public static final String LOSS = "loss";
 
-  static final String NOTE = "note";
+  public static final String NOTE = "note";
 
   private final Path file;
-  private final Map<String, Object> report = Benchmarks.report("finetune");
+  private final Map<String, Object> report;
   private final ObjectNode rows = Workspace.JSON.createObjectNode();
   private final String commit;
 
   /**
    * @param keep whether to keep the file's rows, if they have the same machine and settings
    */
-  Results(Path file, Map<String, Object> settings, boolean keep)
+  public Results(String benchmark, Path file, Map<String, Object> settings, boolean keep)
       throws IOException, InterruptedException {
     this.file = file;
+    this.report = Benchmarks.report(benchmark);
     this.commit = Machine.commit();
     report.put("settings", settings);
     JsonNode now = Workspace.JSON.valueToTree(report);
@@ -59,7 +60,7 @@ final class Results {
     }
   }
 
-  void put(String row, ObjectNode figures) throws IOException {
+  public void put(String row, ObjectNode figures) throws IOException {
     System.out.println(row + ": " + figures);
     rows.set(row, figures.put("commit", commit));
     save();
@@ -82,16 +83,26 @@ final class Results {
   }
 
   /** NaN if it was not measured. */
-  double get(String row, String figure) {
+  public double get(String row, String figure) {
     return rows.path(row).path(figure).asDouble(Double.NaN);
   }
 
-  String note(String row) {
+  /** Empty if they were not measured. */
+  public double[] series(String row, String figure) {
+    return rows.path(row).path(figure).valueStream().mapToDouble(JsonNode::asDouble).toArray();
+  }
+
+  /** NaN unless both were measured. */
+  public double ratio(String figure, String row, String other) {
+    return get(row, figure) / get(other, figure);
+  }
+
+  public String note(String row) {
     return rows.path(row).path(NOTE).asText();
   }
 
   /** The rows that have this figure. */
-  List<String> with(String figure) {
+  public List<String> with(String figure) {
     return rows.properties().stream()
         .filter(r -> r.getValue().has(figure))
         .map(Map.Entry::getKey)
@@ -99,7 +110,7 @@ final class Results {
   }
 
   /** The fastest of a peer's rows: by tokens per second if they have these, or else by time. */
-  String fastest(String peer) {
+  public String fastest(String peer) {
     ToDoubleFunction<String> speed =
         row -> Double.isNaN(get(row, RATE)) ? 1 / get(row, SECONDS) : get(row, RATE);
     return with(SECONDS).stream()

@@ -5,7 +5,7 @@ import java.io.IOException;
 
 /** One measurement. */
 @FunctionalInterface
-interface Row {
+public interface Row {
   /**
    * Measures, and returns the figures under the names of {@link Results}.
    *

@@ -18,19 +18,19 @@ import java.util.stream.Collectors;
  *
  * @param log its output
  */
-record RunRecord(Path folder, Path log) {
+public record RunRecord(Path folder, Path log) {
   private static final Pattern PARAMETERS = Pattern.compile("([\\d,]+) parameters");
 
-  RunRecord(Workspace workspace, String row) {
+  public RunRecord(Workspace workspace, String row) {
     this(workspace.folder().resolve(row), workspace.log(row));
   }
 
-  JsonNode summary() throws IOException {
+  public JsonNode summary() throws IOException {
     return Workspace.JSON.readTree(folder.resolve("summary.json").toFile());
   }
 
   /** Adds the estimate of its memory, its model's size, and how it chose to compute. */
-  ObjectNode figures(Measured cost) throws IOException {
+  public ObjectNode figures(Measured cost) throws IOException {
     ObjectNode figures = cost.figures();
     JsonNode estimate = summary().get("estimated_memory_bytes");
     if (estimate != null) {
@@ -51,7 +51,7 @@ record RunRecord(Path folder, Path log) {
   }
 
   /** The pushes that were applied so far, by worker. */
-  Map<String, List<JsonNode>> pushes() throws IOException {
+  public Map<String, List<JsonNode>> pushes() throws IOException {
     Map<String, List<JsonNode>> pushes = new TreeMap<>();
     Path metrics = folder.resolve("metrics.jsonl");
     String text = Files.exists(metrics) ? Files.readString(metrics) : "";

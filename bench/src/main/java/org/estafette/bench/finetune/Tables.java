@@ -1,9 +1,10 @@
 package org.estafette.bench.finetune;
 
+import java.util.List;
 import java.util.Locale;
 
 /** Prints the measurements and the goals in Markdown. */
-final class Tables {
+public final class Tables {
   private Tables() {}
 
   static void print(Results results) {
@@ -30,28 +31,35 @@ final class Tables {
           cell("%.0f", results.get(row, "exact")) + cell(" of %.0f", results.get(row, "questions")),
           results.note(row));
     }
-    head("", "measured", "goal", "");
-    for (Goal goal : new Goals(results).all()) {
-      line(goal.what(), cell("%.3f", goal.measured()), goal.wanted(), goal.verdict());
-    }
+    print(new Goals(results).all());
     System.out.println();
   }
 
-  private static void head(String... columns) {
+  /** Prints each goal with its verdict. */
+  public static void print(List<Goal> goals) {
+    head("", "measured", "goal", "");
+    for (Goal goal : goals) {
+      String format = Math.abs(goal.measured()) < 0.01 ? "%.1e" : "%.3f";
+      line(goal.what(), cell(format, goal.measured()), goal.wanted(), goal.verdict());
+    }
+  }
+
+  public static void head(String... columns) {
     System.out.println();
     line(columns);
     System.out.println("|---".repeat(columns.length) + "|");
   }
 
-  private static void line(String... cells) {
+  public static void line(String... cells) {
     System.out.println("| " + String.join(" | ", cells) + " |");
   }
 
-  private static String gigabytes(double bytes) {
+  public static String gigabytes(double bytes) {
     return cell("%.2f GB", bytes / 1e9);
   }
 
-  private static String cell(String format, double value) {
+  /** Empty for a figure that was not measured. */
+  public static String cell(String format, double value) {
     return Double.isNaN(value) ? "" : String.format(Locale.ROOT, format, value);
   }
 }

@@ -8,14 +8,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
 /** What the rows share: the options, the commands, and a folder for data, runs and logs. */
-final class Workspace {
-  static final ObjectMapper JSON = new ObjectMapper();
+public final class Workspace {
+  public static final ObjectMapper JSON = new ObjectMapper();
+
+  /** Unless {@code --model} names another. */
+  public static final String MODEL = "HuggingFaceTB/SmolLM2-135M-Instruct";
 
   private final String model;
   private final Path data;
@@ -24,7 +28,20 @@ final class Workspace {
   private final Path folder;
   private String python;
 
-  Workspace(Map<String, String> options) throws IOException {
+  /** The options that all such benchmarks have, with their defaults. */
+  public static Map<String, String> options(String benchmark, int steps) {
+    Map<String, String> options = new LinkedHashMap<>();
+    options.put("--data", "");
+    options.put("--model", MODEL);
+    options.put("--rows", "");
+    options.put("--steps", String.valueOf(steps));
+    options.put("--chats", "100");
+    options.put("--python", "");
+    options.put("--out", "bench/results/" + benchmark + ".json");
+    return options;
+  }
+
+  public Workspace(Map<String, String> options) throws IOException {
     this.model = Objects.requireNonNull(options.get("--model"));
     this.data = Path.of(Objects.requireNonNull(options.get("--data"))).toAbsolutePath();
     this.steps = positive(options, "--steps");
@@ -35,6 +52,7 @@ final class Workspace {
           "--data " + data + " (expected a folder with train.jsonl and validation.jsonl)");
     }
     this.folder = Files.createTempDirectory("finetune");
+    System.out.println("runs and logs: " + folder);
   }
 
   private static int positive(Map<String, String> options, String name) {
@@ -46,7 +64,7 @@ final class Workspace {
   }
 
   /** Installs, builds and downloads what is missing, so that no row pays for that. */
-  void prepare() throws IOException, InterruptedException {
+  public void prepare() throws IOException, InterruptedException {
     if (python.isEmpty()) {
       Process peers =
           new ProcessBuilder("dev/peers").redirectError(ProcessBuilder.Redirect.INHERIT).start();
@@ -69,22 +87,32 @@ final class Workspace {
   }
 
   /** What rows must have in common to be compared. */
-  Map<String, Object> settings() {
+  public Map<String, Object> settings() {
     String name = String.valueOf(data.getFileName());
     return new TreeMap<>(Map.of("model", model, "data", name, "steps", steps, "chats", chats));
   }
 
-  String model() {
+  public String model() {
     return model;
   }
 
   /** How many steps a worker or a peer is timed for. */
-  int steps() {
+  public int steps() {
     return steps;
   }
 
-  Path folder() {
+  public Path folder() {
     return folder;
+  }
+
+  /** The folder of {@code --data}, with all chats. */
+  public Path data() {
+    return data;
+  }
+
+  /** Has the peers' libraries, once the workspace is prepared. */
+  public String python() {
+    return python;
   }
 
   Path text() {
@@ -92,7 +120,7 @@ final class Workspace {
   }
 
   /** The folder with the chats that are used. */
-  Path chats() {
+  public Path chats() {
     return folder.resolve("data");
   }
 
@@ -101,12 +129,12 @@ final class Workspace {
   }
 
   /** A call of the launcher, to which more arguments may be added. */
-  static List<String> estafette(Object... arguments) {
+  public static List<String> estafette(Object... arguments) {
     return command(List.of(Path.of("estafette").toAbsolutePath().toString()), arguments);
   }
 
   /** Adds settings to a call of the launcher. */
-  static void set(List<String> command, String... settings) {
+  public static void set(List<String> command, String... settings) {
     for (String setting : settings) {
       command.addAll(List.of("--set", setting));
     }
@@ -114,8 +142,13 @@ final class Workspace {
 
   /** A call of one of this package's Python scripts. */
   List<String> script(String name, Object... arguments) throws IOException {
+    return script(Workspace.class, name, arguments);
+  }
+
+  /** A call of a Python script in the package of that class. */
+  public List<String> script(Class<?> owner, String name, Object... arguments) throws IOException {
     Path file = folder.resolve(name);
-    try (InputStream script = Workspace.class.getResourceAsStream(name)) {
+    try (InputStream script = owner.getResourceAsStream(name)) {
       Files.copy(Objects.requireNonNull(script), file, StandardCopyOption.REPLACE_EXISTING);
     }
     return command(List.of(python, file.toString()), arguments);
@@ -136,12 +169,12 @@ final class Workspace {
   }
 
   /** Runs a command to its end, with its output in the row's log. */
-  Measured run(String row, List<String> command) throws IOException, InterruptedException {
+  public Measured run(String row, List<String> command) throws IOException, InterruptedException {
     return Measured.run(command, log(row));
   }
 
   /** A JSON file in the folder. */
-  JsonNode read(String file) throws IOException {
+  public JsonNode read(String file) throws IOException {
     return JSON.readTree(folder.resolve(file).toFile());
   }
 }

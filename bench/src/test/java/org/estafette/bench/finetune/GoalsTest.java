@@ -13,7 +13,7 @@ class GoalsTest {
   @TempDir Path dir;
 
   private Results results(int steps) throws Exception {
-    return new Results(dir.resolve("out.json"), Map.of("steps", steps), true);
+    return new Results("finetune", dir.resolve("out.json"), Map.of("steps", steps), true);
   }
 
   private static void put(Results results, String row, double rate, long peak) throws Exception {

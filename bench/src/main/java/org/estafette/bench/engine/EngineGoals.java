@@ -1,0 +1,60 @@
+package org.estafette.bench.engine;
+
+import static org.estafette.bench.finetune.Goal.atLeast;
+import static org.estafette.bench.finetune.Goal.atMost;
+import static org.estafette.bench.finetune.Results.OWN_LOSS;
+import static org.estafette.bench.finetune.Results.PEAK;
+import static org.estafette.bench.finetune.Results.SECONDS;
+
+import java.util.List;
+import java.util.stream.IntStream;
+import org.estafette.bench.finetune.Goal;
+import org.estafette.bench.finetune.Results;
+
+/**
+ * What the rows should show. TRL is compared in its fastest mode, with that mode's memory.
+ *
+ * @param steps whose losses are compared
+ */
+record EngineGoals(Results results, int steps) {
+  List<Goal> all() {
+    String trl = results.fastest("trl");
+    return List.of(
+        atMost(
+            "one-torch: largest difference from Java's loss in " + steps + " steps",
+            largestDifference(),
+            0.001),
+        atMost(
+            "one-torch: final loss, relative difference from Java's",
+            difference("one-torch", "one-java"),
+            0.01),
+        atMost(
+            "two-mixed: final loss, relative difference from two Java workers",
+            difference("two-mixed", "two-java"),
+            0.03),
+        atMost("chats: time against " + trl, results.ratio(SECONDS, "chats", trl), 0.7),
+        atMost("chats: memory against " + trl, results.ratio(PEAK, "chats", trl), 0.7),
+        atLeast("stand-in: share of the time that it computes", busy("stand-in"), 0.9),
+        atLeast("stand-in-node: share of the time that it computes", busy("stand-in-node"), 0.9));
+  }
+
+  private double largestDifference() {
+    double[] java = results.series("one-java", LossRows.LOSSES);
+    double[] torch = results.series("one-torch", LossRows.LOSSES);
+    return Math.min(java.length, torch.length) < steps
+        ? Double.NaN
+        : IntStream.range(0, steps)
+            .mapToDouble(i -> Math.abs(torch[i] - java[i]))
+            .max()
+            .orElseThrow();
+  }
+
+  private double difference(String row, String other) {
+    return Math.abs(results.ratio(OWN_LOSS, row, other) - 1);
+  }
+
+  private double busy(String row) {
+    return (results.get(row, StandInRows.STEPPING) + results.get(row, StandInRows.VALIDATING))
+        / results.get(row, StandInRows.TRAINING);
+  }
+}
