@@ -59,6 +59,9 @@ record PretrainedSettings(
     Map<String, String> defaults = new LinkedHashMap<>();
     defaults.put("model.context", String.valueOf(Math.min(CONTEXT, form.positions())));
     defaults.put("compute.precision", "auto");
+    if (form.whyNotBuiltIn().isPresent()) {
+      defaults.put("data.rules", "4"); // Earlier ones may lack its tokenizer's class.
+    }
     defaults.put("tuning", "on");
     defaults.put("inner.optimizer", "adamw");
     double rate = Math.min(MAX_RATE, RATE / form.width());

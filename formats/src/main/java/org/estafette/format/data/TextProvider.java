@@ -47,7 +47,13 @@ public final class TextProvider implements DatasetProvider {
    * The rules of new runs. Increase the number when the same data yields different tokens: a run
    * keeps the rules that it began with, and they are part of the key of its cached tokens.
    */
-  private static final int NEWEST_RULES = 3;
+  private static final int USUAL_RULES = 3;
+
+  /**
+   * Adds the tokenizer classes of the families that are not built in. Only their runs need it, so
+   * the others stay open to nodes that lack it.
+   */
+  private static final int NEWEST_RULES = 4;
 
   static final Option<Double> SHARE =
       Option.number(
@@ -89,9 +95,10 @@ public final class TextProvider implements DatasetProvider {
   private static final Option<Integer> RULES =
       Option.integer(
           "rules",
-          NEWEST_RULES,
+          USUAL_RULES,
           Range.within(1, NEWEST_RULES),
-          "Version of the rules for reading, splitting and tokenizing; a run keeps its own.");
+          "Version of the rules for reading, splitting and tokenizing; a run keeps its own. A model"
+              + " that is not built in takes 4.");
 
   @Override
   public MethodInfo methodInfo() {
@@ -230,7 +237,9 @@ public final class TextProvider implements DatasetProvider {
     try {
       return rules < 3
           ? TokenizerFolder.openAsFormerly(Path.of(path))
-          : TokenizerFolder.open(Path.of(path));
+          : rules == 3
+              ? TokenizerFolder.openAsBuiltIn(Path.of(path))
+              : TokenizerFolder.open(Path.of(path));
     } catch (IOException e) {
       throw new IllegalArgumentException("data.tokenizer: " + e.getMessage(), e);
     }

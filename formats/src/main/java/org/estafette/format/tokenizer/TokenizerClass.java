@@ -27,14 +27,17 @@ enum TokenizerClass {
   private static final String KEY = "tokenizer_class";
 
   /** Model types for which transformers disregards the class that the files name. */
-  private static final Set<String> FOLLOW_THE_FILE =
+  private static final Set<String> FOLLOW_THE_FILE = Set.of("mistral", "phi3", "granite", "olmo2");
+
+  /** The others, which data.rules 3 does not know. */
+  private static final Set<String> ALSO_FOLLOW_THE_FILE =
       Set.of(
           """
           aria beam ernie4_5 ernie4_5_moe flex_olmo fuyu glm glm4 glm4_moe glm4_moe_lite glm4v
-          glm4v_moe got_ocr2 gpt_bigcode granite granitemoe granitemoehybrid granitemoeshared
+          glm4v_moe got_ocr2 gpt_bigcode granitemoe granitemoehybrid granitemoeshared
           hyperclovax jamba kimi_k25 kimi_linear llava llava_next mimo_v2_flash minicpm3
-          minicpm_ocr minicpmv4_6 minicpmv4_7 minimax_m2 ministral ministral3 mistral mistral3
-          mistral_large4 mixtral nemotron olmo2 olmo3 olmo_hybrid persimmon phi3 phimoe smolvlm
+          minicpm_ocr minicpmv4_6 minicpmv4_7 minimax_m2 ministral ministral3 mistral3
+          mistral_large4 mixtral nemotron olmo3 olmo_hybrid persimmon phimoe smolvlm
           stablelm vipllava\
           """
               .split("\\s"));
@@ -68,22 +71,27 @@ enum TokenizerClass {
    * this model. They then give the same tokens in the folder of any other model or adapter.
    *
    * @param model the config.json beside the files; missing if there is none
+   * @param allFamilies false to know only the built-in ones, as data.rules 3 does
    */
-  static Map<String, byte[]> pinned(Map<String, byte[]> files, JsonNode model) {
+  static Map<String, byte[]> pinned(
+      Map<String, byte[]> files, JsonNode model, boolean allFamilies) {
     TokenizerSettings settings = new TokenizerSettings(files);
     String own = settings.text(KEY);
     String declared = own.isEmpty() ? model.path(KEY).asText("") : own;
     String type = model.path("model_type").asText("");
     TokenizerClass chosen;
-    if (FOLLOW_THE_FILE.contains(type) && files.containsKey(TokenizerJson.NAME)) {
+    boolean follows =
+        FOLLOW_THE_FILE.contains(type) || (allFamilies && ALSO_FOLLOW_THE_FILE.contains(type));
+    if (follows && files.containsKey(TokenizerJson.NAME)) {
       chosen = GENERIC;
     } else if ((type.equals("qwen2") || (type.equals("qwen3") && declared.isEmpty()))
         && isByteLevel(files)) {
       chosen = QWEN2;
-    } else if (LIKE_QWEN3_5.contains(type) && isByteLevel(files)) {
+    } else if (allFamilies && LIKE_QWEN3_5.contains(type) && isByteLevel(files)) {
       chosen = QWEN3_5;
     } else if (!declared.isEmpty()) {
-      chosen = named(declared, files);
+      TokenizerClass named = named(declared, files);
+      chosen = named == QWEN3_5 && !allFamilies ? GENERIC : named;
     } else {
       chosen = type.equals("gpt2") || !files.containsKey(TokenizerJson.NAME) ? GPT2 : GENERIC;
     }

@@ -43,7 +43,15 @@ public final class TokenizerFolder {
    * @throws IllegalArgumentException if the files hold no supported tokenizer
    */
   public static Tokenizer open(Path path) throws IOException {
-    return open(HubTokenizer.folder(path), false);
+    return open(HubTokenizer.folder(path), false, true);
+  }
+
+  /**
+   * As {@link #open}, for runs that must agree with releases that know the tokenizer classes of the
+   * built-in families only.
+   */
+  public static Tokenizer openAsBuiltIn(Path path) throws IOException {
+    return open(HubTokenizer.folder(path), false, false);
   }
 
   /**
@@ -52,10 +60,10 @@ public final class TokenizerFolder {
    * a BOS token and {@code add_eos_token} is false.
    */
   public static Tokenizer openAsFormerly(Path path) throws IOException {
-    return open(HubTokenizer.folder(path), true);
+    return open(HubTokenizer.folder(path), true, false);
   }
 
-  private static Tokenizer open(Path path, boolean former) throws IOException {
+  private static Tokenizer open(Path path, boolean former, boolean allFamilies) throws IOException {
     if (!Files.exists(path)) {
       throw new FileNotFoundException(
           path + ": there is no such file or folder (expected a tokenizer.json, or its folder)");
@@ -68,7 +76,7 @@ public final class TokenizerFolder {
       }
       return former
           ? huggingFace.openAsFormerly(files)
-          : huggingFace.open(TokenizerClass.pinned(files, modelConfig(path)));
+          : huggingFace.open(TokenizerClass.pinned(files, modelConfig(path), allFamilies));
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(path + ": " + e.getMessage(), e);
     }

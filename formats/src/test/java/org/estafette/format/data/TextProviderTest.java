@@ -9,6 +9,7 @@ import java.io.OutputStream;
 import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -328,5 +329,24 @@ class TextProviderTest {
       text.append(dataset.tokenizer().decode(batch.inputs())).append('|');
     }
     return text.toString();
+  }
+
+  @Test
+  void onlyRules4ShouldKnowTheTokenizersOfOtherFamilies(@TempDir Path model) throws IOException {
+    Path text = Files.writeString(folder.resolve("a.txt"), "xyxyxyxyxyxy\n".repeat(200));
+    Files.writeString(
+        model.resolve("tokenizer.json"),
+        """
+        {"added_tokens": [], "pre_tokenizer": {"type": "ByteLevel"},
+         "model": {"type": "BPE", "vocab": {"x": 0, "y": 1}, "merges": []}}\
+        """);
+    Files.writeString(
+        model.resolve("tokenizer_config.json"), "{\"tokenizer_class\": \"Qwen2Tokenizer\"}");
+    Files.writeString(model.resolve("config.json"), "{\"model_type\": \"qwen3_5\"}");
+    for (String rules : List.of("3", "4")) {
+      Tokenizer tokenizer = open(text, "tokenizer", model.toString(), "rules", rules).tokenizer();
+      assertThat(new String(tokenizer.files().get("tokenizer_config.json"), StandardCharsets.UTF_8))
+          .contains(rules.equals("3") ? "Qwen2Tokenizer" : "Qwen3_5Tokenizer");
+    }
   }
 }

@@ -89,6 +89,7 @@ class TokenizerFolderTest {
     Tokenizer opened = TokenizerFolder.open(folder);
     assertThat(opened.encode("x\u0301")).containsExactly(3, 2);
     assertThat(Tokenizers.of(opened.files()).encode("x\u0301")).containsExactly(3, 2);
+    assertThat(TokenizerFolder.openAsBuiltIn(folder).encode("x\u0301")).containsExactly(0, 1, 2);
   }
 
   @Test
