@@ -30,7 +30,6 @@ final class ListedModel {
   /** The families with GPT-2's Conv1D layers. */
   private static final Set<String> TRANSPOSED = Set.of("gpt2", "gpt-sw3", "openai-gpt");
 
-  /** Constants that older releases of transformers saved, and that no release reads. */
   private static final Pattern CONSTANT =
       Pattern.compile(".*\\.(inv_freq|masked_bias|causal_mask|position_ids|num_batches_tracked)");
 
@@ -107,8 +106,7 @@ final class ListedModel {
     SortedMap<String, List<Integer>> shapes = new TreeMap<>(TensorRanges.ORDER);
     for (String name : weights.names()) {
       StoredTensor tensor = weights.get(name);
-      boolean mask = name.endsWith(".bias") && tensor.shape().size() == 4;
-      if (mask || CONSTANT.matcher(name).matches() || tensor.size() == 0) {
+      if (isConstant(name, tensor) || tensor.size() == 0) {
         continue;
       }
       if (!tensor.dtype().isFloating()) {
@@ -123,6 +121,12 @@ final class ListedModel {
       shapes.put(name, tensor.shape().stream().map(Math::toIntExact).toList());
     }
     return shapes;
+  }
+
+  /** Whether older releases of transformers saved it, although no release reads it. */
+  static boolean isConstant(String name, StoredTensor tensor) {
+    boolean mask = name.endsWith(".bias") && tensor.shape().size() == 4;
+    return mask || CONSTANT.matcher(name).matches();
   }
 
   /** Those of the text model outside its blocks. */

@@ -10,7 +10,6 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.estafette.algorithm.model.GptConfig;
 import org.estafette.algorithm.tokenizer.Tokenizer;
@@ -47,10 +46,6 @@ public record ModelFolder(
   /** A tokenizer has one of these, and the first one that is there is read. */
   private static final List<String> VOCABULARIES =
       List.of("tokenizer.json", "vocab.json", "tokenizer.model");
-
-  /** Constants that older releases of transformers saved, and that no release reads. */
-  private static final Pattern BUFFER =
-      Pattern.compile(".*\\.(rotary_emb\\.inv_freq|attn\\.(masked_)?bias)");
 
   /** A model that was given as a folder. */
   public ModelFolder(Path path, ModelArchitecture form, @Nullable StoredAdapter adapters) {
@@ -250,8 +245,12 @@ public record ModelFolder(
       Set<String> unused = new TreeSet<>(weights.names());
       UnaryOperator<String> names = form.names(weights.names());
       form.layout().tensors().forEach(t -> unused.remove(names.apply(t.name())));
-      unused.removeIf(
-          name -> name.equals(ModelArchitecture.HEAD) || BUFFER.matcher(name).matches());
+      unused.remove(ModelArchitecture.HEAD);
+      for (String name : List.copyOf(unused)) {
+        if (ListedModel.isConstant(name, weights.get(name))) {
+          unused.remove(name);
+        }
+      }
       return unused.isEmpty()
           ? null
           : path.resolve(CONFIG) + " has no use for " + some(new ArrayList<>(unused));

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.StringJoiner;
@@ -24,6 +25,12 @@ final class TensorRanges {
 
   /** The largest models have about 100,000. */
   private static final int MAX_TENSORS = 1_000_000;
+
+  // A coordinator chooses the text, so nothing in it may multiply without a bound.
+  private static final int MAX_NAME = 2000;
+  private static final int MAX_RANGES = 8;
+  private static final int MAX_AXES = 8;
+  private static final long MAX_CHARACTERS = 50_000_000;
 
   private static final Pattern RANGES = Pattern.compile("\\{([\\d,-]+)}");
   private static final Pattern RANGE = Pattern.compile("(\\d{1,6})(?:-(\\d{1,6}))?");
@@ -132,26 +139,61 @@ final class TensorRanges {
    */
   static SortedMap<String, List<Integer>> read(JsonNode json) {
     SortedMap<String, List<Integer>> shapes = new TreeMap<>(ORDER);
+    long room = MAX_CHARACTERS;
     for (Map.Entry<String, JsonNode> e : json.properties()) {
+      checkName(e.getKey());
       JsonNode sizes = e.getValue();
-      if (!sizes.isArray() || sizes.valueStream().anyMatch(n -> !n.isInt() || n.intValue() < 1)) {
+      if (!sizes.isArray()
+          || sizes.size() > MAX_AXES
+          || sizes.valueStream().anyMatch(n -> !n.isInt() || n.intValue() < 1)) {
         throw new IllegalArgumentException(
-            "tensor " + e.getKey() + " has the shape " + sizes + " (expected a list of sizes)");
+            "tensor "
+                + e.getKey()
+                + " has the shape "
+                + sizes
+                + " (expected a list of at most "
+                + MAX_AXES
+                + " sizes)");
       }
-      expand(e.getKey(), sizes.valueStream().map(JsonNode::intValue).toList(), shapes);
+      room = expand(e.getKey(), sizes.valueStream().map(JsonNode::intValue).toList(), shapes, room);
     }
     return shapes;
   }
 
-  private static void expand(String name, List<Integer> shape, Map<String, List<Integer>> all) {
+  private static void checkName(String name) {
+    long ranges = name.chars().filter(c -> c == '{').count();
+    if (name.length() > MAX_NAME || ranges > MAX_RANGES) {
+      throw new IllegalArgumentException(
+          String.format(
+              Locale.ROOT,
+              "the name of tensor %.80s has %d characters and %d ranges (expected at most %d and"
+                  + " %d)",
+              name,
+              name.length(),
+              ranges,
+              MAX_NAME,
+              MAX_RANGES));
+    }
+  }
+
+  /**
+   * @param room the characters that further names may have together
+   * @return what is left of it
+   */
+  private static long expand(
+      String name, List<Integer> shape, Map<String, List<Integer>> all, long room) {
     Matcher ranges = RANGES.matcher(name);
     if (!ranges.find()) {
-      if (all.put(name, shape) != null || all.size() > MAX_TENSORS) {
+      if (all.put(name, shape) != null || all.size() > MAX_TENSORS || name.length() > room) {
         throw new IllegalArgumentException(
-            "tensor " + name + " is one too many (expected each once, and at most a million)");
+            "tensor "
+                + name
+                + " is one too many (expected each once, and at most a million, with 50 MB of"
+                + " names)");
       }
-      return;
+      return room - name.length();
     }
+    long left = room;
     for (String text : ranges.group(1).split(",", -1)) {
       Matcher range = RANGE.matcher(text);
       boolean valid = range.matches();
@@ -161,8 +203,10 @@ final class TensorRanges {
         throw new IllegalArgumentException("tensor " + name + " (expected ranges such as {0-2,4})");
       }
       for (int n = first; n <= last; n++) {
-        expand(name.substring(0, ranges.start()) + n + name.substring(ranges.end()), shape, all);
+        String one = name.substring(0, ranges.start()) + n + name.substring(ranges.end());
+        left = expand(one, shape, all, left);
       }
     }
+    return left;
   }
 }

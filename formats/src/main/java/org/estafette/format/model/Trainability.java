@@ -15,7 +15,8 @@ final class Trainability {
    * @throws IllegalArgumentException with the cause, and what to take instead
    */
   static void check(ConfigJson c, boolean builtIn) {
-    if (c.string("model_type", "").isEmpty()) {
+    // Messages repeat the name, which may come from a stranger's coordinator.
+    if (!c.string("model_type", "").matches("[\\w.-]{1,80}")) {
       throw c.unsupported("model_type", "the name of a family in transformers, such as llama");
     }
     checkCausal(c, builtIn);

@@ -101,6 +101,20 @@ final class ListedModelTest {
   }
 
   @Test
+  void aShortTextShouldNotExpandWithoutBounds() {
+    Map.of(
+            "'" + "x".repeat(40_000) + "{0-9}': [1]", "40005 characters",
+            "'" + "{1}.".repeat(400) + "': [1]", "400 ranges",
+            "'" + "x".repeat(1900) + "{0-29999}': [1]", "50 MB of names",
+            "'x{0-9}': [" + "1,".repeat(99) + "1]", "at most 8 sizes")
+        .forEach((tensor, cause) -> {
+          String config = "{'model_type': 'olmo3', 'estafette_tensors': {" + tensor + "}}";
+          assertThatThrownBy(() -> ModelArchitecture.parse(config.replace('\'', '"')))
+              .hasMessageContaining(cause);
+        });
+  }
+
+  @Test
   void layersThatTransformersRenamesShouldHaveTheirNewNamesInAdapters() throws IOException {
     Path folder =
         TinyFolders.listed(
@@ -143,6 +157,7 @@ final class ListedModelTest {
       quoteCharacter = '"',
       textBlock =
           """
+          'model_type': 'a\\nb', 'architectures': ['BForCausalLM'] | the name of a family
           'model_type': 't5', 'is_encoder_decoder': true | t5 is an encoder-decoder
           'model_type': 'bert', 'architectures': ['BertForMaskedLM'] | names BertForMaskedLM
           'model_type': 'bert', 'architectures': ['BertModel'] | names BertModel
