@@ -1,12 +1,18 @@
 package org.estafette.actor.machine;
 
+import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
+import org.estafette.algorithm.model.LanguageModel;
 import org.estafette.cache.CacheFiles;
 import org.estafette.cache.UserCache;
 import org.estafette.device.Device;
@@ -75,6 +81,13 @@ public final class DeviceProof {
    * @param precision {@code float32}, {@code bfloat16} or {@code float16}
    */
   public DeviceProof(List<String> identity, String precision, Candidate candidate) {
+    this(identity, precision, candidate, ownCode());
+  }
+
+  /**
+   * @param code the jars or folders whose change ends a verdict; builds may share a version
+   */
+  DeviceProof(List<String> identity, String precision, Candidate candidate, List<Path> code) {
     // Several times what rounding explains, and far below what a fault does.
     this.tolerance =
         switch (precision) {
@@ -87,9 +100,29 @@ public final class DeviceProof {
         };
     List<String> key = new ArrayList<>(identity);
     key.add(precision);
-    key.add(DeviceProof.class.getPackage().getImplementationVersion() + " " + ProofModel.SEED);
+    code.forEach(place -> key.add(stamp(place)));
     this.note = UserCache.folder().resolve("proofs").resolve(UserCache.key(key));
     this.candidate = candidate;
+  }
+
+  /** Where the engine's Python is, the CUDA sources, and the model that calls them. */
+  private static List<Path> ownCode() {
+    return Stream.of(DeviceProof.class, Device.class, LanguageModel.class)
+        .map(type -> type.getProtectionDomain().getCodeSource().getLocation())
+        .map(url -> Path.of(URI.create(url.toString())))
+        .toList();
+  }
+
+  /** The size and the time of a jar, or of the files in a folder. */
+  private static String stamp(Path place) {
+    try (Stream<Path> all = Files.walk(place, FileVisitOption.FOLLOW_LINKS)) {
+      List<File> files = all.map(Path::toFile).filter(File::isFile).toList();
+      return files.stream().mapToLong(File::length).sum()
+          + " "
+          + files.stream().mapToLong(File::lastModified).max().orElse(0);
+    } catch (IOException | UncheckedIOException e) {
+      return "replaced"; // A build is under way; its result will have a stamp of its own.
+    }
   }
 
   /** The verdict that this machine remembers, or else that of {@link #proveAnew}. */

@@ -38,7 +38,7 @@ import org.estafette.memory.TensorSpec;
  */
 public final class ProofModel {
   /** Change it with anything else here, so that remembered verdicts expire. */
-  static final long SEED = 1;
+  private static final long SEED = 1;
 
   private static final String CONFIG =
       """

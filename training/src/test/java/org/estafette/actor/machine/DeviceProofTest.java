@@ -137,4 +137,16 @@ class DeviceProofTest {
     assertThat(new DeviceProof(GPU, "float32", this::right).verdict().agrees()).isTrue();
     assertThat(asked).isEqualTo(3);
   }
+
+  @Test
+  void aVerdictShouldEndWithTheCodeThatItWasAbout(@TempDir Path lib) throws IOException {
+    Path jar = Files.writeString(lib.resolve("training.jar"), "one build");
+    Runnable start = () -> new DeviceProof(GPU, "float32", this::right, List.of(jar)).verdict();
+    start.run();
+    start.run();
+    assertThat(asked).isOne();
+    Files.writeString(jar, "another build");
+    start.run();
+    assertThat(asked).isEqualTo(2);
+  }
 }

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.PlainCause;
 import org.estafette.actor.process.EngineProcess;
 import org.estafette.device.DeviceMemoryException;
 import org.estafette.memory.StoredMatrix;
@@ -25,6 +26,7 @@ import org.slf4j.LoggerFactory;
  */
 final class TorchProcess implements AutoCloseable {
   private static final String PACKAGE = "estafette_engine";
+  private static final String UNSUPPORTED = "the PyTorch engine cannot compute this model";
   private static final Logger LOG = LoggerFactory.getLogger(TorchProcess.class);
 
   /** Nothing is imported from the current folder, where a user may have a file named torch.py. */
@@ -55,14 +57,14 @@ final class TorchProcess implements AutoCloseable {
     return Path.of(URI.create(root.replaceFirst("^jar:(.*)!/$", "$1")));
   }
 
-  private static Map<String, String> environment() {
+  /** Nothing in it may renumber the GPUs: cuda:0 is the same card for both engines. */
+  static Map<String, String> environment() {
     Map<String, String> own = new HashMap<>();
     // Without it, passes of many lengths leave gaps in a GPU's memory. Windows lacks it.
     if (Platform.current().os() == Platform.Os.LINUX
         && !System.getenv().containsKey("WSL_DISTRO_NAME")) {
       own.put("PYTORCH_ALLOC_CONF", "expandable_segments:True");
     }
-    own.put("CUDA_DEVICE_ORDER", "PCI_BUS_ID"); // As nvidia-smi numbers them.
     own.put("PYTORCH_ENABLE_MPS_FALLBACK", "1");
     // A tenth of the default: threads that spin longer slow each other down on a busy machine.
     own.put("GOMP_SPINCOUNT", "30000");
@@ -181,7 +183,7 @@ final class TorchProcess implements AutoCloseable {
     throw switch (answer.path("kind").asText()) {
       case "memory" -> new DeviceMemoryException(line);
       case "unsupported" ->
-          new ConfigException("the PyTorch engine cannot compute this model: " + line);
+          PlainCause.attach(new ConfigException(UNSUPPORTED + ": " + line), UNSUPPORTED);
       default -> process.giveUp("has failed: " + line);
     };
   }
