@@ -274,13 +274,19 @@ final class NodeScorer implements Scorer {
     long tokens = of.stream().mapToLong(Batch::unpadded).sum();
     long terms = scored(answer).terms();
     double accuracy = answer.accuracy();
-    if (!answer.measured() || terms < 1 || terms > tokens || accuracy < 0 || accuracy > 1) {
+    if (!answer.measured()
+        || answer.loss() < 0
+        || terms < 1
+        || terms > tokens
+        || accuracy < 0
+        || accuracy > 1) {
       throw new Unusable(
           String.format(
               Locale.ROOT,
-              "its answer is no score of %d tokens (%d terms, accuracy %s)",
+              "its answer is no score of %d tokens (%d terms, loss %s, accuracy %s)",
               tokens,
               terms,
+              answer.loss(),
               accuracy));
     }
     long counted = of.stream().mapToLong(Batch::counted).sum();

@@ -237,6 +237,7 @@ final class NodeScorerTest {
             _ -> new Evaluated(0, 1, 0, true, 0.1, Double.NaN, null),
             a -> new Evaluated(0, 1, 0, false, 0.1, Double.NaN, "", a.scored()),
             a -> new Evaluated(0, 1, 0, true, 0.1, 7, "", a.scored()),
+            a -> new Evaluated(0, 1, 0, true, -0.1, Double.NaN, "", a.scored()),
             a -> withTerms(a, 0),
             a -> withTerms(a, Long.MAX_VALUE));
     for (UnaryOperator<Evaluated> fault : faults) {
@@ -245,8 +246,8 @@ final class NodeScorerTest {
     }
     Node last = new Node(parts);
 
-    assertThat(remote(parts, false).score(9).loss())
-        .isCloseTo(local(parts).score(9).loss(), within(1e-12));
+    assertThat(remote(parts, false).score(10).loss())
+        .isCloseTo(local(parts).score(10).loss(), within(1e-12));
     assertThat(last.requests).as("one to prepare, and the last two batches").hasSize(3);
   }
 

@@ -183,7 +183,8 @@ final class TorchHost implements AutoCloseable {
             + device
             + " is out of memory, so it computes with the frozen model rounded to "
             + task.smaller().get(roundings++)
-            + "; --set model.base has all workers do so");
+            + ", also when it validates, which shifts those losses; --set model.base has all"
+            + " workers do so");
   }
 
   private JsonNode ask(
