@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.PlainCause;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.cache.UserCache;
@@ -34,7 +35,8 @@ final class FailureReport {
     if (bringsData && !(why instanceof JoinException)) {
       return "only its own screen says why, as the reason may quote the data that it brings";
     }
-    String reason = Objects.requireNonNullElse(why.getMessage(), why.toString());
+    String reason =
+        PlainCause.of(why).orElse(Objects.requireNonNullElse(why.getMessage(), why.toString()));
     if (plan.access().route().invitation() != null) {
       for (String place : places(plan)) {
         reason = reason.replace(place, "...");

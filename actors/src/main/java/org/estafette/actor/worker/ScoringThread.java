@@ -9,6 +9,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.estafette.actor.checkpoint.VectorDigests;
 import org.estafette.actor.config.ModelSection;
+import org.estafette.actor.config.PlainCause;
 import org.estafette.actor.protocol.ServerMessage.Evaluated;
 import org.estafette.actor.protocol.ServerMessage.Scored;
 import org.estafette.actor.protocol.WorkerMessage;
@@ -161,7 +162,7 @@ final class ScoringThread extends Thread {
     } catch (RuntimeException | OutOfMemoryError e) {
       if (!ending) {
         LOG.warn("cannot validate for the coordinator, training continues: {}", e.toString());
-        String why = PlainText.line(e.toString(), PlainText.REASON);
+        String why = PlainText.line(PlainCause.of(e).orElse(e.toString()), PlainText.REASON);
         tell.accept(Evaluated.failed(as.slot(), as.incarnation(), id, why));
         received.clear();
         broken = true;

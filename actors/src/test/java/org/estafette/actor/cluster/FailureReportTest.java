@@ -2,6 +2,7 @@ package org.estafette.actor.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.typesafe.config.ConfigUtil;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.invitation.GatewayAddress;
 import org.estafette.actor.invitation.Invitation;
 import org.estafette.actor.invitation.Invitations;
+import org.estafette.actor.process.EngineProcess;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.run.TinyRuns;
 import org.estafette.cache.UserCache;
@@ -45,6 +47,18 @@ final class FailureReportTest {
     String error = UserCache.fetched() + " is full, and /srv/secret/base differs";
     assertThat(report(Map.of("model.init", "/srv/secret/base"), error))
         .matches("\\.\\.\\..files is full, and \\.\\.\\. differs");
+  }
+
+  @Test
+  void shouldNotQuoteTheOutputOfItsEngine() {
+    List<String> command = List.of("sh", "-c", "echo ImportError: /opt/secret/torch; exit 1");
+    try (EngineProcess engine = EngineProcess.start("the engine", command, Map.of())) {
+      Throwable failure = catchThrowable(engine::greeting);
+      assertThat(failure).hasMessageContaining("/opt/secret");
+      Throwable wrapped = new IllegalStateException(failure.getMessage(), failure);
+      assertThat(FailureReport.of("", invited(Map.of()), wrapped).reason())
+          .isEqualTo("the engine cannot be started; only its own screen has the details");
+    }
   }
 
   @Test

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.estafette.actor.config.PlainCause;
 import org.estafette.device.Cancellation;
 import org.estafette.platform.Platform;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,7 @@ public final class EngineProcess implements AutoCloseable {
 
   private static final double POLL_SECONDS = 0.1;
 
+  private final String name;
   private final StartingProcess starting;
   private final Path output;
   private volatile @Nullable ProcessLink link;
@@ -37,7 +39,8 @@ public final class EngineProcess implements AutoCloseable {
   private boolean worked;
   private volatile @Nullable ProcessFailure failure;
 
-  private EngineProcess(StartingProcess starting, Path output) {
+  private EngineProcess(String name, StartingProcess starting, Path output) {
+    this.name = name;
     this.starting = starting;
     this.output = output;
   }
@@ -58,9 +61,14 @@ public final class EngineProcess implements AutoCloseable {
       throw new UncheckedIOException("cannot create a file for the output of " + name, e);
     }
     String transport = System.getenv().getOrDefault(Listener.TRANSPORT, "");
-    return new EngineProcess(
-        StartingProcess.start(Platform.current(), transport, name, command, environment, output),
-        output);
+    try {
+      return new EngineProcess(
+          name,
+          StartingProcess.start(Platform.current(), transport, name, command, environment, output),
+          output);
+    } catch (ProcessFailure e) {
+      throw PlainCause.attach(e, name + " cannot be started");
+    }
   }
 
   /**
@@ -70,9 +78,11 @@ public final class EngineProcess implements AutoCloseable {
    */
   public JsonNode greeting() {
     if (greeting == null) {
-      link = starting.connect();
       try {
+        link = starting.connect();
         greeting = link().receive(PATIENCE_SECONDS);
+      } catch (ProcessFailure e) {
+        throw PlainCause.attach(e, name + " cannot be started");
       } catch (IOException e) {
         throw lost(e);
       }
@@ -142,7 +152,8 @@ public final class EngineProcess implements AutoCloseable {
    * @param what has happened, unless it has exited
    */
   public ProcessFailure giveUp(String what) {
-    ProcessFailure lost = starting.process().failure(what, worked);
+    ProcessFailure lost =
+        PlainCause.attach(starting.process().failure(what, worked), name + " has failed");
     failure = lost;
     close();
     return lost;
