@@ -27,6 +27,39 @@ if "broken_library" in faults:
     sys.path.insert(0, str(folder))
 
 
+def play_cards() -> None:
+    from estafette_engine import devices
+    from estafette_engine.server import Server
+
+    cards = [
+        {
+            "name": f"cuda:{index}", "title": "NVIDIA GeForce RTX 4060", "memory": 8_200_000_000,
+            "precision": precision, "build": "CUDA 13.2",
+        }
+        for index, precision in enumerate(faults["cards"])
+    ]
+    cpu, use, step = devices.survey()[-1], Server.do_use, Server.do_step
+    gradient, used = Server.do_gradient, []
+
+    def use_cpu(self: Server, request: dict[str, Any]) -> Any:
+        used.append(request["device"])
+        use(self, {**request, "device": "cpu"})
+        return {"free": 8_000_000_000}, None
+
+    def noted_step(self: Server, request: dict[str, Any]) -> Any:
+        (folder / f"stepped.{used[-1]}").touch()
+        return step(self, request)
+
+    def short_gradient(self: Server, request: dict[str, Any]) -> Any:
+        # The self-test times a batch for a GPU, which takes a CPU minutes in 16 bits.
+        return ({"loss": 0}, None) if request["rows"] > 8 else gradient(self, request)
+
+    setattr(devices, "survey", lambda: [*cards, cpu])
+    setattr(Server, "do_use", use_cpu)
+    setattr(Server, "do_step", noted_step)
+    setattr(Server, "do_gradient", short_gradient)
+
+
 def patch() -> None:
     import torch
     from estafette_engine.model import LanguageModel
@@ -69,4 +102,6 @@ if "broken_library" not in faults:
     sys.path.insert(0, sys.argv[1])
     signal.signal(signal.SIGINT, signal.SIG_DFL)  # Ignoring it is up to the engine.
     patch()
+    if "cards" in faults:
+        play_cards()
 exec(code)

@@ -44,6 +44,7 @@ class Faulty:
     wrong_by: a factor on its losses.
     memory_needs: the savings without which a step is out of memory; "more" cannot be had.
     slow_from: the number of the step from which each pass takes so many `seconds`.
+    cards: the precision of each RTX 4060 that it and nvidia-smi report; the CPU computes for them.
     """
 
     def __init__(self, folder: Path, **faults: object) -> None:
@@ -59,6 +60,13 @@ class Faulty:
         )
         python.chmod(0o755)
         self.prefix = with_python(folder, python)
+        if isinstance(cards := faults.get("cards"), list):
+            smi = self._folder / "bin" / "nvidia-smi"
+            smi.parent.mkdir()
+            line = "echo NVIDIA GeForce RTX 4060, 580.65.06, 8.9, 8188, GPU-0\n"
+            smi.write_text("#!/bin/sh\n" + line * len(cards))
+            smi.chmod(0o755)
+            self.prefix.append(f"PATH={smi.parent}{os.pathsep}{os.environ['PATH']}")
 
     def set(self, **faults: object) -> None:
         """For the processes that start from now on."""
@@ -68,6 +76,10 @@ class Faulty:
         """The ids of the engine's processes so far."""
         file = self._folder / "starts"
         return list(map(int, file.read_text().split())) if file.exists() else []
+
+    def stepped_on(self) -> set[str]:
+        """The cards that have taken a step."""
+        return {file.suffix[1:] for file in self._folder.glob("stepped.*")}
 
     def is_slow(self) -> bool:
         return (self._folder / "slow").exists()

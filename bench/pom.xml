@@ -19,6 +19,12 @@
       <artifactId>estafette-lab</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.estafette</groupId>
+      <artifactId>estafette-training</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit</artifactId>
       <scope>test</scope>

@@ -5,9 +5,14 @@ import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.engine.torch.TorchTrials;
 import org.estafette.actor.machine.DeviceProof;
 import org.estafette.actor.machine.DeviceTrial;
+import org.estafette.actor.process.ProcessFailure;
+import org.estafette.actor.python.EnginePython;
 import org.estafette.actor.python.Gpus;
+import org.estafette.actor.python.Interpreter;
 import org.estafette.device.Devices;
 import org.estafette.kernel.KernelCheck.Finding;
 import org.estafette.kernel.KernelCheck.Verdict;
@@ -20,6 +25,7 @@ import org.estafette.platform.Gpu;
  */
 final class DeviceProcess {
   private static final String NAME = "devices";
+  private static final String TORCH = "PyTorch";
 
   private DeviceProcess() {}
 
@@ -28,7 +34,39 @@ final class DeviceProcess {
     VectorModule.load();
     hardware(KernelProcess::print);
     DeviceTrial.builtIn().forEach(trial -> KernelProcess.print(row(trial)));
+    torch(KernelProcess::print);
     System.exit(0);
+  }
+
+  /** Tries the Pythons in the order of a run, up to the first that has what this machine has. */
+  static void torch(Consumer<Finding> rows) {
+    List<Interpreter> pythons;
+    try {
+      pythons = EnginePython.find().ranked();
+    } catch (ConfigException e) {
+      rows.accept(new Finding(Verdict.BAD, TORCH, String.valueOf(e.getMessage())));
+      return;
+    }
+    if (pythons.isEmpty()) {
+      rows.accept(
+          new Finding(Verdict.ABSENT, TORCH, "not installed; `estafette engine install` gets it"));
+    }
+    for (Interpreter python : pythons) {
+      try (TorchTrials trials = new TorchTrials(python.path())) {
+        boolean blind = !trials.hasGpu() && !Gpus.forTraining().isEmpty();
+        String found = trials.versions() + " (" + python.source() + ")";
+        rows.accept(
+            blind
+                ? new Finding(Verdict.ABSENT, TORCH, found + ", which sees no GPU")
+                : new Finding(Verdict.OK, TORCH, found));
+        trials.forEach(trial -> rows.accept(row(trial)));
+        if (!blind) {
+          return;
+        }
+      } catch (ProcessFailure e) {
+        rows.accept(new Finding(Verdict.BAD, TORCH, python.path() + ": " + e.getMessage()));
+      }
+    }
   }
 
   static List<Finding> findings(CheckFolder folder) {

@@ -20,7 +20,9 @@ import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.invitation.GivenInvitation;
 import org.estafette.actor.machine.WorkerDevices;
 import org.estafette.actor.model.BaseSettings;
+import org.estafette.actor.python.EnginePython;
 import org.estafette.actor.python.Gpus;
+import org.estafette.actor.python.Interpreter;
 import org.estafette.actor.security.KeyFolder;
 import org.estafette.actor.security.KeyInspection;
 import org.estafette.channel.ShmCheck;
@@ -146,6 +148,7 @@ final class DoctorCommand implements Callable<Integer> {
     }
     gemmProviders();
     gpu(config);
+    engine();
     data();
     hub("model", config.model().init(), HubModel::inspect);
     hub("adapter", config.model().adapter(), HubModel::inspect);
@@ -319,6 +322,35 @@ final class DoctorCommand implements Callable<Integer> {
             line -> print("note", "device", line.replaceFirst("^caution +", "")))) {
       report(true, "device", "auto selects " + devices.describe());
     }
+  }
+
+  /** Imports nothing, which would take seconds. */
+  private void engine() {
+    List<Interpreter> pythons;
+    try {
+      pythons = EnginePython.find().ranked();
+    } catch (ConfigException e) {
+      report(false, "engine", String.valueOf(e.getMessage()));
+      return;
+    }
+    boolean gpu = !Gpus.forTraining().isEmpty();
+    if (pythons.isEmpty()) {
+      print(
+          gpu ? "note" : "ok",
+          "engine",
+          "auto takes the built-in one; `estafette engine install` gets PyTorch, for "
+              + (gpu ? "the GPU and " : "")
+              + "further families of models");
+      return;
+    }
+    report(
+        true,
+        "engine",
+        pythons.getFirst().describe()
+            + (gpu
+                ? "; auto takes it for a pretrained model, if it proves itself on the GPU"
+                : "; without a GPU, auto takes it only for families that the built-in engine"
+                    + " lacks"));
   }
 
   private void data() {

@@ -35,7 +35,6 @@ import org.estafette.device.ComputePrecision;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceArena;
 import org.estafette.device.DeviceVector;
-import org.estafette.format.model.ModelArchitecture;
 import org.estafette.format.model.ModelFolder;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -192,30 +191,44 @@ final class GenerateCommand implements Callable<Integer> {
     }
 
     void load(ModelFolder folder) throws IOException {
-      Optional<TorchDevices> torch = torch(folder.form());
-      Device on = torch.isPresent() ? null : builtInDevice();
-      MappedModel weights = inference.map(folder);
-      closers.push(weights::close);
-      generator = on == null ? inTorch(torch.get(), weights) : builtIn(on, weights);
-      if (speed) {
-        torch.ifPresent(devices -> tell("device    " + devices.facts().get("device")));
-        tell("base      " + weights.describe());
+      // On a GPU, float32 would double the memory of a model that is stored in 16 bits.
+      Processors asked = inference.processors(null);
+      Processors exact = inference.processors(ComputePrecision.FLOAT32);
+      EngineChoice choice = EngineChoice.of(asked, folder.form());
+      if (choice.want() == EngineChoice.Want.NOT) {
+        load(folder, WorkerDevices.open(exact, GenerateCommand::tell));
+        return;
+      }
+      try (TorchSearch search = new TorchSearch(choice, asked, GenerateCommand::tell)) {
+        Optional<TorchDevices> found = search.devices(TorchSearch.familyOf(folder.form()), false);
+        if (found.isPresent()) {
+          load(folder, found.get());
+        } else {
+          load(folder, search.builtIn(exact));
+        }
       }
     }
 
-    /** Empty if the built-in engine computes. */
-    private Optional<TorchDevices> torch(ModelArchitecture form) {
-      // On a GPU, float32 would double the memory of a model that is stored in 16 bits.
-      Processors asked = inference.processors(null);
-      EngineChoice choice = EngineChoice.of(asked, form);
-      if (choice.want() == EngineChoice.Want.NOT) {
-        return Optional.empty();
+    private void load(ModelFolder folder, TorchDevices devices) throws IOException {
+      closers.push(devices::close);
+      if (speed) {
+        tell("device    " + devices.facts(1).get("device"));
       }
-      try (TorchSearch search = new TorchSearch(choice, asked, GenerateCommand::tell)) {
-        Optional<TorchDevices> found = search.devices(TorchSearch.familyOf(form));
-        found.ifPresent(devices -> closers.push(devices::close));
-        return found;
+      generator = inTorch(devices, map(folder));
+    }
+
+    private void load(ModelFolder folder, WorkerDevices devices) throws IOException {
+      closers.push(devices::close);
+      generator = builtIn(devices.of(0), map(folder));
+    }
+
+    private MappedModel map(ModelFolder folder) throws IOException {
+      MappedModel weights = inference.map(folder);
+      closers.push(weights::close);
+      if (speed) {
+        tell("base      " + weights.describe());
       }
+      return weights;
     }
 
     private TextGenerator inTorch(TorchDevices devices, MappedModel weights) throws IOException {
@@ -223,13 +236,6 @@ final class GenerateCommand implements Callable<Integer> {
           new TorchText(devices, weights, context, inference.threadCount(), GenerateCommand::tell);
       closers.push(text::close);
       return text.generator();
-    }
-
-    private Device builtInDevice() {
-      WorkerDevices devices =
-          WorkerDevices.open(inference.processors(ComputePrecision.FLOAT32), GenerateCommand::tell);
-      closers.push(devices::close);
-      return devices.of(0);
     }
 
     private TextGenerator builtIn(Device on, MappedModel weights) throws IOException {

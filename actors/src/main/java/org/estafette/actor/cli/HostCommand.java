@@ -2,6 +2,7 @@ package org.estafette.actor.cli;
 
 import com.typesafe.config.ConfigUtil;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -45,6 +46,10 @@ final class HostCommand implements Callable<Integer> {
   @Option(names = "--device")
   @Nullable String device;
 
+  /** Likewise. */
+  @Option(names = "--engine")
+  @Nullable String engine;
+
   @Option(names = "--plain")
   boolean plain;
 
@@ -59,8 +64,13 @@ final class HostCommand implements Callable<Integer> {
     if (parent != null) {
       NodeCommand.exitWithParent(parent);
     }
-    Map<String, String> own =
-        device == null ? Map.of() : Map.of("device", ConfigUtil.quoteString(device));
+    Map<String, String> own = new HashMap<>();
+    if (device != null) {
+      own.put("device", ConfigUtil.quoteString(device));
+    }
+    if (engine != null) {
+      own.put("engine", engine);
+    }
     ServerProcess process =
         new ServerProcess(run, id, join, 0, driver, List.of(role), own, plain, json, verbose);
     try {

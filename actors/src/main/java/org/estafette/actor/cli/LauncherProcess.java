@@ -13,6 +13,7 @@ import org.estafette.actor.cli.client.ManagementFile;
 import org.estafette.actor.cluster.LauncherRole;
 import org.estafette.actor.cluster.Node;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.Processors;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.memory.LocalStages;
 import org.estafette.actor.record.RunFolder;
@@ -153,6 +154,9 @@ final class LauncherProcess {
                 Long.toString(ProcessHandle.current().pid())));
     if (!config.device().automatic()) {
       options.addAll(List.of("--device", config.device().names()));
+    }
+    if (config.device().engine() != Processors.Engine.AUTO) {
+      options.addAll(List.of("--engine", config.device().engine().toString()));
     }
     if (plain) {
       options.add("--plain");

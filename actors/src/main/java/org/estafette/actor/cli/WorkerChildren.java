@@ -226,7 +226,11 @@ final class WorkerChildren implements AutoCloseable {
       // Or a child would refuse what the run may do beyond the available memory.
       command.addAll(List.of("--set", "compute.memory=" + config.device().memory()));
     }
-    command.addAll(List.of("--device", config.device().names()));
+    // A child that opened all devices would count what its siblings have put on them.
+    List<String> devices = config.device().entries();
+    String device =
+        program.isEmpty() ? devices.get(index % devices.size()) : config.device().names();
+    command.addAll(List.of("--device", device));
     command.addAll(List.of("--engine", config.device().engine().toString()));
     if (!program.isEmpty()) {
       command.add("--");

@@ -9,9 +9,15 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import org.estafette.actor.engine.torch.TorchTrials;
 import org.estafette.actor.machine.DeviceProof;
 import org.estafette.actor.machine.DeviceTrial;
+import org.estafette.actor.python.EnginePython;
+import org.estafette.actor.python.PlayedMachine;
+import org.estafette.actor.python.PlayedMachine.Card;
+import org.estafette.actor.python.PlayedMachine.Fault;
 import org.estafette.kernel.KernelCheck.Finding;
 import org.estafette.kernel.KernelCheck.Verdict;
 import org.junit.jupiter.api.Tag;
@@ -67,6 +73,40 @@ final class SelfTestTest {
               throw new IllegalStateException("out of memory");
             }))
         .isEqualTo(new Finding(Verdict.BAD, "xpu", "X in float16: out of memory"));
+  }
+
+  @Test
+  void pyTorchShouldBeMissingOrHaveARowForEachDeviceAndPrecision(@TempDir Path dir)
+      throws IOException {
+    try (PlayedMachine machine = new PlayedMachine(dir)) {
+      List<Finding> rows = new ArrayList<>();
+      DeviceProcess.torch(rows::add);
+      assertThat(rows).extracting(Finding::verdict).containsExactly(Verdict.ABSENT);
+
+      rows.clear();
+      machine.equip(Card.RTX_4060.with(Fault.WRONG));
+      try (TorchTrials trials = new TorchTrials(EnginePython.find().ranked().getFirst().path())) {
+        assertThat(trials.versions()).isEqualTo("torch 2.16.0+cu132");
+        trials.forEach(t ->
+            rows.add(DeviceProcess.row(new DeviceTrial(t.name(), t.title(), t.proof(), () -> 1))));
+      }
+      assertThat(rows)
+          .extracting(f -> f.verdict() + " " + f.what() + f.found().replaceAll(".* in|:.*", ""))
+          .containsExactly("BAD cuda:0 float32", "BAD cuda:0 bfloat16", "OK cpu float32");
+    }
+  }
+
+  @Test
+  void doctorShouldSayWhichEngineAutoTakesWithoutStartingIt(@TempDir Path dir) throws IOException {
+    try (PlayedMachine machine = new PlayedMachine(dir)) {
+      machine.plugIn(Card.RTX_4060);
+      assertThat(InProcessCli.call("doctor").out())
+          .containsPattern("note engine .*`estafette engine install`");
+      machine.equip(Card.RTX_4060);
+      assertThat(InProcessCli.call("doctor").out())
+          .containsPattern("ok +engine .*torch 2.16.*auto takes it for a pretrained model");
+      assertThat(machine.starts()).isZero();
+    }
   }
 
   private static Finding row(DeviceProof.Candidate candidate) {

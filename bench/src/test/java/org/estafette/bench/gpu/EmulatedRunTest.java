@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.typesafe.config.ConfigUtil;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,6 +30,9 @@ import org.estafette.actor.memory.MemoryPlan;
 import org.estafette.actor.memory.Placement;
 import org.estafette.actor.memory.Saving;
 import org.estafette.actor.memory.WorkerNeed;
+import org.estafette.actor.python.PlayedMachine;
+import org.estafette.actor.python.PlayedMachine.Card;
+import org.estafette.actor.python.PlayedMachine.Fault;
 import org.estafette.actor.run.FittedInputs;
 import org.estafette.actor.run.RunBuilder;
 import org.estafette.actor.run.RunParts;
@@ -101,10 +105,14 @@ class EmulatedRunTest {
   }
 
   private RunParts fitted(String device) throws IOException {
+    return fitted(config(device));
+  }
+
+  private RunParts fitted(RunConfig config) throws IOException {
     Set<Saving> savings = Set.of(Saving.BATCH, Saving.RECOMPUTE);
     Placement placement = new Placement(new WorkerChoice(1, ""), true, false, 0, savings, savings);
     try (FittedInputs fitted =
-        OpenedRun.fresh(config(device), null).fit(placement, ReadProgress.NONE, notices::add)) {
+        OpenedRun.fresh(config, null).fit(placement, ReadProgress.NONE, notices::add)) {
       return RunBuilder.build(fitted.inputs(), fitted.machine(), Map.of());
     }
   }
@@ -244,6 +252,41 @@ class EmulatedRunTest {
     assertThatThrownBy(() -> fitted("emulated:0"))
         .isInstanceOf(ConfigException.class)
         .hasMessageContainingAll("on a GPU (expected at most", "--device cpu");
+  }
+
+  @Test
+  void theBuiltInEngineShouldTakeTheGpuOnWhichPyTorchIsMissingWrongOrTooLarge() throws IOException {
+    Path model =
+        Path.of(System.getProperty("estafette.root", ".."), "formats/src/test/resources/models")
+            .resolve("stories260K");
+    Map<String, String> settings = new HashMap<>(Map.of("model.kind", "pretrained"));
+    settings.put("model.init", ConfigUtil.quoteString(model.toString()));
+    settings.put("data.tokenizer", ConfigUtil.quoteString(model.toString()));
+    settings.put(
+        "model.pretrained.config",
+        ConfigUtil.quoteString(Files.readString(model.resolve("config.json"))));
+    RunConfig config = ConfigReader.with(config("auto"), settings);
+    try (PlayedMachine machine = new PlayedMachine(dir.resolve("machine"))) {
+      System.setProperty(UserCache.VARIABLE, verdicts.toString());
+      machine.plugIn(Card.RTX_4060);
+      assertThat(noticeOnEmulatedGpu(config)).startsWith("note").contains("engine install");
+      machine.equip(Card.RTX_4060.withFree(100 * MIB).with(Fault.BUSY));
+      assertThat(noticeOnEmulatedGpu(config)).endsWith("; the built-in engine takes over");
+      machine.equip(Card.RTX_4060.withFree(100 * MIB));
+      assertThat(noticeOnEmulatedGpu(config))
+          .contains("too small")
+          .endsWith(":0 with the built-in engine");
+    }
+  }
+
+  private String noticeOnEmulatedGpu(RunConfig config) throws IOException {
+    notices.clear();
+    try (RunParts parts = fitted(config)) {
+      assertThat(parts.engine().facts().get("device")).contains("emulated:0");
+    }
+    notices.removeIf(notice -> notice.contains("model.gpt"));
+    assertThat(notices).hasSize(1);
+    return notices.getFirst();
   }
 
   @Test

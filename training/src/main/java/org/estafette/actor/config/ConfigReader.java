@@ -3,6 +3,8 @@ package org.estafette.actor.config;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigObject;
+import com.typesafe.config.ConfigOrigin;
+import com.typesafe.config.ConfigOriginFactory;
 import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
@@ -258,11 +260,34 @@ public final class ConfigReader {
     return RunConfig.read(all);
   }
 
+  /**
+   * As {@link #withUnrecorded}, for a key that the user may have set: what is rendered keeps the
+   * text that it has now.
+   */
+  public static RunConfig narrowed(RunConfig config, String key, String text) {
+    String path = ROOT + "." + key;
+    ConfigValue now = config.source().getValue(path);
+    ConfigOrigin origin =
+        now.origin().description().equals(UNRECORDED)
+            ? now.origin()
+            : ConfigOriginFactory.newSimple(UNRECORDED)
+                .withComments(List.of(config.source().getString(path)));
+    return RunConfig.read(
+        config.source().withValue(path, ConfigValueFactory.fromAnyRef(text).withOrigin(origin)));
+  }
+
   private static Config withoutUnrecorded(Config source) {
     Config all = source;
     for (Map.Entry<String, ConfigValue> e : source.entrySet()) {
       if (e.getValue().origin().description().equals(UNRECORDED)) {
-        all = all.withValue(e.getKey(), reference().getValue(e.getKey()));
+        ConfigValue usual = reference().getValue(e.getKey());
+        List<String> former = e.getValue().origin().comments();
+        all =
+            all.withValue(
+                e.getKey(),
+                former.isEmpty()
+                    ? usual
+                    : ConfigValueFactory.fromAnyRef(former.getFirst()).withOrigin(usual.origin()));
       }
     }
     return all;
@@ -322,10 +347,13 @@ public final class ConfigReader {
       BiPredicate<Config, Map.Entry<String, ConfigValue>> isDefault) {
     Config all = config.source();
     Config defaults = Reference.defaults(all).withFallback(reference());
-    Set<String> chosen = chosenKeys(config);
-    return all.withOnlyPath(ROOT + "." + section).entrySet().stream()
-        .filter(e -> !chosen.contains(e.getKey().substring(ROOT.length() + 1)))
-        .allMatch(e -> isDefault.test(defaults, e));
+    List<String> changed =
+        all.withOnlyPath(ROOT + "." + section).entrySet().stream()
+            .filter(e -> !isDefault.test(defaults, e))
+            .map(e -> e.getKey().substring(ROOT.length() + 1))
+            .toList();
+    // Tuning takes some milliseconds to say what it would choose.
+    return changed.isEmpty() || chosenKeys(config).containsAll(changed);
   }
 
   private static boolean isValue(Config in, Map.Entry<String, ConfigValue> e) {
@@ -359,10 +387,7 @@ public final class ConfigReader {
     try {
       Config parsed = ConfigFactory.parseString("v = " + text);
       if (parsed.root().size() == 1) {
-        return parsed
-            .getValue("v")
-            .withOrigin(com.typesafe.config.ConfigOriginFactory.newSimple(origin))
-            .atPath(key);
+        return parsed.getValue("v").withOrigin(ConfigOriginFactory.newSimple(origin)).atPath(key);
       }
     } catch (com.typesafe.config.ConfigException e) {
       // Not HOCON: taken as plain text below.

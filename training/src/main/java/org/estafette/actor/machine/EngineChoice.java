@@ -1,7 +1,6 @@
 package org.estafette.actor.machine;
 
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.Processors;
 import org.estafette.actor.config.RunConfig;
@@ -20,8 +19,10 @@ import org.jspecify.annotations.Nullable;
  * Whether a machine should compute with PyTorch, as far as it can tell without starting it.
  *
  * @param reason for users; empty if the user has chosen, or nothing speaks for PyTorch
+ * @param wayOut the options with which the built-in engine would compute, if the settings alone
+ *     require PyTorch; otherwise empty
  */
-public record EngineChoice(Want want, String reason) {
+public record EngineChoice(Want want, String reason, String wayOut) {
   /** How much PyTorch is wanted. */
   public enum Want {
     NOT,
@@ -33,6 +34,10 @@ public record EngineChoice(Want want, String reason) {
 
   /** The built-in engine, for no particular reason. */
   public static final EngineChoice JAVA = new EngineChoice(Want.NOT, "");
+
+  private EngineChoice(Want want, String reason) {
+    this(want, reason, "");
+  }
 
   /**
    * For a run whose workers are not programs of the user.
@@ -49,14 +54,19 @@ public record EngineChoice(Want want, String reason) {
     } catch (IllegalArgumentException e) {
       return JAVA; // Describing the model says what is wrong with it.
     }
-    if (choice.want != Want.FOR_GPU) {
-      return choice;
-    }
+    return choice.want != Want.FOR_GPU
+        ? choice
+        : obstacle(config).map(why -> new EngineChoice(Want.NOT, why)).orElse(choice);
+  }
+
+  /** Why PyTorch cannot train this run on any device. */
+  static Optional<String> obstacle(RunConfig config) {
     return Planner.refusals(config, Facts.of(Circumstance.TORCH, Circumstance.OPEN_LENGTH)).stream()
         .filter(refusal -> refusal.concerns(EngineKind.TORCH))
         .findFirst()
-        .map(refusal -> new EngineChoice(Want.NOT, "PyTorch is refused: " + refusal.message()))
-        .orElse(choice);
+        .map(refusal ->
+            (refusal.other() == null ? "a run cannot have " : "PyTorch does not go with ")
+                + refusal.against(EngineKind.TORCH, config));
   }
 
   /**
@@ -66,21 +76,21 @@ public record EngineChoice(Want want, String reason) {
    * @throws ConfigException if the user has asked for the built-in engine in vain
    */
   public static EngineChoice of(Processors asked, @Nullable ModelArchitecture pretrained) {
-    return of(asked, pretrained, () -> !Gpus.forTraining().isEmpty());
-  }
-
-  static EngineChoice of(
-      Processors asked, @Nullable ModelArchitecture pretrained, BooleanSupplier hasGpu) {
+    Optional<String> family =
+        Optional.ofNullable(pretrained).flatMap(ModelArchitecture::whyNotBuiltIn);
+    Optional<String> device =
+        asked.entries().stream().filter(name -> name.matches("(mps|xpu)(:.*)?")).findFirst();
     Optional<String> onlyTorch =
-        Optional.ofNullable(pretrained)
-            .flatMap(ModelArchitecture::whyNotBuiltIn)
-            .or(() ->
-                asked.entries().stream()
-                    .filter(name -> name.matches("(mps|xpu)(:.*)?"))
-                    .findFirst()
-                    .map(name -> "the built-in engine lacks the device " + name));
+        family.or(() -> device.map(name -> "the built-in engine lacks the device " + name));
+    // A resumed run may have these settings from another machine.
+    String wayOut =
+        family.isPresent()
+            ? ""
+            : (asked.engine() == Processors.Engine.TORCH ? "--engine auto " : "")
+                .concat(device.isPresent() ? "--device auto" : "")
+                .strip();
     return switch (asked.engine()) {
-      case TORCH -> new EngineChoice(Want.REQUIRED, "");
+      case TORCH -> new EngineChoice(Want.REQUIRED, "", wayOut);
       case JAVA -> {
         if (onlyTorch.isPresent()) {
           throw new ConfigException(
@@ -90,10 +100,10 @@ public record EngineChoice(Want want, String reason) {
       }
       case AUTO -> {
         if (onlyTorch.isPresent()) {
-          yield new EngineChoice(Want.REQUIRED, onlyTorch.get());
+          yield new EngineChoice(Want.REQUIRED, onlyTorch.get(), wayOut);
         }
         boolean onlyCpu = asked.entries().stream().allMatch("cpu"::equals);
-        yield pretrained != null && !onlyCpu && hasGpu.getAsBoolean()
+        yield pretrained != null && !onlyCpu && !Gpus.forTraining().isEmpty()
             ? new EngineChoice(Want.FOR_GPU, "this machine has a GPU")
             : JAVA;
       }
@@ -101,7 +111,7 @@ public record EngineChoice(Want want, String reason) {
   }
 
   /** Whether PyTorch will probably compute, if anything does. */
-  boolean isLikelyTorch() {
+  public boolean isLikelyTorch() {
     return want == Want.REQUIRED || (want == Want.FOR_GPU && !pythons().usable().isEmpty());
   }
 

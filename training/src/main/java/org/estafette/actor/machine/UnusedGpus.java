@@ -3,7 +3,6 @@ package org.estafette.actor.machine;
 import java.util.List;
 import java.util.stream.Stream;
 import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.model.BaseSettings;
 import org.estafette.actor.python.Gpus;
 import org.estafette.platform.Gpu;
 
@@ -13,23 +12,32 @@ public final class UnusedGpus {
 
   /** Lines for users; none unless {@code auto} has ended at the CPU. */
   public static List<String> cautions(WorkerDevices devices, RunConfig config) {
-    return devices.foundNoGpu()
-        ? cautions(
-            Gpus.forTraining(), Gpus.cautions(), !BaseSettings.architecture(config).isEmpty())
-        : List.of();
+    if (!devices.foundNoGpu()) {
+      return List.of();
+    }
+    // The search for PyTorch has said itself what stands in its way.
+    boolean searched = EngineChoice.of(config).want() != EngineChoice.Want.NOT;
+    List<Gpu> idle = searched ? List.of() : Gpus.forTraining();
+    boolean possible = !idle.isEmpty() && EngineChoice.obstacle(config).isEmpty();
+    return cautions(
+        idle, Gpus.cautions(), possible ? "; --engine torch computes on it with PyTorch" : "");
+  }
+
+  /** The same for a stage, which only the built-in engine can be. */
+  public static List<String> ofStage(WorkerDevices devices) {
+    return devices.foundNoGpu() ? cautions(Gpus.forTraining(), Gpus.cautions(), "") : List.of();
   }
 
   /**
    * @param usable by PyTorch
    * @param obstacles a sentence for each GPU that PyTorch cannot use either
    */
-  static List<String> cautions(List<Gpu> usable, List<String> obstacles, boolean pretrained) {
-    String remedy =
+  static List<String> cautions(List<Gpu> usable, List<String> obstacles, String remedy) {
+    String why =
         " is not used, because the built-in engine cannot use it here (`estafette doctor` says"
-            + " why); PyTorch can: `estafette engine install` gets it"
-            + (pretrained ? "" : ", and --engine torch selects it");
+            + " why)";
     return Stream.concat(
-            usable.stream().map(gpu -> "the " + gpu.describe() + remedy), obstacles.stream())
+            usable.stream().map(gpu -> "the " + gpu.describe() + why + remedy), obstacles.stream())
         .distinct()
         .map(line -> "caution   " + line)
         .toList();

@@ -34,6 +34,7 @@ public record WorkerChoice(int count, String reason) {
   private static final int STEPS_OF_EACH = 400;
 
   private static final String ONE_GPU = "a GPU needs no more";
+  private static final String EACH_DEVICE = "one for each device";
 
   /** Settings that are about several workers, or about a certain number of them. */
   private static final List<String> ABOUT_WORKERS =
@@ -81,6 +82,13 @@ public record WorkerChoice(int count, String reason) {
   /** Whether the reason is that the machine has a GPU. */
   public boolean isForGpu() {
     return reason.equals(ONE_GPU);
+  }
+
+  /** The same once it is known how many devices have proved themselves. */
+  public WorkerChoice onDevices(int devices) {
+    return reason.equals(EACH_DEVICE) && devices < count
+        ? new WorkerChoice(devices, devices == 1 ? "" : EACH_DEVICE)
+        : this;
   }
 
   /** As many as fit into memory. */
@@ -131,7 +139,7 @@ public record WorkerChoice(int count, String reason) {
     boolean all = config.device().automatic() || named.getFirst().endsWith(":*");
     int devices = all ? gpusAlike(Gpus.forTraining()) : (int) named.stream().distinct().count();
     return Optional.of(
-        devices > 1 ? new WorkerChoice(devices, "one for each device") : new WorkerChoice(1, ""));
+        devices > 1 ? new WorkerChoice(devices, EACH_DEVICE) : new WorkerChoice(1, ""));
   }
 
   /** One PyTorch serves one make, and a much smaller GPU is left out. */
@@ -148,7 +156,7 @@ public record WorkerChoice(int count, String reason) {
   private static WorkerChoice choose(RunConfig config, Machine machine, int most) {
     if (machine.gpus() > 0) {
       int devices = Devices.named(config.device().names()).size();
-      return new WorkerChoice(devices, devices == 1 ? ONE_GPU : "one for each device");
+      return new WorkerChoice(devices, devices == 1 ? ONE_GPU : EACH_DEVICE);
     }
     if (machine.sharedMatrixUnits()) {
       return new WorkerChoice(1, "the cores share their matrix units");

@@ -48,7 +48,7 @@ public record LeastMemory(WorkerNeed worker) {
     if (EngineKind.of(config).hasCore() || SAVINGS.stream().anyMatch(key -> typedIn(config, key))) {
       return;
     }
-    if (EngineChoice.of(config).want() != EngineChoice.Want.NOT) {
+    if (EngineChoice.of(config).isLikelyTorch()) {
       return; // PyTorch has other devices, and may round the base for itself.
     }
     try (WorkerDevices devices = WorkerDevices.open(config.device(), _ -> {})) {

@@ -47,6 +47,12 @@ public record Placement(
     return possible;
   }
 
+  /** The same once it is known how many devices have proved themselves. */
+  public Placement onDevices(int devices) {
+    return new Placement(
+        workers.onDevices(devices), server, processes, moreJvms, allowed, possible, validates);
+  }
+
   /** The same with one more saving that the run may choose. */
   public Placement allowing(Saving saving) {
     Set<Saving> more = EnumSet.of(saving);

@@ -74,7 +74,11 @@ public final class RunPlan {
 
   /** Whether workers may be chains of stages: all of them, or those that are short of memory. */
   public boolean allowsChains() {
-    return config.features().stages().count() != 1 && refusalOf(EngineKind.CHAIN).isEmpty();
+    // PyTorch is this machine's choice, and the stages of others compute without it.
+    List<Choice> ofOthers =
+        choices.stream().map(c -> c == EngineKind.TORCH ? EngineKind.JAVA : c).toList();
+    return config.features().stages().count() != 1
+        && new RunPlan(config, facts, ofOthers).refusalOf(EngineKind.CHAIN).isEmpty();
   }
 
   /** Why the run could not make that choice too; empty if it could. */

@@ -3,6 +3,7 @@ package org.estafette.actor.python;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,6 +26,7 @@ public final class EnginePython {
   private static final String LAUNCHER = "ESTAFETTE_LAUNCHER_PYTHON";
 
   private static volatile Predicate<String> offer = _ -> false;
+  private static volatile Map<String, String> variables = System.getenv();
 
   /**
    * The result of a search.
@@ -35,6 +37,16 @@ public final class EnginePython {
     /** Those that have the libraries, the best first. */
     public List<Interpreter> usable() {
       return seen.stream().filter(Interpreter::isUsable).toList();
+    }
+
+    /** The same, but on a machine with a GPU those whose build is only for the CPU come last. */
+    public List<Interpreter> ranked() {
+      boolean gpu = !Gpus.forTraining().isEmpty();
+      return usable().stream()
+          .sorted(
+              Comparator.comparing(
+                  python -> gpu && python.versions().getOrDefault("torch", "").endsWith("+cpu")))
+          .toList();
     }
 
     /** For a search without a usable one: what was looked at, what it lacks, and the remedy. */
@@ -60,7 +72,12 @@ public final class EnginePython {
    * @throws ConfigException if {@link #VARIABLE} names one that cannot be used
    */
   public static Found find() {
-    return find(Platform.current().tools(environment(System.getenv())), UserCache.get());
+    return find(Platform.current().tools(environment(variables)), UserCache.get());
+  }
+
+  /** Has {@link #find} look in that environment from now on. */
+  static void lookIn(Map<String, String> environment) {
+    variables = environment;
   }
 
   static Map<String, String> environment(Map<String, String> variables) {

@@ -4,21 +4,32 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.estafette.platform.Gpu;
 import org.estafette.platform.Platform;
+import org.jspecify.annotations.Nullable;
 
 /** The GPUs of this machine. They are looked for once, without Python. */
 public final class Gpus {
-  private static final class Found {
-    static final List<Gpu> ALL = Platform.current().gpus(System.getenv()).all();
-  }
-
   /** The one integrated GPU of AMD that is as fast as a card: that of the Ryzen AI Max. */
   private static final String STRIX_HALO = "gfx1151";
 
+  private static @Nullable List<Gpu> found;
+
   private Gpus() {}
 
+  /**
+   * Takes these for the machine's.
+   *
+   * @param gpus null to look again
+   */
+  static synchronized void assume(@Nullable List<Gpu> gpus) {
+    found = gpus;
+  }
+
   /** All that the environment does not hide, with integrated graphics and broken drivers. */
-  public static List<Gpu> present() {
-    return Found.ALL;
+  public static synchronized List<Gpu> present() {
+    if (found == null) {
+      found = Platform.current().gpus(System.getenv()).all();
+    }
+    return found;
   }
 
   /** Those that are worth training on, and that a build of PyTorch can use with their driver. */

@@ -2,6 +2,7 @@ package org.estafette.actor.run;
 
 import java.util.Objects;
 import java.util.function.Consumer;
+import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.Processors;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.engine.torch.TorchDevices;
@@ -21,8 +22,10 @@ import org.jspecify.annotations.Nullable;
  * @param devices of the built-in engine; only the CPU if that does not take the steps
  * @param torch null unless PyTorch computes
  * @param missing why nothing here can compute the model; empty if something can
+ * @param optional whether PyTorch was looked for, although the built-in engine would do
  */
-record ChosenEngine(WorkerDevices devices, @Nullable TorchDevices torch, String missing)
+record ChosenEngine(
+    WorkerDevices devices, @Nullable TorchDevices torch, String missing, boolean optional)
     implements AutoCloseable {
   /** Chooses in two parts, so that PyTorch's imports run while the data is read. */
   static final class Search implements AutoCloseable {
@@ -59,19 +62,23 @@ record ChosenEngine(WorkerDevices devices, @Nullable TorchDevices torch, String 
     }
 
     /**
+     * @param several whether there is use for more than one device
      * @throws ConfigException if PyTorch is installed and needed, and has no working device
      */
-    ChosenEngine finish() {
+    ChosenEngine finish(boolean several) {
       if (torch == null) {
-        ChosenEngine builtIn = new ChosenEngine(Objects.requireNonNull(devices), null, "");
+        ChosenEngine builtIn = new ChosenEngine(Objects.requireNonNull(devices), null, "", false);
         devices = null;
         return builtIn;
       }
       // Whether this machine can do without is known only when its workers are.
       String missing = requiresTorch() ? torch.whyMissing().orElse("") : "";
-      TorchDevices found = missing.isEmpty() ? torch.devices(family()).orElse(null) : null;
-      Processors own = found == null && missing.isEmpty() ? config.device() : Processors.CPU;
-      return new ChosenEngine(WorkerDevices.open(own, notices), found, missing);
+      TorchDevices found = missing.isEmpty() ? torch.devices(family(), several).orElse(null) : null;
+      WorkerDevices own =
+          found == null && missing.isEmpty()
+              ? torch.builtIn(config.device())
+              : WorkerDevices.open(Processors.CPU, notices);
+      return new ChosenEngine(own, found, missing, !requiresTorch());
     }
 
     private String family() {
@@ -93,6 +100,28 @@ record ChosenEngine(WorkerDevices devices, @Nullable TorchDevices torch, String 
   /** Whether the plan's engine is PyTorch. */
   boolean isTorch() {
     return torch != null || !missing.isEmpty();
+  }
+
+  /** The number of devices among which workers are divided. */
+  int count() {
+    return torch == null ? devices.count() : torch.count();
+  }
+
+  /** Its first device, for a sentence that says where a run computes instead. */
+  String describe() {
+    String name = torch == null ? devices.of(0).name() : torch.names();
+    if (name.equals("cpu")) {
+      return "the CPU, which is much slower";
+    }
+    return torch == null ? name + " with the built-in engine" : name;
+  }
+
+  /** With the outcome of the search, so that child processes do not repeat it. */
+  RunConfig settle(RunConfig config) {
+    if (torch != null) {
+      return ConfigReader.narrowed(config, "device", torch.names());
+    }
+    return optional ? ConfigReader.narrowed(config, "engine", "java") : config;
   }
 
   /** The machine as it is now, with the GPUs of this engine. */

@@ -1,15 +1,17 @@
 package org.estafette.actor.run;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.engine.torch.TorchDevices;
 import org.estafette.actor.machine.UnusedGpus;
 import org.estafette.actor.memory.MachinePlan;
+import org.estafette.actor.memory.MemoryPlan;
 import org.estafette.actor.memory.Placement;
 import org.estafette.format.data.UnreadableDataException;
 
@@ -19,6 +21,8 @@ import org.estafette.format.data.UnreadableDataException;
  * device, so this holds for any engine.
  */
 public record FittedInputs(RunInputs inputs, MachinePlan machine) implements AutoCloseable {
+  private static final UnaryOperator<RunConfig> BUILT_IN = with("engine", "java");
+
   /** Opens the inputs. It may be called several times, so it should give each notice once. */
   @FunctionalInterface
   public interface Opener {
@@ -35,11 +39,14 @@ public record FittedInputs(RunInputs inputs, MachinePlan machine) implements Aut
   public static FittedInputs open(Opener opener, Placement placement, boolean remote)
       throws UnreadableDataException {
     String shortage;
-    List<String> others;
+    boolean builtInWouldDo;
+    List<UnaryOperator<RunConfig>> others = new ArrayList<>();
     try (RunInputs first = opener.open(UnaryOperator.identity())) {
       MachinePlanner planner = MachinePlanner.here(first, placement);
+      TorchDevices torch = first.engine().torch();
+      builtInWouldDo = torch != null && first.engine().optional();
       Optional<String> lack = planner.shortageOfGpu(remote);
-      if (lack.isEmpty()) {
+      if (lack.isEmpty() && !(builtInWouldDo && !planner.fitsAsAsked(remote))) {
         if (placement.workers().count() > 0) {
           UnusedGpus.cautions(first.devices(), first.plan().config()).forEach(first.notices());
         }
@@ -48,16 +55,19 @@ public record FittedInputs(RunInputs inputs, MachinePlan machine) implements Aut
       if (!first.plan().config().device().automatic()) {
         return onNamedGpu(first, planner, remote);
       }
-      shortage = lack.get();
-      others = Stream.concat(first.devices().roomierGpu().stream(), Stream.of("cpu")).toList();
+      shortage = lack.orElse("the main memory is too small for PyTorch");
+      Optional<String> roomier = torch == null ? first.devices().roomierGpu() : torch.roomiest();
+      roomier.ifPresent(name -> others.add(with("device", name)));
+      if (builtInWouldDo) {
+        others.add(BUILT_IN);
+      }
+      others.add(with("device", "cpu"));
     }
-    for (String device : others) {
-      // A resumed run looks at its machine anew.
-      try (RunInputs inputs =
-          opener.open(config -> ConfigReader.withUnrecorded(config, Map.of("device", device)))) {
+    for (UnaryOperator<RunConfig> other : others) {
+      try (RunInputs inputs = opener.open(other)) {
         MachinePlanner planner = MachinePlanner.here(inputs, placement);
         if (planner.fitsAsAsked(remote)) {
-          String instead = device.equals("cpu") ? "the CPU, which is much slower" : device;
+          String instead = inputs.engine().describe();
           inputs.notices().accept("caution   " + shortage + ", so the run computes on " + instead);
           return kept(inputs, planner.fit(remote));
         }
@@ -65,10 +75,25 @@ public record FittedInputs(RunInputs inputs, MachinePlan machine) implements Aut
         // What the first device lacks is the better explanation.
       }
     }
+    if (builtInWouldDo) {
+      // Only it can be a stage.
+      try (RunInputs inputs = opener.open(BUILT_IN)) {
+        return kept(inputs, MachinePlanner.fit(inputs, placement, remote));
+      } catch (ConfigException e) {
+        if (!placement.server() && e.getCause() instanceof MemoryPlan.Shortage s && s.layerFits()) {
+          throw e;
+        }
+      }
+    }
     // As a stage, or else its refusal.
     try (RunInputs first = opener.open(UnaryOperator.identity())) {
       return kept(first, MachinePlanner.fit(first, placement, remote));
     }
+  }
+
+  /** Not recorded, because a resumed run looks at its machine anew. */
+  private static UnaryOperator<RunConfig> with(String key, String text) {
+    return config -> ConfigReader.withUnrecorded(config, Map.of(key, text));
   }
 
   private static FittedInputs onNamedGpu(RunInputs inputs, MachinePlanner planner, boolean remote) {

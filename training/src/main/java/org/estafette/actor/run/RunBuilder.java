@@ -87,6 +87,9 @@ public final class RunBuilder {
     if (!settings.isEmpty()) {
       plan = Planner.plan(ConfigReader.with(plan.config(), settings), plan.facts());
     }
+    if (machine.inherited()) {
+      plan = Planner.plan(inputs.engine().settle(plan.config()), plan.facts());
+    }
     RunParts parts = build(inputs, plan, machine.size(), machine, inputs.notices());
     if (machine.stages().isPresent()) {
       parts.threads().divideAmongStages(machine.stages().get().hosts());

@@ -106,7 +106,7 @@ public final class RunInputs implements AutoCloseable {
       SettledData data =
           RoutedData.routed(use instanceof DataUse.New ? RoutedData.withoutRouter(read) : read);
       UnusedKeys.report(config, data.dataset(), once);
-      ChosenEngine engine = search.finish();
+      ChosenEngine engine = search.finish(!(use instanceof DataUse.Measured));
       try {
         return new RunInputs(
             data, facts.with(Circumstance.TORCH, engine.isTorch()), engine, processes, once);

@@ -62,15 +62,14 @@ class WorkerDevicesTest {
   @Test
   void anIdleGpuShouldBeNamedOnceWithItsRemedy() {
     Gpu old = new Gpu(Gpu.Vendor.NVIDIA, "GTX 1660", 6L << 30, "580.65", "7.5", false, "");
-    assertThat(UnusedGpus.cautions(List.of(old, old), List.of(), true))
+    assertThat(UnusedGpus.cautions(List.of(old, old), List.of(), "; a remedy"))
         .singleElement()
         .asString()
         .startsWith("caution   the GTX 1660 (6 GB) is not used")
-        .contains("`estafette engine install`")
-        .doesNotContain("--engine");
-    assertThat(UnusedGpus.cautions(List.of(old), List.of("no driver"), false))
+        .endsWith("; a remedy");
+    assertThat(UnusedGpus.cautions(List.of(old), List.of("no driver"), ""))
         .satisfiesExactly(
-            line -> assertThat(line).contains("--engine torch"),
+            line -> assertThat(line).endsWith("says why)"),
             line -> assertThat(line).isEqualTo("caution   no driver"));
     try (WorkerDevices devices = open("cpu", ComputePrecision.FLOAT32)) {
       assertThat(devices.foundNoGpu()).as("the user has chosen the CPU").isFalse();

@@ -57,6 +57,15 @@ record TorchDevice(
 
   /** For example "NVIDIA GeForce RTX 4060 (8 GB)", in the binary units that its box has. */
   String describe() {
-    return isCpu() ? "cpu" : title + " (" + Math.round(memory / (double) (1L << 30)) + " GB)";
+    return isCpu() ? "cpu" : title + " (" + gigabytes() + " GB)";
+  }
+
+  /** The same within a sentence, and with the name that tells equal cards apart. */
+  String inWords() {
+    return isCpu() ? "the CPU" : "the " + describe() + " as " + name;
+  }
+
+  long gigabytes() {
+    return Math.round(memory / (double) (1L << 30));
   }
 }

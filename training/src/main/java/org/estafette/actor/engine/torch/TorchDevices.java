@@ -1,9 +1,11 @@
 package org.estafette.actor.engine.torch;
 
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import org.estafette.actor.machine.DeviceProof;
@@ -36,7 +38,7 @@ public final class TorchDevices implements AutoCloseable {
     this.spare = new AtomicReference<>(first);
   }
 
-  int count() {
+  public int count() {
     return proved.size();
   }
 
@@ -58,23 +60,38 @@ public final class TorchDevices implements AutoCloseable {
         .orElse(0);
   }
 
+  /** Their names, as the key {@code device} takes them. */
+  public String names() {
+    return proved.stream().map(each -> each.device().name()).collect(Collectors.joining(","));
+  }
+
+  /** The name of the GPU with most room, if it has more than another. */
+  public Optional<String> roomiest() {
+    return proved.stream()
+        .max(Comparator.comparingLong(Proved::freeBytes))
+        .filter(most -> most.freeBytes() > freeBytes())
+        .map(most -> most.device().name());
+  }
+
   /** A process for the device with that index, which the caller closes. */
   TorchProcess process(int index) {
     TorchProcess started = index % count() == 0 ? spare.getAndSet(null) : null;
     return started == null ? new TorchProcess(python) : started;
   }
 
-  /** What computes and why, for users. */
-  public Map<String, String> facts() {
+  /** What computes for so many workers and why, for users. */
+  public Map<String, String> facts(int workers) {
+    List<TorchDevice> used =
+        proved.stream().limit(Math.max(1, workers)).map(Proved::device).toList();
     Map<String, String> facts = new LinkedHashMap<>();
     facts.put(
         "device",
-        proved.stream().map(each -> each.device().describe()).collect(Collectors.joining(", "))
+        used.stream().map(TorchDevice::describe).collect(Collectors.joining(", "))
             + " through PyTorch "
             + version
             + ", in "
-            + proved.stream()
-                .map(each -> each.device().precision())
+            + used.stream()
+                .map(TorchDevice::precision)
                 .distinct()
                 .collect(Collectors.joining(" and "))
             + "; "

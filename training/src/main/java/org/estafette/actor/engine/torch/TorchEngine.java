@@ -202,7 +202,7 @@ public final class TorchEngine implements Engine {
   public Map<String, String> facts() {
     Map<String, String> facts = new LinkedHashMap<>();
     loss.describe().ifPresent(text -> facts.put("loss", text));
-    facts.putAll(devices.facts());
+    facts.putAll(devices.facts(setup.size().workers()));
     if (ownOptimizer(ConfiguredMethods.trainer(config, 1, null)).isEmpty()) {
       facts.merge(
           "engine",

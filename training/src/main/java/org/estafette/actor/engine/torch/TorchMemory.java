@@ -36,9 +36,10 @@ record TorchMemory(Engine.Setup setup, TorchDevices devices) {
     long vector = Float.BYTES * setup.model().layout().length();
     long gpu = devices.gpus() == 0 ? 0 : FOR_GPU;
     boolean pairs = setup.plan().objective() == Objective.PREFERENCES;
+    // A JVM starts a process for each further device only if it has the workers for it.
+    long further = (RUNTIME + gpu) * (devices.count() - 1) / devices.count();
     Footprint shared =
-        Footprint.of(
-                ENGINE, "Python and its libraries", Place.HOST, devices.count() * (RUNTIME + gpu))
+        Footprint.of(ENGINE, "Python and its libraries", Place.HOST, RUNTIME + gpu)
             .plus(Footprint.of(ENGINE, "kernels and workspace", Place.DEVICE, gpu))
             .plus(Footprint.of("base", "frozen weights", Place.DEVICE, baseBytes()))
             .plus(Footprint.of(ENGINE, "activations", Place.DEVICE, activationBytes(pairs)))
@@ -50,6 +51,7 @@ record TorchMemory(Engine.Setup setup, TorchDevices devices) {
         shared,
         Footprint.of("loss", "the model that the run began with", Place.HOST, pairs ? vector : 0),
         Footprint.of("worker", "vectors in the engine", Place.DEVICE, workerVectors * vector)
+            .plus(Footprint.of(ENGINE, "Python for further devices", Place.HOST, further))
             .plus(inJava),
         Footprint.of("validation", "parameters", Place.DEVICE, vector));
   }

@@ -11,7 +11,7 @@ final class TorchProof {
   private TorchProof() {}
 
   /**
-   * @param process is using the device, and has no model that is still needed
+   * @param process has no model that is still needed
    */
   static DeviceProof of(TorchProcess process, TorchDevice device) {
     List<String> identity =
@@ -27,11 +27,12 @@ final class TorchProof {
     return new DeviceProof(
         identity,
         device.precision(),
-        (model, gradient) -> load(process, model).gradient(model.batch(), gradient));
+        (model, gradient) -> load(process, device, 1, model).gradient(model.batch(), gradient));
   }
 
-  /** Gives the process that model, with its parameters. */
-  static Replica load(TorchProcess process, ProofModel model) {
+  /** Gives the process that model on that device, with its parameters. */
+  static Replica load(TorchProcess process, TorchDevice device, int threads, ProofModel model) {
+    process.use(device, threads);
     Passes passes = new Passes(model.batch().tokens(), false);
     process.build(
         Recipe.of(model.architecture().content(), model.adapters()), model.base(), passes);

@@ -2,16 +2,17 @@ package org.estafette.actor.engine.torch;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.Processors;
 import org.estafette.actor.machine.DeviceProof;
 import org.estafette.actor.machine.EngineChoice;
+import org.estafette.actor.machine.WorkerDevices;
 import org.estafette.actor.process.ProcessFailure;
 import org.estafette.actor.python.EnginePython;
 import org.estafette.actor.python.Gpus;
@@ -26,13 +27,23 @@ import org.jspecify.annotations.Nullable;
  * so that its imports run while the caller reads its data.
  */
 public final class TorchSearch implements AutoCloseable {
+  private static final String INSTALL = "`estafette engine install`";
+
   private final EngineChoice choice;
   private final Processors asked;
   private final Consumer<String> notices;
   private final EnginePython.Found pythons;
 
+  /** Those that may still be tried, the best first. */
+  private final List<Interpreter> candidates;
+
   /** Why devices were passed over, in the order in which they were tried. */
   private final List<String> objections = new ArrayList<>();
+
+  /** The Pythons whose PyTorch sees none of the machine's GPUs. */
+  private final List<Interpreter> blind = new ArrayList<>();
+
+  private boolean sawGpu;
 
   /** Started, and not yet part of a result. */
   private @Nullable TorchProcess process;
@@ -46,7 +57,8 @@ public final class TorchSearch implements AutoCloseable {
     this.asked = asked;
     this.notices = notices;
     this.pythons = choice.pythons();
-    pythons.usable().stream().findFirst().ifPresent(first -> processOf(first.path()));
+    this.candidates = new ArrayList<>(pythons.ranked());
+    candidates.stream().findFirst().ifPresent(first -> processOf(first.path()));
   }
 
   /** A model's {@code model_type}. */
@@ -58,75 +70,127 @@ public final class TorchSearch implements AutoCloseable {
   public Optional<String> whyMissing() {
     String needed = choice.reason().isEmpty() ? "--engine torch" : choice.reason();
     return pythons.usable().isEmpty()
-        ? Optional.of(needed + ", but " + pythons.whyNone())
+        ? Optional.of(needed + ", but " + pythons.whyNone() + wayOut())
         : Optional.empty();
   }
 
+  private String wayOut() {
+    return choice.wayOut().isEmpty() ? "" : "; " + choice.wayOut() + " computes without it";
+  }
+
   /**
-   * The devices for a model; empty if the built-in engine should take over.
+   * The devices for a model; empty if the {@link #builtIn} engine should take over.
    *
    * @param family its {@code model_type}
+   * @param several whether the caller has use for more than one
    * @throws ConfigException if there are none, and only PyTorch will do
    */
-  public Optional<TorchDevices> devices(String family) {
+  public Optional<TorchDevices> devices(String family, boolean several) {
     boolean required = choice.want() == EngineChoice.Want.REQUIRED;
-    Optional<TorchDevices> found = Optional.empty();
+    Optional<TorchDevices> found;
     if (!asked.automatic()) {
-      found = first(pythons.usable(), this::named, family);
+      found = first(candidates.size(), this::named, family, several);
+      if (found.isPresent()) {
+        objections.clear(); // The user has got what was asked for.
+      }
     } else {
       // One Python may have a build for the CPU, and the next one for the GPU. Trying each takes
       // seconds.
-      List<Interpreter> all = pythons.usable();
       found =
-          first(
-              Gpus.forTraining().isEmpty() ? all.stream().limit(1).toList() : all,
-              this::gpus,
-              family);
+          first(Gpus.forTraining().isEmpty() ? 1 : candidates.size(), this::gpus, family, several);
+      if (!sawGpu) {
+        blind.stream().findFirst().ifPresent(python -> objections.add(lacksBuild(python)));
+      }
       if (found.isEmpty() && required) {
-        found = first(all, seen -> List.of(seen.getLast()), family);
+        found = first(candidates.size(), (_, seen) -> List.of(seen.getLast()), family, false);
       }
     }
     if (found.isEmpty() && required) {
-      throw new ConfigException(
-          whyMissing()
-              .orElseGet(
-                  () -> String.join("\n  ", objections.stream().distinct().toList()) + remedy()));
+      throw new ConfigException(whyMissing().orElseGet(this::refusal));
     }
-    String instead =
-        found
-            .map(devices -> devices.gpus() == 0 ? "the CPU" : devices.of(0).name())
-            .orElse("the built-in engine");
-    objections.stream()
-        .distinct()
-        .forEach(why ->
-            notices.accept(
-                "caution   "
-                    + why.lines().findFirst().orElse("")
-                    + "; "
-                    + instead
-                    + " takes over"));
-    if (found.isPresent() && asked.automatic()) {
-      Gpus.cautions().forEach(caution -> notices.accept("caution   " + caution));
+    if (found.isPresent()) {
+      TorchDevice first = found.get().of(0);
+      caution(first.isCpu() ? "the CPU" : first.name());
+      if (asked.automatic()) {
+        Gpus.cautions().forEach(caution -> notices.accept("caution   " + caution));
+      }
     }
     return found;
   }
 
-  private String remedy() {
-    return asked.automatic() || asked.entries().contains("cpu")
-        ? "\n  `estafette engine install` gets an engine that is known to work"
-        : "; --device cpu computes without it";
+  /**
+   * Opens the built-in engine's devices after {@link #devices} has found none, and says why.
+   *
+   * @throws ConfigException if it cannot use those that the user has named either
+   */
+  public WorkerDevices builtIn(Processors own) {
+    close();
+    boolean missing = pythons.usable().isEmpty();
+    WorkerDevices devices;
+    try {
+      devices = WorkerDevices.open(own, notices);
+    } catch (ConfigException e) {
+      throw new ConfigException(
+          missing ? e.getMessage() + "\n  PyTorch may use it, but " + pythons.whyNone() : refusal(),
+          e);
+    }
+    boolean onCpu = devices.gpus(1).isEmpty();
+    if (missing) {
+      List<String> gpus = Gpus.forTraining().stream().map(Gpu::describe).distinct().toList();
+      notices.accept(
+          (onCpu
+                  ? "caution   the CPU computes and not the " + String.join(" or the ", gpus) + ","
+                  : "note      the built-in engine computes,")
+              + " because PyTorch is not installed; "
+              + INSTALL
+              + " gets it");
+    }
+    caution(onCpu ? "the CPU" : "the built-in engine");
+    return devices;
   }
 
-  /** With the first Python that has working devices among those that are wanted. */
+  private void caution(String instead) {
+    objections.stream()
+        .map(why -> "caution   " + why.lines().findFirst().orElse(""))
+        .distinct()
+        .forEach(line -> notices.accept(line + "; " + instead + " takes over"));
+  }
+
+  private String refusal() {
+    String why = objections.stream().distinct().collect(Collectors.joining("\n  "));
+    if (!asked.automatic() && !asked.entries().equals(List.of("cpu"))) {
+      return why + "\n  --device auto takes the best device that works";
+    }
+    return why + "\n  " + INSTALL + " gets an engine that is known to work" + wayOut();
+  }
+
+  private static String lacksBuild(Interpreter python) {
+    return "the PyTorch of "
+        + python.path()
+        + " cannot use the "
+        + Gpus.forTraining().getFirst().describe()
+        + " ("
+        + INSTALL
+        + " gets the build for it"
+        + (python.source().equals(EnginePython.VARIABLE)
+            ? ", if you unset " + EnginePython.VARIABLE + ")"
+            : ")");
+  }
+
+  /** With the first of so many Pythons that has working devices among those that are wanted. */
   private Optional<TorchDevices> first(
-      List<Interpreter> candidates, UnaryOperator<List<TorchDevice>> wanted, String family) {
-    for (Interpreter python : candidates) {
+      int most,
+      BiFunction<Interpreter, List<TorchDevice>, List<TorchDevice>> wanted,
+      String family,
+      boolean several) {
+    for (Interpreter python : candidates.stream().limit(most).toList()) {
       try {
         List<TorchDevice> devices =
-            wanted.apply(processOf(python.path()).devices()).stream()
+            wanted.apply(python, processOf(python.path()).devices()).stream()
                 .map(each -> each.inPrecision(asked.precision(), family))
                 .toList();
-        List<TorchDevices.Proved> proved = proved(python.path(), devices);
+        List<TorchDevices.Proved> proved =
+            proved(python.path(), devices, several || !asked.automatic());
         if (!proved.isEmpty() && (asked.automatic() || proved.size() == devices.size())) {
           TorchDevices result =
               new TorchDevices(processOf(python.path()), roomy(proved), choice.reason());
@@ -134,31 +198,36 @@ public final class TorchSearch implements AutoCloseable {
           return Optional.of(result);
         }
       } catch (ProcessFailure e) {
-        objections.add("with " + python.path() + ", " + e.getMessage());
+        objections.add("with " + python.path() + ", " + cause(e));
+        candidates.remove(python);
         close();
       }
     }
     return Optional.empty();
   }
 
-  /** The GPUs that are worth training on. */
-  private List<TorchDevice> gpus(List<TorchDevice> seen) {
+  /** Without the number of the process, so that a second search has the same words. */
+  private static String cause(RuntimeException e) {
+    return String.valueOf(e.getMessage()).replaceFirst(" \\(pid \\d+\\)", "");
+  }
+
+  /** The GPUs that are worth training on, the largest first. */
+  private List<TorchDevice> gpus(Interpreter python, List<TorchDevice> seen) {
     List<Gpu> worthIt = Gpus.forTraining();
-    List<TorchDevice> gpus = seen.stream().filter(each -> !each.isCpu()).toList();
-    List<TorchDevice> cards = gpus.stream().filter(each -> !each.integrated()).toList();
+    List<TorchDevice> all = seen.stream().filter(each -> !each.isCpu()).toList();
+    List<TorchDevice> cards = all.stream().filter(each -> !each.integrated()).toList();
+    // The graphics of most processors are no faster than their cores.
+    List<TorchDevice> gpus =
+        cards.isEmpty() && worthIt.stream().anyMatch(Gpu::integrated) ? all : cards;
+    sawGpu |= !gpus.isEmpty();
     if (gpus.isEmpty() && !worthIt.isEmpty()) {
-      objections.add(
-          "the PyTorch of "
-              + Objects.requireNonNull(process).python()
-              + " cannot use the "
-              + worthIt.getFirst().describe()
-              + " (`estafette engine install` gets the build for it)");
+      blind.add(python);
     }
-    return cards.isEmpty() && !worthIt.isEmpty() ? gpus : cards;
+    return gpus.stream().sorted(Comparator.comparingLong(each -> -each.gigabytes())).toList();
   }
 
   /** The devices that the user has named; none unless all are there. */
-  private List<TorchDevice> named(List<TorchDevice> seen) {
+  private List<TorchDevice> named(Interpreter python, List<TorchDevice> seen) {
     List<TorchDevice> named = new ArrayList<>();
     for (String entry : asked.entries()) {
       List<TorchDevice> meant =
@@ -170,7 +239,7 @@ public final class TorchSearch implements AutoCloseable {
             "device="
                 + entry
                 + ", but the PyTorch of "
-                + Objects.requireNonNull(process).python()
+                + python.path()
                 + " has only "
                 + seen.stream().map(TorchDevice::name).collect(Collectors.joining(", ")));
         return List.of();
@@ -180,23 +249,23 @@ public final class TorchSearch implements AutoCloseable {
     return named.stream().distinct().toList();
   }
 
-  private List<TorchDevices.Proved> proved(Path python, List<TorchDevice> devices) {
+  private List<TorchDevices.Proved> proved(Path python, List<TorchDevice> devices, boolean all) {
     List<TorchDevices.Proved> proved = new ArrayList<>();
     for (TorchDevice device : devices) {
-      if (!proved.isEmpty()) {
+      if (proved.isEmpty()) {
+        prove(processOf(python), device).ifPresentOrElse(proved::add, this::close);
+      } else if (all) {
         // A process keeps some memory on every GPU that it has touched.
         try (TorchProcess other = new TorchProcess(python)) {
           prove(other, device).ifPresent(proved::add);
         }
-        continue;
       }
-      prove(processOf(python), device).ifPresentOrElse(proved::add, this::close);
     }
     return proved;
   }
 
   private Optional<TorchDevices.Proved> prove(TorchProcess with, TorchDevice device) {
-    String what = (device.isCpu() ? "the CPU" : "the " + device.describe()) + " through PyTorch ";
+    String what = device.inWords() + " through PyTorch ";
     try {
       long free = with.use(device, 1);
       DeviceProof.Verdict verdict = TorchProof.of(with, device).verdict();
@@ -205,7 +274,7 @@ public final class TorchSearch implements AutoCloseable {
       }
       objections.add(what + verdict.sentence());
     } catch (ProcessFailure | DeviceMemoryException | ConfigException e) {
-      objections.add(what + "cannot compute: " + e.getMessage());
+      objections.add(what + "cannot compute: " + cause(e));
     }
     return Optional.empty();
   }
@@ -219,8 +288,8 @@ public final class TorchSearch implements AutoCloseable {
         kept.add(each);
       } else {
         notices.accept(
-            "caution   the "
-                + each.device().describe()
+            "caution   "
+                + each.device().inWords()
                 + " is not used, because another GPU has over twice as much free memory; a node of"
                 + " its own can use it, with --device "
                 + each.device().name());

@@ -7,6 +7,7 @@ import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.Processors;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.machine.ConfiguredThreads;
+import org.estafette.actor.machine.EngineChoice;
 import org.estafette.actor.machine.UnusedGpus;
 import org.estafette.actor.machine.WorkerDevices;
 import org.estafette.actor.memory.HostRoom;
@@ -63,6 +64,9 @@ public final class StageParts implements AutoCloseable {
     if (!config.features().stages().automatic()) {
       return config.features().stages().fixed();
     }
+    if (EngineChoice.of(config).isLikelyTorch()) {
+      return false; // PyTorch has other devices, and may round the base for itself.
+    }
     try (WorkerDevices devices = WorkerDevices.open(config.device(), _ -> {})) {
       HostRoom room = new HostRoom(config, MemoryPlan.Machine.here(devices));
       return !room.holds(facts.worker()) && room.forStage(devices.of(0), 0, 0) >= facts.layer();
@@ -90,6 +94,11 @@ public final class StageParts implements AutoCloseable {
     UserCache.limit(config.network().files().cacheSize());
     WorkerDevices devices = null;
     try {
+      if (config.device().engine() == Processors.Engine.TORCH) {
+        throw new ConfigException(
+            "--engine torch on a node that is a stage, which only the built-in engine can be"
+                + " (expected --engine auto, or --stages 1 for workers with the whole model)");
+      }
       devices = WorkerDevices.open(config.device(), line -> notices.accept("  " + line));
       if (config.device().automatic() && isTooSmall(config, devices, source.facts())) {
         String gpu = devices.gpus(1).getFirst();
@@ -151,7 +160,7 @@ public final class StageParts implements AutoCloseable {
               device.name().equals("cpu") ? "" : ", or --device cpu"));
     }
     ComputeThreads.setDefault(threads);
-    UnusedGpus.cautions(devices, config).forEach(line -> notices.accept("  " + line));
+    UnusedGpus.ofStage(devices).forEach(line -> notices.accept("  " + line));
     if (!device.name().equals("cpu")) {
       notices.accept("  device    " + devices.describe());
     }

@@ -1,0 +1,84 @@
+"""Commands on machines whose GPUs are played: the real engine reports cards, and its CPU computes.
+
+`EngineChoiceTest` has the cases of the choice itself.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterator
+from pathlib import Path
+
+import pytest
+
+import samples
+from joining import join_line, until_pushed
+from launcher import Estafette, settings
+from pythons import Faulty, without_python
+from runs import RunFolder
+from test_engine import invitation
+
+pytestmark = [pytest.mark.nightly, pytest.mark.scalar_kernels]
+
+DEVICE = r"device +.*RTX 4060 \(8 GB\) through PyTorch [\d.]+, in bfloat16; agrees with the ref"
+Machines = Callable[..., tuple[Estafette, Faulty]]
+
+
+@pytest.fixture
+def with_cards(tmp_path: Path) -> Iterator[Machines]:
+    made: list[Estafette] = []
+
+    def make(*precisions: str) -> tuple[Estafette, Faulty]:
+        python = Faulty(tmp_path, cards=list(precisions))
+        made.append(Estafette(tmp_path, python.prefix))
+        return made[-1], python
+
+    yield make
+    for each in made:
+        each.close()
+
+
+@pytest.fixture
+def bare(tmp_path: Path) -> Iterator[Estafette]:
+    """A machine with neither a GPU nor Python."""
+    folder = tmp_path / "bare"
+    folder.mkdir()
+    machine = Estafette(folder, without_python(folder))
+    yield machine
+    machine.close()
+
+
+def fine_tune(folder: Path) -> list[object]:
+    return [
+        "train", "--model", samples.STORIES, "--data", samples.write_text(folder / "text.txt"),
+        "--lora", "--context", 32, "--tokens", 1_000_000_000, "--out", folder / "run",
+        *settings({"model.batch": 2, "evaluation.sample": 2, "management.port": 0}),
+    ]
+
+
+def test_each_of_two_cards_gets_a_process(with_cards: Machines, tmp_path: Path) -> None:
+    machine, python = with_cards("bfloat16", "bfloat16")
+    train = machine.start(*fine_tune(tmp_path), "--processes")
+    train.until(lambda: python.stepped_on() == {"cuda:0", "cuda:1"}, "both cards train", 600)
+    assert re.search(DEVICE, train.screen) and "caution" not in train.screen, train
+    # Two for the proofs, one for the server, and one for each worker.
+    assert len(python.starts()) <= 5
+    assert "device=auto" in (tmp_path / "run" / "config.conf").read_text()
+
+
+def test_a_node_takes_its_card(with_cards: Machines, bare: Estafette, tmp_path: Path) -> None:
+    train = bare.start(*fine_tune(tmp_path), "--nodes-only", *invitation())
+    machine, python = with_cards("bfloat16")
+    node = machine.start(*join_line(train))
+    until_pushed(node, RunFolder(tmp_path / "run"))
+    assert re.search(DEVICE, node.screen) and python.stepped_on() == {"cuda:0"}, node
+
+
+def test_the_proof_leaves_room_in_every_precision(with_cards: Machines) -> None:
+    machine, _ = with_cards("bfloat16", "float16")
+    report = machine.start("doctor", "--self-test").wait(timeout=600).screen
+    for precision, tolerance in {"float32": 1e-3, "float16": 3e-2, "bfloat16": 1e-1}.items():
+        row = rf"cuda:.*PyTorch.* in {precision}: loss off by (\S+), gradient by (\S+); "
+        errors = re.search(row, report)
+        assert errors, report
+        assert float(errors[1]) < tolerance / 40 and float(errors[2]) < tolerance / 4, report

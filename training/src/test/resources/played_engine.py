@@ -1,0 +1,36 @@
+"""Stands in for the PyTorch engine as far as choosing a device needs it, without any library.
+
+Its arguments are a JSON file with the devices, and the loss and the gradient of the proof.
+"""
+
+import json
+import os
+import socket
+import sys
+from pathlib import Path
+
+devices = {each["name"]: each for each in json.loads(Path(sys.argv[1]).read_text())}
+loss, gradient = float(sys.argv[2]), Path(sys.argv[3]).read_bytes()
+connection = socket.socket(socket.AF_UNIX)
+connection.connect(os.environ["ESTAFETTE_SOCKET"])
+requests = connection.makefile("rb")
+
+
+def send(answer, data=b""):
+    connection.sendall(json.dumps({**answer, "bytes": len(data)}).encode() + b"\n" + data)
+
+
+send({"versions": {"torch": "2.16.0+cu132"}, "devices": list(devices.values())})
+for line in requests:
+    request = json.loads(line)
+    requests.read(request["bytes"])
+    if request["op"] == "use":
+        device = devices[request["device"]]
+        if device["fault"] == "BUSY":
+            send({"error": "RuntimeError: CUDA error: device is busy", "kind": "other"})
+        else:
+            send({"free": device["free"]})
+    elif request["op"] == "gradient":
+        send({"loss": loss}, bytes(len(gradient)) if device["fault"] == "WRONG" else gradient)
+    else:
+        send({})
