@@ -46,6 +46,14 @@ public final class Terminal {
         && enableEscapeSequences();
   }
 
+  /**
+   * Whether it is known to be a background job, which the system stops if it reads the terminal.
+   */
+  public boolean isInBackground() {
+    int foreground = windows ? -1 : system.call("tcgetpgrp", 0);
+    return foreground > 0 && foreground != system.call("getpgrp");
+  }
+
   /** A console of Windows prints them as text until it is asked not to, and an old one refuses. */
   boolean enableEscapeSequences() {
     if (!windows) {

@@ -46,4 +46,14 @@ final class TerminalTest {
     system.with("SetConsoleMode", _ -> 0);
     assertThat(console.enableEscapeSequences()).isFalse();
   }
+
+  @Test
+  void aJobShouldBeInTheBackgroundOnlyIfAnotherGroupHasTheTerminal() {
+    Terminal terminal = new Terminal(Platform.LINUX_X86_64, system.with("getpgrp", _ -> 7));
+    assertThat(terminal.isInBackground()).as("without a terminal").isFalse();
+    system.with("tcgetpgrp", _ -> 7);
+    assertThat(terminal.isInBackground()).isFalse();
+    system.with("tcgetpgrp", _ -> 8);
+    assertThat(terminal.isInBackground()).isTrue();
+  }
 }

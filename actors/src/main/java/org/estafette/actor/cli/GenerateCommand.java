@@ -161,7 +161,7 @@ final class GenerateCommand implements Callable<Integer> {
     PrintStream out = new PrintStream(System.out, false, StandardCharsets.UTF_8);
     // A byte-level model continues past the end of a document.
     Set<Integer> stops = chat ? ChatTurns.stops(tokenizer) : bytes ? Set.of() : tokenizer.stops();
-    try (LoadedModel model = new LoadedModel(seen)) {
+    try (LoadedModel model = new LoadedModel(seen, !bytes && !StoredModel.isFromScratch(path))) {
       if (paths == null) {
         model.load(folder);
       }
@@ -183,10 +183,12 @@ final class GenerateCommand implements Callable<Integer> {
   private final class LoadedModel implements AutoCloseable {
 
     private final int context;
+    private final boolean pretrained;
     private final Deque<Runnable> closers = new ArrayDeque<>();
     private @Nullable TextGenerator generator;
 
-    LoadedModel(int context) {
+    LoadedModel(int context, boolean pretrained) {
+      this.pretrained = pretrained;
       this.context = context;
     }
 
@@ -194,7 +196,8 @@ final class GenerateCommand implements Callable<Integer> {
       // On a GPU, float32 would double the memory of a model that is stored in 16 bits.
       Processors asked = inference.processors(null);
       Processors exact = inference.processors(ComputePrecision.FLOAT32);
-      EngineChoice choice = EngineChoice.of(asked, folder.form());
+      boolean ours = !pretrained && folder.form().whyNotBuiltIn().isEmpty();
+      EngineChoice choice = EngineChoice.of(asked, ours ? null : folder.form());
       if (choice.want() == EngineChoice.Want.NOT) {
         load(folder, WorkerDevices.open(exact, GenerateCommand::tell));
         return;

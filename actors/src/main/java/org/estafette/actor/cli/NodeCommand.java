@@ -148,7 +148,7 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
     if (parent != null) {
       exitWithParent(parent);
     } else {
-      EngineOffer.enable(System.out, plain);
+      EngineOffer.enable(System.out, plain, false);
     }
     Map<String, String> overrides = new LinkedHashMap<>(TrainingOptions.parse(set));
     if (parent != null) {

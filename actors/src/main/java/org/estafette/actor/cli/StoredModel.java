@@ -3,10 +3,14 @@ package org.estafette.actor.cli;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.estafette.actor.checkpoint.CheckpointException;
 import org.estafette.actor.checkpoint.ModuleFiles;
 import org.estafette.actor.checkpoint.StoredCheckpoint;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.model.BaseSettings;
 import org.estafette.actor.record.RunFolder;
 import org.estafette.format.hub.HubName;
 import org.estafette.format.model.HubModel;
@@ -49,6 +53,28 @@ final class StoredModel {
 
   private static boolean isAdapter(Path path, @Nullable HubName name) throws IOException {
     return ModelFolder.hasAdapters(name == null ? path : HubModel.inspect(name).folder());
+  }
+
+  /** Whether a path is in the folder of a run that began without a pretrained model. */
+  static boolean isFromScratch(Path path) {
+    if (isExternal(path)) {
+      return false;
+    }
+    // The deepest are RUN/checkpoints/epochs/epoch-N.
+    return Stream.of("", "../", "../../", "../../../")
+        .map(up -> path.toAbsolutePath().resolve(up + "config.conf").normalize())
+        .filter(Files::isRegularFile)
+        .findFirst()
+        .filter(StoredModel::beganFromScratch)
+        .isPresent();
+  }
+
+  private static boolean beganFromScratch(Path conf) {
+    try {
+      return BaseSettings.architecture(ConfigReader.recorded(conf, Map.of())).isEmpty();
+    } catch (ConfigException e) {
+      return false; // Its model is of use without it.
+    }
   }
 
   /** A name on the Hub with its commit, whose model is fetched; any other path as it is. */

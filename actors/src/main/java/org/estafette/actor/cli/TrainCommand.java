@@ -219,7 +219,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
     }
     PrintStream out = options.json ? System.err : System.out;
     if (!dryRun) {
-      EngineOffer.enable(out, options.plain);
+      EngineOffer.enable(out, options.plain, true);
     }
     List<String> typed = options.set;
     MachineSetup setup = setUp(typed, invite ? "gateway" : "cluster");

@@ -24,13 +24,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The dialogue, with a script on the PATH in place of uv. */
 final class EngineOfferTest {
-  private static final String QUESTION = "[Y/n] ";
+  private static final String QUESTION = "/n] ";
 
   @TempDir Path dir;
   private final Map<String, String> environment = new HashMap<>();
   private final ByteArrayOutputStream screen = new ByteArrayOutputStream();
   private final Deque<Integer> typed = new ArrayDeque<>();
   private @Nullable String cache;
+  private boolean enterAgrees = true;
 
   @BeforeEach
   void useOwnCacheAndUv() throws IOException {
@@ -80,7 +81,7 @@ final class EngineOfferTest {
           }
         };
     PrintStream out = new PrintStream(screen, true, UTF_8);
-    return new EngineOffer(environment, keyboard, out, true, Duration.ofMillis(100));
+    return new EngineOffer(environment, keyboard, out, true, enterAgrees, Duration.ofMillis(100));
   }
 
   private int questions() {
@@ -89,19 +90,19 @@ final class EngineOfferTest {
 
   @Test
   void shouldSayWhyAndHowMuchAndInstallAfterAYes() {
-    assertThat(offer("what?", "Y").test("this machine has a GPU")).isTrue();
+    assertThat(offer("what?", "Y").test("this machine has a GPU", true)).isTrue();
     assertThat(screen.toString(UTF_8))
         .containsSubsequence("this machine has a GPU", "build", "to download", QUESTION, "ready");
     assertThat(questions()).isEqualTo(2);
-    assertThat(offer().test("again")).isTrue();
+    assertThat(offer().test("again", true)).isTrue();
     assertThat(screen.size()).isZero();
   }
 
   @Test
   void shouldNotAskAgainAfterANo() {
-    assertThat(offer("n").test("why")).isFalse();
+    assertThat(offer("n").test("why", true)).isFalse();
     assertThat(screen.toString(UTF_8)).contains("`estafette engine install`");
-    assertThat(offer("y").test("why")).isFalse();
+    assertThat(offer("y").test("why", true)).isFalse();
     assertThat(screen.size()).isZero();
   }
 
@@ -109,23 +110,46 @@ final class EngineOfferTest {
   void shouldGoOnWithoutAnAnswerAndAskOnlyTheNextProcess() {
     typed.add((int) '\n'); // Typed before the question.
     EngineOffer first = offer();
-    assertThat(first.test("why")).isFalse();
-    assertThat(first.test("another worker")).isFalse();
+    assertThat(first.test("why", true)).isFalse();
+    assertThat(first.test("another worker", true)).isFalse();
     assertThat(questions()).isOne();
-    assertThat(offer("").test("why")).isTrue();
+    assertThat(offer("").test("why", true)).isTrue();
   }
 
   @Test
   void aFailedInstallationShouldBeACaution() {
     environment.put("FAIL", "1");
-    assertThat(offer("y").test("why")).isFalse();
+    assertThat(offer("y").test("why", true)).isFalse();
     assertThat(screen.toString(UTF_8)).containsSubsequence("caution", "error: no route");
   }
 
   @Test
   void shouldNotOfferWhatWouldNotBeUsed() {
     environment.put("ESTAFETTE_PYTHON", "python3");
-    assertThat(offer("y").test("why")).isFalse();
+    assertThat(offer("y").test("why", true)).isFalse();
     assertThat(screen.size()).isZero();
+  }
+
+  @Test
+  void afterATimeoutOnlyARunThatNeedsItShouldAskAgain() {
+    assertThat(offer().test("a GPU", false)).isFalse();
+    assertThat(questions()).isOne();
+    EngineOffer next = offer("y");
+    assertThat(next.test("a GPU", false)).isFalse();
+    assertThat(screen.size()).isZero();
+    assertThat(next.test("another family", true)).isTrue();
+  }
+
+  @Test
+  void aNodeShouldNotTakeEnterForAYes() {
+    enterAgrees = false;
+    assertThat(offer("", "n").test("why", true)).isFalse();
+    assertThat(questions()).isEqualTo(2);
+  }
+
+  @Test
+  void aCoordinatorsWordsShouldNotSteerTheTerminal() {
+    assertThat(offer("n").test("lacks\u001b[2J\n  ready", true)).isFalse();
+    assertThat(screen.toString(UTF_8).lines().findFirst()).hasValue("  engine    lacks [2J ready");
   }
 }

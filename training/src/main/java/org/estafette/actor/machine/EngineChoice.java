@@ -121,6 +121,8 @@ public record EngineChoice(Want want, String reason, String wayOut) {
   public EnginePython.Found pythons() {
     EnginePython.Found found = EnginePython.find();
     String why = reason.isEmpty() ? "--engine torch asks for it" : reason;
-    return found.usable().isEmpty() && EnginePython.offer(why) ? EnginePython.find() : found;
+    return found.usable().isEmpty() && EnginePython.offer(why, want == Want.REQUIRED)
+        ? EnginePython.find()
+        : found;
   }
 }

@@ -147,6 +147,20 @@ public final class EngineInstall {
     CacheFiles.write(refusal(), part -> Files.writeString(part, ""));
   }
 
+  private Path silence() {
+    return cache.engines().resolve("unanswered-" + choice.build());
+  }
+
+  /** Whether an offer of this build has timed out, and it has not been installed since. */
+  public boolean isUnanswered() {
+    return Files.exists(silence());
+  }
+
+  /** Remembers that nobody has answered. */
+  public void noteUnanswered() throws IOException {
+    CacheFiles.write(silence(), part -> Files.writeString(part, ""));
+  }
+
   private long free() throws IOException {
     Path existing = folder.path();
     while (!Files.exists(existing) && existing.getParent() != null) {
@@ -196,6 +210,7 @@ public final class EngineInstall {
         install(listener);
       }
       Files.deleteIfExists(refusal());
+      Files.deleteIfExists(silence());
       return folder.probe(tools);
     } catch (InterruptedIOException e) {
       throw new IOException(

@@ -9,9 +9,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
+import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.PlainCause;
 import org.estafette.cache.Cache;
 import org.estafette.cache.UserCache;
 import org.estafette.platform.Platform;
@@ -25,7 +26,7 @@ public final class EnginePython {
   /** The wheel's launcher sets it to the Python that runs it. */
   private static final String LAUNCHER = "ESTAFETTE_LAUNCHER_PYTHON";
 
-  private static volatile Predicate<String> offer = _ -> false;
+  private static volatile BiPredicate<String, Boolean> offer = (_, _) -> false;
   private static volatile Map<String, String> variables = System.getenv();
 
   /**
@@ -126,13 +127,15 @@ public final class EnginePython {
             : given.getParent() == null ? tools.find(value).orElse(given) : given;
     Interpreter found = Interpreter.probe(tools, python.toAbsolutePath(), VARIABLE);
     if (!found.isUsable()) {
-      throw new ConfigException(
-          found.describe()
-              + "; expected a Python with "
-              + Library.ALL.stream().map(Library::requirement).collect(Collectors.joining(" "))
-              + ". Install these there, or unset "
-              + VARIABLE
-              + " and run `estafette engine install`");
+      throw PlainCause.attach(
+          new ConfigException(
+              found.describe()
+                  + "; expected a Python with "
+                  + Library.ALL.stream().map(Library::requirement).collect(Collectors.joining(" "))
+                  + ". Install these there, or unset "
+                  + VARIABLE
+                  + " and run `estafette engine install`"),
+          "the Python that it has chosen for PyTorch cannot be used");
     }
     return found;
   }
@@ -142,14 +145,15 @@ public final class EnginePython {
    * may call it. Unless a command in a terminal has called {@link #offerThrough}, nobody is asked.
    *
    * @param why a sentence without its full stop, such as "this machine has an RTX 4060"
+   * @param required whether the run cannot do without it
    * @return whether our own environment is there now, so that {@link #find} should look again
    */
-  public static boolean offer(String why) {
-    return offer.test(why);
+  public static boolean offer(String why, boolean required) {
+    return offer.test(why, required);
   }
 
   /** Lets a dialogue answer {@link #offer}. */
-  public static void offerThrough(Predicate<String> dialogue) {
+  public static void offerThrough(BiPredicate<String, Boolean> dialogue) {
     offer = dialogue;
   }
 }

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ModelSection;
+import org.estafette.actor.config.PlainCause;
 import org.estafette.actor.engine.Engine;
 import org.estafette.actor.engine.JavaEngine;
 import org.estafette.actor.exchange.Exchange;
@@ -57,11 +58,13 @@ public final class MachinePlanner {
   static MachinePlanner here(RunInputs inputs, Placement placement) {
     String missing = inputs.engine().missing();
     if (!missing.isEmpty() && (!placement.server() || placement.workers().count() > 0)) {
-      throw new ConfigException(
-          missing
-              + (placement.server()
-                  ? "; with --invite and no --workers, only the machines that join need it"
-                  : ""));
+      throw PlainCause.attach(
+          new ConfigException(
+              missing
+                  + (placement.server()
+                      ? "; with --invite and no --workers, only the machines that join need it"
+                      : "")),
+          "it needs the PyTorch engine, which `estafette engine install` gets");
     }
     boolean rounds = !placement.server() && inputs.mayRoundBase();
     Placement here = placement.onDevices(inputs.engine().count());
@@ -123,7 +126,8 @@ public final class MachinePlanner {
       inputs
           .notices()
           .accept(
-              "caution   other workers may have a more exact frozen model; `train --set model.base="
+              "caution   other workers may have a more exact frozen model, and validations on this"
+                  + " node use the rounded one; `train --set model.base="
                   + size.base().orElseThrow()
                   + "` gives all the same");
     }

@@ -94,6 +94,6 @@ final class EnginePythonTest {
 
   @Test
   void aLibraryShouldOfferNothing() {
-    assertThat(EnginePython.offer("this machine has a GPU")).isFalse();
+    assertThat(EnginePython.offer("this machine has a GPU", false)).isFalse();
   }
 }

@@ -143,7 +143,7 @@ public final class PlayedMachine implements AutoCloseable {
   public void close() {
     Gpus.assume(null);
     EnginePython.lookIn(System.getenv());
-    EnginePython.offerThrough(_ -> false);
+    EnginePython.offerThrough((_, _) -> false);
     System.getProperties().compute(UserCache.VARIABLE, (_, _) -> cache);
   }
 }

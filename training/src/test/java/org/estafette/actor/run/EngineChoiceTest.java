@@ -2,6 +2,7 @@ package org.estafette.actor.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.estafette.actor.python.PlayedMachine.Card.RTX_4060;
 import static org.estafette.actor.python.PlayedMachine.GB;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -21,6 +22,7 @@ import java.util.function.Consumer;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.Notices;
+import org.estafette.actor.config.PlainCause;
 import org.estafette.actor.config.Processors;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.engine.torch.TorchDevices;
@@ -30,6 +32,7 @@ import org.estafette.actor.feature.stages.StageParts;
 import org.estafette.actor.feed.DataUse;
 import org.estafette.actor.machine.EngineChoice;
 import org.estafette.actor.machine.WorkerChoice;
+import org.estafette.actor.memory.LeastMemory;
 import org.estafette.actor.memory.Placement;
 import org.estafette.actor.memory.Saving;
 import org.estafette.actor.memory.WorkerNeed;
@@ -264,7 +267,7 @@ final class EngineChoiceTest {
   void anOfferThatIsTakenShouldNotBeRepeated() throws IOException {
     machine.plugIn(RTX_4060, RTX_4060);
     List<String> offers = new ArrayList<>();
-    EnginePython.offerThrough(why -> {
+    EnginePython.offerThrough((why, _) -> {
       try {
         machine.install(RTX_4060, RTX_4060);
       } catch (IOException e) {
@@ -329,7 +332,7 @@ final class EngineChoiceTest {
         .filteredOn(n -> n.startsWith("caution"))
         .singleElement()
         .asString()
-        .contains("model.base=q8_0");
+        .contains("model.base=q8_0", "validations on this node");
     StageFacts facts = new StageFacts(151936, 1, new WorkerNeed(8 * GB, 0, GB), GB / 2);
     assertThat(StageParts.isNeeded(outcome.config(), facts)).isFalse();
 
@@ -399,5 +402,28 @@ final class EngineChoiceTest {
     machine.equip();
     assertThatThrownBy(() -> choose(Role.NODE, "device=mps"))
         .hasMessageContainingAll("has only cpu", "--device auto");
+  }
+
+  @Test
+  void aCoordinatorShouldNotLearnWhichPythonsANodeHas() throws IOException {
+    assertThat(plainCause("engine=torch")).startsWith("it needs the PyTorch engine");
+    machine.activate("2.16.0");
+    assertThat(plainCause("device=xpu")).startsWith("the PyTorch engine cannot compute");
+    machine.plugIn(Card.RTX_4060);
+    assertThat(plainCause("device=\"cuda:0\"")).doesNotContain(dir.toString());
+  }
+
+  private String plainCause(String... settings) {
+    return PlainCause.of(catchThrowable(() -> choose(Role.NODE, settings))).orElseThrow();
+  }
+
+  @Test
+  void aNodeThatIsTooSmallShouldFetchNothingUnlessPyTorchIsThere() throws IOException {
+    RunConfig run = ConfigReader.recorded(ConfigReader.render(config()));
+    LeastMemory least = new LeastMemory(new WorkerNeed(1L << 40, 0, 0));
+    machine.plugIn(Card.RTX_4060);
+    assertThatThrownBy(() -> least.check(run)).hasMessageContaining("nothing was fetched");
+    machine.equip(Card.RTX_4060);
+    least.check(run);
   }
 }

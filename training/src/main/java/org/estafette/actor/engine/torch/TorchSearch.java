@@ -9,6 +9,7 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.PlainCause;
 import org.estafette.actor.config.Processors;
 import org.estafette.actor.machine.DeviceProof;
 import org.estafette.actor.machine.EngineChoice;
@@ -106,7 +107,9 @@ public final class TorchSearch implements AutoCloseable {
       }
     }
     if (found.isEmpty() && required) {
-      throw new ConfigException(whyMissing().orElseGet(this::refusal));
+      throw PlainCause.attach(
+          new ConfigException(whyMissing().orElseGet(this::refusal)),
+          "the PyTorch engine cannot compute there");
     }
     if (found.isPresent()) {
       TorchDevice first = found.get().of(0);
@@ -130,9 +133,13 @@ public final class TorchSearch implements AutoCloseable {
     try {
       devices = WorkerDevices.open(own, notices);
     } catch (ConfigException e) {
-      throw new ConfigException(
-          missing ? e.getMessage() + "\n  PyTorch may use it, but " + pythons.whyNone() : refusal(),
-          e);
+      throw PlainCause.attach(
+          new ConfigException(
+              missing
+                  ? e.getMessage() + "\n  PyTorch may use it, but " + pythons.whyNone()
+                  : refusal(),
+              e),
+          "no engine can use the device that it has chosen");
     }
     boolean onCpu = devices.gpus(1).isEmpty();
     if (missing) {
