@@ -101,6 +101,12 @@ final class NodeSettingsTest {
   }
 
   @Test
+  void nodesOfEarlierReleasesShouldNotBeSentTheEngine() {
+    RunConfig config = ConfigReader.read(null, Map.of("engine", "torch", "device", "mps"));
+    assertThat(ConfigReader.renderForNodes(config)).doesNotContain("engine", "mps");
+  }
+
+  @Test
   void aCopyOfTheRunsDataShouldBeReadAsTheRunReadsIt() {
     RunConfig given = onNode("data.field=body", "data.path=copy data.field=title");
     RunConfig node = ConfigReader.withRunsData(given, sent("data.field=body"), cautions::add);
