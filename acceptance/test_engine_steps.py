@@ -21,8 +21,11 @@ from torch.utils._pytree import tree_leaves
 
 import tiny_models
 from engine_node import ADAMW, SCALE, Chat, EngineError, Node, batch
-from estafette_engine import devices, head, passes
+from estafette_engine import devices, head, passes, proof
+from estafette_engine.frozen import Stored
 from estafette_engine.model import LanguageModel
+from estafette_engine.optimizer import FIRST_SCALE
+from estafette_engine.skeleton import Unsupported
 
 Models = Callable[[str], Path]
 FAMILIES = list(tiny_models.MODELS)
@@ -228,6 +231,39 @@ def test_float16_skips_a_step_that_overflows_and_goes_on(models: Models) -> None
     assert losses[3] < losses[1] == losses[0] and optimizer.steps == 3
 
 
+def test_float16_recovers_from_a_round_that_diverged(models: Models) -> None:
+    node = Node(models("qwen3"), precision="float16")
+    node.ask("optimize", **ADAMW)
+    for values in torch.full((node.length,), torch.nan), node.flat(node.values):
+        node.ask("put", values.numpy().tobytes())
+        node.on("step", PACKS, rate=1e-2)
+        end = node.ask("end")
+    optimizer = node.server._replicas[1].optimizer
+    assert end["norm"] > 0 and optimizer.scale() == FIRST_SCALE
+    optimizer.scaler = torch.amp.GradScaler("cpu", 1e-3)
+    with pytest.raises(EngineError, match="overflow in float16.*precision=float32"):
+        node.ask("end")
+
+
+def test_an_embedding_expands_only_the_rows_that_are_read(
+    models: Models, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    node = Node(models("gemma4"), base="q8_0")
+    expand, rows = Stored.expand, []
+    monkeypatch.setattr(Stored, "expand", lambda s, d: rows.append(s.shape[0]) or expand(s, d))
+    node.on("gradient", PACKS)
+    assert rows and tiny_models.VOCABULARY not in rows
+
+
+def test_the_proof_notices_a_device_that_expands_wrongly(monkeypatch: pytest.MonkeyPatch) -> None:
+    device = devices.Device(torch.device("cpu"), torch.float16)
+    proof.check(device)
+    expand, factors = Stored.expand, iter([1, 1.1, 1, 1])
+    monkeypatch.setattr(Stored, "expand", lambda s, d: next(factors) * expand(s, d))
+    with pytest.raises(Unsupported, match="rounded weights"):
+        proof.check(device)
+
+
 def test_out_of_memory_leads_to_smaller_passes_then_recomputation_with_the_same_step(
     models: Models, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -248,7 +284,8 @@ def test_out_of_memory_leads_to_smaller_passes_then_recomputation_with_the_same_
         (lambda model, step: model.recomputes or step.inputs.size < 20, True),
     ]:
         answer = node.on("gradient", PACKS)
-        assert answer["tokens"] < 30 and answer["recomputes"] == recomputes
+        assert answer["recomputes"] == recomputes
+        assert answer["tokens"] == 512 if recomputes else answer["tokens"] < 30
         assert error(answer["vector"], whole["vector"]) < 1e-5
 
     node.ask("optimize", **ADAMW)

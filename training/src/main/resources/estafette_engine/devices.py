@@ -17,6 +17,11 @@ PRECISIONS = {"float32": torch.float32, "bfloat16": torch.bfloat16, "float16": t
 # On a Mac, copies that do not block have delivered wrong data.
 QUEUES_COPIES = ("cuda", "xpu")
 
+OUT_OF_MEMORY = (
+    "out of memory", "can't allocate memory", "not enough memory", "_alloc_failed",
+    "out_of_device_memory", "invalid buffer size",
+)
+
 
 def survey() -> list[Message]:
     """The devices that PyTorch sees, with the CPU last. It allocates nothing on them."""
@@ -75,9 +80,8 @@ def _mps() -> Message:
 
 def is_out_of_memory(error: BaseException) -> bool:
     """Only some allocators raise the exception that is meant for it."""
-    signs = ("out of memory", "can't allocate memory", "not enough memory", "_alloc_failed")
     return isinstance(error, (torch.OutOfMemoryError, MemoryError)) or (
-        isinstance(error, RuntimeError) and any(sign in str(error).lower() for sign in signs)
+        isinstance(error, RuntimeError) and any(s in str(error).lower() for s in OUT_OF_MEMORY)
     )
 
 
@@ -92,6 +96,13 @@ class Device:
         place = torch.device(name)
         if place.index is not None:
             torch.accelerator.set_device_index(place.index)
+        # These systems would use main memory instead of failing, at a fraction of the speed.
+        if place.type == "mps":
+            torch.mps.set_per_process_memory_fraction(1.0)
+        elif place.type == "cuda" and _is_windows():
+            free, total = torch.cuda.mem_get_info(place)
+            own = torch.cuda.memory_reserved(place)
+            torch.cuda.set_per_process_memory_fraction(min(1.0, (free + own) / total), place)
         return Device(place, PRECISIONS[precision])
 
     @property
@@ -129,6 +140,11 @@ class Device:
     def end_round(self) -> None:
         if self.place.type == "mps":
             self.release_cache()  # A Mac lets the cache grow until the system swaps.
+
+
+def _is_windows() -> bool:
+    """Also its subsystem for Linux, which has Windows' driver."""
+    return platform.system() == "Windows" or "microsoft" in platform.release().lower()
 
 
 def few_lengths(length: int) -> int:

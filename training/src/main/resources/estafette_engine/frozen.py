@@ -72,7 +72,7 @@ class _Expanded(nn.Module):
 
     def forward(self, _: Tensor) -> Tensor:
         if self.rows is not None:
-            rows, self.rows = self.rows, None
+            rows = self.rows
             return self.stored.map(lambda part: part[rows]).expand(self.dtype)
         weight = self.stored.expand(self.dtype)
         weight.__dict__["stored"] = self.stored
@@ -83,6 +83,10 @@ class _Expanded(nn.Module):
         [tokens] = arguments
         self.rows = tokens.flatten()
         return torch.arange(tokens.numel(), device=tokens.device).view(tokens.shape)
+
+    def select_all(self, *_: Any) -> None:
+        """Only after the whole lookup, in which Gemma asks for the weight twice."""
+        self.rows = None
 
 
 def prepared(stored: Stored, place: torch.device, dtype: torch.dtype) -> Stored:
@@ -107,6 +111,7 @@ def attach(module: nn.Module, name: str, stored: Stored, dtype: torch.dtype) -> 
     if isinstance(module, nn.Embedding) and len(inspect.signature(module.forward).parameters) == 1:
         module.padding_idx = None  # It only concerns the gradient, and would be out of range.
         module.register_forward_pre_hook(expanded.select_rows)
+        module.register_forward_hook(expanded.select_all, always_call=True)
 
 
 def weight_of(module: nn.Module) -> Stored:

@@ -40,6 +40,7 @@ class LanguageModel:
     def __init__(self, weights: Weights, tokens: int, recompute: bool) -> None:
         self.weights = weights
         self.device = weights.device
+        self._planned = tokens
         self.tokens = tokens
         """The most in a pass, unless a single unit has more."""
         self.recomputes = False
@@ -59,6 +60,7 @@ class LanguageModel:
             # transformers would do this only in training mode, which also turns on dropout.
             setattr(layer, "forward", functools.partial(_checkpointed, layer.forward))
         self.recomputes = True
+        self.tokens = self._planned  # Larger passes may fit again.
         return True
 
     def divide(self, batch: list[Unit]) -> Iterator[Pass]:

@@ -31,8 +31,8 @@ class Optimizer:
         self.moments = [torch.zeros_like(values), torch.zeros_like(values)]
         self.norm = values.new_full((), torch.nan)
         """Of the last gradient, before it was clipped."""
-        scales = device.dtype == torch.float16
-        self.scaler = torch.amp.GradScaler(device.place.type, FIRST_SCALE, enabled=scales)
+        self._device = device
+        self.scaler = self._new_scaler()
         self._clip = settings["clip"]
         runs = _runs(trained, settings["decay"], settings["decaysAll"])
         parts = [values[run] for run, _ in runs]
@@ -49,6 +49,14 @@ class Optimizer:
                 "exp_avg": self.moments[0][run],
                 "exp_avg_sq": self.moments[1][run],
             }
+
+    def _new_scaler(self) -> torch.amp.GradScaler:
+        scales = self._device.dtype == torch.float16
+        return torch.amp.GradScaler(self._device.place.type, FIRST_SCALE, enabled=scales)
+
+    def scale(self) -> Tensor:
+        """The factor on the loss, on the device."""
+        return self.scaler.scale(torch.ones_like(self.norm))
 
     def step(self, rate: float) -> None:
         """With float16, a step whose gradient has overflowed only lowers the loss's scale."""
@@ -72,6 +80,7 @@ class Optimizer:
 
     def reset(self) -> None:
         self.steps = 0
+        self.scaler = self._new_scaler()  # A round that diverged has lowered it with every step.
         for moment in self.moments:
             moment.zero_()
 

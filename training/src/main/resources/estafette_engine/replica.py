@@ -1,6 +1,7 @@
 """One set of values for a model: a worker's, or those that are being validated."""
 
 import gc
+import math
 from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any
@@ -13,7 +14,11 @@ from .devices import is_out_of_memory
 from .losses import Loss
 from .model import LanguageModel
 from .optimizer import FIRST_SCALE, Optimizer, norm
-from .passes import Ints, Unit
+from .passes import Ints, Pass, Unit
+from .skeleton import Unsupported
+
+# Below this factor on the loss, float16 would round most of a gradient to zero.
+LEAST_SCALE = 2.0**-4
 
 
 @dataclass(frozen=True)
@@ -31,6 +36,7 @@ class Replica:
         self.values = torch.zeros(model.weights.length, device=model.device.place)
         self.optimizer: Optimizer | None = None
         self._losses: list[Tensor] = []
+        self._pass: Pass | None = None
         self._text = np.empty(0, np.int64)
         self._cache: Any = None
 
@@ -65,22 +71,30 @@ class Replica:
             try:
                 return self._evaluate(model, loss, batch, gradient)
             except Exception as error:
-                if not is_out_of_memory(error):
-                    raise
-                if not _shrink(model, batch) and not (gradient is not None and model.recompute()):
+                if not is_out_of_memory(error) or not self._save_memory(model, loss, gradient):
                     raise
             # Only now has the exception let go of the failed pass's activations.
             gc.collect()
             model.device.release_cache()
 
+    def _save_memory(self, model: LanguageModel, loss: Loss, gradient: _Gradient | None) -> bool:
+        """Whether there was something left to try on the pass that has failed."""
+        failed = self._pass
+        if failed is not None and len(failed.examples) > (2 if loss.pairs else 1):
+            model.tokens = min(model.tokens, failed.inputs.size) // 2
+            return True
+        return gradient is not None and model.recompute()
+
     def _evaluate(
         self, model: LanguageModel, loss: Loss, batch: list[Unit], gradient: _Gradient | None
     ) -> Tensor:
+        self._pass = None
         terms = max(1, loss.terms(batch))
         total = self.values.new_zeros(2)
         vector = None if gradient is None else gradient.vector.zero_()
         model.weights.bind(self.values, vector)  # Dividing may try the model.
         for step in model.divide(batch):
+            self._pass = step
             loss.prepare(model, step)
             model.weights.bind(self.values, vector)
             with torch.set_grad_enabled(gradient is not None):
@@ -91,14 +105,22 @@ class Replica:
             total += means.detach()
         return total
 
-    def end_round(self) -> tuple[list[float], float, float]:
-        """Waits for the steps. Returns their losses, the last gradient's norm, and a sum of norms
-        that is finite if the values and moments are."""
-        assert self.optimizer is not None
-        size = torch.stack([norm(each) for each in (self.values, *self.optimizer.moments)]).sum()
-        *losses, last_norm, total = torch.stack([*self._losses, self.optimizer.norm, size]).tolist()
+    def end_round(self) -> tuple[list[float], float]:
+        """Waits for the steps, and returns their losses and the norm of the last gradient."""
+        optimizer = self.optimizer
+        assert optimizer is not None
+        size = torch.stack([norm(each) for each in (self.values, *optimizer.moments)]).sum()
+        figures = torch.stack([*self._losses, optimizer.norm, size, optimizer.scale()]).tolist()
+        *losses, last_norm, total, scale = figures
         self._losses.clear()
-        return losses, last_norm, total
+        if not math.isfinite(total + sum(losses)):
+            optimizer.reset()  # Its moments would spoil all later rounds.
+        elif scale < LEAST_SCALE:
+            raise Unsupported(
+                "its gradients overflow in float16 at any useful scale (expected"
+                " --set compute.precision=float32 on this machine)"
+            )
+        return losses, last_norm
 
     def read(self, model: LanguageModel, tokens: Ints) -> Tensor:
         """Reads more of a text, and returns the logits of the next token."""
@@ -112,11 +134,3 @@ class Replica:
     def forget_text(self) -> None:
         self._text = self._text[:0]
         self._cache = None
-
-
-def _shrink(model: LanguageModel, batch: list[Unit]) -> bool:
-    """Halves the passes, unless none of this batch's can be divided."""
-    sizes = [p.inputs.size for p in model.divide(batch) if len(p.examples) > len(batch[0])]
-    if sizes:
-        model.tokens = min(model.tokens, max(sizes)) // 2
-    return bool(sizes)

@@ -12,7 +12,7 @@ import torch
 import transformers
 from torch import Tensor
 
-from . import devices, frozen, passes
+from . import devices, frozen, passes, proof
 from .devices import Device
 from .link import Link, Message
 from .losses import CrossEntropy, Dpo, Loss
@@ -128,6 +128,9 @@ class Server:
         self.device = Device.open(request["device"], request["precision"])
         return {"free": self.device.free_bytes()}, None
 
+    def do_check(self, request: Message) -> None:
+        proof.check(self.device)
+
     def do_build(self, request: Message) -> Answer:
         """Begins a model. Replicas stay, so that the base can be replaced within a round."""
         self._drop_model()
@@ -188,10 +191,7 @@ class Server:
         return {"loss": known, **self._savings()}, None
 
     def do_end(self, request: Message) -> Answer:
-        losses, norm, size = self._replica(request).end_round()
-        finite = math.isfinite(size + sum(losses))
-        if not finite:
-            self._optimizer(request).reset()  # Its moments would spoil all later rounds.
+        losses, norm = self._replica(request).end_round()
         self.device.end_round()
         return {"losses": [_number(loss) for loss in losses], "norm": _number(norm)}, None
 

@@ -131,6 +131,10 @@ def _build(content: Message, dtype: torch.dtype) -> Any:
     with init_empty_weights(include_buffers=False):
         model = kind._from_config(config, dtype=dtype, attn_implementation=attention)
     model.tie_weights()
+    text = model.config.get_text_config(decoder=True)
+    if text._experts_implementation == "auto":
+        # To choose, it would expand the weights of all experts once more.
+        text._experts_implementation = "grouped_mm"
     if multimodal:
         _drop_other_modalities(model)
     # As in the built-in engine, there is no dropout.

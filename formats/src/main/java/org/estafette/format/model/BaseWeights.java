@@ -40,6 +40,7 @@ public final class BaseWeights {
 
   private final Layout layout;
   private final List<BaseTensor> tensors;
+  private final Map<String, BaseTensor> byName = new HashMap<>();
   private final List<Path> sources;
   private final Set<TensorSpec> hidden;
   private final Map<TensorSpec, Rounding> rounding = new HashMap<>();
@@ -54,6 +55,7 @@ public final class BaseWeights {
       Function<TensorSpec, Rounding> rule) {
     this.layout = layout;
     this.tensors = tensors;
+    tensors.forEach(tensor -> byName.put(tensor.name(), tensor));
     this.sources = sources;
     this.hidden = layout.hidden().stream().map(h -> h.tensor()).collect(Collectors.toSet());
     tensors.forEach(t -> rounding.put(t.spec(), rule.apply(t.spec())));
@@ -126,10 +128,8 @@ public final class BaseWeights {
 
   /** The size of one tensor in a format. */
   public long bytes(String name, Optional<WeightFormat> format) {
-    return tensors.stream()
-        .filter(t -> t.name().equals(name) && t.origin() != Origin.UNUSED)
-        .mapToLong(t -> bytes(t, format))
-        .sum();
+    BaseTensor tensor = byName.get(name);
+    return tensor == null || tensor.origin() == Origin.UNUSED ? 0 : bytes(tensor, format);
   }
 
   /** The main memory that the weights take in a format. */

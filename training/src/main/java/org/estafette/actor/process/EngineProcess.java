@@ -36,7 +36,7 @@ public final class EngineProcess implements AutoCloseable {
   /** Whether the answer to a cancelled request is still to come. */
   private boolean abandoned;
 
-  private boolean worked;
+  private volatile boolean worked;
   private volatile @Nullable ProcessFailure failure;
 
   private EngineProcess(String name, StartingProcess starting, Path output) {

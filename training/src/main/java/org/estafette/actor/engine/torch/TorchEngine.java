@@ -29,6 +29,7 @@ import org.estafette.algorithm.train.AdamW;
 import org.estafette.algorithm.train.DeviceTrainer;
 import org.estafette.algorithm.train.LocalScorer;
 import org.estafette.algorithm.train.LocalTrainer;
+import org.estafette.algorithm.train.PushPreparation;
 import org.estafette.algorithm.train.TrainerOptions;
 import org.estafette.device.Device;
 import org.estafette.kernel.WeightFormat;
@@ -124,11 +125,19 @@ public final class TorchEngine implements Engine {
   @Override
   public LocalTrainer newTrainer(int index, @Nullable PushEncoder encoder) {
     Feed feed = setup.feed();
-    TrainerOptions options = ConfiguredMethods.trainer(config, feed.budget().steps(), encoder);
+    TorchHost host = hosts.get(index % hosts.size());
+    PushPreparation preparation =
+        (device, push, shard, shardStep) -> {
+          host.worked();
+          if (encoder != null) {
+            encoder.prepare(device, push, shard, shardStep);
+          }
+        };
+    TrainerOptions options = ConfiguredMethods.trainer(config, feed.budget().steps(), preparation);
     Layout layout = setup.model().layout();
     Device cpu = setup.devices().cpu();
     int step = config.model().stepBatch();
-    Replica replica = hosts.get(index % hosts.size()).newReplica();
+    Replica replica = host.newReplica(true);
     Optional<AdamW> adam = ownOptimizer(options);
     if (adam.isEmpty()) {
       DeviceTrainer trainer =
@@ -194,7 +203,7 @@ public final class TorchEngine implements Engine {
   public void prepare() {
     setup.model().openBase();
     if (hosts.size() == 1) {
-      hosts.getFirst().newReplica().close();
+      hosts.getFirst().newReplica(false).close();
     }
   }
 

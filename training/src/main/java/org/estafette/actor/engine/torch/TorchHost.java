@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -48,6 +49,8 @@ final class TorchHost implements AutoCloseable {
    */
   record Task(
       Recipe recipe, Base base, List<WeightFormat> smaller, @Nullable Preferences preferences) {}
+
+  private static final long POLL_MILLIS = 1000;
 
   private final TorchDevices devices;
   private final int index;
@@ -88,21 +91,32 @@ final class TorchHost implements AutoCloseable {
   /**
    * New parameters, all zero. Their requests fail with a {@link ProcessFailure} once their process
    * is lost.
+   *
+   * @param trains whether a lack of memory may round the base. That outlasts a validation or a
+   *     sample, which are not worth it
    */
-  Replica newReplica() {
+  Replica newReplica(boolean trains) {
     return inOneTurn(() -> {
       TorchProcess own = running();
       int id = ++replicas;
       return new Replica(
           id,
-          (request, data, into) -> inOneTurn(() -> ask(own, request, data, into)),
+          (request, data, into) -> inOneTurn(() -> ask(own, trains, request, data, into)),
           () -> closedReplicas.add(id));
     });
   }
 
   /** Does work of many short requests, such as a text, without waiting for a step before each. */
   <T> T inOneTurn(Supplier<T> work) {
-    turn.lock();
+    try {
+      // Another thread may be converting the base, which takes minutes.
+      while (!turn.tryLock(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
+        Cancellation.check();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new CancellationException("interrupted while waiting for the engine");
+    }
     try {
       return work.get();
     } finally {
@@ -142,11 +156,10 @@ final class TorchHost implements AutoCloseable {
     while (true) {
       Optional<WeightFormat> format =
           roundings == 0 ? Optional.empty() : Optional.of(task.smaller().get(roundings - 1));
-      try {
-        // Half a model would be of no use to the other replicas.
+      StoredWeights base = task.base().open(format);
+      try { // Half a model would be of no use to the other replicas.
         List<String> unused =
-            Cancellation.call(
-                () -> false, () -> in.build(task.recipe(), task.base().open(format), passes));
+            Cancellation.call(() -> false, () -> in.build(task.recipe(), base, passes));
         if (!unused.isEmpty()) {
           notices.accept(
               "note      "
@@ -188,20 +201,23 @@ final class TorchHost implements AutoCloseable {
   }
 
   private JsonNode ask(
-      TorchProcess own, Map<String, ?> request, List<MemorySegment> data, MemorySegment into) {
+      TorchProcess own,
+      boolean trains,
+      Map<String, ?> request,
+      List<MemorySegment> data,
+      MemorySegment into) {
     Map<String, Object> all = new HashMap<>(request);
     all.put("closed", Stream.generate(closedReplicas::poll).takeWhile(Objects::nonNull).toList());
     while (true) {
       try {
         JsonNode answer = own.ask(all, data, into);
         notePasses(answer);
-        if (answer.has("losses")) {
-          own.worked();
-        }
+
         return answer;
       } catch (DeviceMemoryException e) {
-        if ("add".equals(request.get("op"))) {
-          throw e; // A part of it may be done.
+        // A part of an addition may be done.
+        if (!trains || "add".equals(request.get("op"))) {
+          throw e;
         }
         roundBase(e);
         build(own);
@@ -222,6 +238,14 @@ final class TorchHost implements AutoCloseable {
               + now.tokens()
               + " tokens"
               + (now.recompute() ? ", and activations are recomputed" : ""));
+    }
+  }
+
+  /** Notes that a round is complete, so that replacing the process is worthwhile. */
+  void worked() {
+    TorchProcess now = process;
+    if (now != null) {
+      now.worked();
     }
   }
 

@@ -1,6 +1,8 @@
 package org.estafette.actor.engine.torch;
 
 import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
 import org.estafette.actor.engine.Engine;
 import org.estafette.actor.model.ConfiguredModel;
 import org.estafette.actor.model.ModelSpec;
@@ -11,6 +13,7 @@ import org.estafette.memory.Footprint;
 import org.estafette.memory.Footprint.Place;
 import org.estafette.memory.HiddenWeights;
 import org.estafette.memory.Layout;
+import org.estafette.memory.TensorSpec;
 
 /**
  * Estimates what the engine holds. PyTorch allocates as it goes, so this is rougher than the plan
@@ -18,6 +21,7 @@ import org.estafette.memory.Layout;
  */
 record TorchMemory(Engine.Setup setup, TorchDevices devices) {
   private static final String ENGINE = "PyTorch";
+  private static final Pattern IN_LAYER = Pattern.compile("\\.\\d+\\.");
 
   /** The interpreter with its libraries, as measured on Linux. */
   private static final long RUNTIME = 800_000_000;
@@ -42,6 +46,7 @@ record TorchMemory(Engine.Setup setup, TorchDevices devices) {
         Footprint.of(ENGINE, "Python and its libraries", Place.HOST, RUNTIME + gpu)
             .plus(Footprint.of(ENGINE, "kernels and workspace", Place.DEVICE, gpu))
             .plus(Footprint.of("base", "frozen weights", Place.DEVICE, baseBytes()))
+            .plus(Footprint.of(ENGINE, "expanded weights", Place.DEVICE, expandedBytes()))
             .plus(Footprint.of(ENGINE, "activations", Place.DEVICE, activationBytes(pairs)))
             .plus(
                 Footprint.of(
@@ -67,6 +72,37 @@ record TorchMemory(Engine.Setup setup, TorchDevices devices) {
         .sum();
   }
 
+  /** A base that is smaller than its products need is expanded, at most one layer at a time. */
+  private long expandedBytes() {
+    List<TensorSpec> tensors = setup.model().spec().base().tensors();
+    long inLayers =
+        tensors.stream()
+            .filter(t -> IN_LAYER.matcher(t.name()).find())
+            .mapToLong(TensorSpec::size)
+            .sum();
+    boolean expands =
+        setup.model().spec().adapters().isPresent()
+            && baseBytes() < elementBytes() * setup.model().spec().base().parameters();
+    return expands ? elementBytes() * inLayers / layers() : 0;
+  }
+
+  /** What a token keeps in a layer's routed experts, which are not among the hidden matrices. */
+  private long numbersOfExperts() {
+    Map<String, Object> whole = setup.model().spec().transformersConfig();
+    Map<?, ?> text = whole.get("text_config") instanceof Map<?, ?> inner ? inner : whole;
+    long inner = size(text, "moe_intermediate_size", size(text, "intermediate_size", 0));
+    return size(text, "num_experts_per_tok", 0) * (3 * size(text, "hidden_size", 0) + 4 * inner);
+  }
+
+  private static long size(Map<?, ?> config, String key, long otherwise) {
+    return config.get(key) instanceof Number number ? number.longValue() : otherwise;
+  }
+
+  private int layers() {
+    ConfiguredModel model = setup.model();
+    return Math.max(1, model.form().map(ModelArchitecture::layers).orElse(model.spec().layers()));
+  }
+
   private int elementBytes() {
     return devices.of(0).precision().equals("float32") ? Float.BYTES : 2;
   }
@@ -75,9 +111,10 @@ record TorchMemory(Engine.Setup setup, TorchDevices devices) {
     RunSize size = setup.size();
     ModelSpec spec = setup.model().spec();
     List<HiddenWeights> hidden = spec.base().hidden();
-    int layers =
-        Math.max(1, setup.model().form().map(ModelArchitecture::layers).orElse(spec.layers()));
-    double numbers = KEPT * hidden.stream().mapToLong(h -> h.rows() + h.columns()).sum();
+    int layers = layers();
+    double numbers =
+        KEPT * hidden.stream().mapToLong(h -> h.rows() + h.columns()).sum()
+            + layers * numbersOfExperts();
     if (size.recompute()) {
       // Each layer's input is about a twentieth of it, and the backward pass holds one layer twice.
       numbers *= Math.min(1, 0.05 + 2.0 / layers);

@@ -2,6 +2,7 @@ package org.estafette.actor.engine.torch;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.estafette.actor.machine.DeviceProof;
 import org.estafette.actor.machine.ProofModel;
 import org.estafette.actor.python.Gpus;
@@ -27,7 +28,11 @@ final class TorchProof {
     return new DeviceProof(
         identity,
         device.precision(),
-        (model, gradient) -> load(process, device, 1, model).gradient(model.batch(), gradient));
+        (model, gradient) -> {
+          Replica replica = load(process, device, 1, model);
+          process.ask(Map.of("op", "check"));
+          return replica.gradient(model.batch(), gradient);
+        });
   }
 
   /** Gives the process that model on that device, with its parameters. */

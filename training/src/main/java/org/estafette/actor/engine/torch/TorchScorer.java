@@ -102,7 +102,7 @@ final class TorchScorer implements LocalScorer {
     if (replica != null) {
       return replica;
     }
-    Replica made = host.newReplica();
+    Replica made = host.newReplica(false);
     try {
       made.put(Objects.requireNonNull(loaded, "parameters before load"));
     } catch (RuntimeException e) {

@@ -25,7 +25,7 @@ public final class TorchText implements AutoCloseable {
     this.host =
         new TorchHost(devices, 0, threads, task(weights), new Passes(context, false), notices);
     try {
-      Replica replica = host.newReplica();
+      Replica replica = host.newReplica(false);
       replica.put(weights.parameters());
       this.generator = new Generator(weights.form().vocabulary(), context, replica::reader);
     } catch (IOException | RuntimeException e) {
