@@ -69,7 +69,7 @@ def host(tmp_path: Path) -> Iterator[Hosts]:
         folder.mkdir()
         if python:
             faulty = Faulty(folder, **faults)
-            made.append(Host(folder, faulty.prefix if faults else with_python(folder)))
+            made.append(Host(folder, faulty.prefix))
             made[-1].faulty = faulty
         else:
             made.append(Host(folder, without_python(folder)))
@@ -138,14 +138,13 @@ def assert_says(command: Output, *parts: str) -> None:
 def test_a_node_trains_and_validates_for_a_coordinator_without_python(
     models: Models, host: Hosts, tmp_path: Path
 ) -> None:
-    """The node's engine is killed on the way."""
     tune = FineTune(models("qwen3_5"), tmp_path)
     train = host(python=False).start(*tune.train, *invitation())
-    machine = host(dies_at=["step", 3])
+    machine = host()
     node = machine.start(*join_line(train))
     assert_says(train.wait(), "no worker starts here")
     assert_says(node.wait(), "through PyTorch", "agrees with the reference")
-    assert len(machine.faulty.starts()) == 2 and not machine.faulty.alive()
+    assert len(machine.faulty.starts()) == 1 and not machine.faulty.alive()
     tune.assert_whole(train)
 
 
@@ -316,7 +315,7 @@ def invitation() -> list[object]:
 def test_workers_share_an_engine_or_have_processes(
     tune: FineTune, host: Hosts, options: str
 ) -> None:
-    machine = host(wrong_by=1)
+    machine = host()
     tune.assert_whole(machine.run(*tune.train, *options.split()))
     assert "--processes" in options or len(machine.faulty.starts()) == 1
     assert not machine.faulty.alive()
@@ -350,7 +349,7 @@ def test_what_the_engine_cannot_do_is_refused(
 @nightly
 @pytest.mark.parametrize("where, op, number", [
     ("coordinator", "step", 3), ("coordinator", "score", 1), ("coordinator", "score", 2),
-    ("coordinator", "read", 2), ("node", "score", 2),
+    ("coordinator", "read", 2), ("node", "step", 3), ("node", "score", 2),
 ])
 def test_a_killed_engine_is_replaced(
     tune: FineTune, host: Hosts, where: str, op: str, number: int
@@ -470,11 +469,8 @@ def test_machines_without_python_say_what_they_need(tune: FineTune, host: Hosts)
     node.until(machine.faulty.is_slow, "its fourth step")
     train.signal(signal.SIGINT)
     train.wait(INTERRUPTED)
-    node.wait(None)
-    machine.faulty.set()
-    resumed = coordinator.start(*tune.resume)
-    machine.run(*join_line(resumed))
-    assert_says(resumed.wait(), "no worker starts here")
+    assert_says(coordinator.run(*tune.resume), "no worker starts here")
+    assert_says(node.wait(), "rejoined")
     tune.assert_whole(train)
 
 

@@ -22,6 +22,7 @@ import org.estafette.actor.files.FileSurvey;
 import org.estafette.actor.files.InvitedFiles;
 import org.estafette.actor.files.NodeFiles;
 import org.estafette.actor.https.NotAdmittedException;
+import org.estafette.actor.machine.EngineChoice;
 import org.estafette.actor.machine.WorkerChoice;
 import org.estafette.actor.memory.MachinePlan;
 import org.estafette.actor.memory.Placement;
@@ -32,6 +33,7 @@ import org.estafette.actor.plan.Facts;
 import org.estafette.actor.plan.Planner;
 import org.estafette.actor.process.Processes;
 import org.estafette.actor.protocol.RunDescription;
+import org.estafette.actor.python.EnginePython;
 import org.estafette.actor.run.FittedInputs;
 import org.estafette.actor.run.RunBuilder;
 import org.estafette.actor.run.RunInputs;
@@ -144,6 +146,9 @@ final class JoinedParts {
               + plan.access().join()
               + " -- python3 train.py)");
     }
+    if (processes == null) {
+      checkEngine(config);
+    }
     NodeFiles files;
     RunParts parts;
     try {
@@ -175,6 +180,19 @@ final class JoinedParts {
     } catch (RuntimeException e) {
       parts.close();
       throw e;
+    }
+  }
+
+  /** Before the model is fetched, which may take an hour. */
+  private static void checkEngine(RunConfig config) {
+    EngineChoice choice = EngineChoice.of(config);
+    if (choice.want() != EngineChoice.Want.REQUIRED) {
+      return;
+    }
+    EnginePython.Found pythons = choice.pythons();
+    if (pythons.usable().isEmpty()) {
+      String needed = choice.reason().isEmpty() ? "--engine torch" : choice.reason();
+      throw new ConfigException(needed + ", but " + pythons.whyNone());
     }
   }
 
