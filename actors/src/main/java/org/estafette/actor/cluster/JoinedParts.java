@@ -10,6 +10,7 @@ import java.util.function.Consumer;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.Notices;
+import org.estafette.actor.config.PlainCause;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.engine.Engine;
@@ -192,7 +193,8 @@ final class JoinedParts {
     EnginePython.Found pythons = choice.pythons();
     if (pythons.usable().isEmpty()) {
       String needed = choice.reason().isEmpty() ? "--engine torch" : choice.reason();
-      throw new ConfigException(needed + ", but " + pythons.whyNone());
+      throw PlainCause.attach(
+          new ConfigException(needed + ", but " + pythons.whyNone()), EnginePython.MISSING);
     }
   }
 

@@ -15,6 +15,7 @@ import org.estafette.actor.invitation.Invitation;
 import org.estafette.actor.invitation.Invitations;
 import org.estafette.actor.process.EngineProcess;
 import org.estafette.actor.protocol.RunDescription;
+import org.estafette.actor.python.PlayedMachine;
 import org.estafette.actor.run.TinyRuns;
 import org.estafette.cache.UserCache;
 import org.estafette.channel.Endpoint;
@@ -70,5 +71,19 @@ final class FailureReportTest {
     assertThatThrownBy(() -> JoinedParts.open(run, invited(Map.of()), null, false).close())
         .isInstanceOf(ConfigException.class)
         .hasMessageNotContaining(dir.toString());
+  }
+
+  @Test
+  void shouldNotListItsPythons(@TempDir Path dir) throws IOException {
+    Endpoint server = new Endpoint("elsewhere", "none", 1, null);
+    var run = new RunDescription(1, 1, "estafette.seed = 2", server, null, "run", null, null, 1, 1);
+    WorkerRole.Plan plan = invited(Map.of("engine", "torch"));
+    try (PlayedMachine _ = new PlayedMachine(dir)) {
+      Throwable refusal = catchThrowable(() -> JoinedParts.open(run, plan, null, false).close());
+      assertThat(refusal).hasMessageContaining("PATH");
+      assertThat(FailureReport.of("", plan, refusal).reason())
+          .contains("`estafette engine install`")
+          .doesNotContain("PATH");
+    }
   }
 }

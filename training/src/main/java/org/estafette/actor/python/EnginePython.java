@@ -23,6 +23,10 @@ public final class EnginePython {
   /** Names the only Python to use; a system property of the same name wins. */
   public static final String VARIABLE = "ESTAFETTE_PYTHON";
 
+  /** What a run is told of a node that has none, in place of {@link Found#whyNone}. */
+  public static final String MISSING =
+      "it needs the PyTorch engine, which `estafette engine install` gets";
+
   /** The wheel's launcher sets it to the Python that runs it. */
   private static final String LAUNCHER = "ESTAFETTE_LAUNCHER_PYTHON";
 

@@ -28,6 +28,7 @@ import org.estafette.actor.plan.Circumstance;
 import org.estafette.actor.plan.EngineKind;
 import org.estafette.actor.plan.Planner;
 import org.estafette.actor.plan.RunPlan;
+import org.estafette.actor.python.EnginePython;
 import org.estafette.memory.Footprint;
 
 /** Fits a planned run into this machine's memory: whole if it can, and otherwise in stages. */
@@ -64,7 +65,7 @@ public final class MachinePlanner {
                   + (placement.server()
                       ? "; with --invite and no --workers, only the machines that join need it"
                       : "")),
-          "it needs the PyTorch engine, which `estafette engine install` gets");
+          EnginePython.MISSING);
     }
     boolean rounds = !placement.server() && inputs.mayRoundBase();
     Placement here = placement.onDevices(inputs.engine().count());
