@@ -190,11 +190,9 @@ final class JoinedParts {
     if (choice.want() != EngineChoice.Want.REQUIRED) {
       return;
     }
-    EnginePython.Found pythons = choice.pythons();
-    if (pythons.usable().isEmpty()) {
-      String needed = choice.reason().isEmpty() ? "--engine torch" : choice.reason();
-      throw PlainCause.attach(
-          new ConfigException(needed + ", but " + pythons.whyNone()), EnginePython.MISSING);
+    Optional<String> missing = choice.whyMissing(choice.pythons());
+    if (missing.isPresent()) {
+      throw PlainCause.attach(new ConfigException(missing.get()), EnginePython.MISSING);
     }
   }
 

@@ -4,6 +4,7 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.DoubleSupplier;
 import org.estafette.actor.control.LiveConfig;
@@ -126,7 +127,8 @@ final class ValidationScheduler implements AutoCloseable {
 
   /** Whoever cancels a validation says why. */
   private static String failure(@Nullable Throwable e) {
-    return e == null || e.getCause() instanceof CancellationException ? "" : e.toString();
+    Throwable cause = e instanceof CompletionException ? e.getCause() : e;
+    return e == null || e.getCause() instanceof CancellationException ? "" : String.valueOf(cause);
   }
 
   private CompletionStage<@Nullable Validation> validate(ServerState state, boolean last) {

@@ -74,12 +74,12 @@ def patch(out: Path) -> None:
         account.step(start)
         return replica._losses[-1]
 
-    def end_round(replica: Any) -> tuple[list[float], float, float]:
+    def end_round(replica: Any) -> tuple[list[float], float]:
         losses, replica._losses = [float(loss) for loss in replica._losses], []
         account.rounds += 1
         more = {"rounds": account.rounds, "adapter_bytes": replica.values.nbytes}
         out.write_text(json.dumps({**account.until_last_step, **more}), encoding="utf-8")
-        return losses, 1.0, 1.0
+        return losses, 1.0
 
     def validate(seconds: float) -> None:
         time.sleep(seconds)

@@ -125,4 +125,17 @@ public record EngineChoice(Want want, String reason, String wayOut) {
         ? EnginePython.find()
         : found;
   }
+
+  /** Why none of these Pythons will do, and what to do; empty if one has the libraries. */
+  public Optional<String> whyMissing(EnginePython.Found pythons) {
+    String needed = reason.isEmpty() ? "--engine torch" : reason;
+    return pythons.usable().isEmpty()
+        ? Optional.of(needed + ", but " + pythons.whyNone() + without())
+        : Optional.empty();
+  }
+
+  /** The end of a refusal: how to do without PyTorch, if that is possible. */
+  public String without() {
+    return wayOut.isEmpty() ? "" : "; " + wayOut + " computes without it";
+  }
 }

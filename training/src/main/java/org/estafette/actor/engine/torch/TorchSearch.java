@@ -69,14 +69,7 @@ public final class TorchSearch implements AutoCloseable {
 
   /** Why there is nothing to try, and what to do; empty if PyTorch is installed. */
   public Optional<String> whyMissing() {
-    String needed = choice.reason().isEmpty() ? "--engine torch" : choice.reason();
-    return pythons.usable().isEmpty()
-        ? Optional.of(needed + ", but " + pythons.whyNone() + wayOut())
-        : Optional.empty();
-  }
-
-  private String wayOut() {
-    return choice.wayOut().isEmpty() ? "" : "; " + choice.wayOut() + " computes without it";
+    return choice.whyMissing(pythons);
   }
 
   /**
@@ -168,7 +161,7 @@ public final class TorchSearch implements AutoCloseable {
     if (!asked.automatic() && !asked.entries().equals(List.of("cpu"))) {
       return why + "\n  --device auto takes the best device that works";
     }
-    return why + "\n  " + INSTALL + " gets an engine that is known to work" + wayOut();
+    return why + "\n  " + INSTALL + " gets an engine that is known to work" + choice.without();
   }
 
   private static String lacksBuild(Interpreter python) {
