@@ -26,7 +26,8 @@ final class ArchitectureTest {
   static void read() {
     product =
         new ClassFileImporter()
-            .withImportOption(location -> !location.contains("/test-classes/"))
+            .withImportOption(location ->
+                !location.contains("/test-classes/") && !location.contains("-tests.jar"))
             .importPackages("org.estafette");
   }
 
