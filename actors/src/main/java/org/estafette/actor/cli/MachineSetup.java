@@ -54,9 +54,6 @@ final class MachineSetup {
   private final boolean processes;
   private final int moreJvms;
 
-  /** Noted at first, because {@link #choose} adds a number of its own to the options. */
-  private final boolean asksForWorkers;
-
   /** Whether the number of workers is ours to choose. */
   private boolean open;
 
@@ -81,7 +78,6 @@ final class MachineSetup {
     this.processes = processes;
     this.moreJvms = moreJvms;
 
-    this.asksForWorkers = options.workers != null || options.userSets("workers.count");
     options.digestLater = true;
     this.run = FolderChoice.open(options, this::choose);
     if (options.resume && run.config().network().gateway().enabled() && beganAlone(run.config())) {
@@ -216,7 +212,7 @@ final class MachineSetup {
   private boolean leavesTrainingToNodes(ReadProgress progress, Consumer<String> notices) {
     RunConfig config = run.config();
     boolean joinable = config.network().gateway().enabled() || config.listensForNodes();
-    if (!local || !joinable || asksForWorkers) {
+    if (!local || !joinable || asksForWorkers()) {
       return false;
     }
     try (RunInputs inputs = run.openInputs(progress, notices)) {
@@ -224,6 +220,15 @@ final class MachineSetup {
     } catch (ConfigException | IOException e) {
       return false; // The first refusal stands.
     }
+  }
+
+  /** By what was typed: {@link #choose} adds a number of its own to the options. */
+  private boolean asksForWorkers() {
+    List<String> chosen = options.set;
+    options.set = typed;
+    boolean asks = options.workers != null || options.userSets("workers.count");
+    options.set = chosen;
+    return asks;
   }
 
   private Placement placement(RunConfig config) {

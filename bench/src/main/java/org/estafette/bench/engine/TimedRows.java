@@ -35,6 +35,11 @@ final class TimedRows {
     rows.put(
         "chats-bare",
         row -> ours(row, "evaluation.every=1", "evaluation.batches=1", "evaluation.sample=0"));
+    rows.put(
+        "chats-java",
+        row ->
+            chats.ours(
+                row, Engines.with("java", workspace.python(), chats.command(row, "train", "1"))));
     return rows;
   }
 
