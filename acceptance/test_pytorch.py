@@ -74,6 +74,7 @@ def loss_of(model: Any) -> float:
         return float(model(input_ids=tokens, labels=tokens).loss)
 
 
+@pytest.mark.nightly
 def test_a_trainer_with_frozen_layers_trains_each_sample_once_across_a_resume(
     estafette: Estafette, resident: Resident, tmp_path: Path, base: Path
 ) -> None:
@@ -173,6 +174,7 @@ while True:
     assert screen.count("the script sets a seed") == 1
 
 
+@pytest.mark.nightly
 def test_the_gpt_example_trains_beside_a_java_worker_and_ends_with_the_final_model(
     estafette: Estafette, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
