@@ -161,7 +161,7 @@ public final class TorchSearch implements AutoCloseable {
     if (!asked.automatic() && !asked.entries().equals(List.of("cpu"))) {
       return why + "\n  --device auto takes the best device that works";
     }
-    return why + "\n  " + INSTALL + " gets an engine that is known to work" + choice.without();
+    return why + "\n  " + INSTALL + " gets the versions of this release" + choice.without();
   }
 
   private static String lacksBuild(Interpreter python) {
