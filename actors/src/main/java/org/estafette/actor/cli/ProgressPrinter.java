@@ -5,12 +5,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalDouble;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.estafette.actor.cli.progress.ProgressDisplay;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.record.Metric;
+import org.estafette.actor.record.NumberFormats;
 import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.record.WorkerMachine;
 import org.estafette.actor.run.TrainingOverview;
@@ -22,6 +24,8 @@ import org.slf4j.LoggerFactory;
 /** Prints a run's header, events and progress. */
 final class ProgressPrinter {
   private static final Logger LOG = LoggerFactory.getLogger(ProgressPrinter.class);
+
+  private static final double WORTH_A_LINE_SECONDS = 10;
 
   private ProgressPrinter() {}
 
@@ -129,21 +133,13 @@ final class ProgressPrinter {
     }
   }
 
-  /**
-   * Updates the progress display until the run ends.
-   *
-   * @param forecast whether a line of its own says how long the run will take
-   */
+  /** Updates the progress display until the run ends, and says once how long that will take. */
   static RunResult await(
-      CompletableFuture<RunResult> result,
-      ProgressDisplay display,
-      RunMonitor monitor,
-      long began,
-      boolean forecast)
+      CompletableFuture<RunResult> result, ProgressDisplay display, RunMonitor monitor, long began)
       throws Exception {
     monitor.activity().showOn(display::activity);
     LastShownValidation shown = new LastShownValidation();
-    ExpectedTime expected = new ExpectedTime();
+    boolean said = false;
     while (true) {
       try {
         return result.get(500, TimeUnit.MILLISECONDS);
@@ -151,11 +147,15 @@ final class ProgressPrinter {
         RunMonitor.Snapshot now = monitor.now().withUnpushed();
         display.target(now.budgetTokens());
         double at = (System.nanoTime() - began) / 1e9;
-        if (forecast) {
-          expected
-              .next(at, now.localSteps(), now.tokens(), now.budgetTokens())
-              .ifPresent(display::message);
+        OptionalDouble left = monitor.secondsLeft();
+        if (!said && left.orElse(0) >= WORTH_A_LINE_SECONDS) {
+          said = true;
+          display.message(
+              "  time      about "
+                  + NumberFormats.roughDuration(left.getAsDouble())
+                  + " more, at the speed of the last steps");
         }
+        display.expect(left);
         display.update(shown.next(now, at));
       }
     }

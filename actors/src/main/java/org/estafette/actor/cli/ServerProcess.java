@@ -155,7 +155,6 @@ record ServerProcess(
     } else if (join.isEmpty()) {
       ProgressPrinter.addresses(display, JoinLines.of(node.address(), config), null);
     }
-    return ProgressPrinter.await(
-        node.result(), display, here.monitor(), takeover.began(), parts.overview().isFineTune());
+    return ProgressPrinter.await(node.result(), display, here.monitor(), takeover.began());
   }
 }

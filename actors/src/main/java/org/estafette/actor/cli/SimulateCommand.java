@@ -126,6 +126,7 @@ final class SimulateCommand implements Callable<Integer> {
       run.run(
           () -> interrupted.get() || !monitor.divergenceReason().isEmpty(),
           at -> {
+            display.expect(monitor.secondsLeft());
             display.update(shown.next(monitor.now(), at));
             if (System.nanoTime() - savedAt[0] > config.output().checkpoint().every().toNanos()
                 && run.atRest()) {

@@ -435,9 +435,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
         if (processes && !nodesOnly) {
           children.start(parts.localStages().orElse(null));
         }
-        ended =
-            ProgressPrinter.await(
-                coordinator.result(), display, run.monitor(), began, parts.overview().isFineTune());
+        ended = ProgressPrinter.await(coordinator.result(), display, run.monitor(), began);
       } catch (ExecutionException e) {
         // A run that could not even start would fail again.
         if (run.monitor().now().version() > (resumed == null ? 0 : resumed.from().version())) {

@@ -33,7 +33,7 @@ public final class LiveRunFactory {
     LiveRun live =
         new LiveRun(
             identity(run, config, origin, workers),
-            monitor::now,
+            monitor,
             clock,
             ConfigReader.render(config),
             () ->

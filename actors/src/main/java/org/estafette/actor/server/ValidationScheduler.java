@@ -72,6 +72,7 @@ final class ValidationScheduler implements AutoCloseable {
         0,
         possible.thenCompose(_ -> {
           announce(false);
+          monitor.forecast().validating(clock.getAsDouble(), true);
           return own.validateUntrained(
               config.now(), early -> self.tell(new ServerMessage.Validated(0, early, "", false)));
         }));
@@ -86,6 +87,9 @@ final class ValidationScheduler implements AutoCloseable {
 
   /** Restarts the configured interval. */
   void startInterval() {
+    if (validator != null) {
+      monitor.forecast().expect(validator.work(config.now()));
+    }
     next =
         monitor.now().tokens()
             + (validator == null ? config.validationTokens() : validator.interval(config.now()));
@@ -111,6 +115,7 @@ final class ValidationScheduler implements AutoCloseable {
   void start(ServerState state, boolean last) {
     due = false;
     inProgress = true;
+    monitor.forecast().validating(clock.getAsDouble(), false);
     if (last) {
       announce(true);
     }
@@ -142,6 +147,9 @@ final class ValidationScheduler implements AutoCloseable {
 
   void done(ServerMessage.Validated m) {
     inProgress = !m.over();
+    if (m.over()) {
+      monitor.forecast().validated(clock.getAsDouble());
+    }
     Validation result = m.result();
     if (ofUntrained) {
       ofUntrained = inProgress;

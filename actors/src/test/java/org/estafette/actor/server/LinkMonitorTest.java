@@ -21,7 +21,7 @@ final class LinkMonitorTest {
   private final LiveRun live =
       new LiveRun(
           new LiveRun.Identity(1, "run", "1", "async", "server", false, 1, 1, null),
-          monitor::now,
+          monitor,
           () -> 0,
           "",
           () -> PreviousRun.NONE);

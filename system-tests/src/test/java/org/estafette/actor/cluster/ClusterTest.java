@@ -286,6 +286,9 @@ final class ClusterTest {
       await()
           .atMost(Duration.ofSeconds(40))
           .until(() -> coordinator.now().withUnpushed().localSteps() >= 2);
+      await()
+          .atMost(Duration.ofSeconds(40))
+          .until(() -> coordinator.view().status().progress().etaSeconds() != null);
       RunMonitor.Snapshot shown = coordinator.now().withUnpushed();
       assertThat(shown.version()).isZero();
       assertThat(shown.tokens()).isEqualTo(32 * shown.localSteps());

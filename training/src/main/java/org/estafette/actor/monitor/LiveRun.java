@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalDouble;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -52,7 +53,7 @@ public final class LiveRun implements RunView, Consumer<Metric> {
   private static final int FAULTS = 1000;
 
   private final Identity identity;
-  private final Supplier<RunMonitor.Snapshot> now;
+  private final RunMonitor monitor;
   private final DoubleSupplier clock;
   private final EventSubscribers subscribers = new EventSubscribers(EVENTS);
   private final Supplier<PreviousRun> previousLoader;
@@ -100,20 +101,20 @@ public final class LiveRun implements RunView, Consumer<Metric> {
   }
 
   /**
-   * @param now gives the run's current counts
+   * @param monitor gives the run's current counts
    * @param clock seconds of the run without pauses; may be called from any thread
    * @param config effective configuration, as {@link RunView#config} returns it
    * @param previousLoader reads the previous run; called once, on first use
    */
   public LiveRun(
       Identity identity,
-      Supplier<RunMonitor.Snapshot> now,
+      RunMonitor monitor,
       DoubleSupplier clock,
       String config,
       Supplier<PreviousRun> previousLoader) {
     this.previousLoader = previousLoader;
     this.identity = identity;
-    this.now = now;
+    this.monitor = monitor;
     this.clock = clock;
     this.config = config;
   }
@@ -290,12 +291,12 @@ public final class LiveRun implements RunView, Consumer<Metric> {
 
   @Override
   public synchronized RunStatus status() {
-    RunMonitor.Snapshot s = now.get();
+    RunMonitor.Snapshot s = monitor.now();
     RunState state = state(s);
     // The counts stay those of the model: steps that are not pushed yet may still be lost.
     RunMonitor.Snapshot latest = state == RunState.TRAINING ? s.withUnpushed() : s;
     double speed = rate > 0 ? rate : latest.tokensPerSecond();
-    long left = Math.max(0, s.budgetTokens() - latest.tokens());
+    OptionalDouble left = monitor.secondsLeft();
     return new RunStatus(
         new RunStatus.Identity(
             Long.toHexString(identity.run()),
@@ -308,7 +309,7 @@ public final class LiveRun implements RunView, Consumer<Metric> {
             Math.max(clock.getAsDouble(), s.seconds()),
             s.tokens(),
             s.budgetTokens(),
-            state == RunState.TRAINING && speed > 0 ? (Double) (left / speed) : null,
+            state == RunState.TRAINING && left.isPresent() ? (Double) left.getAsDouble() : null,
             speed,
             s.localSteps()),
         new RunStatus.Scores(

@@ -115,6 +115,12 @@ final class OpenRounds {
             .orElse(null);
   }
 
+  /** The tokens of one worker's. */
+  long tokens(PeerId worker) {
+    TreeMap<Long, Report> rounds = open.get(worker);
+    return rounds == null ? 0 : rounds.values().stream().mapToLong(r -> r.steps().tokens()).sum();
+  }
+
   /** Null if there are no such steps. */
   @Nullable UnpushedSteps sum() {
     return sum;

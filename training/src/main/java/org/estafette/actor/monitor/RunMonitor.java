@@ -3,6 +3,7 @@ package org.estafette.actor.monitor;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalDouble;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
@@ -16,6 +17,7 @@ import org.estafette.actor.record.Pushes;
 import org.estafette.actor.record.Staleness;
 import org.estafette.actor.record.Telemetry;
 import org.estafette.actor.record.WorkerLosses;
+import org.estafette.actor.record.WorkerMachine;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Refusal;
@@ -51,6 +53,7 @@ public final class RunMonitor {
   private final OpenRounds openRounds = new OpenRounds();
   private final WorkerMachines machines = new WorkerMachines();
   private final WorkerDoubts doubts = new WorkerDoubts(machines);
+  private final Forecast forecast = new Forecast(this::isLocal);
   private final Newest<PeerId> departed = new Newest<>(Newest.DEPARTED, this::forget);
   private long budgetTokens;
   private boolean budgetEstimated;
@@ -381,10 +384,12 @@ public final class RunMonitor {
       }
       case Decision.Joined j -> {
         departed.remove(j.worker());
+        forecast.left(at, j.worker()); // An earlier incarnation, if any.
         write(participants.joined(at, j).on(machines.machine(j.worker())));
       }
       case Decision.Left l -> {
         telemetry.left(l.worker());
+        forecast.left(at, l.worker());
         Metric.WorkerEvent left = participants.left(at, l);
         if (left != null) {
           write(left.on(machines.machine(l.worker())));
@@ -443,8 +448,7 @@ public final class RunMonitor {
   }
 
   private void applied(double at, Decision.Applied a) {
-    tokens += a.report().tokens();
-    localSteps += a.report().steps();
+    count(at, a.header().sender(), a.report());
     version = a.version();
     diverged.clear();
     counts.applied(a.staleness(), a.merged());
@@ -458,8 +462,7 @@ public final class RunMonitor {
    * A worker's round in a run without a server, where the version counts the rounds of all workers.
    */
   private void mixed(double at, Decision.Mixed m) {
-    tokens += m.report().tokens();
-    localSteps += m.report().steps();
+    count(at, m.worker(), m.report());
     version++;
     counts.applied(0, false);
     exchanges.mixed(m);
@@ -467,6 +470,12 @@ public final class RunMonitor {
     if (tokens >= nextPoint) {
       point(at);
     }
+  }
+
+  private void count(double at, PeerId worker, RoundReport round) {
+    tokens += round.tokens();
+    localSteps += round.steps();
+    forecast.trained(at, worker, round.tokens(), openRounds.tokens(worker));
   }
 
   private void recordLoss(Decision decision) {
@@ -513,6 +522,7 @@ public final class RunMonitor {
     if (Double.isNaN(beganAt)) {
       beganAt = at;
       throughput.begin(at, tokens);
+      forecast.begin(at);
     }
   }
 
@@ -571,6 +581,7 @@ public final class RunMonitor {
   /** A worker reports all steps so far of a round that it has not pushed yet. */
   public void stepped(PeerId worker, long round, UnpushedSteps steps) {
     openRounds.reported(worker, round, steps, budgetTokens);
+    forecast.trained(steps.at(), worker, 0, openRounds.tokens(worker));
     snapshot = takeSnapshot(snapshot.seconds());
   }
 
@@ -662,6 +673,21 @@ public final class RunMonitor {
   /** The workers that may have harmed the run. */
   public WorkerDoubts doubts() {
     return doubts;
+  }
+
+  /** How fast the workers are, and how long the run will take. */
+  public Forecast forecast() {
+    return forecast;
+  }
+
+  /** The forecast for the current counts; may be called by any thread. */
+  public OptionalDouble secondsLeft() {
+    return forecast.secondsLeft(snapshot.withUnpushed());
+  }
+
+  private boolean isLocal(PeerId worker) {
+    WorkerMachine machine = machines.machine(worker);
+    return machine != null && machine.local();
   }
 
   /** What the run does besides training. */

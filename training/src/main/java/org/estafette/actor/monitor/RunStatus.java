@@ -62,7 +62,8 @@ public record RunStatus(
    * @param seconds since the run began, including the resumed part
    * @param tokens trained on by all workers
    * @param budgetTokens length of the run
-   * @param etaSeconds until the budget is used up at the present throughput; null if unknown
+   * @param etaSeconds until the final model is validated, as {@link Forecast} has it; null if
+   *     unknown
    * @param tokensPerSecond throughput over the last few points
    * @param localSteps of all workers
    */

@@ -74,6 +74,17 @@ public final class NumberFormats {
     return String.format(Locale.ROOT, "%d d %d h", rounded / 86_400, rounded / 3600 % 24);
   }
 
+  /** For an estimate, which does not know the seconds of an hour: 40 s, 7 min, 2.5 h, 120 h. */
+  public static String roughDuration(double seconds) {
+    if (seconds < 95) {
+      return Math.max(1, Math.round(seconds / 10)) * 10 + " s";
+    }
+    if (seconds < 95 * 60) {
+      return Math.round(seconds / 60) + " min";
+    }
+    return String.format(Locale.ROOT, seconds < 36_000 ? "%.1f h" : "%,.0f h", seconds / 3600);
+  }
+
   /** For example 0.3 ms, 48 ms, 1,250 ms. */
   static String milliseconds(double seconds) {
     return String.format(Locale.ROOT, seconds < 0.00995 ? "%.1f ms" : "%,.0f ms", 1e3 * seconds);

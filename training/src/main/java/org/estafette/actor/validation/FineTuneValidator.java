@@ -6,9 +6,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
-import org.estafette.actor.config.EvaluationSection;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.monitor.Validation;
+import org.estafette.actor.monitor.ValidationWork;
 import org.estafette.actor.record.FineTuneResult;
 import org.estafette.actor.record.HeldOutQuestion;
 import org.estafette.actor.record.Metric;
@@ -30,9 +30,6 @@ import org.slf4j.LoggerFactory;
  */
 final class FineTuneValidator implements Validator {
   private static final Logger LOG = LoggerFactory.getLogger(FineTuneValidator.class);
-
-  /** More batches would hardly change the figure, and would keep the user waiting at the end. */
-  private static final int MOST_BATCHES = 256;
 
   private final RunParts parts;
   private final StateCheckpoints checkpoints;
@@ -76,14 +73,13 @@ final class FineTuneValidator implements Validator {
   }
 
   private ValidationPlan plan(RunConfig config) {
-    EvaluationSection keys = config.output().evaluation();
-    // Examples are few and were held out to be measured; a text's validation part may be endless.
-    int limit = batches.ofExamples() && !keys.setsBatches() ? MOST_BATCHES : keys.batches();
-    int usable = Math.min(batches.count(), limit);
-    int seen = Math.min(usable, MOST_BATCHES);
-    double batchTokens = Math.max(1, (double) batches.tokens(seen) / seen);
-    return ValidationPlan.of(
-        keys, config.tokens(), parts.model().spec().base().parameters(), usable, batchTokens);
+    return ValidationPlan.ofFineTune(parts, config, batches);
+  }
+
+  @Override
+  public ValidationWork work(RunConfig config) {
+    ValidationPlan plan = plan(config);
+    return plan.work(parts, untrained.size() < plan.whole());
   }
 
   @Override

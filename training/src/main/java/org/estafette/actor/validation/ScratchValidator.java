@@ -4,17 +4,21 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.monitor.Validation;
+import org.estafette.actor.monitor.ValidationWork;
+import org.estafette.actor.run.RunParts;
 import org.estafette.algorithm.model.Score;
 import org.estafette.algorithm.train.Scorer;
 import org.jspecify.annotations.Nullable;
 
 /** Validates a model that is trained from scratch, exactly as {@code evaluation} configures it. */
 final class ScratchValidator implements Validator {
+  private final RunParts parts;
   private final BatchScorer scorer;
   private final SampleWriter samples;
   private final TimeAccount time;
 
-  ScratchValidator(BatchScorer scorer, SampleWriter samples, TimeAccount time) {
+  ScratchValidator(RunParts parts, BatchScorer scorer, SampleWriter samples, TimeAccount time) {
+    this.parts = parts;
     this.time = time;
     this.scorer = scorer;
     this.samples = samples;
@@ -22,7 +26,12 @@ final class ScratchValidator implements Validator {
 
   @Override
   public long interval(RunConfig config) {
-    return Math.max(1, (long) (config.output().evaluation().every() * config.tokens()));
+    return ValidationPlan.fromScratch(config, scorer.batches()).interval();
+  }
+
+  @Override
+  public ValidationWork work(RunConfig config) {
+    return ValidationPlan.fromScratch(config, scorer.batches()).work(parts, false);
   }
 
   @Override

@@ -1,6 +1,9 @@
 package org.estafette.actor.validation;
 
 import org.estafette.actor.config.EvaluationSection;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.monitor.ValidationWork;
+import org.estafette.actor.run.RunParts;
 
 /**
  * How much a fine-tune validates, so that validation and samples take a tenth of its work. The plan
@@ -38,8 +41,42 @@ record ValidationPlan(int whole, int curve, long interval, int sampleTokens) {
   /** Before and after mean little on fewer tokens, so a very short run exceeds its budget. */
   private static final double FEWEST_TOKENS = 2000;
 
+  /** More batches would hardly change the figure, and would keep the user waiting at the end. */
+  private static final int MOST_BATCHES = 256;
+
   private static final int FEWEST_POINTS = 2;
   private static final int SHORTEST_SAMPLE = 32;
+
+  /** That of a fine-tune with these held-out batches. */
+  static ValidationPlan ofFineTune(RunParts parts, RunConfig config, HeldOutBatches batches) {
+    EvaluationSection keys = config.output().evaluation();
+    // Examples are few and were held out to be measured; a text's validation part may be endless.
+    int limit = batches.ofExamples() && !keys.setsBatches() ? MOST_BATCHES : keys.batches();
+    int usable = Math.min(batches.count(), limit);
+    int seen = Math.min(usable, MOST_BATCHES);
+    double batchTokens = Math.max(1, (double) batches.tokens(seen) / seen);
+    return of(keys, config.tokens(), parts.model().spec().base().parameters(), usable, batchTokens);
+  }
+
+  /** A run from scratch validates exactly as its keys say. */
+  static ValidationPlan fromScratch(RunConfig config, int batches) {
+    EvaluationSection keys = config.output().evaluation();
+    int count = Math.min(batches, keys.batches());
+    long interval = Math.max(1, (long) (keys.every() * config.tokens()));
+    return new ValidationPlan(count, count, interval, keys.sample());
+  }
+
+  /**
+   * What the plan costs. The samples in between are left out, because their time is limited.
+   *
+   * @param untrained whether the untrained model is validated
+   */
+  ValidationWork work(RunParts parts, boolean untrained) {
+    double batch = VALIDATED_TOKEN * parts.budget().tokensPerStep();
+    double sample = parts.model().spec().isLanguageModel() ? SAMPLED_TOKEN * sampleTokens : 0;
+    double last = whole * batch + sample;
+    return new ValidationWork(untrained ? last : 0, curve * batch, interval, last);
+  }
 
   /**
    * Keys that differ from their defaults are followed, whatever that costs.

@@ -4,6 +4,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.monitor.Validation;
+import org.estafette.actor.monitor.ValidationWork;
 import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.algorithm.train.Scorer;
@@ -47,12 +48,15 @@ public interface Validator extends AutoCloseable {
     BatchScorer scorer =
         new BatchScorer(parts.engine(), scorers, parts.dataset(), batches, samplePath);
     return checkpoints == null || config.model().init().isEmpty()
-        ? new ScratchValidator(scorer, samples, time)
+        ? new ScratchValidator(parts, scorer, samples, time)
         : new FineTuneValidator(parts, checkpoints, batches, scorer, samples, time, timed);
   }
 
   /** Training tokens between two validations. Never waits for a validation. */
   long interval(RunConfig config);
+
+  /** What the validations cost. Never waits for one. */
+  ValidationWork work(RunConfig config);
 
   /** Whether the run begins with {@link #validateUntrained}. */
   default boolean fineTunes() {

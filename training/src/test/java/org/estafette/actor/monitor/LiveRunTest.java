@@ -36,7 +36,7 @@ final class LiveRunTest {
         new LiveRun.Identity(
             255, "run-1", "1.2.3", "async sgd", topology, directed, 4, 0.5, "/runs/1");
     LiveRun made =
-        new LiveRun(identity, monitor::now, () -> at[0], "estafette {}", () -> PreviousRun.NONE);
+        new LiveRun(identity, monitor, () -> at[0], "estafette {}", () -> PreviousRun.NONE);
     monitor.follow(made);
     return made;
   }
@@ -398,7 +398,7 @@ final class LiveRunTest {
       RunMonitor other = new RunMonitor(1000, m -> {});
       LiveRun.Identity identity =
           new LiveRun.Identity(1, "r", "", "gossip", "ring", directed, 3, 1, null);
-      LiveRun ring = new LiveRun(identity, other::now, () -> 0, "", () -> PreviousRun.NONE);
+      LiveRun ring = new LiveRun(identity, other, () -> 0, "", () -> PreviousRun.NONE);
       other.follow(ring);
       for (int i = 0; i < 3; i++) {
         joined(other, 1, i, 1);

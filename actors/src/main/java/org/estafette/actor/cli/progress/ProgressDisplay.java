@@ -2,6 +2,7 @@ package org.estafette.actor.cli.progress;
 
 import java.io.PrintStream;
 import java.nio.charset.Charset;
+import java.util.OptionalDouble;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import org.estafette.actor.record.Metric;
@@ -14,6 +15,9 @@ public interface ProgressDisplay extends AutoCloseable {
 
   /** Changes the number of tokens at which the run ends; 0 if it has no end. */
   void target(long tokens);
+
+  /** Changes the seconds that the run will still take; empty if they are unknown. */
+  void expect(OptionalDouble seconds);
 
   /** Shows what the run does besides training, such as "validating"; nothing if it is empty. */
   void activity(String word);

@@ -1,6 +1,7 @@
 package org.estafette.actor.cli.progress;
 
 import java.io.PrintStream;
+import java.util.OptionalDouble;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import org.estafette.actor.record.Metric;
@@ -45,6 +46,11 @@ final class TerminalProgress implements ProgressDisplay {
   @Override
   public synchronized void target(long tokens) {
     state.target(tokens);
+  }
+
+  @Override
+  public synchronized void expect(OptionalDouble seconds) {
+    state.expect(seconds.orElse(Double.NaN));
   }
 
   @Override

@@ -6,6 +6,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.OptionalDouble;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntSupplier;
@@ -224,6 +225,7 @@ class ProgressTest {
   @Test
   void shouldPrintAPlainLineForEachSlowStepBeforeTheFirstPushAndNoneTwice() {
     ProgressDisplay display = ProgressDisplay.plain(out, 5120, nanos::get);
+    display.expect(OptionalDouble.of(300));
     for (int second = 0; second < 100; second++) {
       int steps = second / 30;
       display.update(
@@ -237,14 +239,15 @@ class ProgressTest {
   }
 
   @Test
-  void shouldForecastFromASmoothedRate() {
-    ProgressState state = new ProgressState(6_000_000);
-    assertThat(state.next(point(0, null)).etaSeconds()).isBetween(61.0, 62.0);
-    Metric.ProgressPoint stalled =
-        new Metric.ProgressPoint(1, 0, 0, 1, null, null, 0, 0, 1, Pushes.NONE, Staleness.NONE);
-    assertThat(state.next(stalled).etaSeconds()).isBetween(61.0, 62.0);
-    assertThat(new ProgressState(6_000_000).next(stalled).etaSeconds()).isNaN();
-    assertThat(state.next(point(7_000_000, null)).etaSeconds()).isZero();
+  void shouldShowTheRemainingTimeOnlyWhileItIsKnown() {
+    ProgressDisplay display = ProgressDisplay.plain(out, 6_000_000, nanos::get);
+    display.update(point(100_000, 3.0));
+    display.expect(OptionalDouble.of(34));
+    display.update(point(200_000, 2.5));
+    display.expect(OptionalDouble.empty());
+    display.update(point(300_000, 2.0));
+    assertThat(text().lines().map(l -> l.replaceAll(".* max *", "")))
+        .containsExactly("", "ETA 34.0 s", "");
   }
 
   private ProgressDisplay terminal(IntSupplier columns) {
