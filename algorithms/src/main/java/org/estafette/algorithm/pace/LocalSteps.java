@@ -107,6 +107,14 @@ public interface LocalSteps {
   }
 
   /**
+   * Whether every worker gets rounds. If not, one that would add little waits while others can take
+   * the same steps.
+   */
+  default boolean usesAll() {
+    return true;
+  }
+
+  /**
    * A human-readable reason for the number of steps.
    *
    * @param measured whether the worker's speed is known
@@ -212,8 +220,10 @@ public interface LocalSteps {
    * @param minSteps H if exchanges cost nothing
    * @param share of a round that an exchange may take
    * @param shareAlone the same while there is only one worker, which has nobody to merge with
+   * @param usesAll see {@link LocalSteps#usesAll}
    */
-  record ByCost(int minSteps, double share, double shareAlone) implements LocalSteps {
+  record ByCost(int minSteps, double share, double shareAlone, boolean usesAll)
+      implements LocalSteps {
     private static final int MAX_STEPS = 1 << 12;
     private static final int MAX_PER_SLOWEST_STEP = 100;
     private static final double LATE = 0.3;
@@ -221,6 +231,11 @@ public interface LocalSteps {
     /** Checks the range. */
     public ByCost {
       check(minSteps);
+    }
+
+    /** With rounds for every worker. */
+    public ByCost(int minSteps, double share, double shareAlone) {
+      this(minSteps, share, shareAlone, true);
     }
 
     /** With the same share for any number of workers. */
@@ -288,6 +303,12 @@ public interface LocalSteps {
                   "That share while an asynchronous run has only one worker. If it is smaller, that"
                       + " worker does not begin to overlap.")
               .or("same");
+      private static final Option<Boolean> USE_ALL =
+          Option.flag(
+              "use-all",
+              true,
+              "If false, a worker that would add little to an asynchronous run by epochs waits"
+                  + " (docs/epochs.md).");
 
       @Override
       public MethodInfo methodInfo() {
@@ -295,13 +316,15 @@ public interface LocalSteps {
             "by-cost",
             "By speed like dylu, and more if exchanges are slow; count is the minimum.",
             SHARE,
-            SHARE_ALONE);
+            SHARE_ALONE,
+            USE_ALL);
       }
 
       @Override
       public LocalSteps create(int count, OptionValues options) {
         double share = options.get(SHARE);
-        return new ByCost(count, share, options.get(SHARE_ALONE).orElse(share));
+        return new ByCost(
+            count, share, options.get(SHARE_ALONE).orElse(share), options.get(USE_ALL));
       }
     }
   }

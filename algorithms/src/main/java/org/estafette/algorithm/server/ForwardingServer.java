@@ -42,6 +42,11 @@ public class ForwardingServer implements Server {
   }
 
   @Override
+  public void ownData(PeerId worker, boolean own) {
+    to.ownData(worker, own);
+  }
+
+  @Override
   public long version() {
     return to.version();
   }

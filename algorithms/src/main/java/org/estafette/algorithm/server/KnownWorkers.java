@@ -31,6 +31,24 @@ final class KnownWorkers {
     double overhead;
     private boolean live = true;
 
+    /** Seconds that an exchange adds to a round that does not hide it. */
+    double exchange;
+
+    /** Whether speed and link are measured, and no whole model holds its round up. */
+    boolean predictable;
+
+    /** Whether it is one of the {@link SlowWorkers}. */
+    private boolean aside;
+
+    /** Whether it waits because the others would deliver the remaining steps sooner. */
+    private boolean passedOver;
+
+    /** Whether it was set aside when it got its latest round. */
+    boolean tried;
+
+    /** Its steps per second over its link, when the slow workers were last reviewed. */
+    double rate = Double.NaN;
+
     /**
      * Over the live workers in lower slots: sum of the known speeds, and number of unknown ones.
      */
@@ -67,6 +85,9 @@ final class KnownWorkers {
     boolean overlaps;
 
     final OverlapEstimator overlap = new OverlapEstimator();
+
+    /** Whether its round was assigned together with the one before. */
+    boolean prefetched;
 
     /** Order of the current round; set only if it overlaps. */
     @Nullable TrainOrder order;
@@ -172,6 +193,31 @@ final class KnownWorkers {
       return assignedAt + busySteps * secondsPerStep + overhead;
     }
 
+    /** From the assignment of so many steps to their push; NaN if its speed is unknown. */
+    double roundSeconds(int steps, boolean overlapping) {
+      double training = steps * secondsPerStep;
+      return overlapping ? Math.max(training, exchange) : training + exchange;
+    }
+
+    /** Records how long its round has taken from the assignment, and how long the steps. */
+    void timed(double cycle, double training) {
+      predictable = true;
+      if (!prefetched) {
+        exchange = Math.max(0, cycle - training);
+      } else {
+        exchange = OverlapEstimator.waited(cycle, training) ? cycle : Math.min(exchange, cycle);
+      }
+    }
+
+    boolean aside() {
+      return aside;
+    }
+
+    /** Whether it counts for the lengths and weights of rounds. */
+    boolean active() {
+      return live && !aside && !passedOver;
+    }
+
     double speed() {
       return 1 / secondsPerStep;
     }
@@ -257,7 +303,8 @@ final class KnownWorkers {
   double stepsPerStepOf(Member member) {
     sum();
     double own = member.speed();
-    return Math.max(1, Double.isNaN(own) ? live : speeds / own + unknown);
+    double active = Double.isNaN(own) ? live : speeds / own + unknown;
+    return Math.max(1, member.active() ? active : active + 1);
   }
 
   /**
@@ -277,13 +324,29 @@ final class KnownWorkers {
     double all = speeds + unknown * equal;
     double from = member.speedsBefore + member.unknownBefore * equal;
     double own = Double.isNaN(member.secondsPerStep) ? equal : member.speed();
+    all += member.active() ? 0 : own;
     return new LocalSteps.Share(from / all, Math.min(1, (from + own) / all));
   }
 
   void live(Member member, boolean live) {
-    if (member.live != live) {
-      member.live = live;
-      this.live += live ? 1 : -1;
+    update(member, live, live && member.aside, false);
+  }
+
+  void setAside(Member member, boolean aside) {
+    update(member, member.live, aside, member.passedOver);
+  }
+
+  void passOver(Member member, boolean passedOver) {
+    update(member, member.live, member.aside, passedOver);
+  }
+
+  private void update(Member member, boolean isLive, boolean aside, boolean passedOver) {
+    if (member.live != isLive || member.aside != aside || member.passedOver != passedOver) {
+      live -= member.active() ? 1 : 0;
+      member.live = isLive;
+      member.aside = aside;
+      member.passedOver = passedOver;
+      live += member.active() ? 1 : 0;
       summed = false;
       compared = false;
     }
@@ -305,7 +368,7 @@ final class KnownWorkers {
     return all().stream().anyMatch(m -> m.live && !m.guardStatus.suspect() && condition.test(m));
   }
 
-  /** Number of live workers. */
+  /** Number of live workers. Like the speeds, it counts only the active ones. */
   int live() {
     return live;
   }
@@ -317,7 +380,7 @@ final class KnownWorkers {
       member.secondsPerStep = secondsPerStep;
       summed = false;
       // A full pass is needed only if the fastest or the slowest worker has changed.
-      compared &= member.live && before != fastest && before != slowest;
+      compared &= member.active() && before != fastest && before != slowest;
       if (compared) {
         include(member.speed());
       }
@@ -334,9 +397,9 @@ final class KnownWorkers {
     for (Member m : bySlot.values()) {
       m.speedsBefore = speeds;
       m.unknownBefore = unknown;
-      if (m.live && Double.isNaN(m.secondsPerStep)) {
+      if (m.active() && Double.isNaN(m.secondsPerStep)) {
         unknown++;
-      } else if (m.live) {
+      } else if (m.active()) {
         speeds += m.speed();
       }
     }
@@ -350,7 +413,7 @@ final class KnownWorkers {
     fastest = Double.NaN;
     slowest = Double.NaN;
     for (Member m : bySlot.values()) {
-      if (m.live && !Double.isNaN(m.secondsPerStep)) {
+      if (m.active() && !Double.isNaN(m.secondsPerStep)) {
         include(m.speed());
       }
     }
@@ -410,6 +473,9 @@ final class KnownWorkers {
       m.applied = r.applied();
       m.appliedIncarnation = r.appliedIncarnation();
       m.begins = r.begins();
+      m.exchange = Math.max(0, r.overhead());
+      m.predictable = r.applied() != 0 && !r.begins();
+      m.tried = r.round() > 0;
       if (r.coverage() != null) {
         covers(m, CoverageBytes.read(Base64.getDecoder().decode(r.coverage())));
       } else if (r.applied() != 0) {

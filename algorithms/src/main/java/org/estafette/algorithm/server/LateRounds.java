@@ -9,13 +9,18 @@ import java.util.stream.Collectors;
 /**
  * Finds the rounds that hold up the end of a run, and idle workers to repeat them, like the backup
  * tasks of MapReduce. A round is late once it has taken twice as long as it should, and some
- * seconds more.
+ * seconds more. If workers share their steps, a round is also repeated as soon as the idle worker
+ * can be seen to be quicker.
  */
 final class LateRounds {
   /** Seconds that any round is allowed on top, so that a hiccup wastes no work. */
   static final double PATIENCE = 5;
 
+  /** Measured times vary, so a repetition must promise to be that much quicker. */
+  private static final double MARGIN = 1.25;
+
   private final KnownWorkers knownWorkers;
+  private final Deliveries deliveries;
   private final boolean sharesSteps;
 
   /**
@@ -24,6 +29,7 @@ final class LateRounds {
    */
   LateRounds(KnownWorkers knownWorkers, boolean sharesSteps) {
     this.knownWorkers = knownWorkers;
+    this.deliveries = new Deliveries(knownWorkers);
     this.sharesSteps = sharesSteps;
   }
 
@@ -44,15 +50,27 @@ final class LateRounds {
         break;
       }
       if (holder.busySteps > 0 && holder.rival == null) {
-        double lateAt = holder.busySince + 2 * expectedSeconds(holder, idle.element()) + PATIENCE;
-        if (lateAt <= now) {
-          idleAndLate.accept(idle.remove(), holder);
-        } else {
+        double lateAt = lateAt(holder, idle.element(), now);
+        if (lateAt > now) {
           next = Math.min(next, lateAt);
+        } else if (sharesSteps && deliveries.anotherIsSooner(idle.element(), holder, now)) {
+          next = Math.min(next, now + PATIENCE); // A round is repeated only once.
+        } else {
+          idleAndLate.accept(idle.remove(), holder);
         }
       }
     }
     return idle.isEmpty() ? Double.POSITIVE_INFINITY : next;
+  }
+
+  private double lateAt(KnownWorkers.Member holder, KnownWorkers.Member idle, double now) {
+    double again = MARGIN * idle.roundSeconds(holder.busySteps, false);
+    if (sharesSteps && now + again < Deliveries.due(holder)) {
+      return now;
+    }
+    return sharesSteps && !holder.predictable && !Double.isNaN(again)
+        ? holder.busySince + again
+        : holder.busySince + 2 * expectedSeconds(holder, idle) + PATIENCE;
   }
 
   /** The time of the holder's round over the idle worker's link. */

@@ -36,10 +36,15 @@ final class OverlapEstimator {
     double now =
         !overlapped
             ? Math.max(0, cycle - training)
-            : cycle > WAITED * training ? cycle : Math.min(cycle, DECAY * seconds);
+            : waited(cycle, training) ? cycle : Math.min(cycle, DECAY * seconds);
     // Ignore a single slow exchange: it may have queued behind a full model for a joining worker.
     seconds = Math.min(last, now);
     last = now;
+  }
+
+  /** Whether an overlapped round was too short to hide its exchange. */
+  static boolean waited(double cycle, double training) {
+    return cycle > WAITED * training;
   }
 
   double seconds() {

@@ -3,6 +3,7 @@ package org.estafette.algorithm.server;
 import java.util.ArrayList;
 import java.util.List;
 import org.apiguardian.api.API;
+import org.estafette.algorithm.Assignment;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.Header;
@@ -27,6 +28,7 @@ import org.estafette.memory.FlatVector;
 public final class ParameterServer extends AbstractServer {
   private static final String GRACE = "grace";
   private static final String LATE = "late";
+  private static final double SHORTEST_TIMER = 0.01;
 
   private final List<Reply> held = new ArrayList<>();
 
@@ -91,8 +93,13 @@ public final class ParameterServer extends AbstractServer {
       closeWindow(at, effects);
     } else if (timer.equals(LATE)) {
       watchesLateRounds = false;
-      repeatLateRounds(at, effects);
+      scheduler.review(at);
+      double next = scheduler.finishTogether() ? Double.NaN : repeatLateRounds(at, effects);
+      if (Double.isFinite(next)) {
+        watchLateRounds(Math.max(LateRounds.PATIENCE, next - at), effects);
+      }
     }
+    offerSteps(at, effects);
   }
 
   /** Answers a worker, and looks out for late rounds if there is no work for it. */
@@ -103,30 +110,45 @@ public final class ParameterServer extends AbstractServer {
     }
   }
 
+  /** Shared steps are looked after at each event instead. */
   private void watchLateRounds(double seconds, Effects effects) {
-    if (!watchesLateRounds && !scheduler.exhausted() && scheduler.nearsItsEnd()) {
+    if (!scheduler.finishTogether()
+        && !watchesLateRounds
+        && !scheduler.exhausted()
+        && scheduler.nearsItsEnd()) {
       watchesLateRounds = true;
       effects.setTimer(LATE, seconds);
     }
   }
 
-  private void repeatLateRounds(double at, Effects effects) {
+  /** Returns when the next round will be late; infinite for never. */
+  private double repeatLateRounds(double at, Effects effects) {
     if (!scheduler.nearsItsEnd()) {
+      return Double.POSITIVE_INFINITY;
+    }
+    return new LateRounds(knownWorkers, plan.sharesSteps())
+        .pair(at, (idle, late) -> wake(idle, scheduler.repeat(idle, late, at), effects));
+  }
+
+  /**
+   * Offers shared steps to the workers that wait. They may have got none because others were
+   * expected to be quicker, so this is repeated even if nothing happens.
+   */
+  private void offerSteps(double at, Effects effects) {
+    if (!scheduler.finishTogether() || finished) {
       return;
     }
-    double next =
-        new LateRounds(knownWorkers, plan.sharesSteps())
-            .pair(
-                at,
-                (idle, late) ->
-                    answer(
-                        idle,
-                        idle.lastSequence,
-                        idle.lastOutcome(),
-                        scheduler.repeat(idle, late, at),
-                        effects));
-    if (Double.isFinite(next)) {
-      watchLateRounds(Math.max(LateRounds.PATIENCE, next - at), effects);
+    wake(at, effects);
+    double seconds = repeatLateRounds(at, effects) - at;
+    for (KnownWorkers.Member m : knownWorkers.all()) {
+      if (m.live() && m.waiting && scheduler.unassignedFor(m) > 0) {
+        double round = m.roundSeconds(1, false);
+        seconds = Math.min(seconds, round < LateRounds.PATIENCE ? round : LateRounds.PATIENCE);
+      }
+    }
+    if (Double.isFinite(seconds)) {
+      watchesLateRounds = true;
+      effects.setTimer(LATE, Math.max(SHORTEST_TIMER, seconds));
     }
   }
 
@@ -140,12 +162,15 @@ public final class ParameterServer extends AbstractServer {
 
   @Override
   void onPushes(List<PseudoGradient> members, double at, Effects effects) {
+    scheduler.review(at);
     admit(members, at, effects);
+    scheduler.review(at);
     endGroup(at, effects);
     if (stepsCameBack) {
       stepsCameBack = false;
       wake(at, effects);
     }
+    offerSteps(at, effects);
   }
 
   @Override
@@ -157,7 +182,13 @@ public final class ParameterServer extends AbstractServer {
       passOn(member, at, effects);
     }
     member.lastSequence = Math.max(member.lastSequence, h.sequence());
-    reply(member, h.sequence(), outcome, at, effects);
+    member.predictable = false;
+    scheduler.review(at);
+    // A worker asks again and again while it waits, and each answer would bring a whole model.
+    if (!(member.waiting && member.aside())) {
+      reply(member, h.sequence(), outcome, at, effects);
+    }
+    offerSteps(at, effects);
   }
 
   /** Ends the member's round. If it has spoiled the steps, the workers that wait get them first. */
@@ -176,9 +207,11 @@ public final class ParameterServer extends AbstractServer {
 
   @Override
   void onMembersChanged(double at, Effects effects) {
+    scheduler.review(at);
     wake(at, effects);
     watchLateRounds(LateRounds.PATIENCE, effects);
     endGroup(at, effects);
+    offerSteps(at, effects);
   }
 
   /** Applies all acceptable pushes, in order, in one pass. */
@@ -270,6 +303,7 @@ public final class ParameterServer extends AbstractServer {
       double overhead = at - member.assignedAt - push.report().seconds();
       if (!member.begins) {
         member.overlap.measured(at - member.assignedAt, push.report().seconds(), member.overlaps);
+        member.timed(at - member.assignedAt, push.report().seconds());
       }
       // A worker that starts rounds early may arrive before its steps would be done: the overhead
       // is negative then.
@@ -326,7 +360,7 @@ public final class ParameterServer extends AbstractServer {
       windowEnds = at + window;
       effects.setTimer(GRACE, window);
     }
-    if (plan.grace().predictive() && !anyExpectedBy(windowEnds)) {
+    if (plan.grace().predictive() && !anyExpected(at)) {
       effects.cancelTimer(GRACE);
       closeWindow(at, effects);
     }
@@ -352,13 +386,36 @@ public final class ParameterServer extends AbstractServer {
     return knownWorkers.all().stream().noneMatch(m -> m.live() && m.busySteps > 0);
   }
 
-  private boolean anyExpectedBy(double time) {
+  private boolean anyExpected(double at) {
     for (KnownWorkers.Member m : knownWorkers.all()) {
-      if (m.live() && m.busySteps > 0 && m.expectedArrival() <= time + 1e-9) {
+      if (m.live()
+          && m.busySteps > 0
+          && m.expectedArrival() <= windowEnds + 1e-9
+          && isWorthWaitingFor(m, at)) {
         return true;
       }
     }
     return false;
+  }
+
+  /**
+   * Steps that a worker does not take while it waits must be made up for by others. So a window
+   * that is a share of a round lets no worker wait for more than that share of its own round, or of
+   * the steps that it waits for. A push that is overdue by as much is not expected any more.
+   */
+  private boolean isWorthWaitingFor(KnownWorkers.Member other, double at) {
+    if (!plan.sharesSteps() || plan.grace().share() == 0) {
+      return true;
+    }
+    double arrives = at + Math.abs(other.expectedArrival() - at);
+    for (Reply reply : held) {
+      KnownWorkers.Member m = reply.member();
+      double round = Math.min(m.pushedAt - m.assignedAt, m.roundSeconds(other.busySteps, false));
+      if (m.active() && arrives - m.pushedAt > plan.grace().seconds(round) + 1e-9) {
+        return false;
+      }
+    }
+    return other.active();
   }
 
   private void closeWindow(double at, Effects effects) {
@@ -383,9 +440,16 @@ public final class ParameterServer extends AbstractServer {
     }
     for (KnownWorkers.Member m : knownWorkers.all()) {
       if (m.live() && m.waiting && scheduler.unassignedFor(m) > 0) {
-        answer(m, m.lastSequence, m.lastOutcome(), at, effects);
+        Assignment round = scheduler.next(m, at);
+        if (round != null) {
+          wake(m, round, effects);
+        }
       }
     }
+  }
+
+  private void wake(KnownWorkers.Member member, Assignment round, Effects effects) {
+    answer(member, member.lastSequence, member.lastOutcome(), round, effects);
   }
 
   private void reserve(int n) {
@@ -401,6 +465,11 @@ public final class ParameterServer extends AbstractServer {
       answers.add(new ServerState.HeldAnswer(r.member().id.slot(), r.answers(), r.outcome()));
     }
     return state(answers, windowEnds);
+  }
+
+  @Override
+  public void ownData(PeerId worker, boolean own) {
+    scheduler.slowWorkers.ownData(worker, own);
   }
 
   @Override

@@ -26,6 +26,8 @@ final class RoundScheduler {
   private final KnownWorkers knownWorkers;
   private final Workers crew;
   private final SharedModel model;
+  private final Deliveries deliveries;
+  final SlowWorkers slowWorkers;
 
   /** Null unless all workers share one shard. */
   private final @Nullable StepQueue queue;
@@ -60,6 +62,8 @@ final class RoundScheduler {
     this.knownWorkers = crew.known();
     this.model = model;
     this.plan = plan;
+    this.deliveries = new Deliveries(knownWorkers);
+    this.slowWorkers = new SlowWorkers(plan, knownWorkers);
     this.budget = plan.budget();
     this.knowsRate = plan.stepScale() != StepScale.UNKNOWN;
     this.queue = plan.sharesSteps() ? new StepQueue() : null;
@@ -117,21 +121,39 @@ final class RoundScheduler {
     if (overlapped != null) {
       // Its steps are already deducted from the budget and the shard.
       member.overlapped = null;
-      return assign(member, at, ++member.round, overlapped, "prefetched with the previous round");
+      return assign(member, at, overlapped, true, "prefetched with the previous round");
     }
     long left = unassignedFor(member);
-    if (left <= 0) {
+    if (left <= 0 || slowWorkers.waits(member, at)) {
       return null;
     }
-    long round = ++member.round;
-    TrainOrder first = firstStep(member, round, 0);
+    TrainOrder first = firstStep(member, member.round + 1, 0);
     int wanted = scheduledSteps(member, first);
     long share =
         splitsEvenly && unassignedWorkers > 1 ? Math.ceilDiv(left, unassignedWorkers) : left;
     unassignedWorkers = Math.max(0, unassignedWorkers - 1);
     int steps = (int) Math.min(wanted, Math.min(share, shareOfTheRest(member)));
-    TrainOrder order = reserve(first, steps);
-    return assign(member, at, round, order, reason(member, steps < wanted));
+    // One slow round must not rule a worker out. If it stays slow, its steps are repeated.
+    boolean secondChance = member.aside() && !member.tried;
+    if (finishTogether() && !secondChance) {
+      steps = deliveries.stepsFor(member, steps, left, false, at);
+    }
+    return steps == 0
+        ? null
+        : assign(member, at, reserve(first, steps), false, reason(member, steps < wanted));
+  }
+
+  /** Decides anew which workers count for the lengths and weights of rounds. */
+  void review(double at) {
+    if (finishTogether()) {
+      slowWorkers.review(at);
+      knownWorkers.all().forEach(m -> knownWorkers.passOver(m, m.waiting && available()));
+    }
+  }
+
+  /** Whether steps go to whoever delivers them first, so that a worker may get none of them. */
+  boolean finishTogether() {
+    return queue != null && !synchronous;
   }
 
   /**
@@ -139,8 +161,7 @@ final class RoundScheduler {
    * are in the budget twice until one of the two has pushed or lost its round.
    */
   Assignment repeat(KnownWorkers.Member member, KnownWorkers.Member late, double at) {
-    long round = ++member.round;
-    int shard = firstStep(member, round, 0).shard();
+    int shard = firstStep(member, member.round + 1, 0).shard();
     long start = queue == null ? shardProgress[shard] : late.busyStart;
     TrainOrder order = order(member, late.busySteps, shard, start, 0);
     shardProgress[shard] += order.steps();
@@ -148,7 +169,7 @@ final class RoundScheduler {
     member.rival = late;
     late.rival = member;
     member.repeats = true;
-    Assignment assignment = assign(member, at, round, order, "a round that another is late with");
+    Assignment assignment = assign(member, at, order, false, "a round that another is late with");
     member.order = order;
     return assignment;
   }
@@ -220,7 +241,13 @@ final class RoundScheduler {
   }
 
   private Assignment assign(
-      KnownWorkers.Member member, double at, long round, TrainOrder order, String reason) {
+      KnownWorkers.Member member, double at, TrainOrder order, boolean prefetched, String reason) {
+    long round = ++member.round;
+    member.prefetched = prefetched;
+    member.tried = member.aside();
+    knownWorkers.passOver(member, false);
+    // The answer to a worker that has waited brings whole parameters.
+    member.predictable &= !member.waiting;
     member.busySteps = order.steps();
     member.busyShard = order.shard();
     member.hasShard = true;
@@ -237,7 +264,7 @@ final class RoundScheduler {
       return new Assignment(round, order, reason);
     }
     member.order = order;
-    member.overlapped = reserveOverlapped(member);
+    member.overlapped = reserveOverlapped(member, at);
     return new Assignment(round, order, reason, member.overlapped);
   }
 
@@ -274,20 +301,25 @@ final class RoundScheduler {
 
   /**
    * Assigns the overlapped round, which follows the current one. Null if the member is in
-   * quarantine, or if the remaining budget does not cover a round for every live worker: near the
-   * end, no worker should hold two rounds while another has none.
+   * quarantine or set aside. Near the end, no worker should hold two rounds while another has none:
+   * without a forecast, the remaining budget must cover a round for every live worker.
    */
-  private @Nullable TrainOrder reserveOverlapped(KnownWorkers.Member member) {
+  private @Nullable TrainOrder reserveOverlapped(KnownWorkers.Member member, double at) {
     TrainOrder first = firstStep(member, member.round + 1, member.busySteps);
     int steps = scheduledSteps(member, first);
     long left = unassignedFor(member);
     if (!model.sameParameters(first.shard(), member.busyShard)) {
       return null; // Other parameters cannot start from this one's result.
     }
-    if (member.guardStatus.quarantined() || left < (long) steps * knownWorkers.live()) {
+    if (member.guardStatus.quarantined() || member.aside()) {
       return null;
     }
-    return reserve(first, steps);
+    if (finishTogether() && member.predictable) {
+      steps = deliveries.stepsFor(member, steps, left, true, at);
+    } else if (left < (long) steps * knownWorkers.live()) {
+      return null;
+    }
+    return steps == 0 ? null : reserve(first, steps);
   }
 
   /**

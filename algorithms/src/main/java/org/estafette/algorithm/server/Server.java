@@ -37,6 +37,9 @@ public interface Server extends Participant {
     return true;
   }
 
+  /** Says whether a worker has data of its own, so that no other can train in its place. */
+  default void ownData(PeerId worker, boolean own) {}
+
   /** Number of versions published so far. */
   long version();
 

@@ -160,6 +160,15 @@ final class TuningRules {
                       && !run.is("grace.window", "slack"),
               "overlap would make pushes staler, and staleness.max refuse more of them"),
           choose("exchange.overlap", "auto", TuningRules::isAsync, ""),
+          choose(
+              "local-steps.use-all",
+              false,
+              run ->
+                  isFineTuning(run)
+                      && isAsync(run)
+                      && run.is(SCHEDULE, "by-cost")
+                      && !isPrivate(run),
+              ""),
           new TuningRule(
               "exchange.step-ahead", TuningRules::hasServer, TuningRules::stepAhead, ""));
 

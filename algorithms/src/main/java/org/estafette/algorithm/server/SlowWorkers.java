@@ -1,0 +1,94 @@
+package org.estafette.algorithm.server;
+
+import java.util.HashSet;
+import java.util.Set;
+import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.pace.LocalSteps;
+
+/**
+ * Sets workers aside that would add too little to a run on shared steps. They wait, apart from a
+ * round now and then that shows whether they have become faster, and the others train as if they
+ * were not there.
+ */
+final class SlowWorkers {
+  /**
+   * The least part of the faster workers' speed that a worker must add. Below it, each of its steps
+   * arrives after ten of theirs. It then teaches the model little, and its samples are used up.
+   */
+  static final double LEAST_GAIN = 0.1;
+
+  /** A worker is measured against those that are so much faster, so equals never displace it. */
+  private static final double FASTER = 2;
+
+  /** It waits as long as so many of its rounds take, which leaves it below 1 % of the steps. */
+  private static final double ROUNDS_BETWEEN_TRIALS = 10;
+
+  private final KnownWorkers knownWorkers;
+  private final LocalSteps schedule;
+  private final boolean enabled;
+  private final Set<PeerId> withOwnData = new HashSet<>();
+
+  SlowWorkers(ServerPlan plan, KnownWorkers knownWorkers) {
+    this.knownWorkers = knownWorkers;
+    this.schedule = plan.localSteps();
+    this.enabled = plan.sharesSteps() && !schedule.usesAll();
+  }
+
+  /** Nobody can train in the place of such a worker. */
+  void ownData(PeerId worker, boolean own) {
+    if (own) {
+      withOwnData.add(worker);
+    } else {
+      withOwnData.remove(worker);
+    }
+  }
+
+  /** Decides anew who is set aside. */
+  void review(double now) {
+    if (!enabled) {
+      return;
+    }
+    for (KnownWorkers.Member m : knownWorkers.all()) {
+      m.rate = rate(m);
+      if (m.busySteps > 0 && !(m.rate * (now - m.busySince) <= m.busySteps)) {
+        // A round that is still out shows how slow a worker is before its push does.
+        m.rate = m.busySteps / (now - m.busySince);
+      }
+    }
+    for (KnownWorkers.Member m : knownWorkers.all()) {
+      knownWorkers.setAside(
+          m, m.live() && !withOwnData.contains(m.id) && m.rate < LEAST_GAIN * fasterThan(m.rate));
+    }
+  }
+
+  /** The steps per second of the trusted workers that are much faster than that. */
+  private double fasterThan(double rate) {
+    double sum = 0;
+    for (KnownWorkers.Member m : knownWorkers.all()) {
+      boolean proven = m.live() && !m.guardStatus.suspect() && !Double.isNaN(m.secondsPerStep());
+      sum += proven && !(m.overtaken && !m.waiting) && m.rate > FASTER * rate ? m.rate : 0;
+    }
+    return sum;
+  }
+
+  /** Steps per second in the rounds that suit the member's link; NaN if its speed is unknown. */
+  double rate(KnownWorkers.Member member) {
+    int steps = usualSteps(member);
+    return steps / member.roundSeconds(steps, member.overlaps);
+  }
+
+  private int usualSteps(KnownWorkers.Member member) {
+    double speed = member.speed();
+    return schedule.steps(
+        new LocalSteps.Situation(
+            speed, speed, Double.NaN, 0, member.exchange, () -> new LocalSteps.Share(0, 0.5)));
+  }
+
+  /** Whether the member gets no round now. One slow round may be a cold start or a pause. */
+  boolean waits(KnownWorkers.Member member, double now) {
+    double round = member.roundSeconds(usualSteps(member), false);
+    return member.aside()
+        && member.tried
+        && now < member.assignedAt + (1 + ROUNDS_BETWEEN_TRIALS) * round;
+  }
+}

@@ -1,0 +1,207 @@
+package org.estafette.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.estafette.algorithm.Decision;
+import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.mailbox.FifoQueue;
+import org.estafette.algorithm.mailbox.QueueOptions;
+import org.estafette.algorithm.outer.LinearOuter;
+import org.estafette.algorithm.outer.Rules;
+import org.estafette.algorithm.outer.StalenessPolicy;
+import org.estafette.algorithm.pace.GraceWindow;
+import org.estafette.algorithm.pace.LocalSteps;
+import org.estafette.algorithm.pace.ShardChoice;
+import org.estafette.algorithm.random.CounterRandom;
+import org.estafette.algorithm.server.LocalSgdWorker;
+import org.estafette.algorithm.server.ParameterServer;
+import org.estafette.algorithm.server.ServerPlan;
+import org.estafette.algorithm.train.LocalTrainer;
+import org.estafette.algorithm.train.TrainOrder;
+import org.estafette.algorithm.train.TrainedRound;
+import org.estafette.algorithm.train.TrainerState;
+import org.estafette.device.PendingCopy;
+import org.estafette.fault.FaultPlan;
+import org.estafette.memory.FlatVector;
+import org.estafette.memory.Float32Vector;
+import org.estafette.memory.Precision;
+import org.estafette.memory.VectorPool;
+
+/**
+ * The schedule of a tuned fine-tune in virtual time, without a model. A step of the first worker
+ * takes a second, and no worker knows its speed beforehand.
+ */
+final class ToyFineTune {
+  private final int budget;
+  private final List<StepTime> times = new ArrayList<>();
+  private final List<Link> links = new ArrayList<>();
+  private final List<SimulationPlan.Join> joins = new ArrayList<>();
+  private final List<SimulationPlan.Death> deaths = new ArrayList<>();
+
+  boolean usesAll;
+  int withOwnData = -1;
+
+  /** Of the logarithm of a round's time. */
+  double jitter;
+
+  long seed;
+
+  /** What the run has come to: the steps in the model by worker, and the repeated rounds. */
+  final int[] steps = new int[32];
+
+  int repeated;
+  ParameterServer server;
+
+  /** The first worker is beside the server. */
+  ToyFineTune(int budget) {
+    this(budget, StepTime.constant(1), 0.02);
+  }
+
+  ToyFineTune(int budget, StepTime first, double exchange) {
+    this.budget = budget;
+    with(first, exchange);
+  }
+
+  /** Adds a worker whose push and answer together take that many seconds. */
+  ToyFineTune with(double speed, double exchange) {
+    return with(StepTime.constant(1 / speed), exchange);
+  }
+
+  ToyFineTune with(StepTime time, double exchange) {
+    times.add(time);
+    links.add(new Link(0, exchange / 2));
+    return this;
+  }
+
+  ToyFineTune joining(int slot, double at) {
+    joins.add(new SimulationPlan.Join(at, slot));
+    return this;
+  }
+
+  ToyFineTune leaving(int slot, double at) {
+    deaths.add(new SimulationPlan.Death(at, slot, Double.POSITIVE_INFINITY));
+    return this;
+  }
+
+  /** Runs, checks that each step has entered the model once, and returns the seconds. */
+  double seconds() {
+    ServerPlan plan =
+        new ServerPlan(
+                1,
+                ServerPlan.BY_STEPS,
+                new StalenessPolicy.Constant(),
+                0,
+                new LocalSteps.ByCost(1, 0.3, 0.03, usesAll),
+                GraceWindow.ofRound(0.25),
+                new ShardChoice.Shared(),
+                new long[1],
+                budget,
+                ServerPlan.ScheduleScope.RUN,
+                1)
+            .withOverlap(0.1);
+    server =
+        new ParameterServer(
+            plan,
+            Float32Vector.allocate(1),
+            new LinearOuter(new Rules.Sgd(1), 1, Precision.FLOAT32));
+    if (withOwnData >= 0) {
+      server.ownData(PeerId.worker(withOwnData), true);
+    }
+    TrainOrder[] orders = new TrainOrder[times.size()];
+    int[] taken = new int[budget];
+    try (ServerSimulator simulator =
+        new ServerSimulator(
+            new SimulationPlan(
+                times.size(),
+                (from, to) -> links.get(Math.max(from, to)),
+                MessageLoss.NONE,
+                0,
+                deaths,
+                joins,
+                FaultPlan.NONE),
+            new SimulatedServerParts(server, new FifoQueue(QueueOptions.of(64, 1))),
+            (slot, incarnation) ->
+                new SimulatedWorkerParts<>(
+                    new LocalSgdWorker(1, Double.POSITIVE_INFINITY, Double.NaN),
+                    new Steps(),
+                    (round, n) ->
+                        times.get(slot).seconds(round, n)
+                            * Math.exp(
+                                jitter
+                                    * CounterRandom.gaussian(
+                                        CounterRandom.key(seed, slot, 0), round))),
+            VectorPool.unbounded("toy", Precision.FLOAT32, 1)::lease,
+            (at, who, decision) -> {
+              if (decision instanceof Decision.Assigned a) {
+                orders[a.worker().slot()] = a.assignment().order();
+                repeated += a.assignment().reason().contains("late") ? 1 : 0;
+              } else if (decision instanceof Decision.Applied a) {
+                int slot = a.header().sender().slot();
+                steps[slot] += a.report().steps();
+                for (int i = 0; i < a.report().steps(); i++) {
+                  taken[(int) orders[slot].shardStep() + i]++;
+                }
+              }
+            })) {
+      simulator.start();
+      simulator.run(1e5, server::finished);
+      assertThat(Arrays.stream(taken)).containsOnly(1);
+      return simulator.now();
+    }
+  }
+
+  /** Every step moves the only parameter equally. */
+  private static final class Steps implements LocalTrainer {
+    private int steps;
+
+    @Override
+    public long dimension() {
+      return 1;
+    }
+
+    @Override
+    public Precision precision() {
+      return Precision.FLOAT32;
+    }
+
+    @Override
+    public void load(FlatVector parameters) {}
+
+    @Override
+    public TrainedRound train(TrainOrder order, BooleanSupplier interrupted) {
+      steps = order.steps();
+      return new TrainedRound(steps, steps, 1, 1, 1);
+    }
+
+    @Override
+    public void pseudoGradient(FlatVector into) {
+      into.fill(Math.sqrt(steps));
+    }
+
+    @Override
+    public void startOverlap() {}
+
+    @Override
+    public PendingCopy startBaseUpload(FlatVector x) {
+      return PendingCopy.DONE;
+    }
+
+    @Override
+    public void endOverlap() {}
+
+    @Override
+    public TrainerState state() {
+      return new TrainerState(0, List.of());
+    }
+
+    @Override
+    public void restore(TrainerState state) {}
+
+    @Override
+    public void close() {}
+  }
+}
