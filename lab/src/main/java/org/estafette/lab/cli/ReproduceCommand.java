@@ -12,9 +12,11 @@ import org.estafette.actor.config.ConfigException;
 import org.estafette.lab.experiment.Experiment;
 import org.estafette.lab.experiment.ExperimentResult;
 import org.estafette.lab.reproduce.Experiments;
+import org.estafette.lab.reproduce.MachineSpeedup;
 import org.estafette.lab.reproduce.ResultFolder;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -33,6 +35,7 @@ import picocli.CommandLine.Parameters;
       "  estafette reproduce relay-quadratics",
       "  estafette reproduce relay-loss --quick --out loss",
       "  estafette reproduce relay-cifar --data cifar-10-batches-bin",
+      "  estafette reproduce machines --model my/base --data chats.jsonl --quick",
     })
 public final class ReproduceCommand implements Callable<Integer>, CommandProvider {
   @Parameters(arity = "0..1", paramLabel = "NAME", description = "The experiment; see --list.")
@@ -57,7 +60,8 @@ public final class ReproduceCommand implements Callable<Integer>, CommandProvide
       paramLabel = "PATH",
       description =
           "For relay-cifar: the folder of CIFAR-10's binary version. Default: generated images. For"
-              + " speedup, compression, stages and paths: a text. Default: the JDK's sources.")
+              + " speedup, compression, stages and paths: a text. Default: the JDK's sources. For"
+              + " machines: chats.")
   @Nullable Path data;
 
   @Option(
@@ -65,6 +69,8 @@ public final class ReproduceCommand implements Callable<Integer>, CommandProvide
       paramLabel = "DIR",
       description = "Output folder; existing results are replaced. Default: runs/reproduce/NAME.")
   @Nullable Path out;
+
+  @Mixin MachinesOptions machines = new MachinesOptions();
 
   @Override
   public String after() {
@@ -86,6 +92,12 @@ public final class ReproduceCommand implements Callable<Integer>, CommandProvide
     }
     Experiment experiment = Experiments.named(name, data, new ReadProgressPrinter(to, true));
     Path folder = out != null ? out : Path.of("runs", "reproduce", experiment.name());
+    if (experiment instanceof MachineSpeedup) {
+      experiment = machines.experiment(data, folder);
+    } else if (!machines.typed().isEmpty()) {
+      throw new ConfigException(
+          "reproduce " + name + machines.typed() + " (expected these only for machines)");
+    }
     to.println("  " + experiment.about());
     long start = System.nanoTime();
     ExperimentResult findings =
@@ -97,9 +109,10 @@ public final class ReproduceCommand implements Callable<Integer>, CommandProvide
     String how =
         String.format(
             Locale.ROOT,
-            "`estafette reproduce %s%s%s`",
+            "`estafette reproduce %s%s%s%s`",
             experiment.name(),
             (quick ? " --quick" : "") + (data == null ? "" : " --data " + data.getFileName()),
+            machines.typed(),
             seed == 0 ? "" : " --seed " + seed);
     ResultFolder.write(folder, experiment, findings, how);
     for (ExperimentResult.Claim claim : findings.claims()) {

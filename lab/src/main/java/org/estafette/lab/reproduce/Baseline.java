@@ -28,13 +28,17 @@ final class Baseline {
       if (!(run.loss() > loss)) {
         return before == null
             ? run.seconds()
-            : before.seconds()
-                * Math.pow(
-                    run.seconds() / before.seconds(),
-                    (before.loss() - loss) / (before.loss() - run.loss()));
+            : between(before.seconds(), before.loss(), run.seconds(), run.loss(), loss);
       }
       before = run;
     }
     return best.lastKey();
+  }
+
+  /** The time to a loss that lies between those of a shorter and a longer run. */
+  static double between(
+      double shorter, double lossOfShorter, double longer, double lossOfLonger, double loss) {
+    double share = (lossOfShorter - loss) / (lossOfShorter - lossOfLonger);
+    return Double.isNaN(share) ? longer : shorter * Math.pow(longer / shorter, share);
   }
 }

@@ -66,6 +66,7 @@ public final class Experiments {
           new Entry(new Regions()),
           onText(Stages::new),
           onText(PathComparison::new),
+          new Entry(new MachineSpeedup(null), (_, _) -> new MachineSpeedup(null)),
           onText(text -> speedup(text, 2)),
           onText(Experiments::largeSpeedup),
           onText(text -> new Compression(text, false)),

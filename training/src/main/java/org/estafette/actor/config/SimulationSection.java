@@ -2,6 +2,7 @@ package org.estafette.actor.config;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.Range;
 import org.estafette.simulation.SimulationPlan;
@@ -14,7 +15,16 @@ public record SimulationSection(
     double serverSeconds,
     double jitter,
     List<SimulationPlan.Death> deaths,
+    List<Node> nodes,
     SimulatedStagesSection stages) {
+  /**
+   * A machine with one worker that joins the run. Tuning does not know of it.
+   *
+   * @param speed relative to {@code workers.step-seconds}
+   * @param bandwidth bytes per second; 0 for infinite
+   */
+  public record Node(double at, double speed, double latency, double bandwidth) {}
+
   private static final Option<Double> LATENCY =
       seconds("simulation.latency", "Message delay between worker and server.");
   private static final Option<Double> BANDWIDTH =
@@ -34,17 +44,26 @@ public record SimulationSection(
           "a list of { at = seconds >= 0, slot = 0 … workers.count - 1, downtime = seconds }",
           SimulationSection::death,
           "Workers that die: [{ at = 100, slot = 1, downtime = 20 }], in seconds.");
+  private static final Option<List<Node>> NODES =
+      Option.list(
+          "simulation.nodes",
+          "a list of { at = seconds >= 0, speed = a number above 0, latency = seconds >= 0,"
+              + " bandwidth = bytes per second >= 0 }, each key optional",
+          SimulationSection::node,
+          "Machines that join, each with its own link and the next slot: [{ at = 60, speed = 0.5,"
+              + " latency = 0.025, bandwidth = 2.5e6 }], in seconds.");
 
   static final Keys KEYS =
       new Keys()
           .section("simulation", "In virtual time.")
-          .add(LATENCY, BANDWIDTH, SERVER_SECONDS, JITTER, DEATHS)
+          .add(LATENCY, BANDWIDTH, SERVER_SECONDS, JITTER, DEATHS, NODES)
           .include(RegionsSection.SIMULATED_KEYS)
           .include(SimulatedStagesSection.KEYS);
 
   static SimulationSection read(SectionReader v, int workers) {
     List<SimulationPlan.Death> deaths = v.get(DEATHS);
-    if (deaths.stream().anyMatch(death -> death.slot() >= workers)) {
+    List<Node> nodes = v.get(NODES);
+    if (deaths.stream().anyMatch(death -> death.slot() >= workers + nodes.size())) {
       throw v.invalid(DEATHS, DEATHS.expected());
     }
     return new SimulationSection(
@@ -53,6 +72,7 @@ public record SimulationSection(
         v.get(SERVER_SECONDS),
         v.get(JITTER),
         deaths,
+        nodes,
         SimulatedStagesSection.read(v, workers, v.get(BANDWIDTH), v.get(LATENCY)));
   }
 
@@ -70,6 +90,23 @@ public record SimulationSection(
     double downtime = number(keys.get("downtime"), Double.POSITIVE_INFINITY);
     return at >= 0 && slot >= 0 && slot % 1 == 0 && downtime >= 0
         ? new SimulationPlan.Death(at, (int) slot, downtime)
+        : null;
+  }
+
+  /** Null if it is not one. */
+  private static @Nullable Node node(Object given) {
+    if (!(given instanceof Map<?, ?> keys)
+        || !Set.of("at", "speed", "latency", "bandwidth").containsAll(keys.keySet())) {
+      return null;
+    }
+    Node node =
+        new Node(
+            number(keys.get("at"), 0),
+            number(keys.get("speed"), 1),
+            number(keys.get("latency"), 0),
+            number(keys.get("bandwidth"), 0));
+    return node.at() >= 0 && node.speed() > 0 && node.latency() >= 0 && node.bandwidth() >= 0
+        ? node
         : null;
   }
 

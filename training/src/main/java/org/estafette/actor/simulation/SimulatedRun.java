@@ -100,6 +100,9 @@ public final class SimulatedRun implements AutoCloseable {
   /** Slots of the regions' servers, which come before the workers'. */
   private final int servers;
 
+  /** They join, and have the slots after the run's own workers. */
+  private final List<SimulationSection.Node> nodes;
+
   private long graph;
   private long nextValidation;
 
@@ -111,7 +114,7 @@ public final class SimulatedRun implements AutoCloseable {
    *
    * @param monitor receives the decisions of the server or, without one, of the workers
    * @throws IllegalArgumentException if a fault names the server in a run without one
-   * @throws ConfigException if regions cannot have servers in this run
+   * @throws ConfigException if this run cannot have its regions or its nodes
    */
   public SimulatedRun(RunParts parts, RunMonitor monitor) {
     this(parts, monitor, null);
@@ -146,11 +149,18 @@ public final class SimulatedRun implements AutoCloseable {
         new SimulatedRegions(parts.exchange().setup(), chains.length > 0, !faults.isEmpty());
     this.regions = places.servers();
     this.servers = places.serverSlots();
+    this.nodes = config.simulation().nodes();
+    if (!nodes.isEmpty() && (config.withoutServer() || places.count() > 1 || regions != null)) {
+      throw new ConfigException(
+          "estafette.simulation.nodes in a run "
+              + (config.withoutServer() ? "without a server" : "with regions")
+              + " (expected a single server, which the nodes join; use workers.count instead)");
+    }
     this.pool =
         VectorPool.unbounded("simulation", Precision.FLOAT32, parts.model().layout().length());
     this.validator = Validator.of(parts, checkpoints, false, monitor.activity()::set);
-    this.trainers = new LocalTrainer[config.workers().count()];
-    this.encoders = new PushEncoder[servers + config.workers().count()];
+    this.trainers = new LocalTrainer[config.workers().count() + nodes.size()];
+    this.encoders = new PushEncoder[servers + trainers.length];
     this.nextValidation = validationTokens();
 
     this.simulator =
@@ -229,23 +239,42 @@ public final class SimulatedRun implements AutoCloseable {
 
   private SimulationPlan plan() {
     SimulationSection s = config.simulation();
-    double perElement = s.bandwidth() == 0 ? 0 : Float.BYTES / s.bandwidth();
-    Link link = new Link(s.latency(), perElement);
+    Link link = link(s.latency(), s.bandwidth());
     Links links =
         places.count() == 1
-            // A chain's worker is at the server; only its stages are far away.
-            ? (from, to) -> Math.max(from, to) < chains.length ? Link.INSTANT : link
+            ? (from, to) -> linkOf(Math.max(from, to), link)
             : (from, to) -> places.of(from) == places.of(to) ? Link.INSTANT : link;
     return new SimulationPlan(
-        servers + config.workers().count(),
+        servers + trainers.length,
         links,
         MessageLoss.NONE,
         0,
         s.deaths().stream()
             .map(d -> new SimulationPlan.Death(d.at(), servers + d.slot(), d.downtime()))
             .toList(),
-        List.of(),
+        IntStream.range(0, nodes.size())
+            .mapToObj(i -> new SimulationPlan.Join(nodes.get(i).at(), config.workers().count() + i))
+            .toList(),
         faults);
+  }
+
+  private static Link link(double latency, double bandwidth) {
+    return new Link(latency, bandwidth == 0 ? 0 : Float.BYTES / bandwidth);
+  }
+
+  private Link linkOf(int slot, Link usual) {
+    SimulationSection.Node node = node(slot);
+    if (node != null) {
+      return link(node.latency(), node.bandwidth());
+    }
+    // A chain's worker is at the server; only its stages are far away.
+    return slot < chains.length ? Link.INSTANT : usual;
+  }
+
+  /** Null if the slot is one of the run's own. */
+  private SimulationSection.@Nullable Node node(int slot) {
+    int index = slot - servers - config.workers().count();
+    return index < 0 ? null : nodes.get(index);
   }
 
   private SimulatedWorkerParts<ServerWorker> participant(int slot, int incarnation) {
@@ -281,7 +310,8 @@ public final class SimulatedRun implements AutoCloseable {
           chain.trainer(),
           chain.time());
     }
-    double seconds = stepSeconds(slot);
+    // As among real machines, the server has to find out how fast each is.
+    double seconds = nodes.isEmpty() ? stepSeconds(slot) : Double.NaN;
     return new SimulatedWorkerParts<>(
         parts.servers().newWorker(RUN, timeout, seconds, encoder, key(slot, incarnation)),
         trainer(slot, encoder),
@@ -330,8 +360,10 @@ public final class SimulatedRun implements AutoCloseable {
       encoder = parts.exchange().newEncoder(PersistentMemory.NONE);
       encoders[slot] = encoder;
     }
-    if (encoder != null && config.simulation().bandwidth() > 0 && slot >= chains.length) {
-      encoder.link(config.simulation().bandwidth());
+    SimulationSection.Node node = node(slot);
+    double bandwidth = node == null ? config.simulation().bandwidth() : node.bandwidth();
+    if (encoder != null && bandwidth > 0 && slot >= chains.length) {
+      encoder.link(bandwidth);
     }
     return encoder;
   }
@@ -356,7 +388,9 @@ public final class SimulatedRun implements AutoCloseable {
 
   private double stepSeconds(int slot) {
     double work = parts.engine().workOf(slot);
-    return work * config.workers().stepSeconds() / config.workers().speed(slot);
+    SimulationSection.Node node = node(slot);
+    double speed = node == null ? config.workers().speed(slot) : node.speed();
+    return work * config.workers().stepSeconds() / speed;
   }
 
   /** A constant duration, or one drawn for each round from a log-normal distribution. */
@@ -519,12 +553,13 @@ public final class SimulatedRun implements AutoCloseable {
   }
 
   /**
-   * Whether the simulation cannot be saved and resumed. This is the case with faults, without a
-   * server, with overlapped exchange or servers of regions (the workers are never at rest), and
-   * with secure aggregation (which keeps secrets).
+   * Whether the simulation cannot be saved and resumed. This is the case with faults or nodes,
+   * without a server, with overlapped exchange or servers of regions (the workers are never at
+   * rest), and with secure aggregation (which keeps secrets).
    */
   public boolean cannotResume() {
     return !faults.isEmpty()
+        || !nodes.isEmpty()
         || overlapped
         || config.exchange().overlap() == ExchangeSection.Overlap.ON
         || parts.plan().has(Privacy.MASKS)

@@ -1,11 +1,13 @@
 package org.estafette.actor.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.run.RunParts;
@@ -199,6 +201,47 @@ final class SimulatedRunTest {
       run.validate();
     }
     return texts;
+  }
+
+  @Test
+  void aNodeShouldJoinAtItsTimeWithItsOwnSpeedAndLink() throws Exception {
+    Path text = TinyRuns.text(dir);
+    String nodes = "[{ at = 12, speed = 0.5, latency = 1, bandwidth = 10000 }]";
+    List<Metric.PushRecord> pushes = new ArrayList<>();
+    RunMonitor monitor =
+        new RunMonitor(
+            3200,
+            m -> {
+              if (m instanceof Metric.PushRecord push) {
+                pushes.add(push);
+              }
+            });
+    try (RunParts parts =
+            TinyRuns.parts(
+                text,
+                Map.of(
+                    "tokens", "3200",
+                    "workers.count", "1",
+                    "local-steps.schedule", "fixed",
+                    "simulation.nodes", nodes));
+        SimulatedRun run = new SimulatedRun(parts, monitor)) {
+      run.start();
+      run.run(() -> false, at -> {});
+
+      Metric.PushRecord own = pushes.getFirst();
+      Metric.PushRecord ofNode =
+          pushes.stream().filter(p -> !p.worker().equals(own.worker())).findFirst().orElseThrow();
+      double transfer = Float.BYTES * parts.model().layout().length() / 10000.0;
+      assertThat(own.seconds()).isEqualTo(5);
+      // It asks, gets the model, takes five steps and pushes.
+      assertThat(ofNode.seconds()).isCloseTo(12 + 3 + 2 * transfer + 10, within(0.01));
+    }
+    assertThatThrownBy(() -> TinyRuns.parts(text, "simulation.nodes", "[{ sped = 1 }]"))
+        .hasMessageContaining("simulation.nodes");
+    try (RunParts parts = TinyRuns.parts(text, "strategy", "gossip", "simulation.nodes", nodes)) {
+      assertThatThrownBy(() -> new SimulatedRun(parts, monitor))
+          .hasMessageContaining("simulation.nodes in a run without a server");
+    }
   }
 
   @Test

@@ -1,0 +1,30 @@
+package org.estafette.actor.cli;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.function.Consumer;
+import org.estafette.actor.plan.Circumstance;
+import org.estafette.actor.plan.Facts;
+import org.estafette.actor.run.RunParts;
+import org.estafette.algorithm.data.ReadProgress;
+import picocli.CommandLine;
+
+/** What {@code train} would make of its options, for commands that measure its defaults. */
+public final class DryRun {
+  private DryRun() {}
+
+  /**
+   * Plans and builds the run on this machine. Nothing is trained, and no folder is written.
+   *
+   * @param arguments options that {@code train} shares with {@code simulate}
+   * @param notices receives the cautions and notes that {@code train} would print
+   */
+  public static RunParts open(List<String> arguments, Consumer<String> notices) throws IOException {
+    TrainingOptions options = new TrainingOptions();
+    new CommandLine(options).parseArgs(arguments.toArray(String[]::new));
+    MachineSetup setup =
+        new MachineSetup(options, true, false, 0, Facts.of(Circumstance.OPEN_LENGTH));
+    SettingNotes.of(options, setup.run().config()).forEach(line -> notices.accept(line.strip()));
+    return setup.fit(ReadProgress.NONE, notices);
+  }
+}

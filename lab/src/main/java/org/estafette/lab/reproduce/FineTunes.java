@@ -1,0 +1,181 @@
+package org.estafette.lab.reproduce;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
+import org.estafette.actor.config.Notices;
+import org.estafette.actor.model.BaseSettings;
+import org.estafette.actor.run.RunParts;
+import org.estafette.kernel.ComputeThreads;
+import org.estafette.lab.experiment.Experiment.Progress;
+import org.estafette.platform.Platform;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Has {@code train} plan fine-tunes, and simulates each of them once: side by side, as far as cores
+ * and memory allow. Thread-safe.
+ */
+final class FineTunes implements AutoCloseable {
+  private static final int MEGABYTE = 1 << 20;
+
+  private final MachineSpeedup.Request request;
+  private final Progress progress;
+  private final Consumer<String> notices;
+  private final KeptRuns kept;
+  private final Map<List<?>, FineTunePlan> plans = new HashMap<>();
+  private final Map<Path, CompletableFuture<FineTuneOutcome>> runs = new HashMap<>();
+  private final ExecutorService pool =
+      Executors.newFixedThreadPool(Platform.current().machine().processors());
+
+  /** A third is left for the base and for planning, which would otherwise shrink the runs. */
+  private final int megabytes =
+      Math.clamp(Platform.current().memory().available() / 3 * 2 / MEGABYTE, 1, Integer.MAX_VALUE);
+
+  private final Semaphore memory = new Semaphore(megabytes, true);
+
+  /** Of the model's files, so that no run of another model in the same folder is taken. */
+  private @Nullable Map<String, String> digest;
+
+  FineTunes(MachineSpeedup.Request request, Progress progress) {
+    this.request = request;
+    this.progress = progress;
+    this.notices = Notices.once(progress::line);
+    this.kept = new KeptRuns(request.runs());
+  }
+
+  /**
+   * The shortest run of one machine that has so many steps. A longer run has larger steps, so the
+   * tokens are raised until the steps suffice.
+   */
+  synchronized FineTunePlan ofSteps(int steps, long seed) {
+    List<?> key = List.of(steps, seed);
+    long tokens = steps;
+    while (!plans.containsKey(key)) {
+      try (RunParts parts = open(arguments(tokens, seed))) {
+        tokens = FineTunePlan.chats(parts).tokens(0, steps, parts.config().model().stepBatch());
+        if (parts.budget().steps() >= steps) {
+          plans.put(key, plan(parts));
+        }
+      }
+    }
+    return Objects.requireNonNull(plans.get(key));
+  }
+
+  /** The run of one machine with so many tokens. */
+  FineTunePlan alone(long tokens, long seed) {
+    return planned(arguments(tokens, seed));
+  }
+
+  /** The same with an invitation, and with the settings for several machines. */
+  FineTunePlan invited(long tokens, long seed) {
+    List<String> arguments = arguments(tokens, seed);
+    arguments.add("--set=gateway.enabled=true");
+    request.settingsOfSeveral().forEach(setting -> arguments.add("--set=" + setting));
+    return planned(arguments);
+  }
+
+  private List<String> arguments(long tokens, long seed) {
+    List<String> arguments = new ArrayList<>(request.arguments());
+    arguments.addAll(
+        List.of(
+            "--workers=1", "--threads=1", "--device=cpu", "--tokens=" + tokens, "--seed=" + seed));
+    return arguments;
+  }
+
+  private synchronized FineTunePlan planned(List<String> arguments) {
+    return plans.computeIfAbsent(
+        arguments,
+        _ -> {
+          try (RunParts parts = open(arguments)) {
+            return plan(parts);
+          }
+        });
+  }
+
+  private RunParts open(List<String> arguments) {
+    try {
+      return request.planner().open(arguments, notices);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private FineTunePlan plan(RunParts parts) {
+    try {
+      if (digest == null) {
+        digest = BaseSettings.digest(parts.config());
+      }
+      return FineTunePlan.of(parts).with(digest);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /**
+   * Begins the run, unless it has been begun or kept.
+   *
+   * @param name for the line that reports its end
+   */
+  CompletableFuture<FineTuneOutcome> run(String name, FineTunePlan plan) {
+    String label =
+        String.format(
+            Locale.ROOT, "%s, %,d tokens, seed %d: ", name, plan.tokens(), plan.config().seed());
+    synchronized (runs) {
+      return runs.computeIfAbsent(kept.file(plan), file -> begin(label, plan, file));
+    }
+  }
+
+  private CompletableFuture<FineTuneOutcome> begin(String label, FineTunePlan plan, Path file) {
+    try {
+      Optional<FineTuneOutcome> before = kept.read(file);
+      before.ifPresent(outcome -> progress.line(label + outcome + " (kept from before)"));
+      return before
+          .map(CompletableFuture::completedFuture)
+          .orElseGet(() -> CompletableFuture.supplyAsync(() -> simulate(label, plan, file), pool));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private FineTuneOutcome simulate(String label, FineTunePlan plan, Path file) {
+    int workers = plan.config().workers().count() + plan.config().simulation().nodes().size();
+    int need = Math.clamp(workers * plan.bytesOfWorker() / MEGABYTE, 1, megabytes);
+    try (var _ = ComputeThreads.use(1)) {
+      memory.acquire(need);
+      try {
+        FineTuneOutcome outcome = FineTuneOutcome.of(plan);
+        kept.write(file, plan, outcome);
+        progress.line(label + outcome);
+        return outcome;
+      } finally {
+        System.gc(); // Only this frees the run's vectors, which lie outside the heap.
+        memory.release(need);
+      }
+    } catch (IOException | InterruptedException e) {
+      throw new CompletionException(e);
+    }
+  }
+
+  /** Ends the runs that have not finished. */
+  @Override
+  public void close() {
+    synchronized (runs) {
+      pool.shutdownNow();
+      runs.values().forEach(run -> run.cancel(false));
+    }
+    pool.close();
+  }
+}

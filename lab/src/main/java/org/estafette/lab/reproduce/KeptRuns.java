@@ -1,0 +1,89 @@
+package org.estafette.lab.reproduce;
+
+import com.fasterxml.jackson.core.JacksonException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import com.typesafe.config.ConfigRenderOptions;
+import com.typesafe.config.ConfigValue;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.estafette.actor.config.ConfigReader;
+import org.estafette.platform.Platform;
+import org.estafette.platform.Sha256;
+
+/**
+ * The outcomes of finished runs, each in a file that is named after the run's settings. The name
+ * says nothing of the code, so runs with one worker and with several have a folder each: whoever
+ * changes how workers learn together deletes only the latter.
+ */
+final class KeptRuns {
+  private static final ObjectMapper JSON =
+      new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT);
+
+  /** What tuning chooses here does not change what a worker learns alone. */
+  private static final String ABOUT_OTHERS = "(exchange|local-steps|grace|staleness)\\..*";
+
+  private final Path folder;
+
+  private record Kept(FineTuneOutcome outcome, Map<String, String> settings) {}
+
+  KeptRuns(Path folder) {
+    this.folder = folder;
+  }
+
+  /** Runs that have the same file are the same. */
+  Path file(FineTunePlan plan) {
+    byte[] hash = Sha256.of(settings(plan).toString().getBytes(StandardCharsets.UTF_8));
+    return folder
+        .resolve(plan.several() ? "several" : "alone")
+        .resolve(HexFormat.of().formatHex(hash, 0, 10) + ".json");
+  }
+
+  /** Without the defaults, so that a release with a new key finds the same files. */
+  private static SortedMap<String, String> settings(FineTunePlan plan) {
+    Set<String> chosen = ConfigReader.chosenKeys(plan.config());
+    SortedMap<String, String> settings = new TreeMap<>();
+    for (Map.Entry<String, ConfigValue> entry :
+        plan.config().source().getConfig("estafette").entrySet()) {
+      String key = entry.getKey();
+      boolean idle = !plan.several() && chosen.contains(key) && key.matches(ABOUT_OTHERS);
+      String value = entry.getValue().render(ConfigRenderOptions.concise());
+      if (!idle && !isDefault(key, entry.getValue())) {
+        settings.put(key, value);
+      }
+    }
+    settings.put("held-out chats", plan.heldOut() + " with the checksum " + plan.checksum());
+    return settings;
+  }
+
+  private static boolean isDefault(String key, ConfigValue value) {
+    String path = "estafette." + key;
+    return ConfigReader.reference().hasPath(path)
+        && ConfigReader.reference().getValue(path).equals(value);
+  }
+
+  /** Empty if the run has yet to be made. */
+  Optional<FineTuneOutcome> read(Path file) throws IOException {
+    try {
+      return Files.exists(file)
+          ? Optional.of(JSON.readValue(file.toFile(), Kept.class).outcome())
+          : Optional.empty();
+    } catch (JacksonException damaged) {
+      return Optional.empty();
+    }
+  }
+
+  void write(Path file, FineTunePlan plan, FineTuneOutcome outcome) throws IOException {
+    Path part = Files.createTempFile(Files.createDirectories(file.getParent()), "", ".part");
+    JSON.writeValue(part.toFile(), new Kept(outcome, settings(plan)));
+    Platform.current().files().replace(part, file);
+  }
+}
