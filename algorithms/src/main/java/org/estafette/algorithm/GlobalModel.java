@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param outcome what became of that message
  * @param assignment the next round; null if the run is over or the worker is to wait
  * @param base 0 for whole parameters; otherwise {@code parameters} is the difference from those in
- *     an earlier answer, and this is that answer's sequence number. Only {@link
- *     org.estafette.algorithm.server.EncodingWorker} sees such answers
+ *     an earlier answer, and this is that answer's sequence number, or −1 for the run's initial
+ *     parameters. Only {@link org.estafette.algorithm.server.EncodingWorker} sees such answers
  */
 @API(status = API.Status.STABLE)
 public record GlobalModel(

@@ -98,7 +98,14 @@ final class RegionExchange implements AutoCloseable {
     port.traffic().register(self, traffic);
     port.register(self, sink);
     port.register(TensorPort.serverOf(self), sink);
+    rateLink();
     tell(new Event.Started(view(), now()));
+  }
+
+  private void rateLink() {
+    if (encoder != null) {
+      encoder.link(port.bytesPerSecond(registered.server()));
+    }
   }
 
   void on(WorkerMessage message) {
@@ -167,10 +174,7 @@ final class RegionExchange implements AutoCloseable {
 
   void received(Update update) {
     if (update instanceof GlobalModel) {
-      if (encoder != null) {
-        boolean sameNode = port.endpoint().equals(registered.server());
-        encoder.link(sameNode ? Double.POSITIVE_INFINITY : port.bytesPerSecond());
-      }
+      rateLink();
     } else if (!isMember(update.header())) {
       update.discard();
       return;

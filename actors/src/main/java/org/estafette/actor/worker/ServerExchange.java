@@ -210,10 +210,8 @@ final class ServerExchange implements WorkerExchange {
     if (event instanceof Event.Received r && r.message() instanceof GlobalModel model) {
       report(model);
     }
-    if (encoder != null && event instanceof Event.Received) {
-      // Within a node, copying a vector costs less than compressing it, however long it took.
-      boolean sameNode = setup.port().endpoint().equals(serverEndpoint);
-      encoder.link(sameNode ? Double.POSITIVE_INFINITY : setup.port().bytesPerSecond());
+    if (encoder != null && serverEndpoint != null) {
+      encoder.link(setup.port().bytesPerSecond(serverEndpoint));
     }
     if (event instanceof Event.TimerFired fired && fired.timer().equals(LocalSgdWorker.TIMEOUT)) {
       // Asking again while tensors are still in transit would fill a slow link with copies.

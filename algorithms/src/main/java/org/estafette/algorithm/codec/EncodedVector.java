@@ -23,7 +23,7 @@ public final class EncodedVector implements Lease {
    * @param memory holds them from its start
    * @param bytes their number
    * @param base 0 if they encode the whole vector; in an answer, the sequence number of the earlier
-   *     answer from whose parameters they encode the difference
+   *     answer from whose parameters they encode the difference, or −1 for the initial parameters
    */
   public record Payload(Encoding encoding, Lease memory, long bytes, long base) {
     Payload retain() {

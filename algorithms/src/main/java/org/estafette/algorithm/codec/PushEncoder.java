@@ -45,6 +45,7 @@ public final class PushEncoder implements PushPreparation {
   private final Deque<SentPush> unanswered = new ArrayDeque<>();
   private final ErrorJournal journal;
   private boolean agreed = true;
+  private double bytesPerSecond = Double.POSITIVE_INFINITY;
 
   private PushEncoder(
       CodecProvider provider,
@@ -250,9 +251,21 @@ public final class PushEncoder implements PushPreparation {
     codec.round(number, seconds);
   }
 
-  /** See {@link PushCodec#link}. */
-  public synchronized void link(double bytesPerSecond) {
-    codec.link(bytesPerSecond);
+  /**
+   * See {@link PushCodec#link}.
+   *
+   * @param measured NaN for a link that may be slow and that the next answer will measure
+   */
+  public synchronized void link(double measured) {
+    bytesPerSecond = measured;
+    if (!Double.isNaN(measured)) {
+      codec.link(measured);
+    }
+  }
+
+  /** What it was last told of the {@link #link}; infinite before that. */
+  public synchronized double bytesPerSecond() {
+    return bytesPerSecond;
   }
 
   /**

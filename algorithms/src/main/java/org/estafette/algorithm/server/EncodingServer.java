@@ -17,12 +17,14 @@ import org.estafette.algorithm.Message;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.Pull;
+import org.estafette.algorithm.codec.EightBitProvider;
 import org.estafette.algorithm.codec.EncodedVector;
 import org.estafette.algorithm.codec.Encoding;
 import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Lease;
+import org.estafette.memory.Pages;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,13 +34,19 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A worker that pulls or repeats a message may have missed an answer, so it receives whole
  * parameters, as do workers whose pushes are not encoded. The record of what each worker has is not
- * part of the server's {@linkplain #state state}: a new server begins with whole parameters.
+ * part of the server's {@linkplain #state state}: a new server begins with whole parameters. A
+ * worker that has offered the {@link InitialParameters} gets the difference from these instead.
  */
 public final class EncodingServer extends ForwardingServer {
   private static final String KNOWN = "known-";
+  private static final String HAS_INITIAL = "@initial";
+
+  /** This difference holds all that the run has learned, so fewer bits would lose many rounds. */
+  private static final Encoding FROM_INITIAL = new EightBitProvider().encoding();
 
   private final Function<Encoding, Optional<PushEncoder>> encoders;
 
+  private final @Nullable InitialParameters initial;
   private final Map<PeerId, Receiver> receivers = new HashMap<>();
 
   /** A worker that can receive differences. */
@@ -58,6 +66,12 @@ public final class EncodingServer extends ForwardingServer {
     /** The shard of the latest answer that had a round. */
     private int shard;
 
+    /** Whether it has offered the initial parameters. */
+    private boolean hasInitial;
+
+    /** Whether it will measure its link on the next answer. */
+    private boolean measures;
+
     void setKnown(@Nullable Lease parameters) {
       if (known != null) {
         known.close();
@@ -73,8 +87,21 @@ public final class EncodingServer extends ForwardingServer {
    *     encoding; empty if answers cannot be encoded like this
    */
   public EncodingServer(Server server, Function<Encoding, Optional<PushEncoder>> encoders) {
+    this(server, encoders, null);
+  }
+
+  /**
+   * Wraps the server of a run whose workers can compute its initial parameters.
+   *
+   * @param initial null if they cannot
+   */
+  public EncodingServer(
+      Server server,
+      Function<Encoding, Optional<PushEncoder>> encoders,
+      @Nullable InitialParameters initial) {
     super(server);
     this.encoders = encoders;
+    this.initial = initial;
   }
 
   @Override
@@ -83,7 +110,10 @@ public final class EncodingServer extends ForwardingServer {
       case Event.Received(Pull pull, double at) -> {
         forget(pull.header().sender());
         if (!pull.codecs().isEmpty()) {
-          receivers.put(pull.header().sender(), new Receiver());
+          Receiver receiver = new Receiver();
+          receiver.hasInitial = initial != null && initial.offeredBy(pull);
+          receiver.measures = pull.codecs().contains(InitialParameters.UNMEASURED);
+          receivers.put(pull.header().sender(), receiver);
         }
       }
       case Event.Received(PseudoGradient push, double at) -> pushed(push);
@@ -147,13 +177,44 @@ public final class EncodingServer extends ForwardingServer {
       receiver.answer = model.header().sequence();
       receiver.request = model.answers();
       PushEncoder encoder = receiver.encoder;
-      if (known == null || encoder == null) {
+      if (known != null && encoder != null) {
+        return difference(model, known.vector(), base, encoder, to, receiver);
+      }
+      PushEncoder first = receiver.hasInitial ? encoders.apply(FROM_INITIAL).orElse(null) : null;
+      if (first == null || initial == null) {
         receiver.setKnown(model.parameters().retain());
         return model;
       }
+      Float32Vector start = initial.values().get();
+      GlobalModel answer =
+          !receiver.measures && start.segment().mismatch(x.segment()) < 0
+              ? unchanged(model, receiver)
+              : difference(model, start, InitialParameters.BASE, first, to, receiver);
+      receiver.measures = false;
+      Pages.release(start);
+      return answer;
+    }
+
+    private GlobalModel unchanged(GlobalModel model, Receiver receiver) {
+      receiver.setKnown(model.parameters().retain());
+      Lease zero = Lease.unpooled(Float32Vector.allocate(1));
+      return with(
+          model,
+          model.parameters(),
+          new EncodedVector.Payload(
+              InitialParameters.UNCHANGED, zero, Float.BYTES, InitialParameters.BASE));
+    }
+
+    private GlobalModel difference(
+        GlobalModel model,
+        FlatVector known,
+        long base,
+        PushEncoder encoder,
+        PeerId to,
+        Receiver receiver) {
       Lease lease = lease();
       Float32Vector difference = (Float32Vector) lease.vector();
-      difference.difference(x, known.vector());
+      difference.difference(model.parameters().vector(), known);
       // The header carries the next round's number; this answers the previous round.
       encoder.round(model.header().round() - 1, Double.NaN);
       EncodedVector.Payload payload =
@@ -164,12 +225,17 @@ public final class EncodingServer extends ForwardingServer {
         return model;
       }
       // Same order of addition as in the worker, so that both get the same bits.
-      difference.axpy(1, known.vector());
+      difference.axpy(1, known);
       receiver.setKnown(lease.retain());
       model.discard();
+      return with(model, lease, payload);
+    }
+
+    private static GlobalModel with(
+        GlobalModel model, Lease parameters, EncodedVector.Payload payload) {
       return new GlobalModel(
           model.header(),
-          new EncodedVector(lease, payload),
+          new EncodedVector(parameters, payload),
           model.answers(),
           model.outcome(),
           model.assignment());
@@ -187,8 +253,9 @@ public final class EncodingServer extends ForwardingServer {
         .forEach((worker, r) -> {
           if (r.known != null) {
             Object encoding = r.encoder == null ? "" : r.encoder.encoding();
+            String offered = r.hasInitial ? HAS_INITIAL : "";
             vectors.put(
-                KNOWN + worker.slot() + "@" + r.answer + "@" + r.request + "@" + encoding,
+                KNOWN + worker.slot() + "@" + r.answer + "@" + r.request + "@" + encoding + offered,
                 r.known.vector());
           }
         });
@@ -203,7 +270,7 @@ public final class EncodingServer extends ForwardingServer {
         .forEach((name, vector) -> {
           if (name.startsWith(KNOWN)) {
             others.remove(name);
-            restore(name.substring(KNOWN.length()).split("@", 4), vector);
+            restore(name.substring(KNOWN.length()).split("@", 5), vector);
           }
         });
     super.restore(state.with(others));
@@ -220,6 +287,7 @@ public final class EncodingServer extends ForwardingServer {
     receiver.answer = Long.parseLong(name[1]);
     receiver.request = Long.parseLong(name[2]);
     receiver.encoder = Encoding.parse(name[3]).flatMap(encoders).orElse(null);
+    receiver.hasInitial = name.length > 4;
     FlatVector copy = vector.precision().zeros(vector.length());
     copy.copyFrom(vector);
     receiver.setKnown(Lease.unpooled(copy));

@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.SequencedMap;
+import java.util.stream.Stream;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.Event;
@@ -24,6 +25,7 @@ import org.estafette.algorithm.codec.SentPush;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Lease;
+import org.estafette.memory.Pages;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,11 +37,19 @@ public final class EncodingWorker extends ForwardingWorker {
   private static final String UNANSWERED = "unanswered-";
   private static final String RECEIVED = "received-";
 
+  /** Stands for a step whose time is not known yet. */
+  private static final double STEP_SECONDS = 1;
+
   private final PushEncoder encoder;
   private final double stepAhead;
 
   /** The parameters that encoded answers build on; null if answers are not encoded. */
   private final @Nullable LastAnswer received;
+
+  private final @Nullable InitialParameters initial;
+
+  /** The pull whose answer will tell the speed of the link; null if there is none. */
+  private @Nullable Pull measuring;
 
   private int incarnation;
 
@@ -76,12 +86,16 @@ public final class EncodingWorker extends ForwardingWorker {
     }
 
     /** Turns an encoded answer into whole parameters; returns the reason if that is impossible. */
-    @Nullable String complete(GlobalModel model) {
+    @Nullable String complete(GlobalModel model, @Nullable InitialParameters initial) {
       Header h = model.header();
       if (h.generation() < generation) {
         return "epoch=" + h.generation() + " (expected >= " + generation + ")";
       }
-      if (model.base() != 0) {
+      if (model.base() == InitialParameters.BASE && initial != null) {
+        Float32Vector start = initial.values().get();
+        model.parameters().vector().axpy(1, start);
+        Pages.release(start);
+      } else if (model.base() != 0) {
         if (model.base() != answer || parameters == null) {
           return String.format(
               Locale.ROOT,
@@ -113,7 +127,21 @@ public final class EncodingWorker extends ForwardingWorker {
    * @param stepAhead γ, from 0 to 1
    */
   public EncodingWorker(ServerWorker worker, PushEncoder encoder, double stepAhead) {
+    this(worker, encoder, stepAhead, null);
+  }
+
+  /**
+   * The same for a worker that offers the initial parameters if its link is slow.
+   *
+   * @param initial null if it cannot compute them
+   */
+  public EncodingWorker(
+      ServerWorker worker,
+      PushEncoder encoder,
+      double stepAhead,
+      @Nullable InitialParameters initial) {
     super(worker);
+    this.initial = initial;
     this.stepAhead = stepAhead;
     this.encoder = encoder;
     this.received = encoder.readsAnswers() ? new LastAnswer() : null;
@@ -122,7 +150,17 @@ public final class EncodingWorker extends ForwardingWorker {
   @Override
   public void on(Event event, Effects effects) {
     if (event instanceof Event.Received e && e.message() instanceof GlobalModel model) {
-      String problem = received == null ? null : received.complete(model);
+      Pull pull = measuring;
+      if (pull != null && model.answers() == pull.header().sequence()) {
+        measuring = null;
+        if (model.base() == InitialParameters.BASE && isFast(pull)) {
+          // Exact parameters cost little on this link.
+          model.discard();
+          effects.send(PeerId.SERVER, withCodecs(pull));
+          return;
+        }
+      }
+      String problem = received == null ? null : received.complete(model, initial);
       if (problem != null) {
         // The worker asks again after its timeout and then receives whole parameters.
         effects.decided(new Decision.Refused(model.header(), Refusal.UNKNOWN_VERSION, problem));
@@ -134,6 +172,31 @@ public final class EncodingWorker extends ForwardingWorker {
     super.on(
         event instanceof Event.RoundTrained e ? encodable(e) : event, new EncodingEffects(effects));
     encoder.idle(); // The push is in flight and the next round has begun.
+  }
+
+  /** Whether whole parameters are known to arrive within the time of a step. */
+  private boolean isFast(Pull pull) {
+    double step = Double.isNaN(pull.secondsPerStep()) ? STEP_SECONDS : pull.secondsPerStep();
+    return Float.BYTES * encoder.length() / encoder.bytesPerSecond() <= step;
+  }
+
+  /** A link that has not been measured counts as slow until the answer has measured it. */
+  private Pull offering(Pull pull) {
+    measuring = null;
+    if (initial == null || isFast(pull)) {
+      return withCodecs(pull);
+    }
+    if (!Double.isNaN(encoder.bytesPerSecond())) {
+      return withCodecs(pull, initial.offer());
+    }
+    measuring = pull;
+    return withCodecs(pull, initial.offer(), InitialParameters.UNMEASURED);
+  }
+
+  private Pull withCodecs(Pull pull, String... more) {
+    List<String> codecs =
+        Stream.concat(Stream.of(encoder.encoding().toString()), Stream.of(more)).toList();
+    return new Pull(pull.header(), pull.secondsPerStep(), pull.diverged(), codecs);
   }
 
   /**
@@ -189,11 +252,7 @@ public final class EncodingWorker extends ForwardingWorker {
             case PseudoGradient push -> encoded(push);
             case Pull pull when received != null -> {
               received.keep(true);
-              yield new Pull(
-                  pull.header(),
-                  pull.secondsPerStep(),
-                  pull.diverged(),
-                  List.of(encoder.encoding().toString()));
+              yield offering(pull);
             }
             default -> message;
           });

@@ -1,8 +1,10 @@
 package org.estafette.algorithm.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import org.estafette.algorithm.Assignment;
@@ -17,12 +19,17 @@ import org.estafette.algorithm.Outcome;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Pull;
 import org.estafette.algorithm.View;
+import org.estafette.algorithm.codec.CodecProvider;
+import org.estafette.algorithm.codec.EightBitProvider;
 import org.estafette.algorithm.codec.EncodedVector;
+import org.estafette.algorithm.codec.Encoding;
 import org.estafette.algorithm.codec.PushEncoder;
+import org.estafette.algorithm.method.OptionValues;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.algorithm.train.TrainedRound;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
+import org.estafette.memory.Layout;
 import org.estafette.memory.Lease;
 import org.estafette.memory.Precision;
 import org.estafette.memory.VectorPool;
@@ -36,6 +43,11 @@ import org.junit.jupiter.api.Test;
  */
 class EncodingServerTest {
   private static final int LENGTH = 16;
+  private static final Layout LAYOUT = Layout.of("x", LENGTH);
+
+  /** Bytes per second at which whole parameters take two steps. */
+  private static final double SLOW = Float.BYTES * LENGTH;
+
   private static final PeerId WORKER = PeerId.worker(0);
 
   private final VectorPool pool = VectorPool.unbounded("test", Precision.FLOAT32, LENGTH);
@@ -49,7 +61,8 @@ class EncodingServerTest {
           encoding ->
               encoding.codec().equals("largest")
                   ? Optional.of(codec.answerEncoder(LENGTH))
-                  : Optional.empty());
+                  : Optional.of(eightBits()),
+          initial(5));
 
   /** What the worker's inner participant has loaded last. */
   private final Float32Vector loaded = Float32Vector.allocate(LENGTH);
@@ -62,8 +75,29 @@ class EncodingServerTest {
           loaded.copyFrom(parameters);
         }
       };
-  private final EncodingWorker worker =
-      new EncodingWorker(new LocalSgdWorker(7, 3, 0.5), codec.encoder(LENGTH));
+  private final PushEncoder encoder = codec.encoder(LENGTH);
+  private EncodingWorker worker = worker(initial(5));
+
+  private EncodingWorker worker(InitialParameters initial) {
+    return new EncodingWorker(new LocalSgdWorker(7, 3, 0.5), encoder, 1, initial);
+  }
+
+  private static InitialParameters initial(double value) {
+    return new InitialParameters(
+        () -> {
+          Float32Vector values = Float32Vector.allocate(LENGTH);
+          values.fill(value);
+          return values;
+        },
+        () -> "all " + value);
+  }
+
+  private static PushEncoder eightBits() {
+    CodecProvider provider = new EightBitProvider();
+    OptionValues options = OptionValues.of(provider.methodInfo().options(), Map.of());
+    return PushEncoder.ofAnswers(provider, new CodecProvider.Request(LAYOUT, 1, options))
+        .orElseThrow();
+  }
 
   /** Answers everything with the parameters as they are. */
   private final class StubServer implements Server {
@@ -160,7 +194,7 @@ class EncodingServerTest {
     fromServer.sent.removeIf(s -> s.message() == sent);
     EncodedVector.Payload payload = EncodedVector.payload(sent.parameters());
     Lease lease = pool.lease();
-    lease.vector().copyFrom(payload == null ? sent.parameters().vector() : decoder.decode(payload));
+    lease.vector().copyFrom(payload == null ? sent.parameters().vector() : decode(payload));
     worker.on(
         new Event.Received(
             new GlobalModel(
@@ -173,6 +207,33 @@ class EncodingServerTest {
             0),
         effects);
     sent.discard();
+  }
+
+  private FlatVector decode(EncodedVector.Payload payload) {
+    if (payload.encoding().equals(InitialParameters.UNCHANGED)) {
+      return Float32Vector.allocate(LENGTH);
+    }
+    return (payload.base() == InitialParameters.BASE ? eightBits() : decoder).decode(payload);
+  }
+
+  /** Delivers the last answer, and returns the name of its codec. */
+  private String deliver() {
+    GlobalModel answer = fromServer.sent.getLast().model();
+    Encoding encoding = EncodedVector.encoding(answer.parameters());
+    arrive(answer);
+    return encoding == null ? "whole" : encoding.codec();
+  }
+
+  private boolean hasExactParameters() {
+    return loaded.segment().mismatch(x.segment()) < 0;
+  }
+
+  /** Moves the parameters from the initial ones, in a way that 8 bits cannot hold. */
+  private void learn() {
+    x.fill(5);
+    x.set(0, 6);
+    x.set(1, 5.3001);
+    x.set(2, 5.1001);
   }
 
   private void train() {
@@ -250,6 +311,86 @@ class EncodingServerTest {
     assertThat(fromWorker.trained).as("it still waits").hasSize(1);
     arrive(second);
     assertThat(fromWorker.trained).hasSize(2);
+  }
+
+  @Test
+  void initialParametersShouldNotTravelOnASlowLink() {
+    x.fill(5);
+    encoder.link(SLOW);
+    join();
+    assertThat(deliver()).isEqualTo("unchanged");
+    assertThat(hasExactParameters()).isTrue();
+    x.set(0, 8);
+    train();
+    ask();
+    assertThat(deliver()).isEqualTo("largest");
+    assertThat(hasExactParameters()).isTrue();
+  }
+
+  @Test
+  void aLateWorkerShouldGetWhatWasLearnedInEightBitsAndTheRestLater() {
+    learn();
+    encoder.link(SLOW);
+    join();
+    assertThat(deliver()).isEqualTo("8-bit");
+    assertThat(hasExactParameters()).isFalse();
+    assertThat(loaded.get(1)).isCloseTo(5.3001, within(0.01));
+    for (int round = 0; round < LENGTH; round++) {
+      train();
+      ask();
+      assertThat(deliver()).isEqualTo("largest");
+    }
+    assertThat(hasExactParameters()).isTrue();
+  }
+
+  @Test
+  void aLostAnswerShouldNotCostWholeParametersOnASlowLink() {
+    learn();
+    encoder.link(SLOW);
+    join();
+    deliver();
+    train();
+    ask();
+    x.set(3, 7);
+    worker.on(new Event.TimerFired("answer", 9), effects);
+    ask();
+    assertThat(deliver()).isEqualTo("8-bit");
+    assertThat(loaded.get(3)).isCloseTo(7, within(0.02));
+  }
+
+  @Test
+  void aWorkerWithOtherInitialParametersShouldGetWholeOnes() {
+    learn();
+    worker = worker(initial(4));
+    encoder.link(SLOW);
+    join();
+    assertThat(deliver()).isEqualTo("whole");
+    assertThat(hasExactParameters()).isTrue();
+  }
+
+  @Test
+  void aLinkThatTurnsOutFastShouldCarryExactParametersBeforeTheFirstRound() {
+    learn();
+    encoder.link(Double.NaN);
+    join();
+    encoder.link(4 * SLOW);
+    assertThat(deliver()).isEqualTo("8-bit");
+    assertThat(fromWorker.trained).isEmpty();
+    ask();
+    assertThat(deliver()).isEqualTo("whole");
+    assertThat(hasExactParameters()).isTrue();
+    assertThat(fromWorker.trained).hasSize(1);
+  }
+
+  @Test
+  void anUnmeasuredLinkShouldGetBytesToMeasureEvenIfNothingWasLearned() {
+    x.fill(5);
+    encoder.link(Double.NaN);
+    join();
+    encoder.link(SLOW);
+    assertThat(deliver()).isEqualTo("8-bit");
+    assertThat(hasExactParameters()).isTrue();
+    assertThat(fromWorker.trained).hasSize(1);
   }
 
   @Test

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.estafette.format.model.PretrainedModelsTest;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -98,6 +99,42 @@ final class FineTuneResultsTest {
       }
     }
     return points;
+  }
+
+  @Test
+  void newAdaptersShouldNotTravelOverASlowLink() throws Exception {
+    double bytesPerSecond = 1000;
+    Path run = dir.resolve("slow-link");
+    fineTune(
+        "simulate",
+        run,
+        "--lora",
+        "--workers",
+        "1",
+        "--tokens",
+        "256",
+        "--set",
+        "exchange.codec=8-bit",
+        "--set",
+        "evaluation.batches=1",
+        "--set",
+        "evaluation.sample=0",
+        "--set",
+        "simulation.bandwidth=" + (int) bytesPerSecond);
+    long whole;
+    try (Stream<Path> files = Files.walk(run.resolve("best"))) {
+      whole =
+          Files.size(
+              files.filter(f -> f.endsWith("adapter_model.safetensors")).findFirst().orElseThrow());
+    }
+    String first =
+        Files.readAllLines(run.resolve("metrics.jsonl")).stream()
+            .filter(line -> line.contains("\"type\":\"push\""))
+            .findFirst()
+            .orElseThrow();
+    // The push alone takes a quarter of the time of whole parameters.
+    assertThat(JSON.readTree(first).get("seconds").asDouble() * bytesPerSecond / whole)
+        .isBetween(0.2, 0.3);
   }
 
   @Test

@@ -33,6 +33,7 @@ import org.estafette.algorithm.method.Methods;
 import org.estafette.algorithm.method.OptionValues;
 import org.estafette.channel.ChannelConfig;
 import org.estafette.channel.ChannelListener;
+import org.estafette.channel.Endpoint;
 import org.estafette.channel.FrameHeader;
 import org.estafette.channel.TensorChannel;
 import org.estafette.memory.Float32Vector;
@@ -126,6 +127,7 @@ final class TensorPortTest {
 
   @Test
   void theThroughputShouldBeMeasuredOnLongAnswersOnly() {
+    Endpoint far = new Endpoint("another machine", "", 1, null);
     Layout layout = Layout.of("x", 2_000_000);
     try (TensorPort large =
         new TensorPort(
@@ -137,17 +139,20 @@ final class TensorPortTest {
             PortPlan.holding(4),
             lost -> {})) {
       large.register(BOB, toBob::add);
-      assertThat(large.bytesPerSecond()).isInfinite();
+
+      assertThat(large.bytesPerSecond(far)).as("an answer will tell").isNaN();
+
       large.send(
           large.endpoint(),
           BOB,
           new GlobalModel(header(PeerId.SERVER, 1), large.lease(), 0, new Outcome.Welcome(), null),
           failures::add);
       await().until(() -> toBob.size() == 1);
-      assertThat(large.bytesPerSecond()).isFinite().isPositive();
+      assertThat(large.bytesPerSecond(far)).isFinite().isPositive();
+      assertThat(large.bytesPerSecond(large.endpoint())).isInfinite();
       toBob.remove().discard();
     }
-    assertThat(port.bytesPerSecond()).isInfinite();
+    assertThat(port.bytesPerSecond(far)).isInfinite();
   }
 
   @Test

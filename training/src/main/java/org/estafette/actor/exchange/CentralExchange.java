@@ -13,7 +13,6 @@ import org.estafette.actor.plan.RunPlan;
 import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.outer.OuterOptimizer;
 import org.estafette.algorithm.random.KeyedNoise;
-import org.estafette.algorithm.server.EncodingWorker;
 import org.estafette.algorithm.server.LocalSgdWorker;
 import org.estafette.algorithm.server.ParameterServer;
 import org.estafette.algorithm.server.RoundCoordinator;
@@ -110,7 +109,9 @@ public non-sealed class CentralExchange extends Exchange {
       byte[] secret) {
     ServerWorker plain = plainWorker(run, timeout, secondsPerStep, encoder);
     ServerWorker worker =
-        encoder == null ? plain : new EncodingWorker(plain, encoder, config.exchange().stepAhead());
+        encoder == null
+            ? plain
+            : setup().codecs().encoding(plain, encoder, config.exchange().stepAhead());
     return setup().privacy().protect(worker, secret);
   }
 

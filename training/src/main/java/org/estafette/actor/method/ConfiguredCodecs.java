@@ -19,10 +19,14 @@ import org.estafette.algorithm.codec.PushCodec;
 import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.method.OptionValues;
 import org.estafette.algorithm.server.EncodingServer;
+import org.estafette.algorithm.server.EncodingWorker;
+import org.estafette.algorithm.server.InitialParameters;
 import org.estafette.algorithm.server.Server;
+import org.estafette.algorithm.server.ServerWorker;
 import org.estafette.device.CodecOps;
 import org.estafette.device.Device;
 import org.estafette.memory.Layout;
+import org.jspecify.annotations.Nullable;
 
 /** Creates the encoders and decoders of a run with a server. */
 public final class ConfiguredCodecs {
@@ -31,9 +35,14 @@ public final class ConfiguredCodecs {
   private final MethodChoice choice;
   private final CodecOps kernels;
 
-  public ConfiguredCodecs(RunConfig config, Layout layout, Device device) {
+  /** Null if whole parameters travel to every new worker. */
+  private final @Nullable InitialParameters initial;
+
+  public ConfiguredCodecs(
+      RunConfig config, Layout layout, Device device, @Nullable InitialParameters initial) {
     this.config = config;
     this.layout = layout;
+    this.initial = initial;
     this.choice = config.exchange().codec();
     this.kernels = config.exchange().onDevice() ? device.codecs() : CodecOps.host();
   }
@@ -80,7 +89,12 @@ public final class ConfiguredCodecs {
 
   /** A server that encodes its answers as its workers encode their pushes. */
   public Server encoding(Server plain) {
-    return new EncodingServer(plain, this::answers);
+    return new EncodingServer(plain, this::answers, initial);
+  }
+
+  /** A worker that encodes its pushes, and reads such a server's answers. */
+  public ServerWorker encoding(ServerWorker plain, PushEncoder encoder, double stepAhead) {
+    return new EncodingWorker(plain, encoder, stepAhead, initial);
   }
 
   /** Bytes of an encoded answer at most; 0 if only the answers on slow links are encoded. */

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.estafette.actor.checkpoint.VectorDigests;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
@@ -42,7 +43,10 @@ import org.estafette.actor.plan.Planner;
 import org.estafette.actor.plan.RunPlan;
 import org.estafette.actor.plan.SharedModelKind;
 import org.estafette.algorithm.data.ReadProgress;
+import org.estafette.algorithm.server.InitialParameters;
 import org.estafette.format.data.UnreadableDataException;
+import org.estafette.memory.Float32Vector;
+import org.estafette.memory.Pages;
 import org.jspecify.annotations.Nullable;
 
 /** Builds what a plan has chosen. It is the only place that knows all engines and exchanges. */
@@ -126,7 +130,8 @@ public final class RunBuilder {
           engine(new Engine.Setup(plan, feed, model, size, streams, devices, notices), inputs);
       opened.push(engine::close);
       ConfiguredPrivacy privacy = new ConfiguredPrivacy(plan, model.layout(), feed.budget()::steps);
-      ConfiguredCodecs codecs = new ConfiguredCodecs(config, model.layout(), devices.of(0));
+      ConfiguredCodecs codecs =
+          new ConfiguredCodecs(config, model.layout(), devices.of(0), newAdapters(model, size));
       Exchange exchange = exchange(new Exchange.Setup(plan, feed, model.spec(), codecs, privacy));
       Supplier<WorkerNeed> least =
           new Lazy<>(() -> MachinePlanner.leastOfWorker(inputs, plan, model, exchange));
@@ -175,6 +180,24 @@ public final class RunBuilder {
             notices);
     opened.push(other::close);
     return other;
+  }
+
+  /**
+   * Null unless the run trains adapters that follow from the seed. For a whole model, the memory
+   * plan has no room to compute the initial parameters beside the current ones.
+   */
+  private static @Nullable InitialParameters newAdapters(ConfiguredModel model, RunSize size) {
+    if (!size.adapters() || !model.seeded()) {
+      return null;
+    }
+    return new InitialParameters(
+        model::initialParameters,
+        new Lazy<>(() -> {
+          Float32Vector values = model.initialParameters();
+          String digest = VectorDigests.of(values);
+          Pages.release(values);
+          return digest;
+        }));
   }
 
   static Engine engine(Engine.Setup setup, RunInputs inputs) {

@@ -54,6 +54,9 @@ public final class TensorPort implements AutoCloseable {
   /** Added to the slot of a region's server for the pushes of its workers. */
   private static final int REGION_OFFSET = 1 << 29;
 
+  /** A vector of which a quarter still measures a link well. */
+  private static final long MEASURABLE_BYTES = 4 << 20;
+
   private final long run;
   private final Payloads payloads;
   private final VectorPool incoming;
@@ -350,9 +353,18 @@ public final class TensorPort implements AutoCloseable {
     return carrier.stats();
   }
 
-  /** Throughput of the link from the server, as last measured; infinite before that. */
-  public double bytesPerSecond() {
-    return link.bytesPerSecond();
+  /**
+   * Throughput of the link from that server, as last measured. Before that it is NaN if the link
+   * may be slow and a compressed answer would measure it, and otherwise infinite.
+   */
+  public double bytesPerSecond(Endpoint server) {
+    if (server.sharesMemoryWith(endpoint())) {
+      // In shared memory, copying a vector costs less than compressing it, however long it took.
+      return Double.POSITIVE_INFINITY;
+    }
+    double measured = link.bytesPerSecond();
+    boolean open = Double.isInfinite(measured) && payloads.plainBytes() >= MEASURABLE_BYTES;
+    return open ? Double.NaN : measured;
   }
 
   /**

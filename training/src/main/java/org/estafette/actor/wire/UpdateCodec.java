@@ -114,10 +114,11 @@ public final class UpdateCodec {
         if (a != null) {
           assignment(b, a);
         }
-        if (!encoding(b, model.parameters())
-            && model.outcome() instanceof Outcome.Welcome w
-            && w.applied() != 0) {
-          text(b, "");
+        boolean encoded = encoding(b, model.parameters());
+        if (model.outcome() instanceof Outcome.Welcome w && w.applied() != 0) {
+          if (!encoded) {
+            text(b, "");
+          }
           b.putInt(w.incarnation()).putLong(w.applied());
         }
       }
@@ -187,6 +188,8 @@ public final class UpdateCodec {
             outcome = new Outcome.Welcome(encoding.version(), base);
             encoding = null;
             base = 0;
+          } else if (outcome instanceof Outcome.Welcome && b.hasRemaining()) {
+            outcome = new Outcome.Welcome(b.getInt(), b.getLong());
           }
           yield new Read(
               new GlobalModel(header, payload, answers, outcome, assignment, base), encoding);

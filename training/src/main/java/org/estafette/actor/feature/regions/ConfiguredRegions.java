@@ -21,7 +21,6 @@ import org.estafette.algorithm.outer.Rules;
 import org.estafette.algorithm.outer.StalenessPolicy;
 import org.estafette.algorithm.pace.GraceWindow;
 import org.estafette.algorithm.pace.ShardChoice;
-import org.estafette.algorithm.server.EncodingWorker;
 import org.estafette.algorithm.server.LocalSgdWorker;
 import org.estafette.algorithm.server.ParameterServer;
 import org.estafette.algorithm.server.RegionServer;
@@ -139,7 +138,7 @@ public final class ConfiguredRegions {
             ConfiguredMethods.outer(config, layout.length(), Precision.FLOAT32));
     LocalSgdWorker worker = new LocalSgdWorker(run, timeout, Double.NaN);
     return new RegionServer(
-        encoder == null ? worker : new EncodingWorker(worker, encoder),
+        encoder == null ? worker : codecs.encoding(worker, encoder, 1),
         workers,
         new RegionServer.Plan(regions.pushes(), regions.merge(), shards, real));
   }

@@ -1,0 +1,38 @@
+package org.estafette.algorithm.server;
+
+import java.util.function.Supplier;
+import org.estafette.algorithm.Pull;
+import org.estafette.algorithm.codec.Encoding;
+import org.estafette.memory.Float32Vector;
+
+/**
+ * Parameters that every node can compute, such as new adapters from the seed. A worker on a slow
+ * link offers them in its pull, and then gets the difference from them instead of whole parameters.
+ * Nobody keeps them, because they are rarely needed and as large as the model.
+ *
+ * <p>The offer stands among the pull's codecs, where earlier releases ignore it.
+ *
+ * @param values computes a new vector
+ * @param digest of that vector, which proves that both sides compute the same
+ */
+public record InitialParameters(Supplier<Float32Vector> values, Supplier<String> digest) {
+  /** The encoding of a difference from them that is zero. Its bytes are one float of 0. */
+  public static final Encoding UNCHANGED = new Encoding("unchanged", 1);
+
+  /** The base of an answer that is a difference from them. */
+  static final long BASE = -1;
+
+  /** Beside an offer, it asks for bytes to measure the link on, even if the difference is zero. */
+  static final String UNMEASURED = "unmeasured";
+
+  private static final String OFFER = "initial:";
+
+  String offer() {
+    return OFFER + digest.get();
+  }
+
+  /** Whether a pull has offered just these. Nothing is computed unless it has offered any. */
+  boolean offeredBy(Pull pull) {
+    return pull.codecs().stream().anyMatch(c -> c.startsWith(OFFER) && c.equals(offer()));
+  }
+}
