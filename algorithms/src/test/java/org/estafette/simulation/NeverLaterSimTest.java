@@ -100,6 +100,50 @@ class NeverLaterSimTest {
     assertThat(site.steps[1]).isGreaterThan(20);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "0.05, 0.2, it would add only 5.\\d %.*a GPU or more free cores would help",
+    "0.003, 0.2, its round is not back after .*",
+    "1, 45, the others will be done .*a faster link would help"
+  })
+  void theServerShouldKnowWhyItDoesNotUseAMachine(double speed, double exchange, String why) {
+    ToyFineTune run = new ToyFineTune(120).with(speed, exchange);
+    run.seconds();
+    assertThat(run.whyUnused).anyMatch(said -> said.matches(why));
+  }
+
+  @Test
+  void itShouldSayNothingOfAMachineThatOnlyWaitsForTheEnd() {
+    ToyFineTune run = new ToyFineTune(120).with(0.2, 1);
+    run.seconds();
+    assertThat(run.whyUnused).containsExactly("");
+  }
+
+  @Test
+  void aWaitingMachineShouldNotBeSentModelsHoweverOftenItAsks() {
+    ToyFineTune patient = new ToyFineTune(200).with(0.05, 0.2);
+    ToyFineTune asking = new ToyFineTune(200).with(0.05, 0.2);
+    asking.timeout = 5;
+    assertThat(asking.seconds()).isEqualTo(patient.seconds());
+    assertThat(asking.answerBytes).isPositive().isEqualTo(patient.answerBytes);
+  }
+
+  @Test
+  void aSlowStepOfTheFastMachineShouldNotEndTheWait() {
+    StepTime uneven = (round, steps) -> steps * (round % 7 == 0 ? 4 : 1);
+    ToyFineTune run = new ToyFineTune(500, uneven, 0).with(0.04, 10);
+    run.seconds();
+    assertThat(run.steps[1]).isLessThanOrEqualTo(4);
+  }
+
+  @Test
+  void aWaitingMachineShouldTrainAgainWhenTheOtherSlowsDown() {
+    StepTime slower = (round, steps) -> steps * (round < 100 ? 1 : 4);
+    ToyFineTune run = new ToyFineTune(200, slower, 0).with(0.05, 0);
+    run.seconds();
+    assertThat(run.steps[1]).isGreaterThan(15);
+  }
+
   @Test
   void aWaitingMachineShouldTakeOverWhenTheOtherLeaves() {
     ToyFineTune run = new ToyFineTune(120).with(0.05, 0).leaving(0, 100);

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.PeerId;
@@ -49,12 +51,16 @@ final class ToyFineTune {
   double jitter;
 
   long seed;
+  double timeout = Double.POSITIVE_INFINITY;
 
   /** What the run has come to: the steps in the model by worker, and the repeated rounds. */
   final int[] steps = new int[32];
 
   int repeated;
-  ParameterServer server;
+  long answerBytes;
+
+  /** What the server has said in the course of the run about not using the second worker. */
+  final Set<String> whyUnused = new HashSet<>();
 
   /** The first worker is beside the server. */
   ToyFineTune(int budget) {
@@ -103,7 +109,7 @@ final class ToyFineTune {
                 ServerPlan.ScheduleScope.RUN,
                 1)
             .withOverlap(0.1);
-    server =
+    ParameterServer server =
         new ParameterServer(
             plan,
             Float32Vector.allocate(1),
@@ -126,7 +132,7 @@ final class ToyFineTune {
             new SimulatedServerParts(server, new FifoQueue(QueueOptions.of(64, 1))),
             (slot, incarnation) ->
                 new SimulatedWorkerParts<>(
-                    new LocalSgdWorker(1, Double.POSITIVE_INFINITY, Double.NaN),
+                    new LocalSgdWorker(1, timeout, Double.NaN),
                     new Steps(),
                     (round, n) ->
                         times.get(slot).seconds(round, n)
@@ -136,6 +142,7 @@ final class ToyFineTune {
                                         CounterRandom.key(seed, slot, 0), round))),
             VectorPool.unbounded("toy", Precision.FLOAT32, 1)::lease,
             (at, who, decision) -> {
+              whyUnused.add(server.whyUnused(PeerId.worker(1)));
               if (decision instanceof Decision.Assigned a) {
                 orders[a.worker().slot()] = a.assignment().order();
                 repeated += a.assignment().reason().contains("late") ? 1 : 0;
@@ -150,6 +157,7 @@ final class ToyFineTune {
       simulator.start();
       simulator.run(1e5, server::finished);
       assertThat(Arrays.stream(taken)).containsOnly(1);
+      answerBytes = simulator.answerBytes();
       return simulator.now();
     }
   }

@@ -2,8 +2,11 @@ package org.estafette.actor.cli;
 
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.model.BaseSettings;
 import org.estafette.actor.plan.EngineKind;
@@ -24,6 +27,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Prints the end of a run: its results, where they are, and what can be done with them. */
 final class SummaryPrinter {
+  private static final int LISTED_WORKERS = 8;
+
   private SummaryPrinter() {}
 
   /**
@@ -57,6 +62,7 @@ final class SummaryPrinter {
     } else {
       exchanges(out, s, e);
     }
+    shares(out, s);
     fairnessAndPrivacy(out, s);
     if (s.workerRestarts() > 0) {
       out.printf(
@@ -185,6 +191,31 @@ final class SummaryPrinter {
   static void resumption(PrintStream out, RunFolder folder, List<String> program) {
     String own = program.isEmpty() ? "" : " -- " + String.join(" ", program);
     out.println("  resume    " + command() + " train --resume --out " + folder.path() + own);
+  }
+
+  /** Prints each worker's share of the steps; of many workers, the largest and the smallest. */
+  private static void shares(PrintStream out, Summary s) {
+    List<Map.Entry<String, Long>> each = new ArrayList<>(s.workerSteps().entrySet());
+    long all = each.stream().mapToLong(Map.Entry::getValue).sum();
+    if (each.size() < 2 || all == 0) {
+      return;
+    }
+    boolean many = each.size() > LISTED_WORKERS;
+    if (many) {
+      each.sort(Map.Entry.comparingByValue());
+      each = List.of(each.getFirst(), each.getLast());
+    }
+    Long steps = s.steps();
+    out.println(
+        each.stream()
+            .map(w -> w.getKey() + " " + NumberFormats.percent((double) w.getValue() / all))
+            .collect(
+                Collectors.joining(
+                    many ? " … " : ", ",
+                    "  steps     ",
+                    steps != null && all < steps
+                        ? String.format(Locale.ROOT, " of the last %,d", all)
+                        : "")));
   }
 
   private static void fairnessAndPrivacy(PrintStream out, Summary s) {

@@ -235,8 +235,10 @@ public sealed interface WorkerMessage {
    * Asks for a {@link ServerMessage.LinkReport}; older releases do not.
    *
    * @param stamp to be sent back
+   * @param whyUnused why the run goes on without this worker, and what would help; null if it does
+   *     not, and from releases that do not say
    */
-  record Ping(long stamp) implements WorkerMessage, ControlMessage {}
+  record Ping(long stamp, @Nullable String whyUnused) implements WorkerMessage, ControlMessage {}
 
   /** Another worker has registered with this one's key, and has its slot now. */
   record Replaced() implements WorkerMessage, ControlMessage {

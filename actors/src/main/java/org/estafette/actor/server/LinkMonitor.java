@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.monitor.LiveRun;
@@ -49,7 +50,7 @@ final class LinkMonitor {
     WorkerLink known = machines.link(worker.id());
     WorkerLink before = known == null ? new WorkerLink(null, 0, 0, null) : known;
     links.put(worker.id(), new Link(worker, before, new ArrayDeque<>()));
-    ping(worker);
+    ping(worker, "");
   }
 
   void left(RegisteredWorker worker) {
@@ -57,11 +58,18 @@ final class LinkMonitor {
   }
 
   void pingAll() {
-    links.values().forEach(link -> ping(link.worker()));
+    pingAll(_ -> "");
   }
 
-  private void ping(RegisteredWorker worker) {
-    worker.actor().tell(new WorkerMessage.Ping(nanos.getAsLong()));
+  /** Also tells the workers that the run does not use why that is so. */
+  void pingAll(Function<PeerId, String> whyUnused) {
+    links.forEach((id, link) -> ping(link.worker(), whyUnused.apply(id)));
+  }
+
+  private void ping(RegisteredWorker worker, String whyUnused) {
+    worker
+        .actor()
+        .tell(new WorkerMessage.Ping(nanos.getAsLong(), whyUnused.isEmpty() ? null : whyUnused));
   }
 
   void on(ServerMessage.LinkReport m) {

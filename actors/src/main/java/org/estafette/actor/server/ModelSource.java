@@ -42,6 +42,14 @@ interface ModelSource extends AutoCloseable {
   /** Tells a worker that it is registered. Repeated until the worker has received it. */
   void welcome(RegisteredWorker worker);
 
+  /** Says whether a worker that is about to be welcomed trains on data of its own. */
+  default void ownData(PeerId worker, boolean own) {}
+
+  /** Why the run goes on without that worker, and what would help; empty if it is of use. */
+  default String whyUnused(PeerId worker) {
+    return "";
+  }
+
   /** A worker has joined; it was welcomed before. */
   default void joined(RegisteredWorker worker) {}
 

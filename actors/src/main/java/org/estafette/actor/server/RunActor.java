@@ -137,6 +137,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
   private final WorkerRegistry workers;
   private final MemberMonitor nodes;
   private final LinkMonitor links;
+  private final WorkerGains gains;
   private final ModelSource model;
   private final WorkerRequests requests;
 
@@ -202,6 +203,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
             setup.config().network().cluster().quickDetection(),
             setup.hosts()::cameFrom);
     this.links = new LinkMonitor(monitor.machines(), setup.log().live(), System::nanoTime);
+    this.gains = new WorkerGains(monitor);
     timers.startTimerWithFixedDelay(new ServerMessage.PingDue(), LinkMonitor.INTERVAL);
     this.model =
         switch (setup.parts().exchange()) {
@@ -308,8 +310,11 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
       case ServerMessage.Deregister m -> deregister(m);
       case ServerMessage.NodeFailed m -> nodes.on(m);
       case ServerMessage.PingDue m -> {
-        links.pingAll();
+        links.pingAll(model::whyUnused);
         model.tick();
+        if (ending.isEmpty()) {
+          gains.update(setup.log().clock().getAsDouble(), workers.all(), model::whyUnused);
+        }
       }
       case ServerMessage.LinkReport m -> links.on(m);
       case ServerMessage.Died m -> {
@@ -436,6 +441,8 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
         .live()
         .registered(worker.id().toString(), key, nodes.node(worker), worker.incarnation());
     monitor.machines().registered(worker.id(), nodes.registered(worker, m.facts()));
+    // A release that does not describe its nodes may have data of its own too.
+    model.ownData(worker.id(), m.facts() == null || m.facts().ownData());
     model.welcome(worker);
     pauses.tell(worker);
     model.joined(worker);

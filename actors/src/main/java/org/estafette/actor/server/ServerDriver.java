@@ -169,6 +169,16 @@ final class ServerDriver implements ModelSource {
   }
 
   @Override
+  public void ownData(PeerId worker, boolean own) {
+    server.ownData(worker, own);
+  }
+
+  @Override
+  public String whyUnused(PeerId worker) {
+    return ended ? "" : server.whyUnused(worker);
+  }
+
+  @Override
   public void welcome(RegisteredWorker worker) {
     worker
         .actor()

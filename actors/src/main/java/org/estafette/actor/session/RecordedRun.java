@@ -225,7 +225,8 @@ public final class RecordedRun implements AutoCloseable {
             core == null || !core.classifies() ? null : core.accuracy(),
             monitor.plannedTokens(),
             end.localSteps(),
-            doubts);
+            doubts,
+            monitor.workerSteps());
     folder.writeSummary(summary);
     Report.write(folder);
     return summary;

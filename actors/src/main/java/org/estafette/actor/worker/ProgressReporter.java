@@ -103,8 +103,12 @@ final class ProgressReporter implements AutoCloseable {
     tokens = soFar.tokens();
   }
 
-  void pinged(long stamp) {
+  void pinged(long stamp, @Nullable String whyUnused) {
     pinged = true;
+    PeerId self = slot.id();
+    if (self != null && whyUnused != null) {
+      listener.unused(self, whyUnused);
+    }
     reportLink(stamp);
   }
 

@@ -181,7 +181,7 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
       case WorkerMessage.UnloadScorer m -> slot.unloadScorer();
       case WorkerMessage.ScorerAnswered m -> server.tell(m.answer());
       case WorkerMessage.RunNamed m -> progress.runNamed(m.name());
-      case WorkerMessage.Ping m -> progress.pinged(m.stamp());
+      case WorkerMessage.Ping m -> progress.pinged(m.stamp(), m.whyUnused());
       default -> exchange.onMessage(message);
     }
     return this;

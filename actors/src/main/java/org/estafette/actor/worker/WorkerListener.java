@@ -57,6 +57,9 @@ public interface WorkerListener {
   /** The server has answered a worker's push. */
   default void answered(PeerId worker, Outcome outcome) {}
 
+  /** The run goes on without a worker, for this reason; repeated while that lasts. */
+  default void unused(PeerId worker, String why) {}
+
   /** The node hosts a part of the model, and this line says how that goes; empty for none. */
   default void hosting(String state) {}
 

@@ -149,7 +149,7 @@ final class ControlMessagesTest {
         new ServerMessage.LinkReport(1, 2, Long.MIN_VALUE, 3, 4, "8-bit"),
         new ServerMessage.LinkReport(1, 2, null, 0, 0, null),
         new WorkerMessage.RunNamed("tour"),
-        new WorkerMessage.Ping(-5),
+        new WorkerMessage.Ping(-5, "it is slow"),
         new WorkerMessage.ModelPromised(),
         new ServerMessage.Register(
             "a", worker.getRef(), both, false, new NodeFacts("", "", "", false).validating()),

@@ -47,6 +47,11 @@ public class ForwardingServer implements Server {
   }
 
   @Override
+  public String whyUnused(PeerId worker) {
+    return to.whyUnused(worker);
+  }
+
+  @Override
   public long version() {
     return to.version();
   }

@@ -46,8 +46,14 @@ final class KnownWorkers {
     /** Whether it was set aside when it got its latest round. */
     boolean tried;
 
+    /** Whether it has been out of use for more than a moment. */
+    boolean unused;
+
     /** Its steps per second over its link, when the slow workers were last reviewed. */
     double rate = Double.NaN;
+
+    /** The same of the workers that it is measured against. */
+    double othersRate;
 
     /**
      * Over the live workers in lower slots: sum of the known speeds, and number of unknown ones.

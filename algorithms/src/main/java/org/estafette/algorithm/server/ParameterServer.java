@@ -473,6 +473,12 @@ public final class ParameterServer extends AbstractServer {
   }
 
   @Override
+  public String whyUnused(PeerId worker) {
+    KnownWorkers.Member member = knownWorkers.find(worker);
+    return member == null ? "" : scheduler.slowWorkers.whyUnused(member);
+  }
+
+  @Override
   public boolean atRest() {
     return true;
   }

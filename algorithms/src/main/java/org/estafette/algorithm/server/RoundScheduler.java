@@ -128,7 +128,8 @@ final class RoundScheduler {
       return null;
     }
     TrainOrder first = firstStep(member, member.round + 1, 0);
-    int wanted = scheduledSteps(member, first);
+    // One step shows whether a slow worker has become faster.
+    int wanted = member.aside() ? 1 : scheduledSteps(member, first);
     long share =
         splitsEvenly && unassignedWorkers > 1 ? Math.ceilDiv(left, unassignedWorkers) : left;
     unassignedWorkers = Math.max(0, unassignedWorkers - 1);

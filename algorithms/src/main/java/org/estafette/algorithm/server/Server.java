@@ -40,6 +40,11 @@ public interface Server extends Participant {
   /** Says whether a worker has data of its own, so that no other can train in its place. */
   default void ownData(PeerId worker, boolean own) {}
 
+  /** Why the run goes on without that worker, and what would help; empty if it is of use. */
+  default String whyUnused(PeerId worker) {
+    return "";
+  }
+
   /** Number of versions published so far. */
   long version();
 

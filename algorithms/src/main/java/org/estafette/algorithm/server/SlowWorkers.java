@@ -1,6 +1,7 @@
 package org.estafette.algorithm.server;
 
 import java.util.HashSet;
+import java.util.Locale;
 import java.util.Set;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.pace.LocalSteps;
@@ -15,7 +16,7 @@ final class SlowWorkers {
    * The least part of the faster workers' speed that a worker must add. Below it, each of its steps
    * arrives after ten of theirs. It then teaches the model little, and its samples are used up.
    */
-  static final double LEAST_GAIN = 0.1;
+  private static final double LEAST_GAIN = 0.1;
 
   /** A worker is measured against those that are so much faster, so equals never displace it. */
   private static final double FASTER = 2;
@@ -23,10 +24,14 @@ final class SlowWorkers {
   /** It waits as long as so many of its rounds take, which leaves it below 1 % of the steps. */
   private static final double ROUNDS_BETWEEN_TRIALS = 10;
 
+  /** A wait or a round that is shorter may be a cold start or the end, and is not worth a word. */
+  private static final double NOTABLE_SECONDS = 30;
+
   private final KnownWorkers knownWorkers;
   private final LocalSteps schedule;
   private final boolean enabled;
   private final Set<PeerId> withOwnData = new HashSet<>();
+  private double reviewedAt;
 
   SlowWorkers(ServerPlan plan, KnownWorkers knownWorkers) {
     this.knownWorkers = knownWorkers;
@@ -56,9 +61,46 @@ final class SlowWorkers {
       }
     }
     for (KnownWorkers.Member m : knownWorkers.all()) {
+      // A single slow step of the others must not end a wait, so their speed is remembered for
+      // about one step of this worker.
+      double faster = fasterThan(m.rate);
+      double before = m.othersRate * Math.exp(-(now - reviewedAt) * m.rate);
+      m.othersRate = faster > 0 && before > faster ? before : faster;
       knownWorkers.setAside(
-          m, m.live() && !withOwnData.contains(m.id) && m.rate < LEAST_GAIN * fasterThan(m.rate));
+          m, m.live() && !withOwnData.contains(m.id) && m.rate < LEAST_GAIN * m.othersRate);
+      double round = m.busySteps > 0 ? now - m.busySince : m.roundSeconds(1, false);
+      m.unused &= !m.active() || m.waiting || m.overtaken;
+      m.unused |= (m.aside() && m.waiting) || (!m.active() && round > NOTABLE_SECONDS);
     }
+    reviewedAt = now;
+  }
+
+  /** See {@link Server#whyUnused}. */
+  String whyUnused(KnownWorkers.Member member) {
+    if (!member.unused || !member.live()) {
+      return "";
+    }
+    double others = member.othersRate;
+    if (member.busySteps > 0 && !(member.rate >= rate(member))) {
+      return String.format(
+          Locale.ROOT,
+          "its round is not back after %.0f s, in which the others have taken %,.0f steps; a faster"
+              + " link, a GPU or more free cores would help",
+          member.busySteps / member.rate,
+          others * member.busySteps / member.rate);
+    }
+    String remedy =
+        member.exchange > member.secondsPerStep()
+            ? "a faster link would help"
+            : "a GPU or more free cores would help";
+    return member.aside()
+        ? String.format(
+            Locale.ROOT,
+            "it would add only %.1f %% to the others' speed (expected at least %.0f %%); %s",
+            100 * member.rate / others,
+            100 * LEAST_GAIN,
+            remedy)
+        : "the others will be done before its next step would arrive; " + remedy;
   }
 
   /** The steps per second of the trusted workers that are much faster than that. */
@@ -72,7 +114,7 @@ final class SlowWorkers {
   }
 
   /** Steps per second in the rounds that suit the member's link; NaN if its speed is unknown. */
-  double rate(KnownWorkers.Member member) {
+  private double rate(KnownWorkers.Member member) {
     int steps = usualSteps(member);
     return steps / member.roundSeconds(steps, member.overlaps);
   }

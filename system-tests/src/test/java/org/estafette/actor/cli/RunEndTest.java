@@ -69,6 +69,14 @@ final class RunEndTest {
   }
 
   @Test
+  void shouldSayWhoTookWhichShareOfTheSteps() throws IOException {
+    assertThat(
+            simulate("workers.count", "2", "workers.speeds", "[1, 0.25]", "local-steps.count", "4"))
+        .containsPattern("steps     worker-0 [78]\\d\\.\\d %, worker-1 [12]\\d\\.\\d %\\R");
+    assertThat(folder().summary()).content().contains("\"worker_steps\"");
+  }
+
+  @Test
   void aRunThatEndsShortShouldSayWhy() throws IOException {
     assertThat(simulate("strategy", "sync", "privacy.epsilon", "8", "privacy.noise", "1"))
         .contains("instead of the planned 12,800: the privacy budget does not cover another round");

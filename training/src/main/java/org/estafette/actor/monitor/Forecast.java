@@ -146,11 +146,34 @@ public final class Forecast {
       return OptionalDouble.empty();
     }
     longestSpan = Math.max(SPAN_ALWAYS_ALLOWED, SPAN_OF_RUN * counts.budgetTokens() / all);
+    return OptionalDouble.of(seconds(left, all, local, paces.size()));
+  }
+
+  /**
+   * The same if a worker were not there; empty until its speed has settled, and if nobody else
+   * trains.
+   */
+  synchronized OptionalDouble secondsLeftWithout(PeerId worker, RunMonitor.Snapshot counts) {
+    double all = 0;
+    double local = 0;
+    for (PeerId other : paces.keySet()) {
+      double rate = other.equals(worker) ? 0 : tokensPerSecond(other);
+      all += rate;
+      local += isLocal.test(other) ? rate : 0;
+    }
+    WorkerPace pace = paces.get(worker);
+    long left = counts.budgetTokens() - counts.tokens();
+    return pace == null || !pace.isWarm() || all == 0
+        ? OptionalDouble.empty()
+        : OptionalDouble.of(seconds(left, all, local, paces.size() - 1));
+  }
+
+  /** For so many tokens, if all workers and the local ones take that many per second. */
+  private double seconds(long left, double all, double local, int workers) {
     // Once one has begun, the paces show what the validations in between cost.
-    double between = validatedInBetween ? 0 : validations.during(left, paces.size());
+    double between = validatedInBetween ? 0 : validations.during(left, workers);
     // The last one has this machine to itself, and no help from others.
     double alone = Math.max(local, validationRate);
-    return OptionalDouble.of(
-        (left + between * local / all) / all + validations.last() / (alone > 0 ? alone : all));
+    return (left + between * local / all) / all + validations.last() / (alone > 0 ? alone : all);
   }
 }

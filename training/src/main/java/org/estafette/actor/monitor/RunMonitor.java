@@ -4,6 +4,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalDouble;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
@@ -72,6 +74,9 @@ public final class RunMonitor {
 
   /** Moving averages of the training loss, by worker. */
   private final Map<String, Double> losses = new HashMap<>();
+
+  /** The steps that have counted since the start or the last resume, by worker. */
+  private final Map<PeerId, Long> workerSteps = new ConcurrentHashMap<>();
 
   private @Nullable DoubleSupplier privacy;
 
@@ -384,6 +389,7 @@ public final class RunMonitor {
       }
       case Decision.Joined j -> {
         departed.remove(j.worker());
+        workerSteps.putIfAbsent(j.worker(), 0L);
         forecast.left(at, j.worker()); // An earlier incarnation, if any.
         write(participants.joined(at, j).on(machines.machine(j.worker())));
       }
@@ -430,6 +436,13 @@ public final class RunMonitor {
     write(DecisionMetrics.of(at, a));
   }
 
+  /** Records a remark on a worker. */
+  public void note(double at, PeerId worker, String text) {
+    write(
+        new Metric.WorkerEvent(at, worker.toString(), Metric.Kind.NOTE, text)
+            .on(machines.machine(worker)));
+  }
+
   /** Records what a region's server has found about one of its workers. */
   public void noted(Metric.WorkerEvent event) {
     doubts.noted(event);
@@ -442,6 +455,7 @@ public final class RunMonitor {
     doubts.forget(worker);
     exchanges.forget(worker);
     diverged.remove(worker);
+    workerSteps.remove(worker);
     synchronized (losses) {
       losses.remove(worker.toString());
     }
@@ -475,6 +489,7 @@ public final class RunMonitor {
   private void count(double at, PeerId worker, RoundReport round) {
     tokens += round.tokens();
     localSteps += round.steps();
+    workerSteps.merge(worker, (long) round.steps(), Long::sum);
     forecast.trained(at, worker, round.tokens(), openRounds.tokens(worker));
   }
 
@@ -685,7 +700,13 @@ public final class RunMonitor {
     return forecast.secondsLeft(snapshot.withUnpushed());
   }
 
-  private boolean isLocal(PeerId worker) {
+  /** The same if that worker were not there; empty if that cannot be told yet. */
+  public OptionalDouble secondsLeftWithout(PeerId worker) {
+    return forecast.secondsLeftWithout(worker, snapshot.withUnpushed());
+  }
+
+  /** Whether a worker is on the coordinator's machine. */
+  public boolean isLocal(PeerId worker) {
     WorkerMachine machine = machines.machine(worker);
     return machine != null && machine.local();
   }
@@ -750,6 +771,18 @@ public final class RunMonitor {
   public void reportPrivacy(@Nullable DoubleSupplier epsilon) {
     privacy = epsilon;
     snapshot = takeSnapshot(snapshot.seconds());
+  }
+
+  /** The steps of each worker, or else of each region, since the start or the last resume. */
+  public Map<String, Long> workerSteps() {
+    boolean regions = workerSteps.keySet().stream().anyMatch(PeerId::isRegion);
+    Map<String, Long> named = new TreeMap<>(LiveRun.BY_SLOT);
+    workerSteps.forEach((worker, steps) -> {
+      if (worker.isRegion() == regions) {
+        named.put(worker.toString(), steps);
+      }
+    });
+    return named;
   }
 
   /** The training loss of each worker; null before the first round. */

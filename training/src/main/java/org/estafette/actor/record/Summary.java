@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -50,6 +51,8 @@ import org.jspecify.annotations.Nullable;
  *     release wrote the summary
  * @param steps local steps of all workers together; null in the same case
  * @param doubts the workers that may have harmed the run
+ * @param workerSteps the local steps of each worker since the start or the last resume; empty if an
+ *     earlier release wrote the summary
  */
 @API(status = API.Status.STABLE)
 public record Summary(
@@ -84,7 +87,8 @@ public record Summary(
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Double coreAccuracy,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long plannedTokens,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long steps,
-    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<WorkerDoubt> doubts) {
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<WorkerDoubt> doubts,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, Long> workerSteps) {
   /** For a run from scratch. */
   public Summary(
       String strategy,
@@ -142,7 +146,8 @@ public record Summary(
         null,
         null,
         null,
-        List.of());
+        List.of(),
+        Map.of());
   }
 
   /** Without the planned length, the steps and the doubts. */
@@ -208,13 +213,18 @@ public record Summary(
         coreAccuracy,
         null,
         null,
-        List.of());
+        List.of(),
+        Map.of());
   }
 
   /** Copies the map, and drops the ε that earlier releases wrote for runs without a server. */
   public Summary {
     privacy = exchanges == null ? privacy : null;
     doubts = doubts == null ? List.of() : List.copyOf(doubts);
+    workerSteps =
+        workerSteps == null
+            ? Map.of()
+            : Collections.unmodifiableMap(new LinkedHashMap<>(workerSteps));
     versions = Collections.unmodifiableSortedMap(new TreeMap<>(versions));
   }
 

@@ -40,6 +40,9 @@ public final class NodeDisplay implements WorkerListener, AutoCloseable {
   /** The workers whose latest push was refused for its content. */
   private final Set<PeerId> refused = new HashSet<>();
 
+  /** The workers of which it has said that the run does not use them. */
+  private final Set<PeerId> unused = new HashSet<>();
+
   private String run = "";
   private NodeTotals totals = new NodeTotals();
   private long countedAt;
@@ -172,6 +175,20 @@ public final class NodeDisplay implements WorkerListener, AutoCloseable {
   }
 
   @Override
+  public synchronized void unused(PeerId worker, String why) {
+    if (unused.add(worker)) {
+      message(
+          "  unused    the run goes on without "
+              + worker
+              + ", because "
+              + PlainText.line(why, PlainText.REASON));
+      message(
+          "            Nothing is broken. It trains again if it gets faster, or if the others leave"
+              + " or slow down.");
+    }
+  }
+
+  @Override
   public synchronized void exchanged(long sent, long received) {
     totals.exchanged(sent, received);
   }
@@ -266,6 +283,7 @@ public final class NodeDisplay implements WorkerListener, AutoCloseable {
     printedSteps = 0;
     joined.clear();
     refused.clear();
+    unused.clear();
   }
 
   /** Replaces the progress by a summary, if the node has ever joined. */

@@ -45,6 +45,15 @@ final class NodeDisplayTest {
     assertThat(bytes.toString(UTF_8)).contains("tour").doesNotContain("\u001b", "\u0007");
   }
 
+  @Test
+  void shouldSayOnceWhyTheRunDoesNotUseIt() {
+    display.unused(PeerId.worker(2), "it is slow");
+    display.unused(PeerId.worker(2), "it is still slow");
+    assertThat(bytes.toString(UTF_8))
+        .containsOnlyOnce("unused")
+        .contains("the run goes on without worker-2, because it is slow");
+  }
+
   private void trainOneRound() {
     display.joined("a", "tour", PeerId.worker(2), "TLS");
     display.phase("a", Phase.TRAINING);
