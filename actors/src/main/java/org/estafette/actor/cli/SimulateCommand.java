@@ -110,8 +110,9 @@ final class SimulateCommand implements Callable<Integer> {
         }
         if (run.cannotResume()) {
           throw new ConfigException(
-              "--resume: a simulated run with faults or overlap cannot be resumed (expected a run"
-                  + " without estafette.faults.plan, with exchange.overlap = false)");
+              "--resume: a simulated run with faults, nodes or overlap cannot be resumed (expected"
+                  + " a run without estafette.faults.plan and simulation.nodes, with"
+                  + " exchange.overlap = false)");
         }
         resume(folder, checkpoints, run, out);
       } else {

@@ -15,7 +15,8 @@ import org.estafette.lab.experiment.ExperimentResult;
 
 /**
  * Writes the results of an experiment into a folder: a CSV file for each table, {@code tables.md},
- * {@code verdict.md}, {@code verdict.json} and {@code figures.html}.
+ * {@code verdict.md}, {@code verdict.json}, {@code figures.html} and, if its axes are linear, the
+ * first figure as {@code figure.svg}.
  */
 public final class ResultFolder {
   private ResultFolder() {}
@@ -44,6 +45,12 @@ public final class ResultFolder {
     root.put("claims", findings.claims());
     Files.writeString(folder.resolve("verdict.json"), json.writeValueAsString(root) + "\n");
     Files.writeString(folder.resolve("figures.html"), FiguresPage.html(experiment, findings, how));
+    Path image = folder.resolve("figure.svg");
+    Files.deleteIfExists(image);
+    ExperimentResult.Figure first = findings.figures().stream().findFirst().orElse(null);
+    if (first != null && !first.logX() && !first.logY()) {
+      Files.writeString(image, FigureImage.svg(first));
+    }
   }
 
   private static String csv(ExperimentResult.Table table) {

@@ -113,6 +113,7 @@ class ReproduceMachinesTest {
     assertThat(row().get("bound")).isEqualTo(32 * stepAlone / together, within(0.01));
     assertThat(status).as("1.64 is less than the goal").isEqualTo(ExitStatus.UNEXPECTED.code());
     assertThat(kept("alone")).isEqualTo(alone);
+    assertThat(dir.resolve("out/figure.svg")).content().contains(">bound, 32 steps<");
 
     reproduce("--rows=two --steps=32 --no-bounds --set=exchange.codec=none");
     assertThat(kept("several")).hasSize(2);
