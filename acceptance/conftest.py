@@ -71,8 +71,8 @@ def reader(tmp_path: Path) -> Iterator[Reader]:
 def real_model(estafette: Estafette, monkeypatch: pytest.MonkeyPatch) -> Pretrained:
     """Downloaded here, since no machine of a network reaches the Hub, and run with users' flags."""
     text = samples.write_text(estafette.folder / "download.txt")
-    estafette.run("train", "--dry-run", "--model", NAME, "--data", text, "--lora")
     monkeypatch.delenv("ESTAFETTE_OPTS")
+    estafette.run("train", "--dry-run", "--model", NAME, "--data", text, "--lora")
     return Pretrained(real=True)
 
 

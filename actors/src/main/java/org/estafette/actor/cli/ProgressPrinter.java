@@ -151,7 +151,8 @@ final class ProgressPrinter {
         if (!said && left.orElse(0) >= WORTH_A_LINE_SECONDS) {
           said = true;
           display.message(
-              "  time      about "
+              ExpectedTime.LABEL
+                  + "about "
                   + NumberFormats.roughDuration(left.getAsDouble())
                   + " more, at the speed of the last steps");
         }

@@ -143,7 +143,8 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
 
   @Option(
       names = "--dry-run",
-      description = "Print what the run would choose, and list the memory it needs; do not train.")
+      description =
+          "Print what the run would choose, and the time and memory it needs; do not train.")
   boolean dryRun;
 
   @Option(
@@ -276,15 +277,21 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
         setup.openParts(
             new ReadProgressPrinter(out, options.plain), line -> out.println("  " + line))) {
       nodesOnly = !setup.local();
+      Optional<String> time = expectedTime(parts);
       parts.engine().prepare();
       RunFolder folder = setup.run().begin();
       try {
-        return train(folder, parts, out);
+        return train(folder, parts, time, out);
       } catch (Exception e) {
         setup.run().rollBack(folder);
         throw e;
       }
     }
+  }
+
+  /** A resumed run has less to do than a trial would say. */
+  private Optional<String> expectedTime(RunParts parts) {
+    return options.resume ? Optional.empty() : ExpectedTime.ofRun(parts);
   }
 
   /** Prints the first lines of the run, and what its memory is for. */
@@ -302,6 +309,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
                 new ReadProgressPrinter(out, options.plain), line -> out.println("  " + line));
         ProgressDisplay display = ProgressDisplay.of(out, true, parts.config().tokens())) {
       ProgressPrinter.header(display, parts.overview(), true);
+      display.message(ExpectedTime.ofDryRun(parts));
       parts.memory().orElseThrow().lines().forEach(line -> display.message("  " + line));
       gateway.forEach(display::message);
     } finally {
@@ -325,6 +333,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
       nodesOnly = !setup.local();
       out.println("  compute   " + parts.threads().describe());
       out.println("  memory    " + parts.memory().orElseThrow().describe());
+      expectedTime(parts).ifPresent(out::println);
       return setup.run();
     }
   }
@@ -350,7 +359,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
                   here ? trainers : null);
           RunParts parts = RunBuilder.build(inputs)) {
         parts.threads().divide(nodesOnly ? 0 : workers);
-        return train(folder, parts, out);
+        return train(folder, parts, Optional.empty(), out);
       }
     } catch (Exception e) {
       run.rollBack(folder);
@@ -380,7 +389,8 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
     return TrainingProgram.fetchModel(trainers, config, folder);
   }
 
-  private int train(RunFolder folder, RunParts built, PrintStream out) throws Exception {
+  private int train(RunFolder folder, RunParts built, Optional<String> time, PrintStream out)
+      throws Exception {
     Optional<InvitedRun> invited = InvitedRun.prepare(built.config(), folder);
     RunParts parts = invited.map(InvitedRun::config).map(built::listeningAs).orElse(built);
     RunConfig config = parts.config();
@@ -400,6 +410,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
                 display::message)) {
       // Before the start, which takes seconds.
       ProgressPrinter.header(display, folder, parts.overview(), verbose);
+      time.ifPresent(display::message);
       Coordinator.Plan plan = run.plan(elsewhere ? 0 : workers, elsewhere ? workers : 0);
       RunResult ended;
       ServerOutput output = new ServerOutput(folder, config, out, options.json);

@@ -55,12 +55,20 @@ final class MachineSetupTest {
   }
 
   @Test
-  void aDryRunListsTheMemoryAndLeavesNoFolder() {
+  void aDryRunListsTheTimeAndTheMemoryAndLeavesNoFolder() {
     assertThat(run(DRY + " --threads 3 --set compute.memory=1000GB"))
         .contains("  compute   1 worker with 3 threads: threads share a large model's work")
+        .containsPattern(
+            "  time      (about [0-9.,]+ (h|min) for the whole run|unknown .* did not settle)")
         .containsPattern("MB  worker +activations")
         .containsPattern("MB  server +parameters");
     assertThat(dir.resolve("run")).doesNotExist();
+  }
+
+  @Test
+  void aDryRunSaysWhyItKnowsNoTime() {
+    assertThat(run(DRY + " --set compute.memory=1000GB --nodes-only"))
+        .contains("  time      unknown before the first steps, because no worker trains on this");
   }
 
   @Test
@@ -97,14 +105,14 @@ final class MachineSetupTest {
                 + " --set model.batch=1 --set evaluation.batches=1 --set evaluation.sample=0"
                 + " --set channel.term=512KiB --set akka.loglevel=WARNING"
                 + " --set akka.cluster.singleton.hand-over-retry-interval=200ms");
-    assertThat(out).contains("muon at rate 0.01,");
+    assertThat(out).contains("muon at rate 0.01,").doesNotContain("trial");
     RunConfig recorded = ConfigReader.recorded(dir.resolve("run/config.conf"), Map.of());
     assertThat(recorded.workers().count()).isOne();
     assertThat(recorded.exchange().codec().name()).isEqualTo("none");
     assertThat(Summary.read(dir.resolve("run/summary.json")).estimatedMemoryBytes()).isPositive();
     String before = Files.readString(dir.resolve("run/config.conf"));
     assertThat(run("train --resume --dry-run --out @/run --threads 5"))
-        .contains("  compute   1 worker with 5 threads\n");
+        .contains("  compute   1 worker with 5 threads\n", "  time      less than a minute\n");
     assertThat(dir.resolve("run/config.conf")).hasContent(before);
 
     // Nodes on slow links need what a run without any did not.

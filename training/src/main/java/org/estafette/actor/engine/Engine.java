@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.estafette.actor.feed.Feed;
+import org.estafette.actor.machine.ProofModel;
 import org.estafette.actor.machine.WorkerDevices;
 import org.estafette.actor.model.ConfiguredModel;
 import org.estafette.actor.model.RunSize;
@@ -99,6 +100,14 @@ public interface Engine extends AutoCloseable {
 
   /** Does what takes long and is needed once, so that no worker has to wait for it. */
   default void prepare() {}
+
+  /**
+   * The speed of its first device on a small model, with the threads of one worker, or NaN. Ask
+   * before {@link #prepare}, and only if workers compute here.
+   */
+  default double tokensPerSecond(ProofModel model) {
+    throw new UnsupportedOperationException("this engine takes no steps itself");
+  }
 
   /** What it computes on, for users: one line for each fact. */
   Map<String, String> facts();

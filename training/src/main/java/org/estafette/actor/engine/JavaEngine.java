@@ -13,6 +13,7 @@ import org.estafette.actor.config.MethodKind;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.feed.Feed;
 import org.estafette.actor.machine.DeviceCosts;
+import org.estafette.actor.machine.ProofModel;
 import org.estafette.actor.machine.WorkerDevices;
 import org.estafette.actor.method.ConfiguredMethods;
 import org.estafette.actor.model.ConfiguredModel;
@@ -280,6 +281,11 @@ public class JavaEngine implements Engine {
   @Override
   public final void prepare() {
     setup.model().openBase();
+  }
+
+  @Override
+  public final double tokensPerSecond(ProofModel model) {
+    return model.tokensPerSecond(devices.of(0));
   }
 
   @Override

@@ -57,16 +57,26 @@ public final class ProofModel {
   private final LoraLayout adapters;
   private final Float32Vector parameters;
   private final Batch.Tokens batch;
+  private final TokenCost cost;
+  private final ToDoubleFunction<Runnable> timer;
 
   /** Its heads are wide enough for the tensor cores, and one example exceeds a tile of theirs. */
   ProofModel() {
-    this(128, 192, 32, List.of(List.of(71, 25), List.of(9, 30, 18)));
+    this(
+        128, 192, 32, List.of(List.of(71, 25), List.of(9, 30, 18)), ProofModel::fastestInFixedTime);
   }
 
   /**
    * @param examples the lengths of those in each sequence; the first sequence has no padding
+   * @param timer gives the seconds of a step
    */
-  private ProofModel(int width, int inner, int head, List<List<Integer>> examples) {
+  private ProofModel(
+      int width,
+      int inner,
+      int head,
+      List<List<Integer>> examples,
+      ToDoubleFunction<Runnable> timer) {
+    this.timer = timer;
     this.architecture =
         ModelArchitecture.parse(
             String.format(Locale.ROOT, CONFIG, width, inner, width / head, head));
@@ -75,6 +85,15 @@ public final class ProofModel {
     this.adapters = new LoraLayout(new LoraConfig(8, 16, List.of(LoraConfig.ALL)), layout, false);
     this.parameters = random(adapters.adapters(), 0.25, SEED + 1);
     this.batch = packs(architecture.vocabulary(), examples);
+    this.cost =
+        new TokenCost(
+            width,
+            head,
+            architecture.layers(),
+            TokenCost.matricesOf(layout),
+            adapters.adapters().parameters(),
+            architecture.vocabulary(),
+            batch.length());
   }
 
   /**
@@ -83,15 +102,51 @@ public final class ProofModel {
    * @param gpu whether the batch has to keep a GPU busy
    */
   public static ProofModel forSpeed(boolean gpu) {
-    return new ProofModel(512, 1536, 64, Collections.nCopies(gpu ? 32 : 1, List.of(256)));
+    return new ProofModel(
+        512,
+        1536,
+        64,
+        Collections.nCopies(gpu ? 32 : 1, List.of(256)),
+        ProofModel::fastestInFixedTime);
   }
 
   /**
-   * The speed of the fastest of the steps that fit into some seconds.
+   * One whose blocks resemble those of a run, as far as they stay small, to be timed in its place.
+   *
+   * @param tokens that the run computes at once
+   * @param gpu whether it is for a GPU, whose speed depends on how much it gets at once
+   */
+  public static ProofModel like(TokenCost run, int tokens, boolean gpu) {
+    int head = Integer.highestOneBit(Math.clamp(run.head(), 8, 64));
+    int width = Math.ceilDiv(Math.min(run.width(), gpu ? 1024 : 512), 2 * head) * 2 * head;
+    int length = Math.clamp(run.length(), 8, 256);
+    // More tokens make up for narrower blocks, so that an operation is as large as in the run.
+    double wider = (double) run.width() / width;
+    int all = (int) Math.min(tokens * wider * wider, gpu ? 8192 : 512);
+    return new ProofModel(
+        width,
+        3 * width,
+        head,
+        Collections.nCopies(Math.max(1, all / length), List.of(length)),
+        SettledTime::of);
+  }
+
+  /** Its sizes, by which its speed is converted to another model's. */
+  public TokenCost cost() {
+    return cost;
+  }
+
+  /**
+   * The speed of the fastest of some steps; NaN if those of a model {@link #like} a run's do not
+   * settle.
    *
    * @param step computes the loss and the gradient of the batch, and waits for the device
    */
   public double tokensPerSecond(Runnable step) {
+    return batch.tokens() / timer.applyAsDouble(step);
+  }
+
+  private static double fastestInFixedTime(Runnable step) {
     long began = System.nanoTime();
     long fastest = Long.MAX_VALUE;
     for (long now = began; now - began < TIMED_NANOS; ) {
@@ -100,7 +155,7 @@ public final class ProofModel {
       now = System.nanoTime();
       fastest = Math.min(fastest, now - before);
     }
-    return 1e9 * batch.tokens() / Math.max(1, fastest);
+    return Math.max(1, fastest) / 1e9;
   }
 
   public ModelArchitecture architecture() {
@@ -132,7 +187,7 @@ public final class ProofModel {
   }
 
   /** The speed of the built-in engine on that device. */
-  double tokensPerSecond(Device device) {
+  public double tokensPerSecond(Device device) {
     return compute(
         device,
         Float32Vector.allocate(parameters.length()),

@@ -52,6 +52,15 @@ public interface Validator extends AutoCloseable {
         : new FineTuneValidator(parts, checkpoints, batches, scorer, samples, time, timed);
   }
 
+  /** The {@link #work} of a new run, without making a validator. */
+  static ValidationWork workOf(RunParts parts) {
+    RunConfig config = parts.config();
+    HeldOutBatches batches = new HeldOutBatches(parts.dataset(), config.model().stepBatch());
+    return config.model().init().isEmpty()
+        ? ValidationPlan.fromScratch(config, batches.count()).work(parts, false)
+        : ValidationPlan.ofFineTune(parts, config, batches).work(parts, true);
+  }
+
   /** Training tokens between two validations. Never waits for a validation. */
   long interval(RunConfig config);
 

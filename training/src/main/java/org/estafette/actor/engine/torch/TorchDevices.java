@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import org.estafette.actor.machine.DeviceProof;
+import org.estafette.actor.machine.ProofModel;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,6 +78,19 @@ public final class TorchDevices implements AutoCloseable {
   TorchProcess process(int index) {
     TorchProcess started = index % count() == 0 ? spare.getAndSet(null) : null;
     return started == null ? new TorchProcess(python) : started;
+  }
+
+  /** The speed of the first device. Its process is kept for the run. */
+  double tokensPerSecond(ProofModel model, int threads) {
+    TorchProcess process = process(0);
+    try {
+      double speed = TorchProof.tokensPerSecond(process, of(0), threads, model);
+      spare.set(process);
+      return speed;
+    } catch (RuntimeException e) {
+      process.close();
+      throw e;
+    }
   }
 
   /** What computes for so many workers and why, for users. */

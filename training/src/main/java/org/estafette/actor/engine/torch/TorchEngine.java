@@ -15,6 +15,7 @@ import org.estafette.actor.engine.JavaEngine;
 import org.estafette.actor.engine.MappedModel;
 import org.estafette.actor.feed.Feed;
 import org.estafette.actor.machine.ConfiguredThreads;
+import org.estafette.actor.machine.ProofModel;
 import org.estafette.actor.machine.WorkerChoice;
 import org.estafette.actor.method.ConfiguredMethods;
 import org.estafette.actor.model.ConfiguredModel;
@@ -102,13 +103,21 @@ public final class TorchEngine implements Engine {
         .toList();
   }
 
-  private TorchHost host(int index, TorchHost.Task task) {
+  private int threads() {
     int all = config.device().threadsOfAll(setup.size().workers(), ConfiguredThreads.processors());
     // The operations of a narrow model are too short to share, and its threads would only spin.
     boolean shares = WorkerChoice.isLarge(config) || config.device().threads() > 0;
-    int threads = shares ? Math.max(1, all / devices.count()) : 1;
+    return shares ? Math.max(1, all / devices.count()) : 1;
+  }
+
+  private TorchHost host(int index, TorchHost.Task task) {
     return new TorchHost(
-        devices, index, threads, task, Passes.of(setup.size(), devices.of(index)), setup.notices());
+        devices,
+        index,
+        threads(),
+        task,
+        Passes.of(setup.size(), devices.of(index)),
+        setup.notices());
   }
 
   /**
@@ -205,6 +214,11 @@ public final class TorchEngine implements Engine {
     if (hosts.size() == 1) {
       hosts.getFirst().newReplica(false).close();
     }
+  }
+
+  @Override
+  public double tokensPerSecond(ProofModel model) {
+    return devices.tokensPerSecond(model, threads());
   }
 
   @Override

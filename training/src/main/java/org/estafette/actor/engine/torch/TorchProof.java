@@ -6,6 +6,7 @@ import java.util.Map;
 import org.estafette.actor.machine.DeviceProof;
 import org.estafette.actor.machine.ProofModel;
 import org.estafette.actor.python.Gpus;
+import org.estafette.memory.Float32Vector;
 
 /** Has a device of PyTorch compute the {@link ProofModel}. */
 final class TorchProof {
@@ -35,8 +36,17 @@ final class TorchProof {
         });
   }
 
+  /** The speed of that device on that model. */
+  static double tokensPerSecond(
+      TorchProcess process, TorchDevice device, int threads, ProofModel model) {
+    Replica replica = load(process, device, threads, model);
+    Float32Vector gradient = Float32Vector.allocate(model.parameters().length());
+    return model.tokensPerSecond(() -> replica.gradient(model.batch(), gradient));
+  }
+
   /** Gives the process that model on that device, with its parameters. */
-  static Replica load(TorchProcess process, TorchDevice device, int threads, ProofModel model) {
+  private static Replica load(
+      TorchProcess process, TorchDevice device, int threads, ProofModel model) {
     process.use(device, threads);
     Passes passes = new Passes(model.batch().tokens(), false);
     process.build(

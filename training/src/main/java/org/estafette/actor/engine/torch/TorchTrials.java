@@ -9,7 +9,6 @@ import org.estafette.actor.machine.ConfiguredThreads;
 import org.estafette.actor.machine.DeviceTrial;
 import org.estafette.actor.machine.ProofModel;
 import org.estafette.device.ComputePrecision;
-import org.estafette.memory.Float32Vector;
 
 /** The devices of one installation of PyTorch, as {@code doctor --self-test} tries them. */
 public final class TorchTrials implements AutoCloseable {
@@ -61,9 +60,7 @@ public final class TorchTrials implements AutoCloseable {
 
   private double speed(TorchDevice device) {
     ProofModel model = ProofModel.forSpeed(!device.isCpu());
-    Replica replica = TorchProof.load(process, device, ConfiguredThreads.processors(), model);
-    Float32Vector gradient = Float32Vector.allocate(model.parameters().length());
-    return model.tokensPerSecond(() -> replica.gradient(model.batch(), gradient));
+    return TorchProof.tokensPerSecond(process, device, ConfiguredThreads.processors(), model);
   }
 
   @Override
