@@ -39,7 +39,10 @@ public final class Forecast {
   private double longestSpan = SPAN_ALWAYS_ALLOWED;
   private boolean settled;
   private boolean ofUntrained;
-  private boolean validatedInBetween;
+
+  /** When the first validation in between began. */
+  private double betweenSince = Double.POSITIVE_INFINITY;
+
   private double validationBegan;
 
   /** Of the newest validation, in the tokens of {@link ValidationWork}; 0 before the first. */
@@ -101,9 +104,11 @@ public final class Forecast {
   public synchronized void validating(double at, boolean untrained) {
     validationBegan = at;
     ofUntrained = untrained;
-    validatedInBetween |= !untrained;
+
     if (untrained) {
       paces.clear();
+    } else {
+      betweenSince = Math.min(betweenSince, at);
     }
   }
 
@@ -170,8 +175,9 @@ public final class Forecast {
 
   /** For so many tokens, if all workers and the local ones take that many per second. */
   private double seconds(long left, double all, double local, int workers) {
-    // Once one has begun, the paces show what the validations in between cost.
-    double between = validatedInBetween ? 0 : validations.during(left, workers);
+    // Two spans after one has begun, the paces show what the validations in between cost.
+    double unseen = Math.clamp(1 - (now - betweenSince) / (2 * shortestSpan), 0, 1);
+    double between = unseen * validations.during(left, workers);
     // The last one has this machine to itself, and no help from others.
     double alone = Math.max(local, validationRate);
     return (left + between * local / all) / all + validations.last() / (alone > 0 ? alone : all);

@@ -87,6 +87,15 @@ final class ForecastTest {
   }
 
   @Test
+  void theFigureShouldNotFallWhenTheFirstValidationBegins() {
+    forecast.expect(new ValidationWork(0, 5000, 10_000, 0));
+    train(10, 1, HERE);
+    double before = monitor.secondsLeft().orElseThrow();
+    forecast.validating(now, false);
+    assertLeft(before);
+  }
+
+  @Test
   void otherMachinesShouldNotShortenTheLastValidation() {
     forecast.expect(new ValidationWork(0, 0, 10_000, 20_000));
     train(10, 1, HERE, THERE);
