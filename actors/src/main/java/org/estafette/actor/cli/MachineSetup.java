@@ -122,9 +122,9 @@ final class MachineSetup {
     options.set = typed;
     RunConfig first = options.read(null);
 
-    open =
-        (local || EngineKind.of(first) == EngineKind.CHAIN)
-            && ConfigReader.isUnset(first, "workers.count");
+    // The worker of a chain is here, wherever its stages are.
+    boolean hasWorkers = local || EngineKind.of(first) == EngineKind.CHAIN;
+    open = hasWorkers && ConfigReader.isUnset(first, "workers.count");
     List<String> set = new ArrayList<>(typed);
     int workers = first.workers().count();
     int sites = TableSettings.apply(first) ? TableDefaults.sites(first).size() : 0;
@@ -142,7 +142,7 @@ final class MachineSetup {
     if (sites > 0 && !options.userSets("workers.await-nodes")) {
       set.add("workers.await-nodes=" + (sites + (!local ? 0 : processes ? workers : 1)));
     }
-    if (local && workers == 1 && leavesExchangeOpen(first)) {
+    if (hasWorkers && workers == 1 && leavesExchangeOpen(first)) {
       if (first.network().gateway().enabled()) {
         set.add(WHILE_ALONE);
       } else if (allUnset(first, "cluster.host", "cluster.join")) {

@@ -359,13 +359,17 @@ final class TrainingOptions {
       defaults.putAll(ofTable);
       config = readWithDefaults(null);
     }
-    String usual = defaults.get("inner.optimizer");
-    String ofSchedule = ChainSettings.usualOptimizer(config).orElse(usual);
-    if (usual == null || usual.equals(ofSchedule)) {
+    String ofSchedule = ChainSettings.usualOptimizer(config).orElse(null);
+    if (ofSchedule == null || !"adamw".equals(defaults.get("inner.optimizer"))) {
       return config;
     }
+    // For this reading only: the schedule may change once the data has given the size of a step.
     defaults.put("inner.optimizer", ofSchedule);
-    return readWithDefaults(recorded);
+    try {
+      return readWithDefaults(recorded);
+    } finally {
+      defaults.put("inner.optimizer", "adamw");
+    }
   }
 
   private RunConfig readWithDefaults(@Nullable Path recorded) {

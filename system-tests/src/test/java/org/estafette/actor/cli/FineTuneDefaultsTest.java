@@ -62,6 +62,10 @@ final class FineTuneDefaultsTest {
     return JSON.readTree(run.resolve("summary.json").toFile()).get("validation_loss").asDouble();
   }
 
+  private static double virtualSeconds(Path run) throws IOException {
+    return JSON.readTree(run.resolve("summary.json").toFile()).get("seconds").asDouble();
+  }
+
   @Test
   void twoWorkersShouldLearnAsMuchFromAnEpochAsOne() throws Exception {
     // At the default rate, every run would learn these chats by heart.
@@ -121,6 +125,17 @@ final class FineTuneDefaultsTest {
     assertThat(own.getString("data.pack-tokens")).isEqualTo("context");
     assertThat(own.getDouble("inner.rate")).isEqualTo(0.01);
     assertThat(own.getString("outer.weight")).isEqualTo("auto");
+  }
+
+  @Test
+  void aChainShouldLearnAboutAsMuchWithoutAFlushAndSooner() throws Exception {
+    String chain = "--lora --lr 0.0003 --workers 1 --stages 2";
+    Path flushed = simulate((chain + " --set stages.schedule=flush").split(" "));
+    Path chosen = simulate(chain.split(" "));
+
+    assertThat(settings(chosen).getString("inner.optimizer")).isEqualTo("nadam");
+    assertThat(loss(chosen)).isLessThan(1.05 * loss(flushed));
+    assertThat(virtualSeconds(chosen)).isLessThan(virtualSeconds(flushed));
   }
 
   @Test

@@ -24,7 +24,7 @@ public record DataSection(
   private static final Option<String> PATH =
       Option.text("data.path", "", "File, folder or zip (docs/text.md).").in(Scope.FILE);
   private static final Option<Double> ALPHA = Partitions.ALPHA.under("data");
-  private static final Option<Optional<Integer>> PACK_TOKENS =
+  static final Option<Optional<Integer>> PACK_TOKENS =
       Option.integer(
               "data.pack-tokens",
               1,

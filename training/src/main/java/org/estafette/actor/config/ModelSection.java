@@ -48,7 +48,7 @@ public record ModelSection(
               Range.atLeast(1),
               "Batches whose gradients make up one local step.")
           .in(Scope.ADJUSTABLE);
-  private static final Option<Integer> CONTEXT =
+  static final Option<Integer> CONTEXT =
       Option.integer(
           "model.context", 128, Range.atLeast(1), "Tokens that a text model sees at once.");
   private static final Option<String> INIT =
@@ -100,7 +100,7 @@ public record ModelSection(
           false,
           "Have tuning choose for a short run from a trained model (docs/tuning.md). --lora sets"
               + " it, and so does --model with chats.");
-  private static final Option<Integer> LORA_RANK =
+  static final Option<Integer> LORA_RANK =
       Option.integer("model.lora.rank", 0, Range.atLeast(0), "0 trains the model itself.");
   private static final Option<Double> LORA_ALPHA =
       Option.number("model.lora.alpha", 16, Range.above(0), "Adapters are scaled by alpha / rank.");

@@ -30,6 +30,11 @@ public record RegionsSection(
     double merge,
     double rate,
     double momentum) {
+  /** The exchanges of each region in a run, beyond which more were measured to gain little. */
+  private static final int EXCHANGES = 64;
+
+  private static final int USUAL_PUSHES = 32;
+
   private static final String NAME = "[A-Za-z0-9_-]{1,24}";
   private static final String NAME_LIST = "a list of names of up to 24 letters, digits, - and _";
 
@@ -51,7 +56,10 @@ public record RegionsSection(
           .in(Scope.MACHINE);
   private static final Option<Integer> PUSHES =
       Option.integer(
-              "regions.pushes", 32, Range.atLeast(1), "Workers' pushes per push of their region.")
+              "regions.pushes",
+              USUAL_PUSHES,
+              Range.atLeast(1),
+              "Workers' pushes per push of their region.")
           .in(Scope.ADJUSTABLE);
   private static final Option<Double> MERGE =
       Option.number(
@@ -130,6 +138,17 @@ public record RegionsSection(
         v.get(MERGE),
         v.get(RATE),
         v.get(MOMENTUM));
+  }
+
+  /**
+   * The {@link #pushes} that suit a run of that length. A short run gets fewer, so that the slow
+   * link is crossed about as often as in a longer one.
+   *
+   * @param steps of all workers together
+   * @param round steps in a worker's push
+   */
+  public int pushesFor(long steps, int round) {
+    return Math.clamp(Math.round((double) steps / round / count / EXCHANGES), 1, USUAL_PUSHES);
   }
 
   /** Whether a real run has regions. */

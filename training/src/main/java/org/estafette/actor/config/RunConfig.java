@@ -55,7 +55,7 @@ public record RunConfig(
               + " Without: \"relay\" (sums of models travel along a tree) or \"gossip\" (averages"
               + " with neighbours).");
   private static final String STRATEGY_OPTIONS = "strategy-options";
-  private static final Option<Long> TOKENS =
+  static final Option<Long> TOKENS =
       Option.longInteger(
           "tokens",
           2_000_000,

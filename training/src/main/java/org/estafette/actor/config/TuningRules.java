@@ -30,6 +30,9 @@ final class TuningRules {
   /** The largest rate / (1 − momentum) that does not overshoot in rounds of a few steps. */
   private static final double GAIN = 2;
 
+  /** The micro-batches for each further stage that keep a chain busy for 8/9 of the time. */
+  private static final int FULL_PIPELINE = 8;
+
   static final String COUNT = "local-steps.count";
   static final String SCHEDULE = "local-steps.schedule";
 
@@ -200,6 +203,25 @@ final class TuningRules {
 
   private static final List<TuningRule> STAGES =
       List.of(
+          // Cutting a small step finer gives small products, and repeats what chats begin with.
+          choose(
+              "stages.schedule",
+              "stash",
+              TuningRules::pipelinesSteps,
+              "the steps are too small to cut, so the stages work on different ones"),
+          choose("stages.micro-batch", 1, TuningRules::stashesSteps, ""),
+          choose("stages.queue", 0, TuningRules::stashesSteps, ""),
+          choose(
+              COUNT,
+              32,
+              TuningRules::stashesSteps,
+              "filling and draining the chain takes whole steps, once a round"),
+          // A gradient that comes late acts like more momentum.
+          choose(
+              "inner.beta1",
+              0.6,
+              run -> stashesSteps(run) && run.is("inner.optimizer", "nadam"),
+              ""),
           // It replaces only AdamW, which Muon beats by far more than stale gradients cost.
           new TuningRule(
               OPTIMIZER_OF_SCHEDULE.key(),
@@ -217,8 +239,25 @@ final class TuningRules {
           choose("channel.term", "4MiB", TuningRules::hasStages, ""),
           keep("exchange.overlap", TuningRules::hasStages, ""));
 
+  /** After the rules that choose the length of a round. */
+  private static final List<TuningRule> REGIONS =
+      List.of(
+          new TuningRule(
+              "regions.pushes",
+              run -> regions(run).servers() && countsTokens(run),
+              run -> regions(run).pushesFor(steps(run), run.values().get(LocalStepsSection.COUNT)),
+              "regions that seldom meet in a run end at a higher loss"));
+
   static final List<TuningRule> ALL =
-      Stream.of(OTHER_ROUNDS, STAGES, FINE_TUNING, SHORT_ROUNDS, OPTIMIZER, MERGING, EXCHANGE)
+      Stream.of(
+              OTHER_ROUNDS,
+              STAGES,
+              FINE_TUNING,
+              SHORT_ROUNDS,
+              OPTIMIZER,
+              MERGING,
+              EXCHANGE,
+              REGIONS)
           .flatMap(List::stream)
           .toList();
 
@@ -226,6 +265,46 @@ final class TuningRules {
 
   private static boolean hasStages(TuningDraft run) {
     return StagesSection.count(run.values()) > 1;
+  }
+
+  /**
+   * Whether a chain that is alone is better filled with a round's steps than with parts of one
+   * step. Only copies of adapters are small enough to be stashed unasked.
+   */
+  private static boolean pipelinesSteps(TuningDraft run) {
+    SectionReader v = run.values();
+    return hasStages(run)
+        && workers(run) == 1
+        && isFineTuning(run)
+        && v.get(ModelSection.LORA_RANK) > 0
+        && sequences(run) < FULL_PIPELINE * (StagesSection.count(v) - 1)
+        && !run.is(SCHEDULE, "global-batch")
+        && (run.isOpen(COUNT) || v.get(LocalStepsSection.COUNT) >= FULL_PIPELINE);
+  }
+
+  private static boolean stashesSteps(TuningDraft run) {
+    return pipelinesSteps(run) && run.is("stages.schedule", "stash");
+  }
+
+  private static RegionsSection regions(TuningDraft run) {
+    return RegionsSection.read(run.values(), workers(run));
+  }
+
+  /** Other models count rows, whose size only the data tells. */
+  private static boolean countsTokens(TuningDraft run) {
+    return Stream.of("gpt", "llama", "pretrained").anyMatch(kind -> run.is("model.kind", kind));
+  }
+
+  /** The steps of all workers together, if their sequences are full. */
+  private static long steps(TuningDraft run) {
+    SectionReader v = run.values();
+    int context = v.get(ModelSection.CONTEXT);
+    int length = Math.min(context, v.get(DataSection.PACK_TOKENS).orElse(context));
+    return v.get(RunConfig.TOKENS) / sequences(run) / length;
+  }
+
+  private static long sequences(TuningDraft run) {
+    return (long) run.values().get(ModelSection.BATCH) * run.values().get(ModelSection.ACCUMULATE);
   }
 
   private static Optional<String> optimizerOfSchedule(TuningDraft run) {

@@ -6,6 +6,7 @@ import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.Notices;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.feature.paths.RoutedData;
+import org.estafette.actor.feature.regions.RegionPlacement;
 import org.estafette.actor.feed.DataUse;
 import org.estafette.actor.feed.Datasets;
 import org.estafette.actor.feed.Feed;
@@ -108,8 +109,13 @@ public final class RunInputs implements AutoCloseable {
       UnusedKeys.report(config, data.dataset(), once);
       ChosenEngine engine = search.finish(!(use instanceof DataUse.Measured));
       try {
-        return new RunInputs(
-            data, facts.with(Circumstance.TORCH, engine.isTorch()), engine, processes, once);
+        RunInputs inputs =
+            new RunInputs(
+                data, facts.with(Circumstance.TORCH, engine.isTorch()), engine, processes, once);
+        if (use instanceof DataUse.New) {
+          RegionPlacement.cost(data.config(), inputs.feed.budget().steps()).ifPresent(once);
+        }
+        return inputs;
       } catch (RuntimeException e) {
         engine.close();
         throw e;

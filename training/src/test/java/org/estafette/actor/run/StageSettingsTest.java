@@ -7,12 +7,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.ExchangeSection;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.StagesSection;
 import org.estafette.actor.machine.WorkerChoice;
 import org.estafette.algorithm.model.LayerRange;
 import org.junit.jupiter.api.Test;
@@ -86,6 +88,54 @@ class StageSettingsTest {
     }
     RunConfig unset = ConfigReader.read(null, Map.of("stages.count", "4"));
     assertThat(WorkerChoice.ofCoordinator(unset).count()).isEqualTo(1);
+  }
+
+  private static RunConfig fineTune(String settings) {
+    Map<String, String> all = new HashMap<>();
+    String usual = "stages.count=2 workers.count=1 model.fine-tuning=true model.lora.rank=4";
+    for (String setting : (usual + " model.batch=1 " + settings).split(" ", -1)) {
+      String[] parts = setting.split("=", 2);
+      all.put(parts[0], parts[1]);
+    }
+    return ConfigReader.read(null, all);
+  }
+
+  private static String pipeline(RunConfig config) {
+    StagesSection stages = config.features().stages();
+    return stages.schedule().name() + " " + stages.microBatch() + " " + config.localSteps().count();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "seed=1, stash 1 32",
+    "stages.schedule=stash, stash 1 32",
+    "local-steps.count=10, stash 1 10",
+    "model.batch=8 stages.count=3, stash 1 32",
+    "model.batch=4 model.accumulate=2, flush 0 8",
+    "stages.schedule=flush, flush 0 8",
+    "local-steps.count=2, flush 0 2",
+    "workers.count=2, flush 0 1",
+    "model.lora.rank=0, flush 0 8"
+  })
+  void smallStepsOfAdaptersFollowEachOtherThroughAChainThatIsAlone(
+      String settings, String expected) {
+    RunConfig config = fineTune(settings);
+    RunConfig node = ConfigReader.parse(ConfigReader.renderForNodes(config), Map.of(), _ -> {});
+
+    assertThat(pipeline(config)).isEqualTo(expected);
+    assertThat(node.features().stages()).isEqualTo(config.features().stages());
+  }
+
+  @Test
+  void aResumedChainKeepsItsScheduleUnlessItIsGivenAnother() throws IOException {
+    Path file = dir.resolve("config.conf");
+    Files.writeString(file, ConfigReader.render(fineTune("stages.schedule=flush")));
+    assertThat(pipeline(ConfigReader.recorded(file, Map.of("seed", "1")))).isEqualTo("flush 0 8");
+
+    Files.writeString(file, ConfigReader.render(fineTune("seed=1")));
+    assertThat(pipeline(ConfigReader.recorded(file, Map.of("seed", "1")))).isEqualTo("stash 1 32");
+    assertThat(pipeline(ConfigReader.recorded(file, Map.of("stages.schedule", "flush"))))
+        .isEqualTo("flush 0 8");
   }
 
   @Test

@@ -1,6 +1,7 @@
 package org.estafette.actor.feature.regions;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.RegionsSection;
@@ -103,5 +104,28 @@ public final class RegionPlacement {
   /** The number of a region; −1 for the empty name. */
   public static int number(RunConfig config, String region) {
     return config.features().regions().names().indexOf(region);
+  }
+
+  /**
+   * A line on what its regions cost a new run in loss; empty if it has none.
+   *
+   * @param steps of the run
+   */
+  public static Optional<String> cost(RunConfig config, long steps) {
+    RegionsSection regions = config.features().regions();
+    if (!regions.servers()) {
+      return Optional.empty();
+    }
+    int suitable = regions.pushesFor(steps, config.localSteps().count());
+    return Optional.of(
+        regions.pushes() > 2 * suitable
+            ? "caution   with regions.pushes = "
+                + regions.pushes()
+                + ", the regions seldom meet in a run of this length, which can raise its loss by"
+                + " 15 % or more; --set regions.pushes="
+                + suitable
+                + " suits it"
+            : "note      regions can end about 5 % above the loss of one server, so leave out"
+                + " --regions unless the link between them would hold the workers up");
   }
 }

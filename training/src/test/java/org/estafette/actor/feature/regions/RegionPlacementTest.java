@@ -92,4 +92,32 @@ class RegionPlacementTest {
   void shouldKnowTheFormerNamesOfItsKeys() {
     assertThat(config("simulation.regions.pushes", "7").features().regions().pushes()).isEqualTo(7);
   }
+
+  @ParameterizedTest
+  @CsvSource({
+    "tokens, 400000, 4",
+    "tokens, 1000, 1",
+    "tokens, 100000000, 32",
+    "local-steps.count, 6, 2",
+    "data.pack-tokens, 32, 8",
+    "regions.pushes, 20, 20",
+    "tuning, off, 32"
+  })
+  void shouldExchangeAsOftenInAShortRunAsInALongerOne(String key, String value, int pushes) {
+    RunConfig config =
+        config("tokens", "400000", "model.batch", "4", "model.context", "64", key, value);
+
+    assertThat(config.features().regions().pushes()).isEqualTo(pushes);
+  }
+
+  @Test
+  void shouldSayWhatRegionsCostAndWhatToSet() {
+    RunConfig seldom = config("regions.pushes", "32");
+
+    assertThat(RegionPlacement.cost(seldom, 1563).orElseThrow())
+        .startsWith("caution")
+        .contains("--set regions.pushes=4 ");
+    assertThat(RegionPlacement.cost(seldom, 12_500).orElseThrow()).startsWith("note");
+    assertThat(RegionPlacement.cost(config("regions.names", "[]"), 1563)).isEmpty();
+  }
 }
