@@ -125,7 +125,15 @@ final class MachineSetupTest {
         (DRY + " --set gateway.enabled=true").replace("@", dir.toString()).split(" "));
   }
 
-  private static void assertOpenToNodes(String... command) throws IOException {
+  @Test
+  void aChainOfNodesHasLongRoundsWhileItIsAlone() throws IOException {
+    String command = DRY.replace("@", dir.toString()) + " --stages 2 --set gateway.enabled=true";
+    RunConfig config = configOf(false, command.split(" "));
+
+    assertThat(config.source().getDouble("estafette.local-steps.share-alone")).isEqualTo(0.03);
+  }
+
+  private static RunConfig configOf(boolean local, String... command) throws IOException {
     TrainingOptions options =
         (TrainingOptions)
             Main.commandLine()
@@ -135,7 +143,11 @@ final class MachineSetupTest {
                 .mixins()
                 .get("options")
                 .userObject();
-    RunConfig config = new MachineSetup(options, true, false, 0, Facts.NONE).run().config();
+    return new MachineSetup(options, local, false, 0, Facts.NONE).run().config();
+  }
+
+  private static void assertOpenToNodes(String... command) throws IOException {
+    RunConfig config = configOf(true, command);
     assertThat(config.workers().count()).isOne();
     assertThat(config.exchange().codec().name()).isEqualTo("auto");
     assertThat(config.exchange().overlap()).isEqualTo(ExchangeSection.Overlap.AUTO);
