@@ -16,22 +16,24 @@ import org.estafette.memory.Layout;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compresses as much as a worker's link needs: the first of float32, 8 bits, 2 bits and fragments
- * with which a push and its answer take at most a tenth of the round. Fast links therefore carry
+ * Compresses as much as a worker's link needs: the first of float32, 8 bits, 2 bits, 1 bit and fragments with which a push and its answer take at most a tenth of the round or, with overlap, end within its first step. Fast links therefore carry
  * uncompressed pushes. The driver measures the link.
  */
 @AutoService(CodecProvider.class)
 public final class AutoProvider implements CodecProvider {
   private static final List<CodecProvider> CODECS =
-      List.of(new EightBitProvider(), new TwoBitProvider(), new FragmentsProvider());
+      List.of(new EightBitProvider(), new TwoBitProvider(), new OneBitProvider(), new FragmentsProvider());
 
   private static final double SHARE_OF_ROUND = 0.1;
+
+  /** The rest is for latency, encoding, and steps that are shorter than the last. */
+  private static final double SHARE_OF_HIDDEN = 0.7;
 
   @Override
   public MethodInfo methodInfo() {
     return MethodInfo.of(
             "auto",
-            "The first of none, 8-bit, 2-bit and fragments that the worker's link can take.")
+            "The first of none, 8-bit, 2-bit, 1-bit and fragments that the worker's link can take.")
         .only(StrategyKind.ASYNC, StrategyKind.SYNC);
   }
 
@@ -60,6 +62,7 @@ public final class AutoProvider implements CodecProvider {
     private boolean flushes;
 
     private double seconds = Double.NaN;
+private double hidden;
     private double bytesPerSecond = Double.POSITIVE_INFINITY;
 
     Codec(Request request) {
@@ -92,13 +95,18 @@ public final class AutoProvider implements CodecProvider {
     }
 
     @Override
+    public void hidden(double free) {
+      hidden = free;
+    }
+
+    @Override
     public void link(double measured) {
       bytesPerSecond = measured;
     }
 
-    /** Whether a round trip of that many bytes fits within the allowed share of a round. */
+    /** Whether a round trip of that many bytes fits within the allowed time. */
     private boolean fitsLink(long bytes) {
-      return 2 * bytes / bytesPerSecond <= SHARE_OF_ROUND * seconds;
+      return 2 * bytes / bytesPerSecond <= Math.max(SHARE_OF_ROUND * seconds, SHARE_OF_HIDDEN * hidden);
     }
 
     /** An accumulated error must still be sent, so there is no way back to float32. */

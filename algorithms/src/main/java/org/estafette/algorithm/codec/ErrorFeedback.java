@@ -84,6 +84,11 @@ final class ErrorFeedback implements PushCodec {
   }
 
   @Override
+  public void hidden(double seconds) {
+    codec.hidden(seconds);
+  }
+
+  @Override
   public void link(double bytesPerSecond) {
     codec.link(bytesPerSecond);
   }

@@ -48,6 +48,12 @@ public interface PushCodec extends PushPreparation {
    */
   default void round(long number, double seconds) {}
 
+  /**
+   * Called after {@link #round} with the seconds that an exchange may take at no cost, because the
+   * worker trains on meanwhile; 0 if it waits. Does nothing by default.
+   */
+  default void hidden(double seconds) {}
+
   /** The throughput of the worker's link, as last measured. Does nothing by default. */
   default void link(double bytesPerSecond) {}
 

@@ -251,6 +251,11 @@ public final class PushEncoder implements PushPreparation {
     codec.round(number, seconds);
   }
 
+  /** See {@link PushCodec#hidden}. */
+  public synchronized void hidden(double seconds) {
+    codec.hidden(seconds);
+  }
+
   /**
    * See {@link PushCodec#link}.
    *

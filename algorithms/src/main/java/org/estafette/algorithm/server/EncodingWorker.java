@@ -205,6 +205,8 @@ public final class EncodingWorker extends ForwardingWorker {
    */
   private Event encodable(Event.RoundTrained e) {
     encoder.round(e.round(), e.seconds());
+    // An answer is merged between two steps, so it is as fresh at the end of the first as at once.
+    encoder.hidden(e.overlaps() ? e.seconds() / Math.max(1, e.result().steps()) : 0);
     return new Event.RoundTrained(
         e.round(), e.result(), e.seconds(), new EncodedVector(e.delta()), e.overlaps(), e.at());
   }

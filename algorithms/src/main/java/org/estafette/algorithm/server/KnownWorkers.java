@@ -74,6 +74,12 @@ final class KnownWorkers {
     /** The mean learning rate of its round; NaN if the size of its push need not follow that. */
     double busyRate = Double.NaN;
 
+    /** The steps that all workers were expected to take for each step of its round. */
+    double busyStride = 1;
+
+    /** The steps that were in the model when its round was assigned. */
+    long doneAtAssignment;
+
     double assignedAt;
 
     /** When its round was first assigned: {@code assignedAt} moves if it asks again. */

@@ -16,6 +16,7 @@ import org.estafette.algorithm.codec.EncodedVector;
 import org.estafette.algorithm.outer.OuterOptimizer;
 import org.estafette.algorithm.outer.PhasedOuter;
 import org.estafette.algorithm.path.PathModel;
+import org.estafette.algorithm.train.ScaledRate;
 import org.estafette.memory.FlatVector;
 
 /**
@@ -243,6 +244,8 @@ public final class ParameterServer extends AbstractServer {
         boolean compressed = EncodedVector.encoding(push.delta()) != null;
         int delay = StepWeight.delay(knownWorkers.live(), member.overlaps, compressed);
         weight = StepWeight.of(steps * delay, knownWorkers.shareOfFastest());
+      } else if (plan.weighsBySpeed() && plan.rate() instanceof ScaledRate) {
+        weight = scheduler.shareOfSteps(member, push.report().steps());
       }
       member.lastSequence = push.header().sequence();
       stepsCameBack |= member.rival != null;

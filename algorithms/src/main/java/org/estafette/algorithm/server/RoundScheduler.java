@@ -8,6 +8,7 @@ import java.util.function.Predicate;
 import org.estafette.algorithm.Assignment;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.pace.LocalSteps;
+import org.estafette.algorithm.train.ScaledRate;
 import org.estafette.algorithm.train.StepScale;
 import org.estafette.algorithm.train.TrainOrder;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,9 @@ final class RoundScheduler {
 
   /** Steps of a round from which its mean learning rate is estimated. */
   private static final int RATE_SAMPLES = 8;
+
+  /** The factor by which a round may be late without counting as stale: pushes come in bursts. */
+  private static final double TOLERATED_DELAY = 4;
 
   /** Fewer are copied too quickly to matter. */
   private static final long MANY_PARAMETERS = 1 << 23;
@@ -214,7 +218,7 @@ final class RoundScheduler {
                     assigned,
                     exchangeCost(member),
                     () -> knownWorkers.shareOf(member),
-                    step -> plan.rate().at(first.scheduleStep() + step * first.scheduleStride()),
+                    step -> plan.rate().at(first, step),
                     Math.ceilDiv(
                         left,
                         Math.max(
@@ -254,6 +258,8 @@ final class RoundScheduler {
     member.hasShard = true;
     member.busyStart = order.shardStep();
     member.busyRate = meanRate(order);
+    member.busyStride = order.scheduleStride();
+    member.doneAtAssignment = done;
     member.busySince = at;
     member.overtaken = false;
     member.assignedAt = at;
@@ -277,9 +283,19 @@ final class RoundScheduler {
     double sum = 0;
     for (int i = 0; i < samples; i++) {
       double step = (i + 0.5) * order.steps() / samples - 0.5;
-      sum += plan.rate().at(order.scheduleStep() + step * order.scheduleStride());
+      sum += plan.rate().at(order, step);
     }
     return sum / samples;
+  }
+
+  /**
+   * The weight of the member's push in a mean of workers with a {@link ScaledRate}: its share of
+   * all steps. The round's rate was scaled for the workers of its time, so the share is never above
+   * what it was then. A push that comes far later than planned has the share that it really had.
+   */
+  double shareOfSteps(KnownWorkers.Member member, int steps) {
+    double planned = Math.max(member.busyStride, knownWorkers.stepsPerStepOf(member));
+    return 1 / Math.max(planned, (done - member.doneAtAssignment) / (TOLERATED_DELAY * steps));
   }
 
   /** About the learning rate that many steps ago; NaN if the size of steps need not follow it. */
@@ -510,6 +526,7 @@ final class RoundScheduler {
 
   /** The reverse of {@link #openSteps}, once the steps done and the workers are restored. */
   void restoreOpenSteps(List<OpenSteps> open) {
+    knownWorkers.all().forEach(m -> m.doneAtAssignment = done);
     if (queue == null) {
       return;
     }

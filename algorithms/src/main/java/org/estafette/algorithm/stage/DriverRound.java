@@ -100,7 +100,7 @@ final class DriverRound {
       terms += batch.counted();
     }
     double stepRate =
-        options.learningRate().at(order.scheduleStep() + (end - 1) * order.scheduleStride());
+        options.learningRate().at(order, end - 1);
     ChainMessage.Tokens message =
         new ChainMessage.Tokens(
             1.0 / Math.max(1, terms), stepRate, terms == 0 ? 0 : optimizerStep + 1);

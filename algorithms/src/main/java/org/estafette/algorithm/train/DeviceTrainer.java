@@ -284,7 +284,7 @@ public final class DeviceTrainer implements LocalTrainer {
         losses.merged(taken - since);
         since = taken;
         rate =
-            options.learningRate().at(order.scheduleStep() + (taken - 1) * order.scheduleStride());
+            options.learningRate().at(order, taken - 1);
         if (ofStep > 0) {
           step(rate, taken == order.steps());
         }

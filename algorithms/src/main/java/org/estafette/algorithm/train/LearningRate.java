@@ -13,6 +13,15 @@ public interface LearningRate {
    */
   double at(double scheduleStep);
 
+  /**
+   * The learning rate of a step in a round.
+   *
+   * @param step 0 for the round's first; may be a fraction
+   */
+  default double at(TrainOrder order, double step) {
+    return at(order.scheduleStep(step));
+  }
+
   /** A constant rate. */
   static LearningRate constant(double rate) {
     return scheduleStep -> rate;

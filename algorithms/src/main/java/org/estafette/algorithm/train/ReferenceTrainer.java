@@ -132,7 +132,7 @@ public final class ReferenceTrainer implements LocalTrainer {
           step.estimates()
               ? step.lossAndGradient(optimizerStep + 1)
               : objective.lossAndGradient(shard, batch, x, gradient);
-      double now = rate.applyAsDouble(order.scheduleStep() + taken * order.scheduleStride());
+      double now = rate.applyAsDouble(order.scheduleStep(taken));
       step.apply(now, ++optimizerStep, 1);
       rates += now;
       sum += last;

@@ -27,6 +27,11 @@ public record TrainOrder(
     return stage;
   }
 
+  /** The position of one of its steps in the learning-rate schedule, where the first is step 0. */
+  double scheduleStep(double step) {
+    return scheduleStep + step * scheduleStride;
+  }
+
   /** The same work in another phase. */
   public TrainOrder atStage(int other) {
     return new TrainOrder(steps, shard, shardStep, scheduleStep, scheduleStride, other);

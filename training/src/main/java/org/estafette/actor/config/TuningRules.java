@@ -181,12 +181,18 @@ final class TuningRules {
           choose(COUNT, 1, TuningRules::isFineTuning, ""),
           choose("compute.precision", "auto", TuningRules::isFineTuning, ""),
           choose(
+              "schedule.scaling",
+              0.7,
+              TuningRules::scalesRate,
+              "more workers take longer steps, which are averaged"),
+          choose("outer.weight", "by-speed", run -> scalesRate(run) && run.values().get(ScheduleSection.SCALING) > 0, ""),
+          choose(
               "outer.weight",
               "by-steps",
               TuningRules::addsSteps,
               "the workers' steps are added up, so that each counts in full"),
           // A worker's momentum spans its own last steps, during which the others moved as well.
-          choose("inner.beta1", 0.6, run -> isFineTuning(run) && usesAdamW(run), ""),
+          choose("inner.beta1", 0.4, run -> isFineTuning(run) && usesAdamW(run), ""),
           choose(
               "schedule.floor",
               0,
@@ -330,6 +336,17 @@ final class TuningRules {
         && Stream.of(
                 "rule", "rate", "momentum", "period", "spread", "averaging", "aggregation.rule")
             .allMatch(key -> run.isOpen("outer." + key));
+  }
+
+  /** Regions and paths have weights of their own, and a script may not follow our schedule. */
+  private static boolean scalesRate(TuningDraft run) {
+    return addsSteps(run)
+        && isAsync(run)
+        && run.isOpen("outer.weight")
+        && run.is("schedule.scope", "run")
+        && !regions(run).servers()
+        && !PathsSection.read(run.values()).enabled()
+        && !run.is("model.kind", "process");
   }
 
   private static boolean hasServer(TuningDraft run) {

@@ -31,6 +31,7 @@ import org.estafette.algorithm.train.LearningRate;
 import org.estafette.algorithm.train.PortableOptimizer;
 import org.estafette.algorithm.train.PushPreparation;
 import org.estafette.algorithm.train.RoundStages;
+import org.estafette.algorithm.train.ScaledRate;
 import org.estafette.algorithm.train.TrainerOptions;
 import org.estafette.memory.Precision;
 import org.jspecify.annotations.Nullable;
@@ -238,11 +239,12 @@ public final class ConfiguredMethods {
   public static LearningRate rate(RunConfig config, long budget) {
     ScheduleSection s = config.schedule();
     double total = scheduleSteps(config, budget);
-    return MethodKind.LEARNING_RATE.make(
+    LearningRate rate = MethodKind.LEARNING_RATE.make(
         s.kind(),
         provider ->
             provider.create(
                 config.inner().rate(), total, MethodKind.LEARNING_RATE.values(s.kind(), provider)));
+    return s.scaling() == 0 ? rate : new ScaledRate(rate, s.scaling());
   }
 
   /**

@@ -150,7 +150,7 @@ final class ProcessTrainer implements ExternalTrainer {
     double rates = 0;
     tally.set(0, 0, Double.NaN, Double.NaN);
     while (taken < order.steps() && !last && !interrupted.getAsBoolean()) {
-      double rate = schedule.at(order.scheduleStep() + taken * order.scheduleStride());
+      double rate = schedule.at(order, taken);
       JsonNode answer = step(rate, from + taken);
       last = answer.path("last").asBoolean();
       if (last && answer.path("wait").isIntegralNumber()) {

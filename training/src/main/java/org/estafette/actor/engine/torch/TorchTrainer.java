@@ -121,7 +121,7 @@ final class TorchTrainer implements LocalTrainer {
     double known = 0;
     for (; taken < order.steps() && !interrupted.getAsBoolean(); taken++) {
       batches.fill(batch, shard, shardStep + taken);
-      rate = options.learningRate().at(order.scheduleStep() + taken * order.scheduleStride());
+      rate = options.learningRate().at(order, taken);
       int terms = TorchModel.terms(batch, pairs);
       if (terms > 0) {
         known += terms * replica.step(batch, rate);
