@@ -16,8 +16,13 @@ import org.estafette.memory.Layout;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compresses as much as a worker's link needs: the first of float32, 8 bits, 2 bits, 1 bit and fragments with which a push and its answer take at most a tenth of the round or, with overlap, end within its first step. Fast links therefore carry
- * uncompressed pushes. The driver measures the link.
+ * Compresses as much as a worker's link needs: the first of float32, 8 bits, 2 bits, 1 bit and
+ * fragments with which a push and its answer take at most a tenth of the round. Fast links
+ * therefore carry uncompressed pushes. The driver measures the link.
+ *
+ * <p>An exchange may take most of a step instead in two cases. A worker that overlaps merges the
+ * answer only after that step anyway. And fragments hold most of a push back for several rounds,
+ * which costs more than such a wait, or than the overlap that it brings about.
  */
 @AutoService(CodecProvider.class)
 public final class AutoProvider implements CodecProvider {
@@ -27,7 +32,7 @@ public final class AutoProvider implements CodecProvider {
   private static final double SHARE_OF_ROUND = 0.1;
 
   /** The rest is for latency, encoding, and steps that are shorter than the last. */
-  private static final double SHARE_OF_HIDDEN = 0.7;
+  private static final double SHARE_OF_STEP = 0.7;
 
   @Override
   public MethodInfo methodInfo() {
@@ -62,7 +67,8 @@ public final class AutoProvider implements CodecProvider {
     private boolean flushes;
 
     private double seconds = Double.NaN;
-private double hidden;
+private double stepSeconds;
+private boolean overlaps;
     private double bytesPerSecond = Double.POSITIVE_INFINITY;
 
     Codec(Request request) {
@@ -95,8 +101,7 @@ private double hidden;
     }
 
     @Override
-    public void hidden(double free) {
-      hidden = free;
+    public void step(double secondsOfStep, boolean overlapping) { stepSeconds = secondsOfStep; overlaps = overlapping;
     }
 
     @Override
@@ -104,15 +109,16 @@ private double hidden;
       bytesPerSecond = measured;
     }
 
-    /** Whether a round trip of that many bytes fits within the allowed time. */
-    private boolean fitsLink(long bytes) {
-      return 2 * bytes / bytesPerSecond <= Math.max(SHARE_OF_ROUND * seconds, SHARE_OF_HIDDEN * hidden);
+    /** Whether a round trip of that many bytes is quick enough. */
+    private boolean fitsLink(long bytes, boolean mayTakeStep) {
+      double ofStep = mayTakeStep ? SHARE_OF_STEP * stepSeconds : 0;
+      return 2 * bytes / bytesPerSecond <= Math.max(SHARE_OF_ROUND * seconds, ofStep);
     }
 
     /** An accumulated error must still be sent, so there is no way back to float32. */
     @Override
     public boolean encodesNext() {
-      return feedback != null || !fitsLink(Float.BYTES * layout.length());
+      return feedback != null || !fitsLink(Float.BYTES * layout.length(), overlaps);
     }
 
     @Override
@@ -121,7 +127,8 @@ private double hidden;
         return AS_IS;
       }
       int chosen = 0;
-      while (!flushes && chosen < codecs.size() - 1 && !fitsLink(codecs.get(chosen).maxBytes())) {
+      int fragments = codecs.size() - 1;
+      while (!flushes && chosen < fragments && !fitsLink(codecs.get(chosen).maxBytes(), overlaps || chosen == fragments - 1)) {
         chosen++;
       }
       writer = CODECS.get(chosen);

@@ -84,8 +84,7 @@ final class ErrorFeedback implements PushCodec {
   }
 
   @Override
-  public void hidden(double seconds) {
-    codec.hidden(seconds);
+  public void step(double seconds, boolean overlaps) { codec.step(seconds, overlaps);
   }
 
   @Override

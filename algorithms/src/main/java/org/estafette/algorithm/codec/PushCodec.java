@@ -49,10 +49,12 @@ public interface PushCodec extends PushPreparation {
   default void round(long number, double seconds) {}
 
   /**
-   * Called after {@link #round} with the seconds that an exchange may take at no cost, because the
-   * worker trains on meanwhile; 0 if it waits. Does nothing by default.
+   * Called after {@link #round} for a push. Does nothing by default.
+   *
+   * @param seconds duration of one local step
+   * @param overlaps whether the worker trains on while the push is under way
    */
-  default void hidden(double seconds) {}
+  default void step(double seconds, boolean overlaps) {}
 
   /** The throughput of the worker's link, as last measured. Does nothing by default. */
   default void link(double bytesPerSecond) {}

@@ -251,9 +251,9 @@ public final class PushEncoder implements PushPreparation {
     codec.round(number, seconds);
   }
 
-  /** See {@link PushCodec#hidden}. */
-  public synchronized void hidden(double seconds) {
-    codec.hidden(seconds);
+  /** See {@link PushCodec#step}. */
+  public synchronized void step(double seconds, boolean overlaps) {
+    codec.step(seconds, overlaps);
   }
 
   /**

@@ -205,8 +205,7 @@ public final class EncodingWorker extends ForwardingWorker {
    */
   private Event encodable(Event.RoundTrained e) {
     encoder.round(e.round(), e.seconds());
-    // An answer is merged between two steps, so it is as fresh at the end of the first as at once.
-    encoder.hidden(e.overlaps() ? e.seconds() / Math.max(1, e.result().steps()) : 0);
+    encoder.step(e.seconds() / Math.max(1, e.result().steps()), e.overlaps());
     return new Event.RoundTrained(
         e.round(), e.result(), e.seconds(), new EncodedVector(e.delta()), e.overlaps(), e.at());
   }

@@ -181,8 +181,7 @@ final class TuningRules {
           choose(COUNT, 1, TuningRules::isFineTuning, ""),
           choose("compute.precision", "auto", TuningRules::isFineTuning, ""),
           choose(
-              "schedule.scaling",
-              0.7,
+              "schedule.scaling", 0.5,
               TuningRules::scalesRate,
               "more workers take longer steps, which are averaged"),
           choose("outer.weight", "by-speed", run -> scalesRate(run) && run.values().get(ScheduleSection.SCALING) > 0, ""),
