@@ -27,7 +27,11 @@ import org.jspecify.annotations.Nullable;
 @AutoService(CodecProvider.class)
 public final class AutoProvider implements CodecProvider {
   private static final List<CodecProvider> CODECS =
-      List.of(new EightBitProvider(), new TwoBitProvider(), new OneBitProvider(), new FragmentsProvider());
+      List.of(
+          new EightBitProvider(),
+          new TwoBitProvider(),
+          new OneBitProvider(),
+          new FragmentsProvider());
 
   private static final double SHARE_OF_ROUND = 0.1;
 
@@ -67,8 +71,8 @@ public final class AutoProvider implements CodecProvider {
     private boolean flushes;
 
     private double seconds = Double.NaN;
-private double stepSeconds;
-private boolean overlaps;
+    private double stepSeconds;
+    private boolean overlaps;
     private double bytesPerSecond = Double.POSITIVE_INFINITY;
 
     Codec(Request request) {
@@ -101,7 +105,9 @@ private boolean overlaps;
     }
 
     @Override
-    public void step(double secondsOfStep, boolean overlapping) { stepSeconds = secondsOfStep; overlaps = overlapping;
+    public void step(double secondsOfStep, boolean overlapping) {
+      stepSeconds = secondsOfStep;
+      overlaps = overlapping;
     }
 
     @Override
@@ -128,7 +134,9 @@ private boolean overlaps;
       }
       int chosen = 0;
       int fragments = codecs.size() - 1;
-      while (!flushes && chosen < fragments && !fitsLink(codecs.get(chosen).maxBytes(), overlaps || chosen == fragments - 1)) {
+      while (!flushes
+          && chosen < fragments
+          && !fitsLink(codecs.get(chosen).maxBytes(), overlaps || chosen == fragments - 1)) {
         chosen++;
       }
       writer = CODECS.get(chosen);

@@ -84,7 +84,8 @@ final class ErrorFeedback implements PushCodec {
   }
 
   @Override
-  public void step(double seconds, boolean overlaps) { codec.step(seconds, overlaps);
+  public void step(double seconds, boolean overlaps) {
+    codec.step(seconds, overlaps);
   }
 
   @Override

@@ -99,8 +99,7 @@ final class DriverRound {
       data.fill(batch, order.shard(), order.shardStep() + b);
       terms += batch.counted();
     }
-    double stepRate =
-        options.learningRate().at(order, end - 1);
+    double stepRate = options.learningRate().at(order, end - 1);
     ChainMessage.Tokens message =
         new ChainMessage.Tokens(
             1.0 / Math.max(1, terms), stepRate, terms == 0 ? 0 : optimizerStep + 1);

@@ -283,8 +283,7 @@ public final class DeviceTrainer implements LocalTrainer {
         takeMean(taken - since, terms, ofStep);
         losses.merged(taken - since);
         since = taken;
-        rate =
-            options.learningRate().at(order, taken - 1);
+        rate = options.learningRate().at(order, taken - 1);
         if (ofStep > 0) {
           step(rate, taken == order.steps());
         }

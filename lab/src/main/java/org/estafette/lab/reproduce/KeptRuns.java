@@ -29,7 +29,8 @@ final class KeptRuns {
       new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT);
 
   /** What tuning chooses here does not change what a worker learns alone. */
-  private static final String ABOUT_OTHERS = "(exchange|local-steps|grace|staleness)\\..*";
+  private static final String ABOUT_OTHERS =
+      "(exchange|local-steps|grace|staleness)\\..*|schedule\\.scaling";
 
   private final Path folder;
 

@@ -19,9 +19,9 @@ public record ScheduleSection(MethodChoice kind, ServerPlan.ScheduleScope scope,
   static final Option<Double> SCALING =
       Option.number(
               "schedule.scaling",
-              0,
-              Range.within(0, 1),
-              "A worker's rate grows with this power of the steps that all workers take during one of its own, and outer.weight = by-speed gives its push its own share of them ([tuning](tuning.md#several-machines)).")
+              1,
+              Range.atLeast(1),
+              "The learning rate grows with the number of workers, towards this factor. Above 1, outer.weight = by-speed is each worker's own share of all speeds ([tuning](tuning.md#several-machines)).")
           .in(Scope.RUN);
 
   static final Keys KEYS =
@@ -32,7 +32,8 @@ public record ScheduleSection(MethodChoice kind, ServerPlan.ScheduleScope scope,
           .scope("schedule", Scope.ADJUSTABLE);
 
   static ScheduleSection read(SectionReader v, StrategyKind strategy) {
-    return new ScheduleSection(MethodKind.LEARNING_RATE.choose(v, strategy), v.get(SCOPE), v.get(SCALING));
+    return new ScheduleSection(
+        MethodKind.LEARNING_RATE.choose(v, strategy), v.get(SCOPE), v.get(SCALING));
   }
 
   /** Whether each shard has a schedule of its own. */

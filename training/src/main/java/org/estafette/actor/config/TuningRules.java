@@ -181,10 +181,14 @@ final class TuningRules {
           choose(COUNT, 1, TuningRules::isFineTuning, ""),
           choose("compute.precision", "auto", TuningRules::isFineTuning, ""),
           choose(
-              "schedule.scaling", 0.5,
+              "schedule.scaling", 4,
               TuningRules::scalesRate,
               "more workers take longer steps, which are averaged"),
-          choose("outer.weight", "by-speed", run -> scalesRate(run) && run.values().get(ScheduleSection.SCALING) > 0, ""),
+          choose(
+              "outer.weight",
+              "by-speed",
+              run -> scalesRate(run) && run.values().get(ScheduleSection.SCALING) > 1,
+              ""),
           choose(
               "outer.weight",
               "by-steps",

@@ -239,12 +239,15 @@ public final class ConfiguredMethods {
   public static LearningRate rate(RunConfig config, long budget) {
     ScheduleSection s = config.schedule();
     double total = scheduleSteps(config, budget);
-    LearningRate rate = MethodKind.LEARNING_RATE.make(
-        s.kind(),
-        provider ->
-            provider.create(
-                config.inner().rate(), total, MethodKind.LEARNING_RATE.values(s.kind(), provider)));
-    return s.scaling() == 0 ? rate : new ScaledRate(rate, s.scaling());
+    LearningRate rate =
+        MethodKind.LEARNING_RATE.make(
+            s.kind(),
+            provider ->
+                provider.create(
+                    config.inner().rate(),
+                    total,
+                    MethodKind.LEARNING_RATE.values(s.kind(), provider)));
+    return s.scaling() == 1 ? rate : new ScaledRate(rate, s.scaling());
   }
 
   /**
