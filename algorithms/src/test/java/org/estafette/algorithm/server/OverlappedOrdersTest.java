@@ -7,12 +7,15 @@ import static org.assertj.core.api.Assertions.within;
 import org.estafette.algorithm.Assignment;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.PseudoGradient;
+import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.codec.EncodedVector;
 import org.estafette.algorithm.codec.TwoBitProvider;
 import org.estafette.algorithm.outer.LinearOuter;
 import org.estafette.algorithm.outer.Rules;
 import org.estafette.algorithm.pace.GraceWindow;
 import org.estafette.algorithm.pace.LocalSteps;
+import org.estafette.algorithm.train.LearningRate;
+import org.estafette.algorithm.train.ScaledRate;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Lease;
@@ -145,6 +148,43 @@ class OverlappedOrdersTest {
               : push.delta();
       rig.give(new PseudoGradient(push.header(), delta, push.report()));
       assertThat(rig.parameters()[0]).isCloseTo(-weight, within(1e-4));
+    }
+  }
+
+  /** The rig's pushes have steps of half a second. */
+  private static ServerRig scaled(int workers) {
+    ServerPlan bySpeed = ServerRig.bySpeed(1000, new LocalSteps.Fixed(1), GraceWindow.NONE);
+    ServerPlan plan = bySpeed.with(new ScaledRate(LearningRate.constant(1), 4));
+    return new ServerRig(
+            new ParameterServer(plan, Float64Vector.zeros(ServerRig.DIMENSION), outer()))
+        .start(workers);
+  }
+
+  /** For a push of ones. */
+  private static double weightOf(ServerRig rig, PseudoGradient push) {
+    double before = rig.parameters()[0];
+    rig.give(push);
+    return before - rig.parameters()[0];
+  }
+
+  @Test
+  void withAScaledRateAPushShouldWeighItsWorkersShareOfAllSteps() {
+    try (ServerRig rig = scaled(2)) {
+      PseudoGradient slow = rig.push(1, 2, 1);
+      rig.give(new PseudoGradient(slow.header(), slow.delta(), new RoundReport(1, 1, 1.5, 1, 0)));
+      rig.give(rig.push(0, 2, 1));
+      assertThat(weightOf(rig, rig.push(0, 3, 1))).isCloseTo(0.75, within(1e-9));
+      assertThat(weightOf(rig, rig.push(1, 3, 1))).isCloseTo(0.25, within(1e-9));
+    }
+  }
+
+  @Test
+  void withAScaledRateAPushThatComesFarTooLateShouldWeighLess() {
+    try (ServerRig rig = scaled(2)) {
+      for (int push = 0; push < 40; push++) {
+        rig.give(rig.push(0, 2 + push, 1));
+      }
+      assertThat(weightOf(rig, rig.push(1, 2, 1))).isCloseTo(0.1, within(1e-9));
     }
   }
 

@@ -77,7 +77,7 @@ final class FineTuneDefaultsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"async, 4, 1, 0.25",  "sync, 4, 1, 1", "sync, 4, 2, 0.7071", "sync, 2, 16, 0.5"})
+  @CsvSource({"async, 4, 1, 0.25", "sync, 4, 1, 1", "sync, 4, 2, 0.7071", "sync, 2, 16, 0.5"})
   void pushesShouldWeighLessTheMoreStepsAreTakenAtOnce(
       String strategy, String workers, int steps, double weight) throws Exception {
     Path run =
@@ -104,6 +104,7 @@ final class FineTuneDefaultsTest {
   @Test
   void theUsersSettingsShouldStandAboveTheDefaults() throws Exception {
     Config usual = settings(simulate("--lora"));
+    assertThat(usual.getDouble("schedule.scaling")).isEqualTo(4);
     assertThat(usual.getInt("model.lora.rank")).isEqualTo(16);
     assertThat(usual.getString("model.lora.targets")).isEqualTo("all");
     assertThat(usual.getInt("model.batch")).isEqualTo(1);
@@ -125,6 +126,7 @@ final class FineTuneDefaultsTest {
     assertThat(own.getString("data.pack-tokens")).isEqualTo("context");
     assertThat(own.getDouble("inner.rate")).isEqualTo(0.01);
     assertThat(own.getString("outer.weight")).isEqualTo("auto");
+    assertThat(own.getDouble("schedule.scaling")).isEqualTo(1);
   }
 
   @Test

@@ -181,7 +181,8 @@ final class TuningRules {
           choose(COUNT, 1, TuningRules::isFineTuning, ""),
           choose("compute.precision", "auto", TuningRules::isFineTuning, ""),
           choose(
-              "schedule.scaling", 4,
+              "schedule.scaling",
+              4,
               TuningRules::scalesRate,
               "more workers take longer steps, which are averaged"),
           choose(

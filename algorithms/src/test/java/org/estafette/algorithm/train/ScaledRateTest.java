@@ -1,0 +1,40 @@
+package org.estafette.algorithm.train;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
+
+import org.estafette.algorithm.schedule.WarmupCosine;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ScaledRateTest {
+  private static final LearningRate COSINE = new WarmupCosine(120, 4, 1, 0);
+
+  private static TrainOrder round(double position, double workers) {
+    return new TrainOrder(3, 0, 0, position, workers);
+  }
+
+  @Test
+  void aWorkerThatIsAloneShouldFollowItsSchedule() {
+    for (int step = 0; step < 120; step++) {
+      assertThat(new ScaledRate(COSINE, 4).at(round(0, 1), step)).isEqualTo(COSINE.at(step));
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2, 1.6", "4, 2.2857", "8, 2.9091", "1e6, 4"})
+  void theRateShouldGrowWithTheWorkersTowardsItsLimit(double workers, double factor) {
+    LearningRate rate = new ScaledRate(LearningRate.constant(0.5), 4);
+    assertThat(rate.at(round(0, workers), 0)).isEqualTo(0.5);
+    assertThat(rate.at(round(0, workers), 1)).isCloseTo(0.25 * (1 + factor), within(1e-4));
+    assertThat(rate.at(round(0, workers), 2)).isCloseTo(0.5 * factor, within(1e-4));
+  }
+
+  @Test
+  void theFirstAndTheLastStepOfManyWorkersShouldCount() {
+    LearningRate rate = new ScaledRate(COSINE, 4);
+    assertThat(rate.at(round(0, 8), 0)).isGreaterThan(0.5);
+    assertThat(rate.at(round(119, 8), 0)).isGreaterThan(COSINE.at(112));
+  }
+}

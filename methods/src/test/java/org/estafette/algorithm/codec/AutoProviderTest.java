@@ -1,0 +1,47 @@
+package org.estafette.algorithm.codec;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Map;
+import org.estafette.algorithm.method.OptionValues;
+import org.estafette.memory.Float32Vector;
+import org.estafette.memory.Layout;
+import org.estafette.memory.Lease;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class AutoProviderTest {
+  private static final Layout LAYOUT = Layout.builder().add("x", 256, 256).build();
+
+  /**
+   * @param pushSteps the steps that pass while an uncompressed push travels
+   */
+  @ParameterizedTest
+  @CsvSource({
+    "0.04, 1, false, none",
+    "0.15, 1, false, 8-bit",
+    "0.15, 1, true, none",
+    "0.6, 1, false, 2-bit",
+    "4, 1, false, 1-bit",
+    "4, 1, true, 2-bit",
+    "8, 1, false, 1-bit",
+    "8, 1, true, 1-bit",
+    "8, 50, true, 8-bit",
+    "200, 4, true, fragments"
+  })
+  void itShouldTakeTheMildestCodecThatTheLinkCarries(
+      double pushSteps, int steps, boolean overlaps, String codec) {
+    CodecProvider auto = new AutoProvider();
+    OptionValues values = OptionValues.of(auto.methodInfo().options(), Map.of());
+    PushEncoder encoder =
+        PushEncoder.of(auto, new CodecProvider.Request(LAYOUT, 1, values)).orElseThrow();
+    encoder.link(Float.BYTES * LAYOUT.length() / pushSteps);
+    encoder.round(1, steps);
+    encoder.step(1, overlaps);
+    try (EncodedVector push =
+        new EncodedVector(Lease.unpooled(Float32Vector.allocate(LAYOUT.length())))) {
+      EncodedVector.Payload sent = encoder.encode(push, 0, 0, 1);
+      assertThat(sent == null ? "none" : sent.encoding().codec()).isEqualTo(codec);
+    }
+  }
+}
