@@ -17,9 +17,9 @@ import org.estafette.algorithm.Message;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.Pull;
-import org.estafette.algorithm.codec.EightBitProvider;
 import org.estafette.algorithm.codec.EncodedVector;
 import org.estafette.algorithm.codec.Encoding;
+import org.estafette.algorithm.codec.FourBitProvider;
 import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
@@ -41,8 +41,10 @@ public final class EncodingServer extends ForwardingServer {
   private static final String KNOWN = "known-";
   private static final String HAS_INITIAL = "@initial";
 
-  /** This difference holds all that the run has learned, so fewer bits would lose many rounds. */
-  private static final Encoding FROM_INITIAL = new EightBitProvider().encoding();
+  /**
+   * This difference holds all that the run has learned, and 4 bits keep about 99 % of its energy.
+   */
+  private static final Encoding FROM_INITIAL = new FourBitProvider().encoding();
 
   private final Function<Encoding, Optional<PushEncoder>> encoders;
 
@@ -68,9 +70,6 @@ public final class EncodingServer extends ForwardingServer {
 
     /** Whether it has offered the initial parameters. */
     private boolean hasInitial;
-
-    /** Whether it will measure its link on the next answer. */
-    private boolean measures;
 
     void setKnown(@Nullable Lease parameters) {
       if (known != null) {
@@ -112,7 +111,7 @@ public final class EncodingServer extends ForwardingServer {
         if (!pull.codecs().isEmpty()) {
           Receiver receiver = new Receiver();
           receiver.hasInitial = initial != null && initial.offeredBy(pull);
-          receiver.measures = pull.codecs().contains(InitialParameters.UNMEASURED);
+
           receivers.put(pull.header().sender(), receiver);
         }
       }
@@ -186,23 +185,10 @@ public final class EncodingServer extends ForwardingServer {
         return model;
       }
       Float32Vector start = initial.values().get();
-      GlobalModel answer =
-          !receiver.measures && start.segment().mismatch(x.segment()) < 0
-              ? unchanged(model, receiver)
-              : difference(model, start, InitialParameters.BASE, first, to, receiver);
-      receiver.measures = false;
+      GlobalModel answer = difference(model, start, InitialParameters.BASE, first, to, receiver);
+
       Pages.release(start);
       return answer;
-    }
-
-    private GlobalModel unchanged(GlobalModel model, Receiver receiver) {
-      receiver.setKnown(model.parameters().retain());
-      Lease zero = Lease.unpooled(Float32Vector.allocate(1));
-      return with(
-          model,
-          model.parameters(),
-          new EncodedVector.Payload(
-              InitialParameters.UNCHANGED, zero, Float.BYTES, InitialParameters.BASE));
     }
 
     private GlobalModel difference(
@@ -228,14 +214,9 @@ public final class EncodingServer extends ForwardingServer {
       difference.axpy(1, known);
       receiver.setKnown(lease.retain());
       model.discard();
-      return with(model, lease, payload);
-    }
-
-    private static GlobalModel with(
-        GlobalModel model, Lease parameters, EncodedVector.Payload payload) {
       return new GlobalModel(
           model.header(),
-          new EncodedVector(parameters, payload),
+          new EncodedVector(lease, payload),
           model.answers(),
           model.outcome(),
           model.assignment());

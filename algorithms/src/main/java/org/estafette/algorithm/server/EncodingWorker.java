@@ -186,11 +186,8 @@ public final class EncodingWorker extends ForwardingWorker {
     if (initial == null || isFast(pull)) {
       return withCodecs(pull);
     }
-    if (!Double.isNaN(encoder.bytesPerSecond())) {
-      return withCodecs(pull, initial.offer());
-    }
-    measuring = pull;
-    return withCodecs(pull, initial.offer(), InitialParameters.UNMEASURED);
+    measuring = Double.isNaN(encoder.bytesPerSecond()) ? pull : null;
+    return withCodecs(pull, initial.offer());
   }
 
   private Pull withCodecs(Pull pull, String... more) {

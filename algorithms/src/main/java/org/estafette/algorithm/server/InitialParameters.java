@@ -2,7 +2,6 @@ package org.estafette.algorithm.server;
 
 import java.util.function.Supplier;
 import org.estafette.algorithm.Pull;
-import org.estafette.algorithm.codec.Encoding;
 import org.estafette.memory.Float32Vector;
 
 /**
@@ -16,14 +15,9 @@ import org.estafette.memory.Float32Vector;
  * @param digest of that vector, which proves that both sides compute the same
  */
 public record InitialParameters(Supplier<Float32Vector> values, Supplier<String> digest) {
-  /** The encoding of a difference from them that is zero. Its bytes are one float of 0. */
-  public static final Encoding UNCHANGED = new Encoding("unchanged", 1);
 
   /** The base of an answer that is a difference from them. */
   static final long BASE = -1;
-
-  /** Beside an offer, it asks for bytes to measure the link on, even if the difference is zero. */
-  static final String UNMEASURED = "unmeasured";
 
   private static final String OFFER = "initial:";
 

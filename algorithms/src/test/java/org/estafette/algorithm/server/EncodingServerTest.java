@@ -20,9 +20,9 @@ import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Pull;
 import org.estafette.algorithm.View;
 import org.estafette.algorithm.codec.CodecProvider;
-import org.estafette.algorithm.codec.EightBitProvider;
 import org.estafette.algorithm.codec.EncodedVector;
 import org.estafette.algorithm.codec.Encoding;
+import org.estafette.algorithm.codec.FourBitProvider;
 import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.method.OptionValues;
 import org.estafette.algorithm.train.TrainOrder;
@@ -61,7 +61,7 @@ class EncodingServerTest {
           encoding ->
               encoding.codec().equals("largest")
                   ? Optional.of(codec.answerEncoder(LENGTH))
-                  : Optional.of(eightBits()),
+                  : Optional.of(fourBits()),
           initial(5));
 
   /** What the worker's inner participant has loaded last. */
@@ -92,8 +92,8 @@ class EncodingServerTest {
         () -> "all " + value);
   }
 
-  private static PushEncoder eightBits() {
-    CodecProvider provider = new EightBitProvider();
+  private static PushEncoder fourBits() {
+    CodecProvider provider = new FourBitProvider();
     OptionValues options = OptionValues.of(provider.methodInfo().options(), Map.of());
     return PushEncoder.ofAnswers(provider, new CodecProvider.Request(LAYOUT, 1, options))
         .orElseThrow();
@@ -210,10 +210,8 @@ class EncodingServerTest {
   }
 
   private FlatVector decode(EncodedVector.Payload payload) {
-    if (payload.encoding().equals(InitialParameters.UNCHANGED)) {
-      return Float32Vector.allocate(LENGTH);
-    }
-    return (payload.base() == InitialParameters.BASE ? eightBits() : decoder).decode(payload);
+
+    return (payload.base() == InitialParameters.BASE ? fourBits() : decoder).decode(payload);
   }
 
   /** Delivers the last answer, and returns the name of its codec. */
@@ -314,11 +312,11 @@ class EncodingServerTest {
   }
 
   @Test
-  void initialParametersShouldNotTravelOnASlowLink() {
+  void initialParametersShouldArriveExactlyAsADifferenceOfZero() {
     x.fill(5);
     encoder.link(SLOW);
     join();
-    assertThat(deliver()).isEqualTo("unchanged");
+    assertThat(deliver()).isEqualTo("4-bit");
     assertThat(hasExactParameters()).isTrue();
     x.set(0, 8);
     train();
@@ -328,13 +326,13 @@ class EncodingServerTest {
   }
 
   @Test
-  void aLateWorkerShouldGetWhatWasLearnedInEightBitsAndTheRestLater() {
+  void aLateWorkerShouldGetWhatWasLearnedInFourBitsAndTheRestLater() {
     learn();
     encoder.link(SLOW);
     join();
-    assertThat(deliver()).isEqualTo("8-bit");
+    assertThat(deliver()).isEqualTo("4-bit");
     assertThat(hasExactParameters()).isFalse();
-    assertThat(loaded.get(1)).isCloseTo(5.3001, within(0.01));
+    assertThat(loaded.get(1)).isCloseTo(5.3001, within(0.1));
     for (int round = 0; round < LENGTH; round++) {
       train();
       ask();
@@ -354,7 +352,7 @@ class EncodingServerTest {
     x.set(3, 7);
     worker.on(new Event.TimerFired("answer", 9), effects);
     ask();
-    assertThat(deliver()).isEqualTo("8-bit");
+    assertThat(deliver()).isEqualTo("4-bit");
     assertThat(loaded.get(3)).isCloseTo(7, within(0.02));
   }
 
@@ -374,21 +372,10 @@ class EncodingServerTest {
     encoder.link(Double.NaN);
     join();
     encoder.link(4 * SLOW);
-    assertThat(deliver()).isEqualTo("8-bit");
+    assertThat(deliver()).isEqualTo("4-bit");
     assertThat(fromWorker.trained).isEmpty();
     ask();
     assertThat(deliver()).isEqualTo("whole");
-    assertThat(hasExactParameters()).isTrue();
-    assertThat(fromWorker.trained).hasSize(1);
-  }
-
-  @Test
-  void anUnmeasuredLinkShouldGetBytesToMeasureEvenIfNothingWasLearned() {
-    x.fill(5);
-    encoder.link(Double.NaN);
-    join();
-    encoder.link(SLOW);
-    assertThat(deliver()).isEqualTo("8-bit");
     assertThat(hasExactParameters()).isTrue();
     assertThat(fromWorker.trained).hasSize(1);
   }

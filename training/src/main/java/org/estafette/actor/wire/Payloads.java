@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import org.estafette.algorithm.GlobalModel;
 import org.estafette.algorithm.NeighbourShare;
 import org.estafette.algorithm.PrefixLease;
 import org.estafette.algorithm.PseudoGradient;
@@ -14,7 +13,6 @@ import org.estafette.algorithm.codec.CodecProvider;
 import org.estafette.algorithm.codec.EncodedVector;
 import org.estafette.algorithm.codec.Encoding;
 import org.estafette.algorithm.codec.PushDecoder;
-import org.estafette.algorithm.server.InitialParameters;
 import org.estafette.kernel.BlockQuantizer;
 import org.estafette.memory.Coverage;
 import org.estafette.memory.FlatVector;
@@ -174,10 +172,6 @@ public final class Payloads {
     }
     if (encoding == null && update instanceof NeighbourShare share && bytes < plainBytes()) {
       pad(share, bytes); // Only a prefix was sent.
-      return;
-    }
-    if (InitialParameters.UNCHANGED.equals(encoding) && update instanceof GlobalModel model) {
-      model.parameters().vector().fill(0);
       return;
     }
     CodecProvider codec = encoding == null ? unnamed(bytes) : named(encoding);

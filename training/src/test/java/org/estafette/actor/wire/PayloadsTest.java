@@ -25,7 +25,6 @@ import org.estafette.algorithm.codec.PushCodec;
 import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.method.Methods;
 import org.estafette.algorithm.method.OptionValues;
-import org.estafette.algorithm.server.InitialParameters;
 import org.estafette.memory.Coverage;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
@@ -170,30 +169,6 @@ class PayloadsTest {
     assertThat(arrived.base()).isEqualTo(42);
     assertThat(arrived.answers()).isEqualTo(7);
     assertThat(arrived.parameters().vector().get(LENGTH - 1)).isEqualTo(0.5);
-  }
-
-  @Test
-  void unchangedInitialParametersShouldArriveAsADifferenceOfZeroWithTheWelcome() throws Exception {
-    EncodedVector.Payload payload =
-        new EncodedVector.Payload(
-            InitialParameters.UNCHANGED,
-            Lease.unpooled(Float32Vector.allocate(1)),
-            Float.BYTES,
-            -1);
-    Outcome welcome = new Outcome.Welcome(3, 70);
-    GlobalModel sent =
-        new GlobalModel(
-            HEADER,
-            new EncodedVector(Lease.unpooled(Float32Vector.allocate(LENGTH)), payload),
-            7,
-            welcome,
-            null);
-    Lease used = Lease.unpooled(Float32Vector.allocate(LENGTH));
-    used.vector().fill(9);
-    UpdateCodec.Read read = UpdateCodec.read(ByteBuffer.wrap(UpdateCodec.write(sent)), used);
-    assertThat(payloads.unpack(read, Payloads.packedBytes(sent)))
-        .isEqualTo(new GlobalModel(HEADER, used, 7, welcome, null, -1));
-    assertThat(used.vector().squaredNorm()).isZero();
   }
 
   @Test
