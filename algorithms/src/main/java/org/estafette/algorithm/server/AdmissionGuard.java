@@ -19,6 +19,7 @@ import org.estafette.algorithm.guard.NormHistory;
 import org.estafette.algorithm.guard.Outliers;
 import org.estafette.algorithm.guard.PushSize;
 import org.estafette.algorithm.guard.Standing;
+import org.estafette.algorithm.train.ScaledRate;
 import org.estafette.algorithm.train.StepScale;
 import org.estafette.memory.Coverage;
 import org.estafette.memory.FlatVector;
@@ -43,6 +44,9 @@ final class AdmissionGuard {
 
   private final boolean normalized;
 
+  /** Whether first steps have a rate, which is still 0 on the nodes of earlier releases. */
+  private final boolean scaled;
+
   /** Pushes that were accepted, of all workers. */
   private long accepted;
 
@@ -59,6 +63,7 @@ final class AdmissionGuard {
     this.model = model;
     this.plan = server.guard();
     this.bindsRounds = bindsRounds;
+    this.scaled = server.rate() instanceof ScaledRate;
     this.normalized = server.stepScale() == StepScale.NORMALIZED;
     this.history =
         normalized
@@ -240,6 +245,7 @@ final class AdmissionGuard {
     return expectsMovement
         && (size.rate() > 0 || (normalized && Double.isNaN(size.rate())))
         && push.report().counted() > 0
+        && !(scaled && push.header().version() == 0)
         && (encoding == null || encoding.codec().endsWith("-bit"));
   }
 

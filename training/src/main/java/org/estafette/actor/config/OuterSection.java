@@ -37,9 +37,9 @@ public record OuterSection(
               Range.above(0),
               "w, a factor on every push. \"auto\": 1/sqrt(workers), or 1 for rules that average N"
                   + " pushes. \"by-speed\": the fastest worker's share of all speeds, so that each"
-                  + " local step counts alike and more workers do not make longer steps."
-                  + " \"by-steps\": 1 in rounds of few steps, falling to by-speed in long ones; for"
-                  + " fine-tuning.")
+                  + " local step counts alike and pushes are averaged; see also schedule.scaling."
+                  + " \"by-steps\": 1 in rounds of few steps, so that they are added up, falling to"
+                  + " by-speed in long ones.")
           .or("by-speed", ServerPlan.BY_SPEED)
           .or("by-steps", ServerPlan.BY_STEPS)
           .or("auto");

@@ -36,6 +36,12 @@ final class Tuning {
   /** Begins the origin of {@code tuning = off} if a file is the only reason for it. */
   private static final String OFFER = "a file keeps the defaults; tuning = on would choose ";
 
+  private static final String SCALING = "schedule.scaling";
+
+  /** What earlier releases chose for a fine-tune; the weight is still chosen for some. */
+  private static final Config FORMER =
+      ConfigFactory.parseString("estafette { outer.weight = by-steps, inner.beta1 = 0.6 }");
+
   /** Where a joining node finds values that the first release does not know. */
   private static final String SENT = ROOT + "tuned";
 
@@ -149,10 +155,13 @@ final class Tuning {
   static Set<String> chosenKeys(Config all) {
     Set<String> paths = new TreeSet<>();
     if (all.hasPath(KEY) && all.getString(KEY).equals("on")) {
+      boolean fineTunes =
+          new SectionReader(all.getConfig("estafette")).get(ModelSection.FINE_TUNING);
       Config usual = usual(all);
       usual.entrySet().stream()
           .map(Map.Entry::getKey)
-          .filter(path -> same(all, usual, path) && !ConfigReader.isTyped(all.getValue(path)))
+          .filter(path -> same(all, usual, path) || (fineTunes && same(all, FORMER, path)))
+          .filter(path -> !ConfigReader.isTyped(all.getValue(path)))
           .forEach(paths::add);
     }
     return paths;
@@ -208,7 +217,11 @@ final class Tuning {
     }
     Config rest = base;
     // A key with its default's value was left open: a folder lists them all.
-    Predicate<String> wasOpen = key -> same(rest, Reference.CONFIG, ROOT + key);
+    // A run that has begun without a scaled rate keeps the weights that go with that.
+    Predicate<String> wasOpen =
+        key ->
+            same(rest, Reference.CONFIG, ROOT + key)
+                && (!key.equals(SCALING) || chosen.contains(ROOT + SCALING));
     Config before =
         apply(TuningRules.ALL, new TuningDraft(rest, ConfigFactory.empty(), wasOpen, false));
     Config after =

@@ -50,6 +50,11 @@ public final class UnusedKeys {
               "outer.averaging",
               "another outer.weight than by-steps",
               c -> !is(c, "outer.weight", "by-steps")),
+          new Rule("schedule.scaling", "schedule.scope = run", c -> !c.schedule().perShard()),
+          new Rule(
+              "local-steps.use-all",
+              "strategy = async and a run by epochs",
+              c -> c.strategyKind() == StrategyKind.ASYNC && !is(c, "epochs", "off")),
           new Rule("model.base", "adapters, as with --lora", c -> c.model().lora().isPresent()),
           new Rule(
               "model.lora.alpha", "adapters, as with --lora", c -> c.model().lora().isPresent()),

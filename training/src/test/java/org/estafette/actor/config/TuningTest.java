@@ -166,6 +166,33 @@ final class TuningTest {
         .isEqualTo("8-bit");
   }
 
+  private static String merging(RunConfig config) {
+    return config.source().getString("estafette.outer.weight") + " " + config.schedule().scaling();
+  }
+
+  @Test
+  void aFineTuneShouldScaleItsRateOnlyWhereItsPushesAreAveragedOnArrival() {
+    String tune = "model.fine-tuning=true";
+    assertThat(merging(with(tune))).isEqualTo("by-speed 4.0");
+    assertThat(merging(with(tune, "schedule.scaling=1"))).isEqualTo("by-steps 1.0");
+    assertThat(merging(with(tune, "outer.weight=by-steps"))).isEqualTo("by-steps 1.0");
+    assertThat(merging(with(tune, "strategy=sync"))).isEqualTo("by-steps 1.0");
+    assertThat(merging(with(tune, "outer.momentum=0.5"))).isEqualTo("by-speed 1.0");
+  }
+
+  @Test
+  void aBegunFineTuneShouldKeepItsMergingUnlessANewRuleForbidsIt(@TempDir Path dir)
+      throws Exception {
+    Map<String, String> rule = Map.of("outer.rule", "nesterov");
+    Map<String, String> other = Map.of("inner.clip", "2");
+    Path former = record(with("model.fine-tuning=true", "outer.weight=by-steps"), dir);
+    assertThat(merging(ConfigReader.recorded(former, other))).isEqualTo("by-steps 1.0");
+    assertThat(merging(ConfigReader.recorded(former, rule))).isEqualTo("by-speed 1.0");
+    Path present = record(with("model.fine-tuning=true"), dir);
+    assertThat(merging(ConfigReader.recorded(present, other))).isEqualTo("by-speed 4.0");
+    assertThat(merging(ConfigReader.recorded(present, rule))).isEqualTo("by-speed 1.0");
+  }
+
   @Test
   void aRunThatIsResumedWithItsFileShouldKeepItsOptions(@TempDir Path dir) throws Exception {
     Path file = Files.writeString(dir.resolve("a.conf"), "estafette { tuning = on, tokens = 5 }");
