@@ -177,7 +177,7 @@ final class TuningTest {
     assertThat(merging(with(tune, "schedule.scaling=1"))).isEqualTo("by-steps 1.0");
     assertThat(merging(with(tune, "outer.weight=by-steps"))).isEqualTo("by-steps 1.0");
     assertThat(merging(with(tune, "strategy=sync"))).isEqualTo("by-steps 1.0");
-    assertThat(merging(with(tune, "outer.momentum=0.5"))).isEqualTo("by-speed 1.0");
+    assertThat(merging(with(tune, "outer.momentum=0.5"))).isEqualTo("auto 1.0");
   }
 
   @Test
