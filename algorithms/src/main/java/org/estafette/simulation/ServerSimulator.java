@@ -13,6 +13,7 @@ import org.estafette.algorithm.Participant;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Update;
 import org.estafette.algorithm.server.RegionServer;
+import org.estafette.algorithm.server.ScheduleState;
 import org.estafette.algorithm.server.Server;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.algorithm.server.ServerWorker;
@@ -242,7 +243,14 @@ public final class ServerSimulator extends Simulator<ServerWorker> {
     }
     pending.sort(null);
     return new SimulationState(
-        now, sequence, handled, serverNode.busyUntil, server.exactState(), workers, pending);
+        now,
+        sequence,
+        handled,
+        serverNode.busyUntil,
+        server.exactState(),
+        ScheduleState.of(server),
+        workers,
+        pending);
   }
 
   /**
@@ -263,6 +271,9 @@ public final class ServerSimulator extends Simulator<ServerWorker> {
     handled = state.handled();
     generation = state.server().generation();
     server.restore(state.server());
+    if (state.schedule() != null) {
+      state.schedule().restore(server);
+    }
     serve();
     serverNode.busyUntil = state.busyUntil();
     for (WorkerRecord r : state.server().workers()) {

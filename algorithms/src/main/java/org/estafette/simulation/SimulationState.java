@@ -1,6 +1,7 @@
 package org.estafette.simulation;
 
 import java.util.List;
+import org.estafette.algorithm.server.ScheduleState;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.algorithm.server.WorkerState;
 import org.estafette.algorithm.train.TrainerState;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param handled events handled so far
  * @param busyUntil when the server is free again
  * @param server the server
+ * @param schedule the rest of the server; null if it needs none, or an older release saved it
  * @param workers the workers
  * @param pending what will happen, in order
  */
@@ -25,12 +27,14 @@ public record SimulationState(
     long handled,
     double busyUntil,
     ServerState server,
+    @Nullable ScheduleState schedule,
     List<WorkerSnapshot> workers,
     List<ScheduledEvent> pending) {
 
   /** This state with another server. */
   public SimulationState withServer(ServerState other) {
-    return new SimulationState(now, sequence, handled, busyUntil, other, workers, pending);
+    return new SimulationState(
+        now, sequence, handled, busyUntil, other, schedule, workers, pending);
   }
 
   /**

@@ -2,6 +2,7 @@ package org.estafette.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -148,6 +149,65 @@ class NeverLaterSimTest {
   void aWaitingMachineShouldTakeOverWhenTheOtherLeaves() {
     ToyFineTune run = new ToyFineTune(120).with(0.05, 0).leaving(0, 100);
     assertThat(run.seconds()).isEqualTo(100 + 20 * (run.steps[1] - 2));
+  }
+
+  /** Two to five workers; the last one falls silent in that round. */
+  private static ToyFineTune random(long seed, long silentRound) {
+    SplittableRandom random = new SplittableRandom(seed);
+    ToyFineTune run = new ToyFineTune(random.nextInt(20, 120));
+    for (int more = random.nextInt(4); more >= 0; more--) {
+      double step = Math.exp(random.nextDouble(-1.5, 3));
+      long silent = more == 0 ? silentRound : Long.MAX_VALUE;
+      run.with(
+          (round, steps) -> round < silent ? steps * step : 1e9,
+          Math.exp(random.nextDouble(-3, 2)));
+    }
+    run.seed = seed;
+    run.jitter = 0.1;
+    run.usesAll = random.nextBoolean();
+    run.averages = random.nextBoolean();
+    // A simulation that has overlapped cannot be resumed.
+    run.overlapAbove =
+        silentRound != Long.MAX_VALUE && random.nextBoolean() ? 0.1 : Double.POSITIVE_INFINITY;
+    return run;
+  }
+
+  @Test
+  void everyRunShouldEndWithEachStepOnceAlthoughAWorkerFallsSilent() {
+    for (int seed = 0; seed < 300; seed++) {
+      assertThat(random(seed, 1 + seed % 5).seconds()).as("seed %d", seed).isLessThan(300);
+    }
+  }
+
+  @Test
+  void aResumedRunShouldDecideTheSameBitForBit() {
+    int resumes = 0;
+    for (int seed = 0; seed < 40; seed++) {
+      ToyFineTune whole = random(seed, Long.MAX_VALUE);
+      ToyFineTune resumed = random(seed, Long.MAX_VALUE);
+      resumed.resumeEvery = 1 + seed % 7;
+      whole.seconds();
+      resumed.seconds();
+      for (int i = 0; i < whole.log.size(); i++) {
+        assertThat(resumed.log.get(i)).as("seed %d", seed).isEqualTo(whole.log.get(i));
+      }
+      resumes += resumed.resumes;
+    }
+    assertThat(resumes).isGreaterThan(500);
+  }
+
+  @Test
+  void aFastMachineShouldNotWaitForHavingTheSlotOfASlowOne() {
+    ToyFineTune run = new ToyFineTune(300).with(0.02, 0).restarting(1, 110);
+    assertThat(run.seconds()).isLessThan(210);
+  }
+
+  @Test
+  void aLoneWorkerShouldLeaveStepsForOneThatJoins() {
+    // Alone, it has rounds of 16 steps.
+    ToyFineTune run = new ToyFineTune(17, StepTime.constant(1), 0.25).with(1, 0.25).joining(1, 2);
+    run.seconds();
+    assertThat(run.steps[1]).isGreaterThanOrEqualTo(7);
   }
 
   @Test

@@ -266,7 +266,7 @@ class SimulatorTest {
   }
 
   /** The state as a checkpoint would store it. */
-  private static SimulationState copy(SimulationState s, VectorPool pool) {
+  static SimulationState copy(SimulationState s, VectorPool pool) {
     SequencedMap<String, FlatVector> vectors = new LinkedHashMap<>();
     s.server().vectors().forEach((name, v) -> vectors.put(name, copy(v)));
     ServerState v = s.server();
@@ -284,7 +284,9 @@ class SimulatorTest {
             v.workers(),
             v.held(),
             v.windowEnds(),
-            vectors);
+            vectors,
+            v.guard(),
+            v.open());
     List<SimulationState.WorkerSnapshot> workers = new ArrayList<>();
     for (SimulationState.WorkerSnapshot w : s.workers()) {
       workers.add(
@@ -317,7 +319,7 @@ class SimulatorTest {
       pending.add(new ScheduledEvent(p.time(), p.sequence(), p.target(), p.life(), what));
     }
     return new SimulationState(
-        s.now(), s.sequence(), s.handled(), s.busyUntil(), server, workers, pending);
+        s.now(), s.sequence(), s.handled(), s.busyUntil(), server, s.schedule(), workers, pending);
   }
 
   @ParameterizedTest
@@ -481,7 +483,14 @@ class SimulatorTest {
       SimulationState s = run.simulator.state();
       SimulationState fewer =
           new SimulationState(
-              s.now(), s.sequence(), s.handled(), s.busyUntil(), s.server(), List.of(), List.of());
+              s.now(),
+              s.sequence(),
+              s.handled(),
+              s.busyUntil(),
+              s.server(),
+              null,
+              List.of(),
+              List.of());
       try (Run other = new Run(Tasks.quadratics(), false, setup)) {
         assertThatThrownBy(() -> other.simulator.restore(fewer))
             .hasMessageContaining("saved workers=0");

@@ -22,7 +22,9 @@ import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.server.LocalSgdWorker;
 import org.estafette.algorithm.server.ParameterServer;
 import org.estafette.algorithm.server.ServerPlan;
+import org.estafette.algorithm.train.LearningRate;
 import org.estafette.algorithm.train.LocalTrainer;
+import org.estafette.algorithm.train.ScaledRate;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.algorithm.train.TrainedRound;
 import org.estafette.algorithm.train.TrainerState;
@@ -39,6 +41,7 @@ import org.estafette.memory.VectorPool;
  */
 final class ToyFineTune {
   private final int budget;
+  private final VectorPool pool = VectorPool.unbounded("toy", Precision.FLOAT32, 1);
   private final List<StepTime> times = new ArrayList<>();
   private final List<Link> links = new ArrayList<>();
   private final List<SimulationPlan.Join> joins = new ArrayList<>();
@@ -49,6 +52,19 @@ final class ToyFineTune {
 
   /** Of the logarithm of a round's time. */
   double jitter;
+
+  /** Whether pushes are averaged by speed, with a scaled rate. */
+  boolean averages;
+
+  double overlapAbove = 0.1;
+
+  /** The run is saved and resumed whenever it is at rest after that many further events. */
+  long resumeEvery = Long.MAX_VALUE;
+
+  int resumes;
+
+  /** All decisions with their times. */
+  final List<String> log = new ArrayList<>();
 
   long seed;
   double timeout = Double.POSITIVE_INFINITY;
@@ -93,12 +109,46 @@ final class ToyFineTune {
     return this;
   }
 
+  /** The worker dies, and one as fast as the first takes its slot a second later. */
+  ToyFineTune restarting(int slot, double at) {
+    deaths.add(new SimulationPlan.Death(at, slot, 1));
+    return this;
+  }
+
   /** Runs, checks that each step has entered the model once, and returns the seconds. */
   double seconds() {
+    TrainOrder[] orders = new TrainOrder[times.size()];
+    int[] taken = new int[budget];
+    ServerSimulator simulator = simulator(orders, taken);
+    simulator.start();
+    while (true) {
+      ServerSimulator running = simulator;
+      long begin = running.handled();
+      running.run(
+          1e5,
+          () ->
+              running.server().finished()
+                  || (running.handled() - begin >= resumeEvery && running.atRest()));
+      try (running) {
+        if (running.server().finished()
+            || running.handled() - begin < resumeEvery
+            || !running.atRest()) {
+          assertThat(Arrays.stream(taken)).as("seed %d", seed).containsOnly(1);
+          answerBytes = running.answerBytes();
+          return running.now();
+        }
+        simulator = simulator(orders, taken);
+        simulator.restore(SimulatorTest.copy(running.state(), pool));
+        resumes++;
+      }
+    }
+  }
+
+  private ServerSimulator simulator(TrainOrder[] orders, int[] taken) {
     ServerPlan plan =
         new ServerPlan(
                 1,
-                ServerPlan.BY_STEPS,
+                averages ? ServerPlan.BY_SPEED : ServerPlan.BY_STEPS,
                 new StalenessPolicy.Constant(),
                 0,
                 new LocalSteps.ByCost(1, 0.3, 0.03, usesAll),
@@ -108,58 +158,49 @@ final class ToyFineTune {
                 budget,
                 ServerPlan.ScheduleScope.RUN,
                 1)
-            .withOverlap(0.1);
+            .withOverlap(overlapAbove);
     ParameterServer server =
         new ParameterServer(
-            plan,
+            averages ? plan.with(new ScaledRate(LearningRate.constant(1), 4)) : plan,
             Float32Vector.allocate(1),
             new LinearOuter(new Rules.Sgd(1), 1, Precision.FLOAT32));
     if (withOwnData >= 0) {
       server.ownData(PeerId.worker(withOwnData), true);
     }
-    TrainOrder[] orders = new TrainOrder[times.size()];
-    int[] taken = new int[budget];
-    try (ServerSimulator simulator =
-        new ServerSimulator(
-            new SimulationPlan(
-                times.size(),
-                (from, to) -> links.get(Math.max(from, to)),
-                MessageLoss.NONE,
-                0,
-                deaths,
-                joins,
-                FaultPlan.NONE),
-            new SimulatedServerParts(server, new FifoQueue(QueueOptions.of(64, 1))),
-            (slot, incarnation) ->
-                new SimulatedWorkerParts<>(
-                    new LocalSgdWorker(1, timeout, Double.NaN),
-                    new Steps(),
-                    (round, n) ->
-                        times.get(slot).seconds(round, n)
-                            * Math.exp(
-                                jitter
-                                    * CounterRandom.gaussian(
-                                        CounterRandom.key(seed, slot, 0), round))),
-            VectorPool.unbounded("toy", Precision.FLOAT32, 1)::lease,
-            (at, who, decision) -> {
-              whyUnused.add(server.whyUnused(PeerId.worker(1)));
-              if (decision instanceof Decision.Assigned a) {
-                orders[a.worker().slot()] = a.assignment().order();
-                repeated += a.assignment().reason().contains("late") ? 1 : 0;
-              } else if (decision instanceof Decision.Applied a) {
-                int slot = a.header().sender().slot();
-                steps[slot] += a.report().steps();
-                for (int i = 0; i < a.report().steps(); i++) {
-                  taken[(int) orders[slot].shardStep() + i]++;
-                }
-              }
-            })) {
-      simulator.start();
-      simulator.run(1e5, server::finished);
-      assertThat(Arrays.stream(taken)).containsOnly(1);
-      answerBytes = simulator.answerBytes();
-      return simulator.now();
-    }
+    return new ServerSimulator(
+        new SimulationPlan(
+            times.size(),
+            (from, to) -> links.get(Math.max(from, to)),
+            MessageLoss.NONE,
+            0,
+            deaths,
+            joins,
+            FaultPlan.NONE),
+        new SimulatedServerParts(server, new FifoQueue(QueueOptions.of(64, 1))),
+        (slot, incarnation) ->
+            new SimulatedWorkerParts<>(
+                new LocalSgdWorker(1, timeout, Double.NaN),
+                new Steps(),
+                (round, n) ->
+                    (incarnation > 1 ? times.getFirst() : times.get(slot)).seconds(round, n)
+                        * Math.exp(
+                            jitter
+                                * CounterRandom.gaussian(CounterRandom.key(seed, slot, 0), round))),
+        pool::lease,
+        (at, who, decision) -> {
+          log.add(at + " " + who + " " + decision);
+          whyUnused.add(server.whyUnused(PeerId.worker(1)));
+          if (decision instanceof Decision.Assigned a) {
+            orders[a.worker().slot()] = a.assignment().order();
+            repeated += a.assignment().reason().contains("late") ? 1 : 0;
+          } else if (decision instanceof Decision.Applied a) {
+            int slot = a.header().sender().slot();
+            steps[slot] += a.report().steps();
+            for (int i = 0; i < a.report().steps(); i++) {
+              taken[(int) orders[slot].shardStep() + i]++;
+            }
+          }
+        });
   }
 
   /** Every step moves the only parameter equally. */

@@ -275,8 +275,12 @@ public interface LocalSteps {
           shareAlone != share
               && Double.isNaN(now.slowestAwaited())
               && now.share().get().equals(Share.WHOLE);
-      double allowed = alone ? shareAlone : share;
-      while (now.exchange() * fastestSpeed > allowed * fastest && fastest < MAX_STEPS) {
+      while (fastest < MAX_STEPS) {
+        // A node may join during a lone worker's long round, so that leaves half of the rest.
+        boolean mayBeLong = alone && (shareAlone > share || 2L * fastest <= now.left() / 2);
+        if (!(now.exchange() * fastestSpeed > (mayBeLong ? shareAlone : share) * fastest)) {
+          break;
+        }
         fastest *= 2;
       }
       // Measured speeds are never exactly equal, so allow a step that ends slightly late.

@@ -163,6 +163,9 @@ abstract class AbstractServer implements Server {
     } else if (member.incarnation != h.incarnation()) {
       leave(member, effects);
       member.lastSequence = 0;
+      if (scheduler.finishTogether()) {
+        scheduler.slowWorkers.startsAnew(member);
+      }
     }
     if (bindsRounds()) {
       // A worker may still be training a former server's round. If a round of other steps had its

@@ -72,11 +72,14 @@ final class Deliveries {
     return steps;
   }
 
-  /** Whether a third worker would deliver the holder's round sooner than the idle one. */
+  /**
+   * Whether a third worker that is still busy would deliver the holder's round sooner than the idle
+   * one.
+   */
   boolean anotherIsSooner(KnownWorkers.Member idle, KnownWorkers.Member holder, double now) {
     double own = now + idle.roundSeconds(holder.busySteps, false);
     return knownWorkers.all().stream()
-        .filter(m -> m != holder && m.rival == null && counts(m))
+        .filter(m -> m != holder && !m.waiting && m.rival == null && counts(m))
         .anyMatch(m -> free(m, now) + m.roundSeconds(holder.busySteps, false) < own - TIE);
   }
 

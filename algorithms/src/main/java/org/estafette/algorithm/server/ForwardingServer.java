@@ -16,6 +16,11 @@ public class ForwardingServer implements Server {
     this.to = to;
   }
 
+  /** The server inside all that wrap it. */
+  static Server innermost(Server server) {
+    return server instanceof ForwardingServer outer ? innermost(outer.to) : server;
+  }
+
   @Override
   public void on(Event event, Effects effects) {
     to.on(event, effects);

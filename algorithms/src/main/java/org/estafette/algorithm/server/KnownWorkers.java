@@ -40,7 +40,7 @@ final class KnownWorkers {
     /** Whether it is one of the {@link SlowWorkers}. */
     private boolean aside;
 
-    /** Whether it waits because the others would deliver the remaining steps sooner. */
+    /** Whether no steps are expected from it for now; see {@link RoundScheduler#review}. */
     private boolean passedOver;
 
     /** Whether it was set aside when it got its latest round. */
@@ -225,6 +225,10 @@ final class KnownWorkers {
       return aside;
     }
 
+    boolean passedOver() {
+      return passedOver;
+    }
+
     /** Whether it counts for the lengths and weights of rounds. */
     boolean active() {
       return live && !aside && !passedOver;
@@ -399,6 +403,16 @@ final class KnownWorkers {
     }
   }
 
+  /** Forgets what was measured of the member's steps and link. */
+  void forgetSpeed(Member member) {
+    member.secondsPerStep = Double.NaN;
+    member.overhead = 0;
+    member.exchange = 0;
+    member.overlap.restore(0, 0);
+    summed = false;
+    compared = false;
+  }
+
   private void sum() {
     if (summed) {
       return;
@@ -487,7 +501,6 @@ final class KnownWorkers {
       m.begins = r.begins();
       m.exchange = Math.max(0, r.overhead());
       m.predictable = r.applied() != 0 && !r.begins();
-      m.tried = r.round() > 0;
       if (r.coverage() != null) {
         covers(m, CoverageBytes.read(Base64.getDecoder().decode(r.coverage())));
       } else if (r.applied() != 0) {

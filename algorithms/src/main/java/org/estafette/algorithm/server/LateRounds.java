@@ -1,8 +1,11 @@
 package org.estafette.algorithm.server;
 
-import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
-import java.util.Queue;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 
@@ -39,28 +42,39 @@ final class LateRounds {
    * @return when the next round will be late; infinite if there is none, or nobody to repeat it
    */
   double pair(double now, BiConsumer<KnownWorkers.Member, KnownWorkers.Member> idleAndLate) {
-    Queue<KnownWorkers.Member> idle =
+    List<KnownWorkers.Member> idle =
         knownWorkers.all().stream()
             .filter(m -> m.live() && m.waiting && !m.guardStatus.suspect())
             .sorted(Comparator.comparingDouble(m -> m.secondsPerStep() + m.overhead))
-            .collect(Collectors.toCollection(ArrayDeque::new));
+            .collect(Collectors.toCollection(ArrayList::new));
+    Map<Integer, KnownWorkers.Member> bySteps = new HashMap<>();
     double next = Double.POSITIVE_INFINITY;
     for (KnownWorkers.Member holder : knownWorkers.all()) {
       if (idle.isEmpty()) {
         break;
       }
       if (holder.busySteps > 0 && holder.rival == null) {
-        double lateAt = lateAt(holder, idle.element(), now);
+        KnownWorkers.Member quickest =
+            bySteps.computeIfAbsent(holder.busySteps, steps -> quickest(idle, steps));
+        double lateAt = lateAt(holder, quickest, now);
         if (lateAt > now) {
           next = Math.min(next, lateAt);
-        } else if (sharesSteps && deliveries.anotherIsSooner(idle.element(), holder, now)) {
+        } else if (sharesSteps && deliveries.anotherIsSooner(quickest, holder, now)) {
           next = Math.min(next, now + PATIENCE); // A round is repeated only once.
         } else {
-          idleAndLate.accept(idle.remove(), holder);
+          idle.remove(quickest);
+          bySteps.clear();
+          idleAndLate.accept(quickest, holder);
         }
       }
     }
     return idle.isEmpty() ? Double.POSITIVE_INFINITY : next;
+  }
+
+  private KnownWorkers.Member quickest(List<KnownWorkers.Member> idle, int steps) {
+    return sharesSteps
+        ? Collections.min(idle, Comparator.comparingDouble(m -> m.roundSeconds(steps, false)))
+        : idle.getFirst();
   }
 
   private double lateAt(KnownWorkers.Member holder, KnownWorkers.Member idle, double now) {

@@ -47,6 +47,15 @@ final class OverlapEstimator {
     return cycle > WAITED * training;
   }
 
+  double last() {
+    return last;
+  }
+
+  void restore(double savedLast, double savedSeconds) {
+    last = savedLast;
+    seconds = savedSeconds;
+  }
+
   double seconds() {
     return seconds;
   }

@@ -16,8 +16,8 @@ import org.estafette.algorithm.codec.EncodedVector;
 import org.estafette.algorithm.outer.OuterOptimizer;
 import org.estafette.algorithm.outer.PhasedOuter;
 import org.estafette.algorithm.path.PathModel;
-import org.estafette.algorithm.train.ScaledRate;
 import org.estafette.memory.FlatVector;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The server of asynchronous Local-SGD (arXiv 2401.09135): each push is applied on arrival, and its
@@ -92,65 +92,72 @@ public final class ParameterServer extends AbstractServer {
   void onTimer(String timer, double at, Effects effects) {
     if (timer.equals(GRACE)) {
       closeWindow(at, effects);
+      afterEvent(at, effects);
     } else if (timer.equals(LATE)) {
       watchesLateRounds = false;
       scheduler.review(at);
-      double next = scheduler.finishTogether() ? Double.NaN : repeatLateRounds(at, effects);
-      if (Double.isFinite(next)) {
-        watchLateRounds(Math.max(LateRounds.PATIENCE, next - at), effects);
-      }
+      employIdleWorkers(at, effects);
     }
-    offerSteps(at, effects);
   }
 
   /** Answers a worker, and looks out for late rounds if there is no work for it. */
   private void reply(
       KnownWorkers.Member member, long answers, Outcome outcome, double at, Effects effects) {
     if (!answer(member, answers, outcome, at, effects)) {
-      watchLateRounds(LateRounds.PATIENCE, effects);
+      watchLateRounds(effects);
     }
   }
 
-  /** Shared steps are looked after at each event instead. */
-  private void watchLateRounds(double seconds, Effects effects) {
+  /** Without shared steps, only the timer looks for late rounds. This starts it. */
+  private void watchLateRounds(Effects effects) {
     if (!scheduler.finishTogether()
         && !watchesLateRounds
         && !scheduler.exhausted()
         && scheduler.nearsItsEnd()) {
-      watchesLateRounds = true;
-      effects.setTimer(LATE, seconds);
+      lookAgainIn(LateRounds.PATIENCE, effects);
     }
   }
 
-  /** Returns when the next round will be late; infinite for never. */
-  private double repeatLateRounds(double at, Effects effects) {
-    if (!scheduler.nearsItsEnd()) {
-      return Double.POSITIVE_INFINITY;
+  /** With shared steps, any event may change who would deliver them first. */
+  private void afterEvent(double at, Effects effects) {
+    if (scheduler.finishTogether()) {
+      employIdleWorkers(at, effects);
     }
-    return new LateRounds(knownWorkers, plan.sharesSteps())
-        .pair(at, (idle, late) -> wake(idle, scheduler.repeat(idle, late, at), effects));
   }
 
   /**
-   * Offers shared steps to the workers that wait. They may have got none because others were
+   * Gives the workers that wait shared steps or late rounds. They may get none because others are
    * expected to be quicker, so this is repeated even if nothing happens.
    */
-  private void offerSteps(double at, Effects effects) {
-    if (!scheduler.finishTogether() || finished) {
+  private void employIdleWorkers(double at, Effects effects) {
+    if (finished || scheduler.exhausted()) {
       return;
     }
-    wake(at, effects);
-    double seconds = repeatLateRounds(at, effects) - at;
-    for (KnownWorkers.Member m : knownWorkers.all()) {
-      if (m.live() && m.waiting && scheduler.unassignedFor(m) > 0) {
-        double round = m.roundSeconds(1, false);
-        seconds = Math.min(seconds, round < LateRounds.PATIENCE ? round : LateRounds.PATIENCE);
+    double seconds = Double.POSITIVE_INFINITY;
+    if (scheduler.finishTogether()) {
+      wake(at, effects);
+      for (KnownWorkers.Member m : knownWorkers.all()) {
+        if (m.live() && m.waiting && scheduler.unassignedFor(m) > 0) {
+          double round = m.roundSeconds(1, false);
+          seconds = Math.min(seconds, round < LateRounds.PATIENCE ? round : LateRounds.PATIENCE);
+        }
       }
     }
-    if (Double.isFinite(seconds)) {
-      watchesLateRounds = true;
-      effects.setTimer(LATE, Math.max(SHORTEST_TIMER, seconds));
+    if (scheduler.nearsItsEnd()) {
+      double next =
+          new LateRounds(knownWorkers, plan.sharesSteps())
+              .pair(at, (idle, late) -> wake(idle, scheduler.repeat(idle, late, at), effects));
+      seconds = Math.min(seconds, next - at);
     }
+    if (Double.isFinite(seconds)) {
+      lookAgainIn(seconds, effects);
+    }
+  }
+
+  private void lookAgainIn(double seconds, Effects effects) {
+    watchesLateRounds = true;
+    double least = scheduler.finishTogether() ? SHORTEST_TIMER : LateRounds.PATIENCE;
+    effects.setTimer(LATE, Math.max(least, seconds));
   }
 
   @Override
@@ -171,7 +178,7 @@ public final class ParameterServer extends AbstractServer {
       stepsCameBack = false;
       wake(at, effects);
     }
-    offerSteps(at, effects);
+    afterEvent(at, effects);
   }
 
   @Override
@@ -189,7 +196,7 @@ public final class ParameterServer extends AbstractServer {
     if (!(member.waiting && member.aside())) {
       reply(member, h.sequence(), outcome, at, effects);
     }
-    offerSteps(at, effects);
+    afterEvent(at, effects);
   }
 
   /** Ends the member's round. If it has spoiled the steps, the workers that wait get them first. */
@@ -210,9 +217,9 @@ public final class ParameterServer extends AbstractServer {
   void onMembersChanged(double at, Effects effects) {
     scheduler.review(at);
     wake(at, effects);
-    watchLateRounds(LateRounds.PATIENCE, effects);
+    watchLateRounds(effects);
     endGroup(at, effects);
-    offerSteps(at, effects);
+    afterEvent(at, effects);
   }
 
   /** Applies all acceptable pushes, in order, in one pass. */
@@ -244,7 +251,7 @@ public final class ParameterServer extends AbstractServer {
         boolean compressed = EncodedVector.encoding(push.delta()) != null;
         int delay = StepWeight.delay(knownWorkers.live(), member.overlaps, compressed);
         weight = StepWeight.of(steps * delay, knownWorkers.shareOfFastest());
-      } else if (plan.weighsBySpeed() && plan.rate() instanceof ScaledRate) {
+      } else if (scheduler.averages()) {
         weight = scheduler.shareOfSteps(member, push.report().steps());
       }
       member.lastSequence = push.header().sequence();
@@ -441,11 +448,18 @@ public final class ParameterServer extends AbstractServer {
     if (finished) {
       return;
     }
+    // If one worker's step would come too late, so would a slower one's. Asking costs a pass.
+    double tooLate = Double.POSITIVE_INFINITY;
     for (KnownWorkers.Member m : knownWorkers.all()) {
       if (m.live() && m.waiting && scheduler.unassignedFor(m) > 0) {
-        Assignment round = scheduler.next(m, at);
+        boolean competes = scheduler.finishTogether() && !m.aside() && !m.guardStatus.suspect();
+        double step = competes ? m.roundSeconds(1, false) : Double.NaN;
+        Assignment round = step >= tooLate ? null : scheduler.next(m, at);
         if (round != null) {
           wake(m, round, effects);
+          tooLate = Double.POSITIVE_INFINITY;
+        } else if (step < tooLate) {
+          tooLate = step;
         }
       }
     }
@@ -468,6 +482,26 @@ public final class ParameterServer extends AbstractServer {
       answers.add(new ServerState.HeldAnswer(r.member().id.slot(), r.answers(), r.outcome()));
     }
     return state(answers, windowEnds);
+  }
+
+  @Nullable ScheduleState schedule() {
+    if (!scheduler.finishTogether() && !scheduler.averages()) {
+      return null;
+    }
+    return new ScheduleState(
+        scheduler.slowWorkers.reviewedAt,
+        longestRound,
+        watchesLateRounds,
+        scheduler.exactSteps(),
+        knownWorkers.all().stream().map(ScheduleState.Worker::of).toList());
+  }
+
+  void restoreSchedule(ScheduleState state) {
+    scheduler.slowWorkers.reviewedAt = state.reviewedAt();
+    longestRound = state.longestRound();
+    watchesLateRounds = state.watchesLateRounds();
+    scheduler.restoreExactly(state.steps());
+    state.workers().forEach(worker -> worker.restore(knownWorkers));
   }
 
   @Override

@@ -1,6 +1,7 @@
 package org.estafette.algorithm.server;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.IntUnaryOperator;
@@ -150,10 +151,26 @@ final class RoundScheduler {
 
   /** Decides anew which workers count for the lengths and weights of rounds. */
   void review(double at) {
-    if (finishTogether()) {
+    if (finishTogether() || averages()) {
       slowWorkers.review(at);
-      knownWorkers.all().forEach(m -> knownWorkers.passOver(m, m.waiting && available()));
+      for (KnownWorkers.Member m : knownWorkers.all()) {
+        knownWorkers.passOver(m, (finishTogether() && m.waiting && available()) || isAbsent(m));
+      }
     }
+  }
+
+  /** Whether pushes are weighed by {@link #shareOfSteps}. */
+  boolean averages() {
+    return !synchronous && plan.weighsBySpeed() && plan.rate() instanceof ScaledRate;
+  }
+
+  /** Whether the member would have a share in the mean of the workers without adding to it. */
+  private boolean isAbsent(KnownWorkers.Member member) {
+    return averages()
+        && (member.guardStatus.quarantined()
+            || (!slowWorkers.enabled
+                && member.busySteps > 0
+                && lateStride(member, member.busySteps) > plannedStride(member)));
   }
 
   /** Whether steps go to whoever delivers them first, so that a worker may get none of them. */
@@ -250,7 +267,7 @@ final class RoundScheduler {
     long round = ++member.round;
     member.prefetched = prefetched;
     member.tried = member.aside();
-    knownWorkers.passOver(member, false);
+    knownWorkers.passOver(member, averages() && member.guardStatus.quarantined());
     // The answer to a worker that has waited brings whole parameters.
     member.predictable &= !member.waiting;
     member.busySteps = order.steps();
@@ -291,11 +308,19 @@ final class RoundScheduler {
   /**
    * The weight of the member's push in a mean of workers with a {@link ScaledRate}: its share of
    * all steps. The round's rate was scaled for the workers of its time, so the share is never above
-   * what it was then. A push that comes far later than planned has the share that it really had.
+   * what it was then. A push that comes more than {@link #TOLERATED_DELAY} times as late as planned
+   * has that many times the share that it really had, so the weight falls without a jump.
    */
   double shareOfSteps(KnownWorkers.Member member, int steps) {
-    double planned = Math.max(member.busyStride, knownWorkers.stepsPerStepOf(member));
-    return 1 / Math.max(planned, (done - member.doneAtAssignment) / (TOLERATED_DELAY * steps));
+    return 1 / Math.max(plannedStride(member), lateStride(member, steps));
+  }
+
+  private double plannedStride(KnownWorkers.Member member) {
+    return Math.max(member.busyStride, knownWorkers.stepsPerStepOf(member));
+  }
+
+  private double lateStride(KnownWorkers.Member member, int steps) {
+    return (done - member.doneAtAssignment) / (TOLERATED_DELAY * steps);
   }
 
   /** About the learning rate that many steps ago; NaN if the size of steps need not follow it. */
@@ -538,6 +563,26 @@ final class RoundScheduler {
         holder.busyStart = steps.start();
       } else {
         queue.giveBack(steps.start(), steps.steps(), false);
+      }
+    }
+  }
+
+  /** Unlike {@link #shardProgress} and {@link #openSteps}, this takes no round back. */
+  ScheduleState.Steps exactSteps() {
+    return new ScheduleState.Steps(
+        outstanding,
+        Arrays.stream(shardProgress).boxed().toList(),
+        queue == null ? 0 : queue.nextFresh(),
+        queue == null ? List.of() : queue.returned());
+  }
+
+  void restoreExactly(ScheduleState.Steps steps) {
+    outstanding = steps.outstanding();
+    Arrays.setAll(shardProgress, steps.shardProgress()::get);
+    if (queue != null) {
+      queue.restore(steps.fresh());
+      for (OpenSteps returned : steps.returned()) {
+        queue.giveBack(returned.start(), returned.steps(), true);
       }
     }
   }

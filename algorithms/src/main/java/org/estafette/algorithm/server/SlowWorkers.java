@@ -1,5 +1,6 @@
 package org.estafette.algorithm.server;
 
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Locale;
 import java.util.Set;
@@ -29,9 +30,14 @@ final class SlowWorkers {
 
   private final KnownWorkers knownWorkers;
   private final LocalSteps schedule;
-  private final boolean enabled;
+  final boolean enabled;
   private final Set<PeerId> withOwnData = new HashSet<>();
-  private double reviewedAt;
+  double reviewedAt;
+
+  /** The trusted workers' rates in ascending order, and the sum of the rates from each one on. */
+  private double[] rates = {};
+
+  private double[] sums = {0};
 
   SlowWorkers(ServerPlan plan, KnownWorkers knownWorkers) {
     this.knownWorkers = knownWorkers;
@@ -60,6 +66,7 @@ final class SlowWorkers {
         m.rate = m.busySteps / (now - m.busySince);
       }
     }
+    sortRates();
     for (KnownWorkers.Member m : knownWorkers.all()) {
       // A single slow step of the others must not end a wait, so their speed is remembered for
       // about one step of this worker.
@@ -73,6 +80,18 @@ final class SlowWorkers {
       m.unused |= (m.aside() && m.waiting) || (!m.active() && round > NOTABLE_SECONDS);
     }
     reviewedAt = now;
+  }
+
+  /**
+   * Lets a new incarnation, which may be another machine, begin like any new worker if its slot was
+   * slow. It might otherwise never get the round that shows its own speed.
+   */
+  void startsAnew(KnownWorkers.Member member) {
+    double step = member.roundSeconds(1, false);
+    if (knownWorkers.all().stream().anyMatch(m -> FASTER * m.roundSeconds(1, false) < step)) {
+      knownWorkers.forgetSpeed(member);
+    }
+    member.tried = false;
   }
 
   /** See {@link Server#whyUnused}. */
@@ -103,14 +122,34 @@ final class SlowWorkers {
         : "the others will be done before its next step would arrive; " + remedy;
   }
 
-  /** The steps per second of the trusted workers that are much faster than that. */
-  private double fasterThan(double rate) {
-    double sum = 0;
+  private void sortRates() {
+    if (rates.length != knownWorkers.all().size()) {
+      rates = new double[knownWorkers.all().size()];
+      sums = new double[rates.length + 1];
+    }
+    int next = 0;
     for (KnownWorkers.Member m : knownWorkers.all()) {
       boolean proven = m.live() && !m.guardStatus.suspect() && !Double.isNaN(m.secondsPerStep());
-      sum += proven && !(m.overtaken && !m.waiting) && m.rate > FASTER * rate ? m.rate : 0;
+      rates[next++] = proven && !(m.overtaken && !m.waiting) && m.rate > 0 ? m.rate : 0;
     }
-    return sum;
+    Arrays.sort(rates);
+    for (int i = rates.length - 1; i >= 0; i--) {
+      sums[i] = sums[i + 1] + rates[i];
+    }
+  }
+
+  /** The steps per second of the trusted workers that are much faster than that. */
+  private double fasterThan(double rate) {
+    int first = 0;
+    for (int end = rates.length; first < end; ) {
+      int middle = (first + end) >>> 1;
+      if (rates[middle] > FASTER * rate) {
+        end = middle;
+      } else {
+        first = middle + 1;
+      }
+    }
+    return sums[first];
   }
 
   /** Steps per second in the rounds that suit the member's link; NaN if its speed is unknown. */

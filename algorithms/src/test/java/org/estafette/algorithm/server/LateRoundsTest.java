@@ -4,11 +4,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.estafette.algorithm.server.TwoWorkers.BAD;
 import static org.estafette.algorithm.server.TwoWorkers.GOOD;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.MergedPush;
+import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.Pull;
 import org.estafette.algorithm.Refusal;
+import org.estafette.algorithm.outer.LinearOuter;
+import org.estafette.algorithm.outer.Rules;
+import org.estafette.algorithm.outer.StalenessPolicy;
+import org.estafette.algorithm.pace.GraceWindow;
+import org.estafette.algorithm.pace.LocalSteps;
+import org.estafette.algorithm.pace.ShardChoice;
+import org.estafette.memory.Float64Vector;
+import org.estafette.memory.Precision;
+import org.estafette.testing.ServerRig;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -95,6 +107,64 @@ class LateRoundsTest {
       run.rig.live(survivor);
       assertThat(run.push(survivor, 1)).isNull();
       assertEndedWithEachStepOnce(run);
+    }
+  }
+
+  @Test
+  void theIdleWorkerThatIsQuickestForTheRoundShouldRepeatIt() {
+    KnownWorkers known = new KnownWorkers();
+    KnownWorkers.Member a = known.add(PeerId.worker(0));
+    KnownWorkers.Member b = known.add(PeerId.worker(1));
+    known.add(PeerId.worker(2)).busySteps = 8;
+    known.measured(a, 1);
+    known.measured(b, 0.5);
+    b.overhead = 1;
+    b.exchange = 1;
+    a.waiting = true;
+    b.waiting = true;
+    List<PeerId> repeating = new ArrayList<>();
+    new LateRounds(known, true).pair(100, (idle, late) -> repeating.add(idle.id));
+    assertThat(repeating).containsExactly(b.id);
+  }
+
+  @Test
+  void notEachOfManySlowWorkersShouldBeWeighedAgainstAllOthersAtEachEvent() {
+    int[] asked = {0};
+    LocalSteps counting =
+        new LocalSteps() {
+          @Override
+          public int fastest() {
+            return 1;
+          }
+
+          @Override
+          public int steps(double speed, double fastestSpeed) {
+            asked[0]++;
+            return 1;
+          }
+        };
+    ServerPlan plan =
+        new ServerPlan(
+            ServerRig.RUN,
+            1,
+            new StalenessPolicy.Constant(),
+            0,
+            counting,
+            GraceWindow.NONE,
+            new ShardChoice.Shared(),
+            new long[1],
+            BUDGET,
+            ServerPlan.ScheduleScope.RUN,
+            5);
+    Float64Vector x = Float64Vector.zeros(ServerRig.DIMENSION);
+    LinearOuter outer = new LinearOuter(new Rules.Sgd(1), x.length(), Precision.FLOAT64);
+    try (ServerRig rig = new ServerRig(new ParameterServer(plan, x, outer)).start(0)) {
+      for (int slot = 0; slot < 50; slot++) {
+        rig.give(new Pull(rig.header(slot, 1, 1, 0, 0), slot == 0 ? 0.5 : 100));
+      }
+      asked[0] = 0;
+      rig.give(rig.push(0, 2, 1));
+      assertThat(asked[0]).isLessThan(10);
     }
   }
 

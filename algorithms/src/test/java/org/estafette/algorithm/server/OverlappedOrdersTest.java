@@ -189,6 +189,35 @@ class OverlappedOrdersTest {
   }
 
   @Test
+  void withAScaledRateAWorkerThatHangsShouldLoseItsShare() {
+    try (ServerRig rig = scaled(2)) {
+      for (int push = 0; push < 12; push++) {
+        rig.give(rig.push(0, 2 + push, 1));
+      }
+      assertThat(weightOf(rig, rig.push(0, 14, 1))).isCloseTo(1, within(1e-9));
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, 1", "false, 0.5"})
+  void onlyWithAScaledRateShouldAQuarantinedWorkerLoseItsShare(boolean scaled, double weight) {
+    ServerPlan plain = ServerRig.bySpeed(1000, new LocalSteps.Fixed(1), GraceWindow.NONE);
+    try (ServerRig rig =
+        scaled
+            ? scaled(2)
+            : new ServerRig(
+                    new ParameterServer(plain, Float64Vector.zeros(ServerRig.DIMENSION), outer()))
+                .start(2)) {
+      for (int push = 2; push < 12; push++) {
+        rig.give(rig.push(0, push, 1));
+        rig.give(rig.push(1, push, Double.NaN));
+      }
+      assertThat(rig.effects.decisions(Decision.Quarantined.class)).hasSize(1);
+      assertThat(weightOf(rig, rig.push(0, 12, 1))).isCloseTo(weight, within(1e-9));
+    }
+  }
+
+  @Test
   void aReassignedRoundShouldBeIdentical() {
     try (ServerRig rig = rig(1000, 2)) {
       PseudoGradient push = rig.push(0, 2, 0.1);

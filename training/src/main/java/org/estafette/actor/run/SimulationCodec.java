@@ -27,6 +27,7 @@ import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.codec.EncodedVector;
 import org.estafette.algorithm.codec.Encoding;
 import org.estafette.algorithm.server.OpenSteps;
+import org.estafette.algorithm.server.ScheduleState;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.algorithm.server.WorkerRecord;
 import org.estafette.algorithm.train.TrainOrder;
@@ -80,6 +81,12 @@ final class SimulationCodec {
   interface SavedWorker {
     @JsonInclude(JsonInclude.Include.NON_NULL)
     @Nullable String coverage();
+  }
+
+  /** The same for a server that needs no schedule. */
+  interface SavedSimulation {
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    @Nullable ScheduleState schedule();
   }
 
   /** Jackson leaves out the values that such a filter equals. */
@@ -166,6 +173,7 @@ final class SimulationCodec {
         JsonMapper.builder().disable(MapperFeature.AUTO_DETECT_IS_GETTERS).build();
     mapper.registerModule(module);
     mapper.addMixIn(Assignment.class, SavedAssignment.class);
+    mapper.addMixIn(SimulationState.class, SavedSimulation.class);
     mapper.addMixIn(ServerState.class, SavedServer.class);
     mapper.addMixIn(RoundReport.class, SavedRound.class);
     mapper.addMixIn(TrainedRound.class, SavedRound.class);
