@@ -35,7 +35,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A worker that pulls or repeats a message may have missed an answer, so it receives whole
  * parameters, as do workers whose pushes are not encoded. The record of what each worker has is not
  * part of the server's {@linkplain #state state}: a new server begins with whole parameters. A
- * worker that has offered the {@link InitialParameters} gets the difference from these instead.
+ * worker that has offered the {@link InitialParameters} gets the difference from these instead, in
+ * answer to that pull and to repeated messages.
  */
 public final class EncodingServer extends ForwardingServer {
   private static final String KNOWN = "known-";
@@ -168,8 +169,10 @@ public final class EncodingServer extends ForwardingServer {
     private GlobalModel encoded(GlobalModel model, Float32Vector x, PeerId to, Receiver receiver) {
       Assignment next = model.assignment();
       int shard = next != null ? next.order().shard() : receiver.shard;
+      boolean repeated = model.answers() == receiver.request;
+      boolean fromInitial = receiver.hasInitial && (repeated || receiver.known == null);
       // The difference from other parameters would be too large to compress.
-      boolean whole = model.answers() == receiver.request || !sameParameters(shard, receiver.shard);
+      boolean whole = repeated || !sameParameters(shard, receiver.shard);
       Lease known = whole ? null : receiver.known;
       receiver.shard = shard;
       long base = receiver.answer;
@@ -179,7 +182,7 @@ public final class EncodingServer extends ForwardingServer {
       if (known != null && encoder != null) {
         return difference(model, known.vector(), base, encoder, to, receiver);
       }
-      PushEncoder first = receiver.hasInitial ? encoders.apply(FROM_INITIAL).orElse(null) : null;
+      PushEncoder first = fromInitial ? encoders.apply(FROM_INITIAL).orElse(null) : null;
       if (first == null || initial == null) {
         receiver.setKnown(model.parameters().retain());
         return model;

@@ -77,6 +77,7 @@ class EncodingServerTest {
       };
   private final PushEncoder encoder = codec.encoder(LENGTH);
   private EncodingWorker worker = worker(initial(5));
+  private boolean changesPath;
 
   private EncodingWorker worker(InitialParameters initial) {
     return new EncodingWorker(new LocalSgdWorker(7, 3, 0.5), encoder, 1, initial);
@@ -121,6 +122,11 @@ class EncodingServerTest {
           u.discard();
         }
       }
+    }
+
+    @Override
+    public boolean sameParameters(int shard, int other) {
+      return !changesPath;
     }
 
     @Override
@@ -354,6 +360,19 @@ class EncodingServerTest {
     ask();
     assertThat(deliver()).isEqualTo("4-bit");
     assertThat(loaded.get(3)).isCloseTo(7, within(0.02));
+  }
+
+  @Test
+  void aChangeOfPathShouldNotComputeTheInitialParametersAgain() {
+    learn();
+    encoder.link(SLOW);
+    join();
+    assertThat(deliver()).isEqualTo("4-bit");
+    changesPath = true;
+    train();
+    ask();
+    assertThat(deliver()).isEqualTo("whole");
+    assertThat(hasExactParameters()).isTrue();
   }
 
   @Test

@@ -106,6 +106,11 @@ public final class ConfiguredCodecs {
         choice, p -> p.createForAnswers(request(p)).map(PushCodec::maxBytes).orElse(0L));
   }
 
+  /** Whether an answer to another machine may be a difference from the initial parameters. */
+  public boolean computesInitial() {
+    return initial != null && !choice.name().equals("none");
+  }
+
   /** Whether every push is encoded, however fast the link is. */
   public boolean alwaysEncodes() {
     return !choice.name().equals("auto") && !choice.name().equals("none");
