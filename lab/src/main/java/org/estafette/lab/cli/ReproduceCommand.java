@@ -67,7 +67,9 @@ public final class ReproduceCommand implements Callable<Integer>, CommandProvide
   @Option(
       names = "--out",
       paramLabel = "DIR",
-      description = "Output folder; existing results are replaced. Default: runs/reproduce/NAME.")
+      description =
+          "Output folder; existing results are replaced, but machines reuses the runs that it has"
+              + " kept there. Default: runs/reproduce/NAME.")
   @Nullable Path out;
 
   @Mixin MachinesOptions machines = new MachinesOptions();

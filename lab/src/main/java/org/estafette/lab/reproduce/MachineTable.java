@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.estafette.lab.experiment.ExperimentResult;
 import org.estafette.lab.experiment.ExperimentResult.Claim;
 import org.estafette.lab.experiment.ExperimentResult.Figure;
@@ -50,7 +51,7 @@ final class MachineTable {
 
   static ExperimentResult of(List<Line> lines) {
     return new ExperimentResult(
-        lines.stream().map(MachineTable::claim).toList(),
+        lines.stream().flatMap(MachineTable::claims).toList(),
         List.of(table(lines), baselines(lines)),
         figures(lines));
   }
@@ -74,16 +75,44 @@ final class MachineTable {
     return sign + String.format(Locale.ROOT, "%.2f", speedups(gains).getAverage());
   }
 
-  private static Claim claim(Line line) {
-    double goal =
-        switch (line.row()) {
-          case TWO -> 1.7;
-          case FOUR -> 2.8;
-          case EIGHT -> Double.POSITIVE_INFINITY;
-          case UNEQUAL -> 1.45;
-          case GPUS -> line.steps() >= STEPS_OF_GPUS ? 1.5 : NEVER_LATER;
-          case SLOW, VERY_SLOW, SLOW_LINK, JOINS, LEAVES -> NEVER_LATER;
-        };
+  static Stream<Claim> claims(Line line) {
+    return goal(line) == NEVER_LATER
+        ? Stream.of(ofSpeedup(line), ofTime(line))
+        : Stream.of(ofSpeedup(line));
+  }
+
+  /** Unlike a speedup, this does not depend on the luck of a run's final loss. */
+  private static Claim ofTime(Line line) {
+    double longest =
+        line.trials().stream()
+            .mapToDouble(trial -> trial.gain().run().seconds() / trial.usual().seconds())
+            .max()
+            .orElseThrow();
+    return Claim.of(
+        String.format(
+            Locale.ROOT,
+            "%s, %,d steps: in no seed more than 1/%s of the time of one machine",
+            line.row().title(),
+            line.steps(),
+            NEVER_LATER),
+        longest <= 1 / NEVER_LATER,
+        "at most %.3f of it",
+        longest);
+  }
+
+  private static double goal(Line line) {
+    return switch (line.row()) {
+      case TWO -> 1.7;
+      case FOUR -> 2.8;
+      case EIGHT -> Double.POSITIVE_INFINITY;
+      case UNEQUAL -> 1.45;
+      case GPUS -> line.steps() >= STEPS_OF_GPUS ? 1.5 : NEVER_LATER;
+      case SLOW, VERY_SLOW, SLOW_LINK, JOINS, LEAVES -> NEVER_LATER;
+    };
+  }
+
+  private static Claim ofSpeedup(Line line) {
+    double goal = goal(line);
     double ofBound =
         switch (line.row()) {
           case FOUR -> 0.85;
@@ -103,7 +132,7 @@ final class MachineTable {
     return Claim.of(
         String.format(
             Locale.ROOT,
-            "%s, %,d steps: a speedup of at least %s",
+            "%s, %,d steps: a mean speedup of at least %s",
             line.row().title(),
             line.steps(),
             String.join(", or ", goals)),

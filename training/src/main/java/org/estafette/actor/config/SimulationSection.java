@@ -41,7 +41,8 @@ public record SimulationSection(
   private static final Option<List<SimulationPlan.Death>> DEATHS =
       Option.list(
           "simulation.deaths",
-          "a list of { at = seconds >= 0, slot = 0 … workers.count - 1, downtime = seconds }",
+          "a list of { at = seconds >= 0, slot = 0 … workers.count - 1 or that of a node in"
+              + " simulation.nodes, downtime = seconds }",
           SimulationSection::death,
           "Workers that die: [{ at = 100, slot = 1, downtime = 20 }], in seconds.");
   private static final Option<List<Node>> NODES =
