@@ -47,6 +47,11 @@ final class ExpectedTime {
   /** A minute on a CPU, beside which the seconds of a trial are not felt. */
   private static final double LONG_RUN = 2e12;
 
+  private static final double DRY_RUN_SECONDS = 15;
+
+  /** A run's first lines wait for the trial, and a measured time follows anyway. */
+  private static final double RUN_SECONDS = 2;
+
   private final RunParts parts;
   private final TokenCost cost;
   private final double ofToken;
@@ -68,19 +73,22 @@ final class ExpectedTime {
     ExpectedTime time = new ExpectedTime(parts, cost(parts));
     return time.ofToken * time.tokens() < TRIFLE && parts.budget().steps() < FEW_STEPS
         ? LABEL + "less than a minute"
-        : time.tried();
+        : time.tried(DRY_RUN_SECONDS);
   }
 
-  /** The line of a run that is about to start, if it is worth the trial. */
+  /** The line of a run that is about to start, if it is worth a trial and that tells the time. */
   static Optional<String> ofRun(RunParts parts) {
-    if (obstacle(parts).isPresent()) {
+    // A GPU's first steps come about as soon as a trial's, and tell more.
+    if (obstacle(parts).isPresent() || !parts.engine().gpus(workers(parts)).isEmpty()) {
       return Optional.empty();
     }
     ExpectedTime time = new ExpectedTime(parts, cost(parts));
     boolean worth =
         time.ofToken * parts.budget().tokensPerStep() >= SLOW_STEP
             && time.ofToken * parts.config().tokens() >= LONG_RUN;
-    return worth ? Optional.of(time.tried()) : Optional.empty();
+    return worth
+        ? Optional.of(time.tried(RUN_SECONDS)).filter(line -> !line.startsWith(UNKNOWN))
+        : Optional.empty();
   }
 
   private static Optional<String> obstacle(RunParts parts) {
@@ -146,14 +154,14 @@ final class ExpectedTime {
     return trained + work.first() + work.during(trained, workers(parts)) + work.last();
   }
 
-  private String tried() {
+  private String tried(double seconds) {
     Engine engine = parts.engine();
     int workers = workers(parts);
     int gpus = engine.gpus(workers).size();
     int threads = parts.threads().each();
     RunSize size = parts.machine().orElseThrow().size();
     int atOnce = (int) ((long) parts.budget().tokensPerStep() * size.batch() / size.step());
-    ProofModel model = ProofModel.like(cost, atOnce, gpus > 0);
+    ProofModel model = ProofModel.like(cost, atOnce, gpus > 0, seconds);
     double speed;
     try (var _ = ComputeThreads.use(threads)) {
       speed = engine.tokensPerSecond(model) * model.cost().multiplyAdds(0);

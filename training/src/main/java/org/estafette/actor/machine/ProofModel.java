@@ -115,8 +115,9 @@ public final class ProofModel {
    *
    * @param tokens that the run computes at once
    * @param gpu whether it is for a GPU, whose speed depends on how much it gets at once
+   * @param seconds after which its timing begins no further step
    */
-  public static ProofModel like(TokenCost run, int tokens, boolean gpu) {
+  public static ProofModel like(TokenCost run, int tokens, boolean gpu, double seconds) {
     int head = Integer.highestOneBit(Math.clamp(run.head(), 8, 64));
     int width = Math.ceilDiv(Math.min(run.width(), gpu ? 1024 : 512), 2 * head) * 2 * head;
     int length = Math.clamp(run.length(), 8, 256);
@@ -128,7 +129,7 @@ public final class ProofModel {
         3 * width,
         head,
         Collections.nCopies(Math.max(1, all / length), List.of(length)),
-        SettledTime::of);
+        step -> SettledTime.of(step, seconds));
   }
 
   /** Its sizes, by which its speed is converted to another model's. */

@@ -16,16 +16,15 @@ final class SettledTime {
   /** The share of the time for which a compiler at rest may work. */
   private static final double COMPILING = 0.3;
 
-  private static final double LONGEST_SECONDS = 15;
-
   private SettledTime() {}
 
-  /** The seconds of the fastest step; NaN if it does not settle in time. */
-  static double of(Runnable step) {
+  /** The seconds of the fastest step; NaN if it does not settle within that many. */
+  static double of(Runnable step, double longest) {
     CompilationMXBean compiler = ManagementFactory.getCompilationMXBean();
     boolean known = compiler != null && compiler.isCompilationTimeMonitoringSupported();
     return of(
         step,
+        longest,
         () -> System.nanoTime() / 1e9,
         () -> known ? compiler.getTotalCompilationTime() / 1e3 : 0);
   }
@@ -33,16 +32,16 @@ final class SettledTime {
   /**
    * @param compiled the seconds that the compiler has worked so far
    */
-  static double of(Runnable step, DoubleSupplier clock, DoubleSupplier compiled) {
+  static double of(Runnable step, double longest, DoubleSupplier clock, DoubleSupplier compiled) {
     double began = clock.getAsDouble();
     double now = began;
     double fastest = Double.POSITIVE_INFINITY;
-    while (now - began < LONGEST_SECONDS) {
+    while (now - began < longest) {
       double from = now;
       double compiledBefore = compiled.getAsDouble();
       double fastestBefore = fastest;
       for (int steps = 0;
-          (steps < STEADY_STEPS || now - from < STEADY_SECONDS) && now - began < LONGEST_SECONDS;
+          (steps < STEADY_STEPS || now - from < STEADY_SECONDS) && now - began < longest;
           steps++) {
         double before = now;
         step.run();

@@ -20,7 +20,7 @@ final class TokenCostTest {
 
   @Test
   void theTrialOfALargeModelShouldStaySmall() {
-    ProofModel trial = ProofModel.like(LARGE, 16_384, false);
+    ProofModel trial = ProofModel.like(LARGE, 16_384, false, 1);
     assertThat(trial.architecture().layout().parameters()).isLessThan(8_000_000);
     assertThat(trial.batch().tokens()).isEqualTo(512);
   }
@@ -28,7 +28,7 @@ final class TokenCostTest {
   @Test
   void theTrialOfASmallModelShouldHaveItsBlocks() {
     TokenCost trial =
-        ProofModel.like(new TokenCost(64, 8, 5, 227_000, 92_000, 100, 211), 430, false).cost();
+        ProofModel.like(new TokenCost(64, 8, 5, 227_000, 92_000, 100, 211), 430, false, 1).cost();
     assertThat(trial.width()).isEqualTo(64);
     assertThat(trial.head()).isEqualTo(8);
     assertThat(trial.length()).isEqualTo(211);
