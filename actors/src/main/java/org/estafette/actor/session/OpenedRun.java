@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.LocalDateTime;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -103,7 +104,24 @@ public record OpenedRun(
   public FittedInputs fit(Placement placement, ReadProgress progress, Consumer<String> notices)
       throws UnreadableDataException {
     Consumer<String> once = Notices.once(notices);
-    return FittedInputs.open(device -> on(device).openInputs(progress, once), placement, false);
+    FittedInputs.Opener opener =
+        FittedInputs.orFlushed(
+            device -> on(device).openInputs(progress, once),
+            device -> flushed().on(device).openInputs(progress, once),
+            placement);
+    return FittedInputs.open(opener, placement, false);
+  }
+
+  /** The source gets the schedule, so that tuning chooses what goes with it. */
+  private OpenedRun flushed() {
+    return fresh(
+        config,
+        out,
+        (first, data, settled) -> {
+          Map<String, String> all = new HashMap<>(settled);
+          all.put("stages.schedule", "flush");
+          return source.read(first, data, all);
+        });
   }
 
   private OpenedRun on(UnaryOperator<RunConfig> device) {

@@ -2,19 +2,27 @@ package org.estafette.actor.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.estafette.actor.cli.progress.ProgressDisplay;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.ExchangeSection;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.plan.Facts;
 import org.estafette.actor.record.Summary;
+import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.TinyRuns;
+import org.estafette.format.model.TinyFolders;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -47,8 +55,28 @@ final class MachineSetupTest {
     return result.out();
   }
 
-  private long megabytes(String options) {
-    String out = run(DRY + " --set compute.memory=1000GB" + options);
+  /** What a dry run prints, without the seconds that it takes to find the time. */
+  private String planned(String command) throws IOException {
+    List<String> words =
+        Arrays.stream(command.split(" "))
+            .dropWhile(word -> !word.equals("--data"))
+            .map(word -> word.replace("@", dir.toString()))
+            .toList();
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    PrintStream out = new PrintStream(bytes, true, StandardCharsets.UTF_8);
+    try (RunParts parts = DryRun.open(words, line -> out.println("  " + line));
+        ProgressDisplay display = ProgressDisplay.of(out, true, parts.config().tokens())) {
+      ProgressPrinter.header(display, parts.overview(), true);
+    }
+    return bytes.toString(StandardCharsets.UTF_8);
+  }
+
+  private long megabytes(String options) throws IOException {
+    return megabytesOf(DRY + options);
+  }
+
+  private long megabytesOf(String command) throws IOException {
+    String out = planned(command + " --set compute.memory=1000GB");
     Matcher line = Pattern.compile("  memory    about ([0-9.]+) GB").matcher(out);
     assertThat(line.find()).as(out).isTrue();
     return Math.round(1000 * Double.parseDouble(line.group(1)));
@@ -72,28 +100,52 @@ final class MachineSetupTest {
   }
 
   @Test
-  void fewerWorkersGetTheirOwnShardsUnlessTheUserNamedThem() {
+  void fewerWorkersGetTheirOwnShardsUnlessTheUserNamedThem() throws IOException {
     String untuned = " --set tuning=off --set model.batch=8 --set model.recompute=false";
     long between = (megabytes(untuned) + megabytes(untuned + " --workers 1")) / 2;
     String limited = DRY + untuned + " --set compute.memory=" + between + "MB";
-    assertThat(run(limited)).contains("in 1 shard", ": more do not fit into memory");
+    assertThat(planned(limited)).contains("in 1 shard", ": more do not fit into memory");
     InProcessCli.Result refused = call(limited + " --workers 2");
     assertThat(refused.status()).isEqualTo(ExitStatus.USAGE.code());
     assertThat(refused.err()).contains("of compute.memory); it would fit with --workers 1");
   }
 
   @Test
-  void aWorkerThatIsAloneKeepsTheRoundsThatTheUserHasSetToTheirDefault() {
-    assertThat(run(DRY + " --set compute.memory=1000GB --set local-steps.count=20"))
+  void aWorkerThatIsAloneKeepsTheRoundsThatTheUserHasSetToTheirDefault() throws IOException {
+    assertThat(planned(DRY + " --set compute.memory=1000GB --set local-steps.count=20"))
         .contains("20 local steps (dylu)");
   }
 
   @Test
-  void activationsAreRecomputedUnlessTheUserForbidsIt() {
+  void activationsAreRecomputedUnlessTheUserForbidsIt() throws IOException {
     String limited = DRY + " --set compute.memory=" + (megabytes("") - 1000) + "MB";
-    assertThat(run(limited)).contains("memory    is short, so activations are recomputed");
+    assertThat(planned(limited)).contains("memory    is short, so activations are recomputed");
     assertThat(call(limited + " --set model.recompute=false").err())
         .contains("fit with --set model.recompute=true, or with --context ");
+  }
+
+  @Test
+  void stagesGiveUpAChosenStashBeforeAnyOtherSaving() throws IOException {
+    TinyFolders.model(dir.resolve("base"), "'max_position_embeddings': 262144");
+    String chat =
+        "{'messages': [{'role': 'user', 'content': 'Tom has %d'}, {'role': 'assistant', 'content':"
+            + " 'Lily has %<d'}]}";
+    Files.write(
+        dir.resolve("chats.jsonl"),
+        IntStream.range(100, 140).mapToObj(i -> chat.formatted(i).replace('\'', '"')).toList());
+    String chain =
+        "--data @/chats.jsonl --model @/base --lora --device cpu --stages 2 --context 262144"
+            + " --set model.batch=1";
+    String stash = " --set stages.schedule=stash";
+    long flushed = megabytesOf(chain + " --set stages.schedule=flush");
+    long stashed = megabytesOf(chain + stash);
+    String limited = chain + " --set compute.memory=" + (flushed + stashed) / 2 + "MB";
+
+    assertThat(planned(chain)).contains("stages.schedule = stash").doesNotContain("is flush");
+    assertThat(planned(limited))
+        .contains("is short, so stages.schedule is flush", "adamw")
+        .doesNotContain("nadam", "rounded");
+    assertThat(call("train --dry-run " + limited + stash).err()).contains("2 stages need at least");
   }
 
   @Test

@@ -151,6 +151,11 @@ public final class ConfigReader {
         .collect(Collectors.toSet());
   }
 
+  /** Whether tuning has just chosen the value of this key; never in a resumed run. */
+  public static boolean isChosen(RunConfig config, String key) {
+    return Tuning.isChosen(config.source().getValue(ROOT + "." + key));
+  }
+
   /** Whether a file gives this key a value, relative to {@code estafette}. */
   public static boolean sets(Path file, String key) {
     return RenamedKeys.ALL

@@ -27,7 +27,7 @@ public record GatewaySection(
     NEVER
   }
 
-  private static final Option<Boolean> ENABLED =
+  static final Option<Boolean> ENABLED =
       Option.flag("gateway.enabled", false, "Accept nodes with an invitation: `train --invite`.");
   private static final Option<String> HOST =
       Option.text(

@@ -217,14 +217,16 @@ final class TuningRules {
           choose(
               "stages.schedule",
               "stash",
-              TuningRules::pipelinesSteps,
+              // It takes more memory, and that of nodes which have yet to join is unknown.
+              run -> pipelinesSteps(run) && !othersCanJoin(run),
               "the steps are too small to cut, so the stages work on different ones"),
           choose("stages.micro-batch", 1, TuningRules::stashesSteps, ""),
           choose("stages.queue", 0, TuningRules::stashesSteps, ""),
-          choose(
+          // Validations and checkpoints come between rounds, so a short run needs several.
+          new TuningRule(
               COUNT,
-              32,
               TuningRules::stashesSteps,
+              run -> Math.clamp(steps(run) / 4, FULL_PIPELINE, 32),
               "filling and draining the chain takes whole steps, once a round"),
           // A gradient that comes late acts like more momentum.
           choose(
@@ -294,6 +296,12 @@ final class TuningRules {
 
   private static boolean stashesSteps(TuningDraft run) {
     return pipelinesSteps(run) && run.is("stages.schedule", "stash");
+  }
+
+  private static boolean othersCanJoin(TuningDraft run) {
+    return run.values().get(GatewaySection.ENABLED)
+        || !run.isOpen("cluster.host")
+        || !run.isOpen("cluster.join");
   }
 
   private static RegionsSection regions(TuningDraft run) {

@@ -91,6 +91,30 @@ public record FittedInputs(RunInputs inputs, MachinePlan machine) implements Aut
     }
   }
 
+  /**
+   * Opens inputs with the schedule that tuning has chosen, or with {@code flush} if that would need
+   * a saving.
+   *
+   * @param flushed opens them with {@code stages.schedule = flush}
+   */
+  public static Opener orFlushed(Opener tuned, Opener flushed, Placement placement) {
+    return device -> {
+      try (RunInputs inputs = tuned.open(device)) {
+        if (!MachinePlanner.here(inputs, placement).lacksRoomForStash()) {
+          inputs.retain();
+          return inputs;
+        }
+        inputs
+            .notices()
+            .accept(
+                "memory    "
+                    + (placement.workers().count() > 0 ? "is short" : "of the nodes is unknown")
+                    + ", so stages.schedule is flush, which needs less than stash");
+      }
+      return flushed.open(device);
+    };
+  }
+
   /** Not recorded, because a resumed run looks at its machine anew. */
   private static UnaryOperator<RunConfig> with(String key, String text) {
     return config -> ConfigReader.withUnrecorded(config, Map.of(key, text));

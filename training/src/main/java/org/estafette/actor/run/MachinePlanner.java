@@ -3,8 +3,10 @@ package org.estafette.actor.run;
 import java.util.List;
 import java.util.Optional;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.ModelSection;
 import org.estafette.actor.config.PlainCause;
+import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.engine.Engine;
 import org.estafette.actor.engine.JavaEngine;
 import org.estafette.actor.exchange.Exchange;
@@ -78,6 +80,15 @@ public final class MachinePlanner {
     return asksForStages()
         ? basesOfStages().stream().anyMatch(size -> stages(plan, size).fits())
         : whole(remote).choose().isPresent();
+  }
+
+  /** Whether tuning has chosen {@code stash}, which is not known to fit without any saving. */
+  boolean lacksRoomForStash() {
+    RunConfig config = plan.config();
+    return asksForStages()
+        && config.features().stages().schedule().name().equals("stash")
+        && ConfigReader.isChosen(config, "stages.schedule")
+        && !stages(plan, RunSize.of(config.model(), 1)).fitsWithoutSavings();
   }
 
   /** For users, if a GPU's memory is why the run does not {@linkplain #fitsAsAsked fit}. */

@@ -74,7 +74,7 @@ record MicroBatches(int sequences, int length, int size) {
             Locale.ROOT,
             "caution   a step has only %d %s, so each of the %d stages waits for %.0f %% of the"
                 + " time; take larger steps with --set model.accumulate=%d, or go without a flush"
-                + " with --set stages.schedule=stash",
+                + " with --set stages.schedule=stash, which takes more memory",
             count(),
             count() == 1 ? "micro-batch" : "micro-batches",
             stages,

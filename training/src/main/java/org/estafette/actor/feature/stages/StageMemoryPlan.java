@@ -193,6 +193,13 @@ public final class StageMemoryPlan {
     return fits;
   }
 
+  /** Whether all stages are here, and none is so short of memory that it recomputes. */
+  public boolean fitsWithoutSavings() {
+    return fits
+        && hosts > 1
+        && chain(local.memory()).orElseThrow().shares().stream().noneMatch(Share::recompute);
+  }
+
   public LocalStages local() {
     return local;
   }
