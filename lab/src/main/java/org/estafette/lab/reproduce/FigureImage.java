@@ -30,6 +30,11 @@ final class FigureImage {
       double rough = (all.getMax() > all.getMin() ? all.getMax() - all.getMin() : 1) / 8;
       double unit = Math.pow(10, Math.floor(Math.log10(rough)));
       double step = unit * (rough <= 2 * unit ? 2 : rough <= 5 * unit ? 5 : 10);
+      if (figure.series().stream()
+          .flatMap(s -> values.apply(s).stream())
+          .allMatch(v -> v % 1 == 0)) {
+        step = Math.max(1, step); // There is no half of a machine.
+      }
       long first = all.getCount() == 0 ? 0 : (long) Math.floor(all.getMin() / step);
       return new Axis(first, Math.max(first + 1, (long) Math.ceil(all.getMax() / step)), step);
     }

@@ -102,7 +102,7 @@ final class FineTuneResultsTest {
   }
 
   @Test
-  void newAdaptersShouldNotTravelOverASlowLink() throws Exception {
+  void newAdaptersShouldNotTravelWholeOverASlowLink() throws Exception {
     double bytesPerSecond = 1000;
     Path run = dir.resolve("slow-link");
     fineTune(
@@ -132,9 +132,9 @@ final class FineTuneResultsTest {
             .filter(line -> line.contains("\"type\":\"push\""))
             .findFirst()
             .orElseThrow();
-    // The push alone takes a quarter of the time of whole parameters.
+    // The first answer takes an eighth of the time of whole parameters, and the push a quarter.
     assertThat(JSON.readTree(first).get("seconds").asDouble() * bytesPerSecond / whole)
-        .isBetween(0.2, 0.3);
+        .isBetween(0.33, 0.43);
   }
 
   @Test

@@ -152,7 +152,7 @@ public final class ConfigReader {
   }
 
   /** Whether tuning has just chosen the value of this key; never in a resumed run. */
-  public static boolean isChosen(RunConfig config, String key) {
+  static boolean isChosen(RunConfig config, String key) {
     return Tuning.isChosen(config.source().getValue(ROOT + "." + key));
   }
 

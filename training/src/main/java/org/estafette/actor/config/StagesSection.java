@@ -132,4 +132,10 @@ public record StagesSection(
   public String inWords() {
     return automatic() ? "auto" : String.valueOf(count);
   }
+
+  /** Whether tuning has chosen the schedule {@code stash}, so that it may give way. */
+  public static boolean isStashChosen(RunConfig config) {
+    return config.features().stages().schedule().name().equals("stash")
+        && ConfigReader.isChosen(config, "stages.schedule");
+  }
 }

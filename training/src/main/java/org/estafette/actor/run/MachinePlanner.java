@@ -3,10 +3,10 @@ package org.estafette.actor.run;
 import java.util.List;
 import java.util.Optional;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.ModelSection;
 import org.estafette.actor.config.PlainCause;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.StagesSection;
 import org.estafette.actor.engine.Engine;
 import org.estafette.actor.engine.JavaEngine;
 import org.estafette.actor.exchange.Exchange;
@@ -86,8 +86,7 @@ public final class MachinePlanner {
   boolean lacksRoomForStash() {
     RunConfig config = plan.config();
     return asksForStages()
-        && config.features().stages().schedule().name().equals("stash")
-        && ConfigReader.isChosen(config, "stages.schedule")
+        && StagesSection.isStashChosen(config)
         && !stages(plan, RunSize.of(config.model(), 1)).fitsWithoutSavings();
   }
 
