@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
 import org.estafette.actor.manage.FakeRun;
 import org.estafette.actor.record.Json;
 import org.junit.jupiter.api.Tag;
@@ -27,24 +28,24 @@ final class ManagementClientTest {
   void shouldTimeOutAStreamWithoutHeartbeats() throws Exception {
     List<String> lines = new CopyOnWriteArrayList<>();
     try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
-      Thread.ofVirtual()
-          .start(() -> {
-            try {
-              Socket socket = server.accept();
-              socket
-                  .getOutputStream()
-                  .write(
-                      "HTTP/1.1 200 OK\r\nContent-Type: text/event-stream\r\n\r\nid: 1\n"
-                          .getBytes(StandardCharsets.US_ASCII));
-            } catch (java.io.IOException e) {
-              throw new java.io.UncheckedIOException(e);
-            }
+      FutureTask<Socket> answered =
+          new FutureTask<>(() -> {
+            Socket socket = server.accept();
+            socket
+                .getOutputStream()
+                .write(
+                    "HTTP/1.1 200 OK\r\nContent-Type: text/event-stream\r\n\r\nid: 1\n"
+                        .getBytes(StandardCharsets.US_ASCII));
+            return socket;
           });
+      Thread.ofVirtual().start(answered);
       try (ManagementClient client = client(server.getLocalPort(), Duration.ofSeconds(1))) {
         assertThatThrownBy(() -> client.follow("/estafette/events", lines::add))
             .isInstanceOf(UnreachableException.class)
             .hasMessageContaining("has been silent for 1 s");
       }
+      // Held until now: the garbage collector would close the socket, and so end the stream.
+      answered.get().close();
     }
     assertThat(lines).containsExactly("id: 1");
   }
