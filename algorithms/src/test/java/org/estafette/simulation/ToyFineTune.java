@@ -161,7 +161,7 @@ final class ToyFineTune {
             .withOverlap(overlapAbove);
     ParameterServer server =
         new ParameterServer(
-            averages ? plan.with(new ScaledRate(LearningRate.constant(1), 4)) : plan,
+            averages ? plan.with(new ScaledRate(LearningRate.constant(1), 2)) : plan,
             Float32Vector.allocate(1),
             new LinearOuter(new Rules.Sgd(1), 1, Precision.FLOAT32));
     if (withOwnData >= 0) {

@@ -8,15 +8,15 @@ package org.estafette.algorithm.train;
  * and its next gradient already sees that. Their mean then goes no farther, however late it is
  * taken. CoCoA+ (arXiv 1502.03508) scales its local problems for the same reason.
  *
+ * <p>If all workers take n steps during one of a worker's own, it takes the rate that suits a batch
+ * n times as large (arXiv 1812.06162). A low rate is low because of noise, and grows n times. Near
+ * the highest rate, curvature is the limit, which more workers do not lift. So they gain little at
+ * the schedule's peak, and much while it falls.
+ *
  * @param alone the schedule of a worker that is alone
- * @param limit m: if all workers take n steps during one of a worker's own, its rate is n·m/(n + m
- *     − 1) times as high. That is how the best rate grows with the batch (arXiv 1812.06162): in
- *     proportion while noise limits it, and no further once curvature does
+ * @param highest the rate that no number of workers reaches
  */
-public record ScaledRate(LearningRate alone, double limit) implements LearningRate {
-  /** Many workers pass a short warm-up in one step, while Adam's first steps are its longest. */
-  private static final double WARM_UP_STEPS = 2;
-
+public record ScaledRate(LearningRate alone, double highest) implements LearningRate {
   @Override
   public double at(double scheduleStep) {
     return alone.at(scheduleStep);
@@ -24,12 +24,9 @@ public record ScaledRate(LearningRate alone, double limit) implements LearningRa
 
   @Override
   public double at(TrainOrder order, double step) {
-    double workers = Math.max(1, order.scheduleStride());
-    double position = order.scheduleStep(step);
-    double others = workers - 1;
-    double growth = workers * limit / (others + limit) - 1;
-    double factor = 1 + growth * Math.min(1, position / (WARM_UP_STEPS * workers));
+    double others = Math.max(0, order.scheduleStride() - 1);
     // A schedule may begin and end at 0. That must not cost every worker a step at each end.
-    return factor * alone.at(Math.max(position - others, others / 2));
+    double rate = alone.at(Math.max(order.scheduleStep(step) - others, others / 2));
+    return (1 + others) * rate / (1 + others * rate / highest);
   }
 }

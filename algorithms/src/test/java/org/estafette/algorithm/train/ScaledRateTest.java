@@ -18,22 +18,26 @@ class ScaledRateTest {
   @Test
   void aWorkerThatIsAloneShouldFollowItsSchedule() {
     for (int step = 0; step < 120; step++) {
-      assertThat(new ScaledRate(COSINE, 4).at(round(0, 1), step)).isEqualTo(COSINE.at(step));
+      assertThat(new ScaledRate(COSINE, 2).at(round(0, 1), step)).isEqualTo(COSINE.at(step));
     }
   }
 
   @ParameterizedTest
-  @CsvSource({"2, 1.6", "4, 2.2857", "8, 2.9091", "1e6, 4"})
-  void theRateShouldGrowWithTheWorkersTowardsItsLimit(double workers, double factor) {
-    LearningRate rate = new ScaledRate(LearningRate.constant(0.5), 4);
-    assertThat(rate.at(round(0, workers), 0)).isEqualTo(0.5);
-    assertThat(rate.at(round(0, workers), 1)).isCloseTo(0.25 * (1 + factor), within(1e-4));
-    assertThat(rate.at(round(0, workers), 2)).isCloseTo(0.5 * factor, within(1e-4));
+  @CsvSource({"2, 1.3333", "4, 1.6", "8, 1.7778", "1e6, 2"})
+  void thePeakShouldGrowWithTheWorkersTowardsTheHighestRate(double workers, double peak) {
+    LearningRate rate = new ScaledRate(LearningRate.constant(1), 2);
+    assertThat(rate.at(round(0, workers), 0)).isCloseTo(peak, within(1e-4));
+  }
+
+  @Test
+  void aLowRateShouldGrowInProportionToTheWorkers() {
+    LearningRate rate = new ScaledRate(LearningRate.constant(1e-4), 2);
+    assertThat(rate.at(round(0, 8), 0)).isCloseTo(8e-4, within(1e-6));
   }
 
   @Test
   void theFirstAndTheLastStepOfManyWorkersShouldCount() {
-    LearningRate rate = new ScaledRate(COSINE, 4);
+    LearningRate rate = new ScaledRate(COSINE, 2);
     assertThat(rate.at(round(0, 8), 0)).isGreaterThan(0.5);
     assertThat(rate.at(round(119, 8), 0)).isGreaterThan(COSINE.at(112));
   }

@@ -104,7 +104,7 @@ final class FineTuneDefaultsTest {
   @Test
   void theUsersSettingsShouldStandAboveTheDefaults() throws Exception {
     Config usual = settings(simulate("--lora"));
-    assertThat(usual.getDouble("schedule.scaling")).isEqualTo(4);
+    assertThat(usual.getDouble("schedule.scaling")).isEqualTo(2);
     assertThat(usual.getInt("model.lora.rank")).isEqualTo(16);
     assertThat(usual.getString("model.lora.targets")).isEqualTo("all");
     assertThat(usual.getInt("model.batch")).isEqualTo(1);

@@ -21,8 +21,9 @@ public record ScheduleSection(MethodChoice kind, ServerPlan.ScheduleScope scope,
               "schedule.scaling",
               1,
               Range.atLeast(1),
-              "The learning rate grows with the number of workers, towards this factor. Above 1,"
-                  + " outer.weight = by-speed is each worker's own share of all speeds"
+              "Above 1, the learning rate grows with the number of workers, towards this multiple"
+                  + " of inner.rate, and outer.weight = by-speed is each worker's own share of all"
+                  + " speeds"
                   + " ([tuning](tuning.md#several-machines)).")
           .in(Scope.RUN);
 

@@ -182,7 +182,7 @@ final class TuningRules {
           choose("compute.precision", "auto", TuningRules::isFineTuning, ""),
           choose(
               "schedule.scaling",
-              4,
+              2,
               TuningRules::scalesRate,
               "more workers take longer steps, which are averaged"),
           choose(

@@ -247,7 +247,9 @@ public final class ConfiguredMethods {
                     config.inner().rate(),
                     total,
                     MethodKind.LEARNING_RATE.values(s.kind(), provider)));
-    return s.scaling() == 1 || s.perShard() ? rate : new ScaledRate(rate, s.scaling());
+    return s.scaling() == 1 || s.perShard()
+        ? rate
+        : new ScaledRate(rate, s.scaling() * config.inner().rate());
   }
 
   /**

@@ -173,7 +173,7 @@ final class TuningTest {
   @Test
   void aFineTuneShouldScaleItsRateOnlyWhereItsPushesAreAveragedOnArrival() {
     String tune = "model.fine-tuning=true";
-    assertThat(merging(with(tune))).isEqualTo("by-speed 4.0");
+    assertThat(merging(with(tune))).isEqualTo("by-speed 2.0");
     assertThat(merging(with(tune, "schedule.scaling=1"))).isEqualTo("by-steps 1.0");
     assertThat(merging(with(tune, "outer.weight=by-steps"))).isEqualTo("by-steps 1.0");
     assertThat(merging(with(tune, "strategy=sync"))).isEqualTo("by-steps 1.0");
@@ -189,7 +189,7 @@ final class TuningTest {
     assertThat(merging(ConfigReader.recorded(former, other))).isEqualTo("by-steps 1.0");
     assertThat(merging(ConfigReader.recorded(former, rule))).isEqualTo("by-speed 1.0");
     Path present = record(with("model.fine-tuning=true"), dir);
-    assertThat(merging(ConfigReader.recorded(present, other))).isEqualTo("by-speed 4.0");
+    assertThat(merging(ConfigReader.recorded(present, other))).isEqualTo("by-speed 2.0");
     assertThat(merging(ConfigReader.recorded(present, rule))).isEqualTo("by-speed 1.0");
   }
 
