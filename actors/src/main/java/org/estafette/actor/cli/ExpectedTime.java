@@ -44,13 +44,13 @@ final class ExpectedTime {
   /** Cheaper steps give a measured figure about as soon as a trial would. */
   private static final double SLOW_STEP = 1e10;
 
-  /** A minute on a CPU, beside which the seconds of a trial are not felt. */
-  private static final double LONG_RUN = 2e12;
+  /** Minutes on a CPU, beside which the seconds of a trial are not felt. */
+  private static final double LONG_RUN = 5e12;
 
   private static final double DRY_RUN_SECONDS = 15;
 
-  /** A run's first lines wait for the trial, and a measured time follows anyway. */
-  private static final double RUN_SECONDS = 2;
+  /** Most of it is the JVM's work on the kernels, which the first steps would otherwise wait for. */
+  private static final double RUN_SECONDS = 8;
 
   private final RunParts parts;
   private final TokenCost cost;

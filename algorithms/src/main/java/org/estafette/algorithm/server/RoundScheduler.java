@@ -308,11 +308,16 @@ final class RoundScheduler {
   /**
    * The weight of the member's push in a mean of workers with a {@link ScaledRate}: its share of
    * all steps. The round's rate was scaled for the workers of its time, so the share is never above
-   * what it was then. A push that comes more than {@link #TOLERATED_DELAY} times as late as planned
-   * has that many times the share that it really had, so the weight falls without a jump.
+   * what it was then, and newcomers lower it only as far as they would have shortened the steps. A
+   * push that comes more than {@link #TOLERATED_DELAY} times as late as planned has that many times
+   * the share that it really had, so the weight falls without a jump.
    */
   double shareOfSteps(KnownWorkers.Member member, int steps) {
-    return 1 / Math.max(plannedStride(member), lateStride(member, steps));
+    double stride = plannedStride(member);
+    if (plan.rate() instanceof ScaledRate rate && !Double.isNaN(member.busyRate)) {
+      stride = rate.workersToAverage(member.busyRate, member.busyStride, stride);
+    }
+    return 1 / Math.max(stride, lateStride(member, steps));
   }
 
   private double plannedStride(KnownWorkers.Member member) {

@@ -29,4 +29,12 @@ public record ScaledRate(LearningRate alone, double highest) implements Learning
     double rate = alone.at(Math.max(order.scheduleStep(step) - others, others / 2));
     return (1 + others) * rate / (1 + others * rate / highest);
   }
+
+  /**
+   * The n for which a push must weigh 1 / n to go as far as it should among {@code now} workers, if
+   * its steps had that rate because they were meant for {@code planned} ones.
+   */
+  public double workersToAverage(double rate, double planned, double now) {
+    return planned + (now - planned) * Math.min(1, rate / highest);
+  }
 }

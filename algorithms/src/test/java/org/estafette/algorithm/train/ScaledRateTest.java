@@ -35,6 +35,15 @@ class ScaledRateTest {
     assertThat(rate.at(round(0, 8), 0)).isCloseTo(8e-4, within(1e-6));
   }
 
+  @ParameterizedTest
+  @CsvSource({"1, 2, 1", "1, 8, 0.01", "3, 5, 0.4"})
+  void aRoundForFewerWorkersShouldGoAsFarAsOneForAll(double planned, double now, double alone) {
+    ScaledRate rate = new ScaledRate(LearningRate.constant(alone), 2);
+    double taken = rate.at(round(0, planned), 0);
+    assertThat(taken / rate.workersToAverage(taken, planned, now))
+        .isCloseTo(rate.at(round(0, now), 0) / now, within(1e-12));
+  }
+
   @Test
   void theFirstAndTheLastStepOfManyWorkersShouldCount() {
     LearningRate rate = new ScaledRate(COSINE, 2);

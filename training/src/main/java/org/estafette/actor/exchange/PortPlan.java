@@ -20,6 +20,9 @@ public record PortPlan(int capacity, boolean takesTurns, boolean handsOver) {
   /** From this size on, a vector costs more than the time that a spare one would save. */
   private static final long LARGE_BYTES = 32L << 20;
 
+  /** From this size on, the way through the channel takes a noticeable part of a core. */
+  private static final long HANDED_OVER_BYTES = 4L << 20;
+
   /** The packages of the built-in outer rules. The second is only ever found as a service. */
   private static final Set<String> OUR_RULES =
       Set.of(OuterProvider.class.getPackageName(), "org.estafette.methods.outer");
@@ -68,14 +71,19 @@ public record PortPlan(int capacity, boolean takesTurns, boolean handsOver) {
     }
     // A user's server or mailbox may wait for several pushes, and their worker may change an
     // answer.
-    boolean frugal = large(vectorBytes) && builtIn(config);
+    boolean builtIn = builtIn(config);
+    boolean takesTurns = builtIn && large(vectorBytes) && !ConfiguredMailbox.usersOwn(config);
     // Faults act on frames, and a server that changes a push would change its repetition, too.
-    boolean handsOver = frugal && !plan.has(Refinement.FAULTS) && !changesPushes(plan);
+    boolean handsOver =
+        builtIn
+            && vectorBytes >= HANDED_OVER_BYTES
+            && !plan.has(Refinement.FAULTS)
+            && !changesPushes(plan);
     // A synchronous round keeps all pushes until the last one has arrived, so any limit could block
     // it for ever.
     return config.synchronous()
         ? new PortPlan(Integer.MAX_VALUE, false, handsOver)
-        : new PortPlan(2 * served + 2, frugal && !ConfiguredMailbox.usersOwn(config), handsOver);
+        : new PortPlan(2 * served + 2, takesTurns, handsOver);
   }
 
   private static boolean changesPushes(RunPlan plan) {
