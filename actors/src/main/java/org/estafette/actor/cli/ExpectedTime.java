@@ -49,7 +49,9 @@ final class ExpectedTime {
 
   private static final double DRY_RUN_SECONDS = 15;
 
-  /** Most of it is the JVM's work on the kernels, which the first steps would otherwise wait for. */
+  /**
+   * Most of it is the JVM's work on the kernels, which the first steps would otherwise wait for.
+   */
   private static final double RUN_SECONDS = 8;
 
   private final RunParts parts;

@@ -384,7 +384,8 @@ final class ChainsActor extends AbstractBehavior<ChainsActor.Message> {
     ChainPlan plan =
         stages.plan(
             ++lastId,
-            Boundaries.members(placed, wanted.activations(), tokenBytes, pool.links::between));
+            Boundaries.members(placed, wanted.activations(), tokenBytes, pool.links::between),
+            placed.recomputes());
     List<KnownHost> members = plan.stages().stream().map(m -> pool.get(m.host())).toList();
     RunningChain chain = new RunningChain(number, plan, placed, members, new DriverLink(hosts));
     chains.put(number, chain);

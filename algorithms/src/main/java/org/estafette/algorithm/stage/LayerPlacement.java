@@ -67,6 +67,11 @@ public final class LayerPlacement {
       return shares.stream().mapToDouble(Share::seconds).max().orElseThrow();
     }
 
+    /** Whether any stage is so short of memory that it computes its activations again. */
+    public boolean recomputes() {
+      return shares.stream().anyMatch(Share::recompute);
+    }
+
     /** The seconds for one token while the pipeline is full. */
     public double seconds() {
       return Math.max(computeSeconds(), linkSeconds);

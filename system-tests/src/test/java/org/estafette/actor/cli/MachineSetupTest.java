@@ -145,7 +145,12 @@ final class MachineSetupTest {
     assertThat(planned(limited))
         .contains("is short, so stages.schedule is flush", "adamw")
         .doesNotContain("nadam", "rounded");
-    assertThat(call("train --dry-run " + limited + stash).err()).contains("2 stages need at least");
+    String invited = chain + " --set gateway.enabled=true";
+    assertThat(planned(invited)).contains("stages.schedule = stash");
+    assertThat(planned(invited + " --set data.pack-tokens=64"))
+        .contains("of the nodes is unknown, so stages.schedule is flush");
+    assertThat(call("train --dry-run " + limited + stash + " --set stages.micro-batch=1").err())
+        .contains("2 stages need at least");
   }
 
   @Test

@@ -105,7 +105,7 @@ class StageFilesTest {
   /** The bytes of weights that a host fetches for a stage of that chain. */
   private long fetched(StageParts host, int index, int... ends) throws IOException {
     long before = cached();
-    host.stage(stages.plan(1, members(ends)), index, false, null).close();
+    host.stage(stages.plan(1, members(ends), false), index, false, null).close();
     return cached() - before;
   }
 
@@ -131,7 +131,7 @@ class StageFilesTest {
       throws IOException {
     begin("model.lora.rank", rank, "model.base", base, "inner.optimizer", "sgd");
     List<StageParts> hosts = List.of(host(), host(), host());
-    ChainPlan plan = stages.plan(1, members(2, 3, 5));
+    ChainPlan plan = stages.plan(1, members(2, 3, 5), false);
     assertThat(plan.microBatches()).as("more than the step's sequences").isGreaterThan(2);
     assertThat(plan.length()).isLessThan(256);
     VirtualChain link =

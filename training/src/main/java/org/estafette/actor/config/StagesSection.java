@@ -138,4 +138,9 @@ public record StagesSection(
     return config.features().stages().schedule().name().equals("stash")
         && ConfigReader.isChosen(config, "stages.schedule");
   }
+
+  /** The same for the size of a micro-batch. */
+  public static boolean isMicroBatchChosen(RunConfig config) {
+    return ConfigReader.isChosen(config, "stages.micro-batch");
+  }
 }

@@ -217,8 +217,7 @@ final class TuningRules {
           choose(
               "stages.schedule",
               "stash",
-              // It takes more memory, and that of nodes which have yet to join is unknown.
-              run -> pipelinesSteps(run) && !othersCanJoin(run),
+              TuningRules::pipelinesSteps,
               "the steps are too small to cut, so the stages work on different ones"),
           choose("stages.micro-batch", 1, TuningRules::stashesSteps, ""),
           choose("stages.queue", 0, TuningRules::stashesSteps, ""),
@@ -296,12 +295,6 @@ final class TuningRules {
 
   private static boolean stashesSteps(TuningDraft run) {
     return pipelinesSteps(run) && run.is("stages.schedule", "stash");
-  }
-
-  private static boolean othersCanJoin(TuningDraft run) {
-    return run.values().get(GatewaySection.ENABLED)
-        || !run.isOpen("cluster.host")
-        || !run.isOpen("cluster.join");
   }
 
   private static RegionsSection regions(TuningDraft run) {

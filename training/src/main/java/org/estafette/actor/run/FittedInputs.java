@@ -92,8 +92,8 @@ public record FittedInputs(RunInputs inputs, MachinePlan machine) implements Aut
   }
 
   /**
-   * Opens inputs with the schedule that tuning has chosen, or with {@code flush} if that would need
-   * a saving.
+   * Opens inputs with the schedule that tuning has chosen, or with {@code flush} if memory may be
+   * too short for that.
    *
    * @param flushed opens them with {@code stages.schedule = flush}
    */
@@ -108,7 +108,7 @@ public record FittedInputs(RunInputs inputs, MachinePlan machine) implements Aut
             .notices()
             .accept(
                 "memory    "
-                    + (placement.workers().count() > 0 ? "is short" : "of the nodes is unknown")
+                    + (inputs.plan().othersCanJoin() ? "of the nodes is unknown" : "is short")
                     + ", so stages.schedule is flush, which needs less than stash");
       }
       return flushed.open(device);

@@ -82,12 +82,18 @@ public final class MachinePlanner {
         : whole(remote).choose().isPresent();
   }
 
-  /** Whether tuning has chosen {@code stash}, which is not known to fit without any saving. */
+  /**
+   * Whether tuning has chosen {@code stash} where {@code flush} may be needed: stages here would
+   * not fit without a saving, or those on nodes could not get by with as little memory.
+   */
   boolean lacksRoomForStash() {
     RunConfig config = plan.config();
-    return asksForStages()
-        && StagesSection.isStashChosen(config)
-        && !stages(plan, RunSize.of(config.model(), 1)).fitsWithoutSavings();
+    if (!asksForStages() || !StagesSection.isStashChosen(config)) {
+      return false;
+    }
+    return plan.othersCanJoin()
+        ? !chains(plan, inputs.model()).cutsStepsForAllStages()
+        : !stages(plan, RunSize.of(config.model(), 1)).fitsWithoutSavings();
   }
 
   /** For users, if a GPU's memory is why the run does not {@linkplain #fitsAsAsked fit}. */

@@ -68,7 +68,8 @@ final class SimulatedChain implements AutoCloseable {
     this.machines = machines;
     this.placed = machines.place(stages.costs());
     this.schedule = stages.schedule();
-    this.plan = stages.plan(incarnation, machines.members(placed, stages.costs()));
+    this.plan =
+        stages.plan(incarnation, machines.members(placed, stages.costs()), placed.recomputes());
     long key = CounterRandom.key(config.seed(), slot, incarnation);
     this.time =
         new ChainTime(

@@ -2,6 +2,7 @@ package org.estafette.actor.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.estafette.actor.run.StagedRuns.members;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,6 +16,7 @@ import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.ExchangeSection;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.config.StagesSection;
+import org.estafette.actor.feature.stages.ConfiguredStages;
 import org.estafette.actor.machine.WorkerChoice;
 import org.estafette.algorithm.model.LayerRange;
 import org.junit.jupiter.api.Test;
@@ -112,9 +114,7 @@ class StageSettingsTest {
     "local-steps.count=10, stash 1 10",
     "model.context=100 tokens=6000, stash 1 15",
     "model.context=100 tokens=2000, stash 1 8",
-    "gateway.enabled=true, flush 0 8",
-    "cluster.host=127.0.0.1, flush 0 8",
-    "gateway.enabled=true stages.schedule=stash, stash 1 32",
+    "gateway.enabled=true, stash 1 32",
     "model.batch=8 stages.count=3, stash 1 32",
     "model.batch=4 model.accumulate=2, flush 0 8",
     "stages.schedule=flush, flush 0 8",
@@ -129,6 +129,36 @@ class StageSettingsTest {
 
     assertThat(pipeline(config)).isEqualTo(expected);
     assertThat(node.features().stages()).isEqualTo(config.features().stages());
+  }
+
+  /** A fine-tune whose steps are one sequence, in a chain that nodes can join. */
+  private RunParts invited(String... more) throws IOException {
+    String usual =
+        "tuning=on model.fine-tuning=true model.batch=1 local-steps.count=8 stages.count=2"
+            + " gateway.enabled=true";
+    List<String> all = new ArrayList<>(List.of(usual.split("[ =]")));
+    all.addAll(List.of(more));
+    return StagedRuns.open(dir, StagedRuns.STORIES, _ -> {}, all.toArray(String[]::new));
+  }
+
+  @Test
+  void aChainThatIsShortOfMemoryCutsItsStepsAndNeedsNoMoreThanWithAFlush() throws IOException {
+    try (RunParts tuned = invited();
+        RunParts flushed = invited("stages.schedule", "flush");
+        RunParts whole = invited("stages.micro-batch", "1")) {
+      ConfiguredStages stages = tuned.stages().orElseThrow();
+      assertThat(tuned.config().features().stages().schedule().name()).isEqualTo("stash");
+      assertThat(stages.plan(1, members(2, 5), false).microBatches()).isEqualTo(1);
+      assertThat(stages.plan(1, members(2, 5), true).microBatches()).isGreaterThan(2);
+      assertThat(whole.stages().orElseThrow().plan(1, members(2, 5), true).microBatches())
+          .isEqualTo(1);
+      for (int stage = 0; stage < 2; stage++) {
+        LayerRange layers = members(2, 5).get(stage).layers();
+        assertThat(stages.costs().memory(layers, stage, 2, true))
+            .isLessThanOrEqualTo(
+                flushed.stages().orElseThrow().costs().memory(layers, stage, 2, true));
+      }
+    }
   }
 
   @Test

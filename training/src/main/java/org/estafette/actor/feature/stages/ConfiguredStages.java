@@ -31,6 +31,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Makes what the coordinator needs for chains of stages: their plans, drivers and local hosts. */
 public final class ConfiguredStages {
+  private record Cut(int stages, boolean shortOfMemory) {}
+
   private final RunConfig config;
   private final Dataset dataset;
   private final Feed feed;
@@ -39,7 +41,7 @@ public final class ConfiguredStages {
   private final WorkerDevices devices;
   private final Supplier<WorkerNeed> worker;
   private final StageCosts costs;
-  private final Map<Integer, MicroBatches> microBatches = new ConcurrentHashMap<>();
+  private final Map<Cut, MicroBatches> microBatches = new ConcurrentHashMap<>();
   private final Map<Device, Double> speeds = new ConcurrentHashMap<>();
   private @Nullable StageFacts facts;
 
@@ -76,22 +78,38 @@ public final class ConfiguredStages {
     return ChainSettings.schedule(config);
   }
 
-  MicroBatches microBatches(int stages) {
+  /** Whoever asks for recomputation is short of memory too. */
+  private MicroBatches microBatches(int stages, boolean recompute) {
+    long steps = Math.max(1, budget.steps());
     return microBatches.computeIfAbsent(
-        stages, _ -> MicroBatches.of(config, dataset, Math.max(1, budget.steps()), stages));
+        new Cut(stages, recompute || config.model().recompute().orElse(false)),
+        cut -> MicroBatches.of(config, dataset, steps, stages, cut.shortOfMemory()));
+  }
+
+  /**
+   * Whether a chain that is short of memory can cut a step into a micro-batch for each stage. It
+   * then has no more of them in flight without a flush than with one.
+   */
+  public boolean cutsStepsForAllStages() {
+    int stages = config.features().stages().count();
+    return microBatches(stages, true).count() >= stages;
   }
 
   /** A line for users if a step has too few micro-batches to keep the stages busy. */
   public Optional<String> caution() {
     int stages = Math.max(2, config.features().stages().count());
     return schedule().weights() == Schedule.Weights.UNCHANGED
-        ? microBatches(stages).caution(config, stages)
+        ? microBatches(stages, false).caution(config, stages)
         : Optional.empty();
   }
 
-  /** The plan of a chain of these stages, with micro-batches that suit its length. */
-  public ChainPlan plan(long id, List<ChainPlan.Member> stages) {
-    MicroBatches step = microBatches(stages.size());
+  /**
+   * The plan of a chain of these stages, with micro-batches that suit its length and its memory.
+   *
+   * @param recomputes whether the placement has told any stage to
+   */
+  public ChainPlan plan(long id, List<ChainPlan.Member> stages, boolean recomputes) {
+    MicroBatches step = microBatches(stages.size(), recomputes);
     return new ChainPlan(id, stages, step.sequences(), step.length(), step.size());
   }
 

@@ -4,6 +4,7 @@ import java.util.IntSummaryStatistics;
 import java.util.Locale;
 import java.util.Optional;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.StagesSection;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.Example;
 import org.estafette.algorithm.data.ExampleDataset;
@@ -32,11 +33,14 @@ record MicroBatches(int sequences, int length, int size) {
 
   /**
    * @param steps of the run
+   * @param shortOfMemory whether a stage is, so that a size that tuning has chosen gives way
    */
-  static MicroBatches of(RunConfig config, Dataset dataset, long steps, int stages) {
+  static MicroBatches of(
+      RunConfig config, Dataset dataset, long steps, int stages, boolean shortOfMemory) {
     int step = config.model().stepBatch();
     int context = config.model().context();
-    if (config.features().stages().microBatch() > 0) {
+    boolean givesWay = shortOfMemory && StagesSection.isMicroBatchChosen(config);
+    if (config.features().stages().microBatch() > 0 && !givesWay) {
       return new MicroBatches(step, context, config.features().stages().microBatch());
     }
     int wanted = wanted(stages);

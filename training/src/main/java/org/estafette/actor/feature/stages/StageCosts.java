@@ -3,7 +3,7 @@ package org.estafette.actor.feature.stages;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.IntFunction;
+import java.util.function.BiFunction;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.config.StagesSection.Activations;
 import org.estafette.actor.machine.DeviceCosts;
@@ -40,7 +40,7 @@ final class StageCosts implements LayerCosts {
   private final Device device;
   private final Schedule schedule;
   private final InnerOptimizer optimizer;
-  private final IntFunction<MicroBatches> microBatches;
+  private final BiFunction<Integer, Boolean, MicroBatches> microBatches;
   private final DecoderStages whole;
   private final boolean slowLinks;
   private final double blockCost;
@@ -49,14 +49,14 @@ final class StageCosts implements LayerCosts {
   private final Map<Share, Long> known = new ConcurrentHashMap<>();
 
   /**
-   * @param microBatches for a chain of that length
+   * @param microBatches for a chain of that length, and by whether a stage recomputes
    */
   StageCosts(
       RunPlan plan,
       Dataset dataset,
       ConfiguredModel model,
       Device device,
-      IntFunction<MicroBatches> microBatches) {
+      BiFunction<Integer, Boolean, MicroBatches> microBatches) {
     this.config = plan.config();
     this.model = model;
     this.device = device;
@@ -131,7 +131,7 @@ final class StageCosts implements LayerCosts {
 
   /** What a stage holds, its share of the frozen model included. */
   Footprint footprint(String holder, LayerRange range, int stage, int stages, boolean recompute) {
-    MicroBatches step = microBatches.apply(stages);
+    MicroBatches step = microBatches.apply(stages, recompute);
     int later = stages - 1 - stage;
     // Links are judged after the layers are placed, and each slow one adds a micro-batch in flight.
     int slow = slowLinks ? later : 0;

@@ -195,9 +195,7 @@ public final class StageMemoryPlan {
 
   /** Whether all stages are here, and none is so short of memory that it recomputes. */
   public boolean fitsWithoutSavings() {
-    return fits
-        && hosts > 1
-        && chain(local.memory()).orElseThrow().shares().stream().noneMatch(Share::recompute);
+    return fits && hosts > 1 && !chain(local.memory()).orElseThrow().recomputes();
   }
 
   public LocalStages local() {
