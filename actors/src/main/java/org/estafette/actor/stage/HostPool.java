@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The stage hosts of a run, and the links between them. Used by the coordinator's actor. */
 final class HostPool {
-  /** A newcomer's links are measured to this many others, as each probe may take a second. */
+  /** A newcomer's links are measured to this many others, as each probe may take seconds. */
   private static final int PARTNERS = 4;
 
   /** A host that hangs must not keep the others from being measured. */

@@ -4,7 +4,10 @@ import java.util.concurrent.CompletableFuture;
 import org.estafette.actor.transport.PacketFrames.Kind;
 import org.estafette.memory.Lease;
 
-/** Measures a link with ever longer transfers, until one takes long enough to be trusted. */
+/**
+ * Measures a link with ever longer transfers, until one takes long enough to be trusted. In a new
+ * JVM the code is slower than a fast link, so it goes on while such transfers get quicker.
+ */
 final class LinkProbe {
   private static final int ROUND_TRIPS = 3;
   private static final long FIRST_BYTES = 16 << 10;
@@ -14,12 +17,14 @@ final class LinkProbe {
   private static final double ENOUGH_SECONDS = 0.12;
 
   /** No transfer begins later. */
-  private static final double LAST_START = 0.7;
+  private static final double LAST_START = 2.5;
+
+  private static final double GAIN = 1.15;
 
   private LinkProbe() {}
 
   /**
-   * Blocks for up to about a second, once the link has answered at all.
+   * Blocks for up to about three seconds, once the link has answered at all.
    *
    * @throws java.util.concurrent.CancellationException if the link is closed
    */
@@ -34,12 +39,20 @@ final class LinkProbe {
         roundTrip = Math.min(roundTrip, seconds);
         spent += seconds;
       }
-      for (long bytes = FIRST_BYTES; ; bytes *= 4) {
+      double trusted = 0;
+      for (long bytes = FIRST_BYTES; ; ) {
         double seconds = seconds(link, zeros, bytes);
         double carrying = Math.max(seconds - roundTrip, seconds / 10);
+        double speed = bytes / carrying;
+        boolean enough = carrying > ENOUGH_SECONDS || bytes == MOST_BYTES;
         spent += seconds;
-        if (carrying > ENOUGH_SECONDS || spent > LAST_START || bytes == MOST_BYTES) {
-          return new LinkSpeed(bytes / carrying, roundTrip);
+        if (spent > LAST_START || (enough && speed < GAIN * trusted)) {
+          return new LinkSpeed(Math.max(speed, trusted), roundTrip);
+        }
+        if (enough) {
+          trusted = speed;
+        } else {
+          bytes *= 4;
         }
       }
     }
