@@ -25,6 +25,7 @@ import org.estafette.algorithm.server.ServerPlan;
 import org.estafette.algorithm.train.LearningRate;
 import org.estafette.algorithm.train.LocalTrainer;
 import org.estafette.algorithm.train.ScaledRate;
+import org.estafette.algorithm.train.StepScale;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.algorithm.train.TrainedRound;
 import org.estafette.algorithm.train.TrainerState;
@@ -159,9 +160,10 @@ final class ToyFineTune {
                 ServerPlan.ScheduleScope.RUN,
                 1)
             .withOverlap(overlapAbove);
+    LearningRate rate = new ScaledRate(LearningRate.constant(1), 2);
     ParameterServer server =
         new ParameterServer(
-            averages ? plan.with(new ScaledRate(LearningRate.constant(1), 2)) : plan,
+            averages ? plan.with(rate, StepScale.NORMALIZED) : plan,
             Float32Vector.allocate(1),
             new LinearOuter(new Rules.Sgd(1), 1, Precision.FLOAT32));
     if (withOwnData >= 0) {

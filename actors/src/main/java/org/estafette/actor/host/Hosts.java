@@ -151,7 +151,7 @@ public final class Hosts implements PacketSender {
 
   /**
    * Probes the link from one host to another, either of which may be the coordinator. That takes up
-   * to about a second, and shares the link with other traffic. It fails if either host is lost.
+   * to about three seconds, and shares the link with other traffic. It fails if a host is lost.
    */
   public synchronized CompletableFuture<LinkSpeed> measure(int from, int to) {
     Entry asked = live.get(from);

@@ -56,6 +56,7 @@ public record ScheduleState(
       int busySteps,
       long busyStart,
       double busyStride,
+      double busyRate,
       long doneAtAssignment,
       double busySince,
       double pushedAt,
@@ -82,6 +83,7 @@ public record ScheduleState(
           m.busySteps,
           m.busyStart,
           m.busyStride,
+          m.busyRate,
           m.doneAtAssignment,
           m.busySince,
           m.pushedAt,
@@ -107,6 +109,7 @@ public record ScheduleState(
       m.busySteps = busySteps;
       m.busyStart = busyStart;
       m.busyStride = busyStride;
+      m.busyRate = busyRate;
       m.doneAtAssignment = doneAtAssignment;
       m.busySince = busySince;
       m.pushedAt = pushedAt;

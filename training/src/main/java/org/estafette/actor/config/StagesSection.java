@@ -139,8 +139,8 @@ public record StagesSection(
         && ConfigReader.isChosen(config, "stages.schedule");
   }
 
-  /** The same for the size of a micro-batch. */
+  /** Whether the size of a micro-batch is tuning's choice, also in a run that is resumed. */
   public static boolean isMicroBatchChosen(RunConfig config) {
-    return ConfigReader.isChosen(config, "stages.micro-batch");
+    return ConfigReader.chosenKeys(config).contains("stages.micro-batch");
   }
 }

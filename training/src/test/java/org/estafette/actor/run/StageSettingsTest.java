@@ -152,12 +152,21 @@ class StageSettingsTest {
       assertThat(stages.plan(1, members(2, 5), true).microBatches()).isGreaterThan(2);
       assertThat(whole.stages().orElseThrow().plan(1, members(2, 5), true).microBatches())
           .isEqualTo(1);
+      RunConfig resumed = ConfigReader.recorded(ConfigReader.render(tuned.config()));
+      assertThat(StagesSection.isMicroBatchChosen(resumed)).isTrue();
       for (int stage = 0; stage < 2; stage++) {
         LayerRange layers = members(2, 5).get(stage).layers();
         assertThat(stages.costs().memory(layers, stage, 2, true))
             .isLessThanOrEqualTo(
                 flushed.stages().orElseThrow().costs().memory(layers, stage, 2, true));
       }
+    }
+  }
+
+  @Test
+  void aLoneSurvivorThatIsShortOfMemoryTakesNoLargerMicroBatches() throws IOException {
+    try (RunParts parts = invited("model.batch", "4")) {
+      assertThat(parts.stages().orElseThrow().plan(1, members(5), true).microBatch()).isEqualTo(1);
     }
   }
 

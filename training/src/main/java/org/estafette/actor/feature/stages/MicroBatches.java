@@ -33,15 +33,15 @@ record MicroBatches(int sequences, int length, int size) {
 
   /**
    * @param steps of the run
-   * @param shortOfMemory whether a stage is, so that a size that tuning has chosen gives way
+   * @param shortOfMemory whether a stage is, so that sequences that tuning has left whole are cut
    */
   static MicroBatches of(
       RunConfig config, Dataset dataset, long steps, int stages, boolean shortOfMemory) {
     int step = config.model().stepBatch();
     int context = config.model().context();
-    boolean givesWay = shortOfMemory && StagesSection.isMicroBatchChosen(config);
-    if (config.features().stages().microBatch() > 0 && !givesWay) {
-      return new MicroBatches(step, context, config.features().stages().microBatch());
+    int given = config.features().stages().microBatch();
+    if (given > 0 && !(shortOfMemory && StagesSection.isMicroBatchChosen(config))) {
+      return new MicroBatches(step, context, given);
     }
     int wanted = wanted(stages);
     if (step < wanted && dataset instanceof ExampleDataset packed) {
@@ -55,7 +55,7 @@ record MicroBatches(int sequences, int length, int size) {
       return new MicroBatches(
           sequences, sequences == step ? context : Math.clamp(length, 1, context), 1);
     }
-    int most = Math.clamp(MOST_TOKENS / context, 1, config.model().batch());
+    int most = given > 0 ? given : Math.clamp(MOST_TOKENS / context, 1, config.model().batch());
     return new MicroBatches(step, context, Math.clamp(step / wanted, 1, most));
   }
 
