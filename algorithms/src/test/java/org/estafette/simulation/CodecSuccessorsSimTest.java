@@ -43,11 +43,8 @@ import org.estafette.algorithm.server.ParameterServer;
 import org.estafette.algorithm.server.Server;
 import org.estafette.algorithm.server.ServerPlan;
 import org.estafette.algorithm.server.ServerWorker;
-import org.estafette.algorithm.train.LocalTrainer;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.algorithm.train.TrainedRound;
-import org.estafette.algorithm.train.TrainerState;
-import org.estafette.device.PendingCopy;
 import org.estafette.fault.Fault;
 import org.estafette.fault.FaultEvent;
 import org.estafette.fault.FaultPlan;
@@ -155,21 +152,12 @@ class CodecSuccessorsSimTest {
   }
 
   /** Rounds whose Δ is any vector. */
-  private static final class Rounds implements LocalTrainer {
+  private static final class Rounds extends StatelessTrainer {
     private long key;
 
-    @Override
-    public long dimension() {
-      return LENGTH;
+    Rounds() {
+      super(LENGTH);
     }
-
-    @Override
-    public Precision precision() {
-      return Precision.FLOAT32;
-    }
-
-    @Override
-    public void load(FlatVector parameters) {}
 
     @Override
     public TrainedRound train(TrainOrder order, BooleanSupplier interrupted) {
@@ -183,28 +171,6 @@ class CodecSuccessorsSimTest {
         into.set(i, CounterRandom.gaussian(key, i));
       }
     }
-
-    @Override
-    public void startOverlap() {}
-
-    @Override
-    public PendingCopy startBaseUpload(FlatVector x) {
-      return PendingCopy.DONE;
-    }
-
-    @Override
-    public void endOverlap() {}
-
-    @Override
-    public TrainerState state() {
-      return new TrainerState(0, List.of());
-    }
-
-    @Override
-    public void restore(TrainerState state) {}
-
-    @Override
-    public void close() {}
   }
 
   private static CodecProvider.Request request(CodecProvider codec) {

@@ -23,13 +23,10 @@ import org.estafette.algorithm.server.LocalSgdWorker;
 import org.estafette.algorithm.server.ParameterServer;
 import org.estafette.algorithm.server.ServerPlan;
 import org.estafette.algorithm.train.LearningRate;
-import org.estafette.algorithm.train.LocalTrainer;
 import org.estafette.algorithm.train.ScaledRate;
 import org.estafette.algorithm.train.StepScale;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.algorithm.train.TrainedRound;
-import org.estafette.algorithm.train.TrainerState;
-import org.estafette.device.PendingCopy;
 import org.estafette.fault.FaultPlan;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
@@ -206,21 +203,12 @@ final class ToyFineTune {
   }
 
   /** Every step moves the only parameter equally. */
-  private static final class Steps implements LocalTrainer {
+  private static final class Steps extends StatelessTrainer {
     private int steps;
 
-    @Override
-    public long dimension() {
-      return 1;
+    Steps() {
+      super(1);
     }
-
-    @Override
-    public Precision precision() {
-      return Precision.FLOAT32;
-    }
-
-    @Override
-    public void load(FlatVector parameters) {}
 
     @Override
     public TrainedRound train(TrainOrder order, BooleanSupplier interrupted) {
@@ -232,27 +220,5 @@ final class ToyFineTune {
     public void pseudoGradient(FlatVector into) {
       into.fill(Math.sqrt(steps));
     }
-
-    @Override
-    public void startOverlap() {}
-
-    @Override
-    public PendingCopy startBaseUpload(FlatVector x) {
-      return PendingCopy.DONE;
-    }
-
-    @Override
-    public void endOverlap() {}
-
-    @Override
-    public TrainerState state() {
-      return new TrainerState(0, List.of());
-    }
-
-    @Override
-    public void restore(TrainerState state) {}
-
-    @Override
-    public void close() {}
   }
 }
