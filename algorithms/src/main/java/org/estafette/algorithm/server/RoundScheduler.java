@@ -139,6 +139,9 @@ final class RoundScheduler {
         splitsEvenly && unassignedWorkers > 1 ? Math.ceilDiv(left, unassignedWorkers) : left;
     unassignedWorkers = Math.max(0, unassignedWorkers - 1);
     int steps = (int) Math.min(wanted, Math.min(share, shareOfTheRest(member)));
+    if (splitsEvenly && unassignedWorkers == 0 && left - steps == 1) {
+      steps++; // A single step cannot be split, and so would get no round.
+    }
     // One slow round must not rule a worker out. If it stays slow, its steps are repeated.
     boolean secondChance = member.aside() && !member.tried;
     if (finishTogether() && !secondChance) {

@@ -98,7 +98,9 @@ final class FineTuneDefaultsTest {
         pushes.add(metric);
       }
     }
-    assertThat(pushes.getFirst().get("weight").asDouble()).isCloseTo(weight, within(1e-4));
+    // The last worker's first round is the first that was assigned with all of them there.
+    JsonNode push = pushes.get(Integer.parseInt(workers) - 1);
+    assertThat(push.get("weight").asDouble()).isCloseTo(weight, within(1e-4));
   }
 
   @Test

@@ -232,8 +232,11 @@ final class ControlTest {
         assertThat(s.localSteps()).isEqualTo(280);
         assertThat(CountingModel.steps(counter)).as("no step was in vain").isEqualTo(280);
       } else if (value.equals("1s")) {
+        // A first message is dropped if it arrives before its receiver has heard of the start.
         assertThat(accepted())
             .as("nobody timed out waiting for a neighbour")
+            .filteredOn(p -> p.round() > 1)
+            .isNotEmpty()
             .allMatch(p -> p.mix() != null && p.mix().held() == 0);
       }
       assertThat(events(Metric.RunKind.PAUSED)).hasSize(1);

@@ -162,6 +162,17 @@ class PrivateRunsTest {
   }
 
   @Test
+  void maskedRoundsShouldLeaveNoStepOver() throws Exception {
+    for (int tokens = 40; tokens <= 64; tokens += 2) {
+      try (RunParts parts =
+          parts(
+              "workers.count", "2", "tokens", "" + tokens, "privacy.secure-aggregation", "true")) {
+        assertThat(run(parts).now().localSteps()).isEqualTo(parts.budget().steps());
+      }
+    }
+  }
+
+  @Test
   void shouldReportNoEpsilonWithoutDifferentialPrivacy() throws Exception {
     try (RunParts parts = parts()) {
       assertThat(run(parts).now().epsilon()).isNull();
