@@ -49,9 +49,7 @@ final class ExpectedTime {
 
   private static final double DRY_RUN_SECONDS = 15;
 
-  /**
-   * Most of it is the JVM's work on the kernels, which the first steps would otherwise wait for.
-   */
+  /** A run's first lines wait for the trial, which also warms up the kernels for its steps. */
   private static final double RUN_SECONDS = 8;
 
   private final RunParts parts;

@@ -194,6 +194,9 @@ final class ControlTest {
             "3",
             "grace.predictive",
             "false",
+            // A neighbour's message is lost if it arrives before its receiver has started.
+            "model.options.start-together",
+            value.equals("1s") ? "3" : "0",
             "workers.timeout",
             "1s")) {
       Coordinator coordinator = start(parts, 3);
@@ -232,11 +235,8 @@ final class ControlTest {
         assertThat(s.localSteps()).isEqualTo(280);
         assertThat(CountingModel.steps(counter)).as("no step was in vain").isEqualTo(280);
       } else if (value.equals("1s")) {
-        // A first message is dropped if it arrives before its receiver has heard of the start.
         assertThat(accepted())
             .as("nobody timed out waiting for a neighbour")
-            .filteredOn(p -> p.round() > 1)
-            .isNotEmpty()
             .allMatch(p -> p.mix() != null && p.mix().held() == 0);
       }
       assertThat(events(Metric.RunKind.PAUSED)).hasSize(1);

@@ -16,12 +16,14 @@ import org.estafette.memory.Layout;
 /**
  * A tiny GPT whose steps are counted under the option {@code counter}. The thread that the option
  * {@code fails} names fails at its tenth step. Steps of threads whose names begin with the option
- * {@code holds} block once the total reaches {@code hold-from}, until {@link #release}.
+ * {@code holds} block once the total reaches {@code hold-from}, until {@link #release}. No first
+ * step ends before {@code start-together} workers have begun theirs.
  */
 public final class CountingModel implements ModelProvider {
   private static final Map<String, AtomicLong> STEPS = new ConcurrentHashMap<>();
 
   private static final Map<String, CountDownLatch> HELD = new ConcurrentHashMap<>();
+  private static final Map<String, CountDownLatch> STARTED = new ConcurrentHashMap<>();
 
   /** Unblocks the steps. */
   public static void release(String counter) {
@@ -44,22 +46,31 @@ public final class CountingModel implements ModelProvider {
     Gpt gpt =
         new Gpt(
             request.device(), new GptConfig(GptConfig.BYTES, 16, 1, 2, 16, true), request.batch());
-    return new Counting(gpt, steps, held(counter), request.options());
+    int together = Integer.parseInt(request.options().getOrDefault("start-together", "0"));
+    CountDownLatch started = STARTED.computeIfAbsent(counter, _ -> new CountDownLatch(together));
+    return new Counting(gpt, steps, held(counter), started, request.options());
   }
 
   private static final class Counting implements Model {
     private final Gpt gpt;
     private final AtomicLong steps;
     private final CountDownLatch held;
+    private final CountDownLatch started;
     private final String fails;
     private final String holds;
     private final long holdFrom;
     private int own;
 
-    Counting(Gpt gpt, AtomicLong steps, CountDownLatch held, Map<String, String> options) {
+    Counting(
+        Gpt gpt,
+        AtomicLong steps,
+        CountDownLatch held,
+        CountDownLatch started,
+        Map<String, String> options) {
       this.gpt = gpt;
       this.steps = steps;
       this.held = held;
+      this.started = started;
       this.fails = options.getOrDefault("fails", "nobody");
       this.holds = options.getOrDefault("holds", "nobody");
       this.holdFrom = Long.parseLong(options.getOrDefault("hold-from", "0"));
@@ -81,12 +92,16 @@ public final class CountingModel implements ModelProvider {
       if (++own == 10 && thread.equals(fails)) {
         throw new IllegalStateException("no tenth step");
       }
-      if (steps.incrementAndGet() > holdFrom && thread.startsWith(holds)) {
-        try {
-          held.await();
-        } catch (InterruptedException e) {
-          throw new IllegalStateException(e);
+      try {
+        if (own == 1) {
+          started.countDown();
+          started.await();
         }
+        if (steps.incrementAndGet() > holdFrom && thread.startsWith(holds)) {
+          held.await();
+        }
+      } catch (InterruptedException e) {
+        throw new IllegalStateException(e);
       }
       return gpt.lossAndGradient(batch, parameters, gradient);
     }
