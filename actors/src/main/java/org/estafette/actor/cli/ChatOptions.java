@@ -32,6 +32,11 @@ final class ChatOptions {
               + " Default: the model's own, or else a plain one.")
   @Nullable Path template;
 
+  @Option(
+      names = "--skip-bad-records",
+      description = "Leave out and count the records of chats that cannot be trained on.")
+  boolean skipBadRecords;
+
   /** Read once, since the file may be a pipe. */
   private @Nullable String templateText;
 
@@ -43,6 +48,9 @@ final class ChatOptions {
     if (template != null) {
       templateText = templateText == null ? read(template) : templateText;
       settings.put("data.chat-template", TrainingOptions.quoted(templateText));
+    }
+    if (skipBadRecords) {
+      settings.put("data.skip-bad-records", "true");
     }
     return settings;
   }

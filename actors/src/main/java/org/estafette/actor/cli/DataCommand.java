@@ -168,7 +168,7 @@ final class DataCommand {
           tally.length(0.5),
           length,
           tally.count(Fate.CUT),
-          tally.count(Fate.TOO_LONG));
+          tally.count(Fate.TOO_LONG) + tally.count(Fate.ALIKE));
       shown.forEach(record -> printer.print(record, System.out));
     }
 
@@ -177,7 +177,7 @@ final class DataCommand {
           .objectNode()
           .put("kind", "chats")
           .put("context", length)
-          .put("records", tally.records())
+          .put("records", tally.sources())
           .put("tokens", tally.tokens())
           .put("counted_tokens", tally.counted())
           .put("shortest", tally.length(0))
@@ -185,6 +185,7 @@ final class DataCommand {
           .put("longest", tally.length(1))
           .put("cut", tally.count(Fate.CUT))
           .put("too_long", tally.count(Fate.TOO_LONG))
+          .put("alike", tally.count(Fate.ALIKE))
           .put("nothing_to_learn", tally.count(Fate.NOTHING_TO_LEARN));
     }
 

@@ -46,6 +46,7 @@ final class ExamplePrinter {
                     Locale.ROOT, "; the last %,d are cut", whole.length() - kept.length());
             case TOO_LONG -> "; left out, because its answer begins beyond the context";
             case NOTHING_TO_LEARN -> "; left out, because it has nothing to learn";
+            case ALIKE -> "; left out, because both answers are the same within the context";
           });
       out.println(marked(whole, kept).indent(4).stripTrailing());
     }

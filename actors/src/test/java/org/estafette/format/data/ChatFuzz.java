@@ -19,7 +19,7 @@ import org.estafette.format.tokenizer.ChatTokenizer;
 
 /** A file of chats is either encoded, or refused with the place of the fault. */
 public final class ChatFuzz {
-  private static final FieldNames NAMES = new FieldNames("");
+  private static final FieldNames NAMES = new FieldNames("", false);
   private static final ChatTokenizer TOKENIZER =
       new ChatTokenizer(new ByteTokenizer(), "", LocalDate.EPOCH);
 
@@ -27,15 +27,20 @@ public final class ChatFuzz {
 
   /** JSON lines. */
   public static void fuzzerTestOneInput(byte[] data) throws IOException {
-    ChatReader reader = new ChatReader(TOKENIZER, NAMES, 64);
-    try (Records records = new JsonRecords("f", new ByteArrayInputStream(data), NAMES.wanted())) {
+    ChatReader reader = new ChatReader(TOKENIZER, NAMES, 64, false);
+    try (JsonRecords records =
+        new JsonRecords("f", new ByteArrayInputStream(data), NAMES.wanted())) {
+      records.expectChats();
       while (records.next()) {
         Map<String, Object> values = new HashMap<>();
         NAMES.wanted().forEach(name -> values.put(name, records.value(name)));
         values.values().removeIf(JsonValues::isMissing);
         reader.encode(
-            List.of(new RawRecord("f", records.position(), records.fields(), values, false)));
+            List.of(
+                new RawRecord(
+                    "f", records.position(), records.fields(), values, false, records.fault())));
       }
+      reader.checkRecords();
       reader.notices();
     } catch (UnreadableDataException | BadRecordException e) {
       if (!String.valueOf(e.getMessage()).contains("line ")) {

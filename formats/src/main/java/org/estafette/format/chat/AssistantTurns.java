@@ -106,6 +106,28 @@ final class AssistantTurns {
   }
 
   /**
+   * The place of one turn.
+   *
+   * @throws IllegalArgumentException if it cannot be found
+   */
+  Span place(Chat chat, int turn, String whole) {
+    int start = start(chat, turn, whole, 0);
+    return new Span(start, end(chat, turn, whole, start));
+  }
+
+  /** A marked text with the end-of-turn token after it, without which no model learns to stop. */
+  Span throughEnd(Span marked, String whole) {
+    int at = marked.end();
+    while (at < whole.length() && Character.isWhitespace(whole.charAt(at))) {
+      at++;
+    }
+    boolean follows = !endOfTurn.isEmpty() && whole.startsWith(endOfTurn, at);
+    return follows && !whole.substring(marked.start(), at).contains(endOfTurn)
+        ? new Span(marked.start(), at + endOfTurn.length())
+        : marked;
+  }
+
+  /**
    * @param earliest where the assistant's previous turn ends
    */
   int start(Chat chat, int turn, String whole, int earliest) {
@@ -128,7 +150,8 @@ final class AssistantTurns {
     return at >= earliest ? at + header.length() : changed;
   }
 
-  private int end(Chat chat, int turn, String whole, int start) {
+  /** Where the turn that begins at {@code start} ends. */
+  int end(Chat chat, int turn, String whole, int start) {
     String through =
         turn == chat.turns().size() - 1 ? whole : renderer.attempt(chat.until(turn + 1), false);
     int shared = sharedLength(whole, through);

@@ -1,14 +1,14 @@
 package org.estafette.format.chat;
 
-/** Thrown if a record cannot be trained on; the message begins with its position in the file. */
+/** Thrown if records cannot be trained on; the message begins with the first one's position. */
 public final class BadRecordException extends Exception {
   private static final long serialVersionUID = 1;
 
   private final String file;
 
-  BadRecordException(RawRecord record, String reason) {
-    super(record.position() + ": " + reason);
-    this.file = record.file();
+  BadRecordException(String file, String message) {
+    super(message);
+    this.file = file;
   }
 
   public String file() {

@@ -13,18 +13,22 @@ import java.util.Map;
 record Chat(List<Turn> turns, Map<String, Object> variables) {
   static final String ASSISTANT = "assistant";
 
+  /** A part of a message that has a mark of its own. */
+  record Piece(String text, boolean learned) {}
+
   /**
    * A message.
    *
    * @param fields as templates expect them, with "role" and mostly "content"
    * @param learned whether the model is trained on it
+   * @param pieces its parts, if only some of them are learned
    */
-  record Turn(Map<String, Object> fields, boolean learned) {
+  record Turn(Map<String, Object> fields, boolean learned, List<Piece> pieces) {
     static Turn of(String role, String content) {
       Map<String, Object> fields = new LinkedHashMap<>();
       fields.put("role", role);
       fields.put("content", content);
-      return new Turn(fields, role.equals(ASSISTANT));
+      return new Turn(fields, role.equals(ASSISTANT), List.of());
     }
 
     String role() {
@@ -48,11 +52,17 @@ record Chat(List<Turn> turns, Map<String, Object> variables) {
     Turn with(String name, Object value) {
       Map<String, Object> changed = new LinkedHashMap<>(fields);
       changed.put(name, value);
-      return new Turn(changed, learned);
+      return new Turn(changed, learned, pieces);
+    }
+
+    Turn without(String name) {
+      Map<String, Object> changed = new LinkedHashMap<>(fields);
+      changed.remove(name);
+      return new Turn(changed, learned, pieces);
     }
 
     Turn onlyRead() {
-      return new Turn(fields, false);
+      return new Turn(fields, false, List.of());
     }
   }
 

@@ -1,6 +1,7 @@
 package org.estafette.format.chat;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
@@ -8,6 +9,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.estafette.algorithm.data.Example;
 import org.estafette.algorithm.tokenizer.Tokenizer;
 import org.estafette.format.tokenizer.ChatTokenizer;
 import org.jspecify.annotations.Nullable;
@@ -17,76 +19,101 @@ public final class ChatReader {
   /** More names than a notice shows. */
   private static final int MAX_NAMES = 32;
 
-  private static final FieldNames USUAL_NAMES = new FieldNames("");
-
   private final ChatTokenizer tokenizer;
   private final ChatEncoder encoder;
   private final FieldNames names;
+  private final FieldNames usualNames;
   private final int context;
+  private final BadRecords bad;
 
   private final Set<ChatShape> shapes = EnumSet.noneOf(ChatShape.class);
   private final SortedSet<String> unusedFields = new TreeSet<>();
   private final SortedSet<String> leftOut = new TreeSet<>();
+  private final SortedSet<String> restored = new TreeSet<>();
   private boolean templated;
   private boolean untemplated;
   private long emptyAnswers;
   private long spelledEnds;
   private long withUsualNames;
+  private long records;
+  private long divided;
+  private long markedAsBad;
+  private long labelledZero;
 
   /** What one thread has made of a record. */
   private sealed interface Outcome {}
 
   private record Failed(String reason) implements Outcome {}
 
+  private record MarkedAsBad() implements Outcome {}
+
   private record Read(
-      ChatShape shape,
-      boolean usualNames,
-      ChatRecord content,
-      EncodedRecord encoded,
-      List<String> unusedFields,
-      List<String> leftOut)
+      ChatShape shape, RecordFields fields, ChatRecord content, ChatEncoder.Encoding encoding)
       implements Outcome {}
 
   /**
    * @param context tokens within which counted ones are marked
+   * @param skipsBad whether records that cannot be trained on are left out
    */
-  public ChatReader(ChatTokenizer tokenizer, FieldNames names, int context) {
+  public ChatReader(ChatTokenizer tokenizer, FieldNames names, int context, boolean skipsBad) {
     this.tokenizer = tokenizer;
-    this.encoder = new ChatEncoder(tokenizer);
+    this.encoder = new ChatEncoder(tokenizer, names.formerRules());
     this.names = names;
+    this.usualNames = new FieldNames("", names.formerRules());
     this.context = context;
+    this.bad = new BadRecords(skipsBad);
   }
 
   /**
-   * Encodes records on all cores.
+   * Encodes records on all cores. Bad ones are kept for {@link #checkRecords}.
    *
-   * @throws BadRecordException for the first one that cannot be trained on
+   * @throws BadRecordException if there are too many of those to go on
    */
-  public List<EncodedRecord> encode(List<RawRecord> records) throws BadRecordException {
+  public List<EncodedRecord> encode(List<RawRecord> batch) throws BadRecordException {
     List<EncodedRecord> encoded = new ArrayList<>();
-    for (Outcome outcome : records.parallelStream().map(this::read).toList()) {
-      RawRecord record = records.get(encoded.size());
-      switch (outcome) {
-        case Failed(String reason) -> throw new BadRecordException(record, reason);
+    List<Outcome> outcomes = batch.parallelStream().map(this::read).toList();
+    for (int i = 0; i < batch.size(); i++) {
+      switch (outcomes.get(i)) {
+        case Failed(String reason) -> bad.add(batch.get(i), reason);
+        case MarkedAsBad _ -> markedAsBad++;
         case Read read -> {
-          note(record, read);
-          encoded.add(read.encoded());
+          String unlike = unlikeEarlier(read);
+          if (unlike != null) {
+            bad.add(batch.get(i), unlike);
+          } else {
+            note(read);
+            encoded.addAll(examples(batch.get(i), read));
+          }
         }
       }
     }
     return encoded;
   }
 
+  /**
+   * @throws BadRecordException with all records so far that cannot be trained on, unless they are
+   *     to be left out
+   */
+  public void checkRecords() throws BadRecordException {
+    bad.check();
+  }
+
   private Outcome read(RawRecord record) {
+    if (!record.fault().isEmpty()) {
+      return new Failed(VisibleText.of(record.fault()));
+    }
     // Validation data may have another shape than the data whose fields the user has named.
-    boolean usualNames = names.isGiven() && !record.isChat(names) && record.isChat(USUAL_NAMES);
-    RecordFields fields = new RecordFields(record, usualNames ? USUAL_NAMES : names);
+    boolean usual = names.isGiven() && !record.isChat(names) && record.isChat(usualNames);
+    RecordFields fields = new RecordFields(record, usual ? usualNames : names);
     ChatShape shape = ChatShape.of(fields).orElse(null);
     if (shape == null) {
       return new Failed(unrecognised(fields));
     }
+    if (shape != ChatShape.PREFERENCE && isMarkedAsBad(fields)) {
+      return new MarkedAsBad();
+    }
     try {
-      ChatRecord content = shape.read(fields, templatesTexts(shape));
+      ChatRecord content = shape.read(fields, templatesTexts(shape, fields));
       if (tokenizer.origin() == ChatTokenizer.Origin.NONE
           && !(content instanceof ChatRecord.Untemplated)) {
         return new Failed(
@@ -94,26 +121,64 @@ public final class ChatReader {
                 + " prompt with a completion or preferences, as texts); leave out --chat-template"
                 + " none");
       }
-      List<String> missing = new ArrayList<>();
-      Chat chat = chat(content);
-      EncodedRecord encoded =
-          new EncodedRecord(
-              record.file() + ", " + record.position(),
-              encoder.encode(content, context, missing::add),
-              chat == null || chat.turns().stream().anyMatch(Chat.Turn::learned));
-      return new Read(shape, usualNames, content, encoded, fields.unread(), missing);
+      return new Read(shape, fields, content, encoder.encode(content, context));
     } catch (IllegalArgumentException e) {
       return new Failed(VisibleText.of(String.valueOf(e.getMessage())));
     }
   }
 
-  /** Whether plain texts become turns. As in TRL, preferences do only if the user asks for it. */
-  private boolean templatesTexts(ChatShape shape) {
-    return switch (tokenizer.origin()) {
-      case NONE -> false;
-      case USER -> true;
-      case MODEL, DEFAULT -> shape != ChatShape.PREFERENCE || names.isGiven();
-    };
+  /** A label of 0 may as well be a class, so it counts only if the user has named the field. */
+  private boolean isMarkedAsBad(RecordFields fields) {
+    boolean marked = false;
+    for (String field : List.of("label", "train", "weight")) {
+      boolean numbers = !field.equals("label") || names.named().contains(field);
+      Boolean good = Marks.truth(fields.peek(field), numbers);
+      if (good != null) {
+        fields.get(field);
+        marked |= !good;
+      }
+    }
+    return marked;
+  }
+
+  private List<EncodedRecord> examples(RawRecord record, Read read) {
+    String place = record.file() + ", " + record.position();
+    List<Example> all = read.encoding().examples();
+    records++;
+    if (read.shape() == ChatShape.PREFERENCE) {
+      int[] chosen = all.getFirst().tokens(0, all.getFirst().length());
+      int differs = Arrays.mismatch(chosen, all.getLast().tokens(0, all.getLast().length()));
+      int alike = names.formerRules() ? 0 : differs < 0 ? chosen.length : differs;
+      return List.of(new EncodedRecord(place, all, true, records, alike));
+    }
+    Chat chat = chat(read.content());
+    boolean answered = chat == null || chat.turns().stream().anyMatch(Chat.Turn::learned);
+    divided += all.size() > 1 ? 1 : 0;
+    List<EncodedRecord> each = new ArrayList<>();
+    for (Example example : all) {
+      String which = all.size() > 1 ? ", example " + (each.size() + 1) : "";
+      each.add(new EncodedRecord(place + which, List.of(example), answered, records, 0));
+    }
+    return each;
+  }
+
+  /** Whether plain texts become turns. */
+  private boolean templatesTexts(ChatShape shape, RecordFields fields) {
+    ChatTokenizer.Origin origin = tokenizer.origin();
+    if (origin == ChatTokenizer.Origin.NONE) {
+      return false;
+    }
+    if (origin == ChatTokenizer.Origin.USER || shape != ChatShape.PREFERENCE || names.isGiven()) {
+      return true;
+    }
+    // As in TRL, preferences stay text if the model is no chat model, or they are formatted
+    // already.
+    boolean formatted =
+        fields.peek("prompt") instanceof String prompt
+            && tokenizer.firstAddedToken(prompt).isPresent();
+    return !names.formerRules()
+        && !formatted
+        && (origin == ChatTokenizer.Origin.MODEL || fields.mentions("system"));
   }
 
   private static @Nullable Chat chat(ChatRecord content) {
@@ -135,24 +200,39 @@ public final class ChatReader {
             + seen;
   }
 
-  private void note(RawRecord record, Read read) throws BadRecordException {
+  /** Why a record does not go with those before it; null if it does. */
+  private @Nullable String unlikeEarlier(Read read) {
     boolean preference = read.shape() == ChatShape.PREFERENCE;
     if (!shapes.isEmpty() && preference != isPaired()) {
-      throw new BadRecordException(
-          record,
-          (preference
-                  ? "this is the first preference"
-                  : "this is no preference, unlike those before")
-              + " (expected \"chosen\" and \"rejected\" in all records or in none)");
+      return (preference
+              ? "this is a preference, unlike those before"
+              : "this is no preference, unlike those before")
+          + " (expected \"chosen\" and \"rejected\" in all records or in none)";
     }
+    boolean plain = read.content() instanceof ChatRecord.Untemplated;
+    if (!names.formerRules() && (plain ? templated : untemplated)) {
+      return (plain ? "this record is plain text" : "this record needs the chat template")
+          + ", unlike those before (expected one format for all); give each record a prompt, and"
+          + " add --fields prompt";
+    }
+    return null;
+  }
+
+  private void note(Read read) {
     shapes.add(read.shape());
     untemplated |= read.content() instanceof ChatRecord.Untemplated;
     templated |= !(read.content() instanceof ChatRecord.Untemplated);
     if (unusedFields.size() < MAX_NAMES) {
-      unusedFields.addAll(read.unusedFields());
+      unusedFields.addAll(read.fields().unread());
     }
     if (leftOut.size() < MAX_NAMES) {
-      leftOut.addAll(read.leftOut());
+      leftOut.addAll(read.encoding().leftOut());
+    }
+    if (restored.size() < MAX_NAMES) {
+      restored.addAll(read.encoding().restored());
+    }
+    if (!isPaired() && Boolean.FALSE.equals(Marks.truth(read.fields().peek("label"), true))) {
+      labelledZero++;
     }
     Chat chat = chat(read.content());
     if (chat != null && chat.turns().stream().anyMatch(ChatReader::isEmptyAnswer)) {
@@ -161,7 +241,7 @@ public final class ChatReader {
     if (chat != null && chat.turns().stream().anyMatch(this::spellsEndOfTurn)) {
       spelledEnds++;
     }
-    if (read.usualNames()) {
+    if (names.isGiven() && !read.fields().names().isGiven()) {
       withUsualNames++;
     }
   }
@@ -206,17 +286,26 @@ public final class ChatReader {
               + " as plain text"
               + (chosen ? "" : "; --fields prompt makes chats of such records"));
     }
-    if (withUsualNames > 0) {
-      lines.add(
-          String.format(
-              Locale.ROOT,
-              "note      records that lack the fields of data.fields, and are read by the usual"
-                  + " names: %,d",
-              withUsualNames));
+    if (untemplated && tokenizer.origin() == ChatTokenizer.Origin.MODEL) {
+      lines.add("caution   the model has a chat template, and these records are not put into it");
     }
+    count(
+        withUsualNames,
+        "note      records that lack the fields of data.fields, and are read by the usual names",
+        lines);
     if (!unusedFields.isEmpty()) {
       lines.add("chats     unused fields: " + VisibleText.listed(unusedFields));
     }
+    if (!restored.isEmpty()) {
+      lines.add(
+          "note      the chat template leaves out "
+              + VisibleText.listed(restored)
+              + " once a chat goes on; each answer is learned as the model will be asked for it");
+    }
+    count(
+        divided,
+        "note      chats that make several examples, because the template rewrites earlier turns",
+        lines);
     if (!leftOut.isEmpty()) {
       lines.add("caution   the chat template leaves out " + VisibleText.listed(leftOut));
     }
@@ -225,22 +314,31 @@ public final class ChatReader {
           "caution   the chat template ends an answer with no special token of this tokenizer, so"
               + " the model will not learn to stop");
     }
-    if (emptyAnswers > 0) {
-      lines.add(
-          String.format(
-              Locale.ROOT,
-              "caution   chats with an empty answer, which teaches the model to say nothing: %,d",
-              emptyAnswers));
-    }
-    if (spelledEnds > 0) {
-      lines.add(
-          String.format(
-              Locale.ROOT,
-              "caution   chats with %s in a message, which the model reads as the end of a turn:"
-                  + " %,d",
-              VisibleText.of(encoder.endOfTurn()),
-              spelledEnds));
-    }
+    count(
+        emptyAnswers,
+        "caution   chats with an empty answer, which teaches the model to say nothing",
+        lines);
+    count(
+        spelledEnds,
+        "caution   chats with "
+            + VisibleText.of(encoder.endOfTurn())
+            + " in a message, which the model reads as the end of a turn",
+        lines);
+    count(
+        markedAsBad,
+        "caution   records that are left out, because their label or weight marks them as bad",
+        lines);
+    count(
+        labelledZero,
+        "caution   records with the label 0, which are learned unless you add --fields label",
+        lines);
+    lines.addAll(bad.notices());
     return lines;
+  }
+
+  private static void count(long count, String what, List<String> lines) {
+    if (count > 0) {
+      lines.add(String.format(Locale.ROOT, "%s: %,d", what, count));
+    }
   }
 }

@@ -4,7 +4,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import org.estafette.format.chat.Chat.Turn;
 import org.estafette.format.tokenizer.ChatTokenizer;
 import org.estafette.format.tokenizer.jinja.Rendering;
@@ -18,10 +20,15 @@ final class ChatRenderer {
       Set.of("system", "developer", "user", Chat.ASSISTANT, "tool", "ipython", "function");
 
   private final ChatTokenizer tokenizer;
+  private final boolean formerRules;
   private final boolean readsParts;
 
-  ChatRenderer(ChatTokenizer tokenizer) {
+  /** Whether the template copies the arguments of a call, so that they must be JSON already. */
+  private final boolean copiesArguments;
+
+  ChatRenderer(ChatTokenizer tokenizer, boolean formerRules) {
     this.tokenizer = tokenizer;
+    this.formerRules = formerRules;
     List<Turn> plain = List.of(Turn.of("user", "a"), Turn.of(Chat.ASSISTANT, PLACEHOLDER));
     List<Turn> typed =
         plain.stream()
@@ -29,6 +36,17 @@ final class ChatRenderer {
             .toList();
     String expected = attempt(new Chat(plain, Map.of()), false);
     this.readsParts = attempt(new Chat(typed, Map.of()), false).equals(expected);
+    String ofObject = withCall(Map.of("k", "v"));
+    this.copiesArguments =
+        (ofObject.isEmpty() || ofObject.contains("{'k'"))
+            && withCall("{\"k\": 1}").contains("{\"k");
+  }
+
+  private String withCall(Object arguments) {
+    Object function = Map.of("name", "f", "arguments", arguments);
+    Object call = Map.of("id", "123456789", "type", "function", "function", function);
+    Turn answer = Turn.of(Chat.ASSISTANT, "").with("tool_calls", List.of(call));
+    return attempt(new Chat(List.of(Turn.of("user", "a"), answer), Map.of()), false);
   }
 
   /**
@@ -51,10 +69,10 @@ final class ChatRenderer {
   }
 
   /**
-   * The chat as it is if the template can take it; otherwise with typed parts joined, and with tool
-   * calls as transformers writes them, not as OpenAI does.
+   * The chat with its typed parts and its tool calls as the template reads them. OpenAI has the
+   * arguments of a call as a text, which most templates would quote once more.
    *
-   * @throws IllegalArgumentException if a role is unknown
+   * @throws IllegalArgumentException if a role is unknown, or arguments are no JSON
    */
   Chat adapted(Chat chat) {
     List<Turn> turns = new ArrayList<>();
@@ -67,31 +85,53 @@ final class ChatRenderer {
                 + " (expected system, user, assistant, tool, or one that the chat template names)");
       }
       boolean joined = !readsParts && turn.fields().get("content") instanceof List;
-      turns.add(joined ? turn.with("content", turn.text()) : turn);
+      Turn readable = joined ? turn.with("content", turn.text()) : turn;
+      turns.add(formerRules ? readable : withCalls(readable, this::forTemplate));
     }
     boolean calls = turns.stream().anyMatch(turn -> turn.fields().containsKey("tool_calls"));
     return calls && attempt(chat.with(turns), false).isEmpty()
-        ? chat.with(turns.stream().map(ChatRenderer::withParsedCalls).toList())
+        ? chat.with(turns.stream().map(this::inTextOnly).toList())
         : chat.with(turns);
   }
 
-  private static Turn withParsedCalls(Turn turn) {
+  private Turn inTextOnly(Turn turn) {
     Turn filled =
         turn.fields().get("content") instanceof Map<?, ?> result
             ? turn.with("content", JsonValues.written(result))
-            : turn.fields().containsKey("content") ? turn : turn.with("content", "");
-    return turn.fields().get("tool_calls") instanceof List<?> calls
-        ? filled.with("tool_calls", calls.stream().map(ChatRenderer::parsed).toList())
+            : turn;
+    return formerRules
+        ? withCalls(filled, any -> Objects.requireNonNull(JsonValues.unpacked(any)))
         : filled;
   }
 
-  private static Object parsed(Object call) {
+  private Object forTemplate(Object arguments) {
+    Object parsed =
+        arguments instanceof String text && text.isBlank()
+            ? Map.of()
+            : JsonValues.unpacked(arguments);
+    if (parsed == null || parsed instanceof String) {
+      throw new IllegalArgumentException(
+          "a tool call has "
+              + JsonValues.described(arguments)
+              + " as arguments (expected an object in JSON)");
+    }
+    return copiesArguments ? JsonValues.dumped(parsed) : parsed;
+  }
+
+  private static Turn withCalls(Turn turn, UnaryOperator<Object> arguments) {
+    Turn filled = turn.fields().containsKey("content") ? turn : turn.with("content", "");
+    return turn.fields().get("tool_calls") instanceof List<?> calls
+        ? filled.with("tool_calls", calls.stream().map(c -> rewritten(c, arguments)).toList())
+        : filled;
+  }
+
+  private static Object rewritten(Object call, UnaryOperator<Object> arguments) {
     if (!(call instanceof Map<?, ?> given)) {
       return call;
     }
     Map<Object, Object> copy = new LinkedHashMap<>(given);
-    copy.computeIfPresent("function", (name, function) -> parsed(function));
-    copy.computeIfPresent("arguments", (name, arguments) -> JsonValues.unpacked(arguments));
+    copy.computeIfPresent("function", (name, function) -> rewritten(function, arguments));
+    copy.computeIfPresent("arguments", (name, value) -> arguments.apply(value));
     return copy;
   }
 

@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.estafette.format.chat.Chat.Turn;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,10 @@ enum ChatShape {
 
   /** Where the prompt of a preference may be, in this order. */
   private static final List<String> PROMPTS = List.of("prompt", "instruction", "conversations");
+
+  /** The same since {@code data.chat-rules = 2}. */
+  private static final List<String> FURTHER_PROMPTS =
+      List.of("messages", "question", "query", "input");
 
   private final String title;
   private final List<String> required;
@@ -93,7 +98,13 @@ enum ChatShape {
   private static ChatRecord preference(RecordFields record, boolean templated) {
     Object chosen = record.textOrMessages("chosen");
     Object rejected = record.textOrMessages("rejected");
-    String field = PROMPTS.stream().filter(record::isFilled).findFirst().orElse("");
+    String field =
+        Stream.concat(
+                PROMPTS.stream(),
+                record.names().formerRules() ? Stream.empty() : FURTHER_PROMPTS.stream())
+            .filter(record::isFilled)
+            .findFirst()
+            .orElse("");
     if (chosen instanceof String better && rejected instanceof String worse) {
       if (field.isEmpty()) {
         return sharedText(record, better, worse);
@@ -117,6 +128,10 @@ enum ChatShape {
       prompt.addAll(better.subList(0, shared));
     } else {
       prompt.addAll(question(record, field));
+      // Some data sets keep the whole chosen chat in "messages".
+      if (field.equals("messages") && !prompt.isEmpty() && prompt.getLast().isAssistants()) {
+        prompt.removeLast();
+      }
     }
     if (prompt.isEmpty()) {
       throw withoutPrompt(record);
@@ -155,13 +170,26 @@ enum ChatShape {
   /** The messages in a field, or its text with that of "input" as the user's turn. */
   private static List<Turn> question(RecordFields record, String field) {
     Object value =
-        field.equals("conversations") ? record.structure(field) : record.textOrMessages(field);
+        field.equals("conversations") || field.equals("messages")
+            ? record.structure(field)
+            : record.textOrMessages(field);
     if (!(value instanceof String text)) {
-      return TurnParser.parse(record, field, value);
+      Object messages = field.equals("input") ? request(record).get("messages") : null;
+      return TurnParser.parse(record, field, messages == null ? value : messages);
     }
-    String input = record.text("input");
+    String input = field.equals("input") ? "" : record.text("input");
+    if (input.isBlank() && "instruction".equalsIgnoreCase(record.name(field))) {
+      input = record.text("context"); // As in Dolly.
+    }
     return List.of(
         Turn.of("user", input.isBlank() ? text : text.isEmpty() ? input : text + "\n\n" + input));
+  }
+
+  /** OpenAI's preferences have the messages and the tools in "input". */
+  private static Map<?, ?> request(RecordFields record) {
+    return !record.names().formerRules() && record.peek("input") instanceof Map<?, ?> request
+        ? request
+        : Map.of();
   }
 
   private static List<Turn> answer(RecordFields record, String field, @Nullable Object value) {
@@ -199,12 +227,17 @@ enum ChatShape {
     }
     Map<String, Object> variables = new LinkedHashMap<>();
     Object tools = record.structure("tools");
+    tools = tools == null ? request(record).get("tools") : tools;
     if (tools != null && !(tools instanceof List)) {
       throw record.wrong("tools", tools, "a list in JSON");
     }
     // For an empty list, Llama's templates would explain how to call tools.
     if (tools instanceof List<?> list && !list.isEmpty()) {
-      variables.put("tools", list.stream().map(JsonValues::unpacked).toList());
+      variables.put(
+          "tools",
+          record.names().formerRules()
+              ? list.stream().map(JsonValues::unpacked).toList()
+              : ApiForms.tools(list, "functions".equals(record.name("tools"))));
     }
     Object more = record.structure("chat_template_kwargs");
     if (more instanceof Map<?, ?> map) {

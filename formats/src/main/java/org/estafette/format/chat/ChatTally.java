@@ -17,6 +17,8 @@ public final class ChatTally {
   private final Map<Fate, String> firstPlaces = new EnumMap<>(Fate.class);
   private int[] lengths = new int[1024];
   private int records;
+  private int sources;
+  private long source = -1;
   private long tokens;
   private long counted;
 
@@ -33,6 +35,8 @@ public final class ChatTally {
       lengths = Arrays.copyOf(lengths, 2 * records);
     }
     lengths[records++] = record.length();
+    sources += record.record() == source ? 0 : 1;
+    source = record.record();
     List<Example> kept = fate == Fate.WHOLE || fate == Fate.CUT ? record.cut(context) : List.of();
     for (Example example : kept) {
       tokens += example.length();
@@ -41,8 +45,14 @@ public final class ChatTally {
     return kept;
   }
 
+  /** Examples or pairs, with those that are left out. */
   public int records() {
     return records;
+  }
+
+  /** The records of the files that they come from. */
+  public int sources() {
+    return sources;
   }
 
   public int count(Fate fate) {
@@ -73,6 +83,7 @@ public final class ChatTally {
     add(Fate.CUT, "cut", "to " + tooLong, lines);
     add(Fate.TOO_LONG, "left out", "whose answer begins beyond " + tooLong, lines);
     add(Fate.NOTHING_TO_LEARN, "left out", "with nothing to learn", lines);
+    add(Fate.ALIKE, "left out", "whose two answers are the same within " + tooLong, lines);
     return lines;
   }
 

@@ -5,13 +5,17 @@ import java.util.List;
 import org.estafette.algorithm.data.Example;
 
 /**
- * The examples of a record, at their full length.
+ * An example or a pair, at its full length. A record makes several if its answers need prompts of
+ * their own.
  *
  * @param place its file and position
  * @param sides one example, or the chosen and the rejected one
  * @param answered whether it has anything to learn, within the context or not
+ * @param record the number of the record that it comes from
+ * @param alike the tokens with which both sides of a pair begin, if that is checked; otherwise 0
  */
-public record EncodedRecord(String place, List<Example> sides, boolean answered) {
+public record EncodedRecord(
+    String place, List<Example> sides, boolean answered, long record, int alike) {
   /** What becomes of a record. */
   public enum Fate {
     WHOLE,
@@ -20,7 +24,9 @@ public record EncodedRecord(String place, List<Example> sides, boolean answered)
     /** It is left out, because nothing that counts is within the context. */
     TOO_LONG,
     /** It is left out, because no token counts. */
-    NOTHING_TO_LEARN
+    NOTHING_TO_LEARN,
+    /** It is left out, because both answers are the same within the context. */
+    ALIKE
   }
 
   /** Tokens of its longer side. */
@@ -30,6 +36,9 @@ public record EncodedRecord(String place, List<Example> sides, boolean answered)
 
   public Fate fate(int context) {
     if (cut(context).stream().allMatch(side -> side.counted() > 0)) {
+      if (alike >= Math.min(context, length())) {
+        return Fate.ALIKE;
+      }
       return length() > context ? Fate.CUT : Fate.WHOLE;
     }
     return answered && length() > context ? Fate.TOO_LONG : Fate.NOTHING_TO_LEARN;

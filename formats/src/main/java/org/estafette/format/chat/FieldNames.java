@@ -1,5 +1,7 @@
 package org.estafette.format.chat;
 
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -7,6 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What the data calls the fields of a chat: {@code data.fields}. */
@@ -26,7 +29,23 @@ public final class FieldNames {
           "rejected",
           "system",
           "tools",
-          "chat_template_kwargs");
+          "chat_template_kwargs",
+          "label");
+
+  /** What Gemini, OpenAI and some well-known data sets call them. */
+  private static final Map<String, List<String>> OTHER_NAMES =
+      Map.of(
+          "messages", List.of("contents"),
+          "output", List.of("response"),
+          "chosen", List.of("preferred_output", "chosen_response"),
+          "rejected", List.of("non_preferred_output", "rejected_response"),
+          "system", List.of("systemInstruction", "system_instruction", "system_prompt"),
+          "tools", List.of("functions"),
+          "label", List.of("kto_tag"));
+
+  /** Fields that are read only beside certain others, or only as marks. */
+  private static final List<String> OCCASIONAL =
+      List.of("question", "query", "context", "weight", "train");
 
   /** Those of a message. */
   private static final List<String> OF_MESSAGE = List.of("role", "content");
@@ -35,16 +54,21 @@ public final class FieldNames {
       List.of("prompt", "question", "instruction", "query", "problem", "input");
   private static final List<String> ANSWERS =
       List.of("completion", "answer", "response", "output", "solution", "target");
+  private static final List<String> CONTEXTS = List.of("context", "passage", "document");
   private static final List<String> CHATS =
       List.of("conversation", "chat", "dialog", "dialogue", "turns");
 
   private final Map<String, String> given = new LinkedHashMap<>();
+  private final Map<String, List<String>> candidates = new HashMap<>();
+  private final boolean formerRules;
 
   /**
    * @param option such as "prompt=question,completion=answer"; empty for the usual names
+   * @param formerRules whether the run began with {@code data.chat-rules = 1}
    * @throws IllegalArgumentException if it has another form
    */
-  public FieldNames(String option) {
+  public FieldNames(String option, boolean formerRules) {
+    this.formerRules = formerRules;
     for (String pair : option.isBlank() ? new String[0] : option.split(",", -1)) {
       String[] sides = pair.split("=", 2);
       String usual = sides[0].strip();
@@ -60,6 +84,10 @@ public final class FieldNames {
                 + ", role and content at most once on the left)");
       }
     }
+    for (String usual : Stream.concat(OF_RECORD.stream(), OCCASIONAL.stream()).toList()) {
+      List<String> free = spellings(usual).stream().filter(n -> !given.containsValue(n)).toList();
+      candidates.put(usual, given.containsKey(usual) ? List.of(given.get(usual)) : free);
+    }
   }
 
   /** Whether the user has named any field. */
@@ -67,9 +95,16 @@ public final class FieldNames {
     return !given.isEmpty();
   }
 
+  /** Whether records are read as in runs that began with {@code data.chat-rules = 1}. */
+  public boolean formerRules() {
+    return formerRules;
+  }
+
   /** The fields that a reader must hand over. */
   public Set<String> wanted() {
-    Set<String> all = new HashSet<>(OF_RECORD);
+    Set<String> all = new HashSet<>();
+    OF_RECORD.forEach(usual -> all.addAll(spellings(usual)));
+    OCCASIONAL.forEach(usual -> all.addAll(spellings(usual)));
     all.addAll(given.values());
     return all;
   }
@@ -84,16 +119,36 @@ public final class FieldNames {
     return given.getOrDefault(usual, given.containsValue(usual) ? null : usual);
   }
 
+  /** The names that a field may have in a record, the preferred one first. */
+  List<String> candidates(String usual) {
+    return candidates.getOrDefault(usual, List.of());
+  }
+
+  /** Spreadsheets have their headings in capitals. */
+  private List<String> spellings(String usual) {
+    if (formerRules) {
+      return OF_RECORD.contains(usual) && !usual.equals("label") ? List.of(usual) : List.of();
+    }
+    List<String> all = new ArrayList<>(List.of(usual));
+    all.addAll(OTHER_NAMES.getOrDefault(usual, List.of()));
+    for (String name : List.copyOf(all)) {
+      all.add(Character.toUpperCase(name.charAt(0)) + name.substring(1));
+      all.add(name.toUpperCase(Locale.ROOT));
+    }
+    return all;
+  }
+
   /** Says how records with these fields can be read as chats; begins with a semicolon. */
   public static String advice(List<String> fields) {
     String answer =
         fields.contains("chosen") && fields.contains("rejected")
             ? ""
             : ",completion=" + first(ANSWERS, fields).orElse("FIELD");
+    String context = first(CONTEXTS, fields).map(name -> ",input=" + name).orElse("");
     String guess =
         first(CHATS, fields)
             .map(name -> "messages=" + name)
-            .orElse("prompt=" + first(QUESTIONS, fields).orElse("FIELD") + answer);
+            .orElse("prompt=" + first(QUESTIONS, fields).orElse("FIELD") + context + answer);
     return "; to train on chats, name their fields, as in --fields " + guess;
   }
 

@@ -17,14 +17,13 @@ public final class HeldOutExamples {
    * Holds out a share of the records, at least one. They are ranked by a hash of their tokens, so
    * that the order of the file does not matter and repeated records stay on one side.
    *
-   * @param all of at least two records
+   * @param all the examples of each of at least two records
    */
-  public static Examples split(List<Example> all, boolean paired, double share, long seed) {
-    int sides = paired ? 2 : 1;
-    int records = all.size() / sides;
+  public static Examples split(List<List<Example>> all, boolean paired, double share, long seed) {
+    int records = all.size();
     long[] keys = new long[records];
     for (int i = 0; i < records; i++) {
-      keys[i] = key(all.get(i * sides), seed);
+      keys[i] = key(all.get(i).getFirst(), seed);
     }
     int[] ranked =
         IntStream.range(0, records)
@@ -45,12 +44,13 @@ public final class HeldOutExamples {
     List<Example> training = new ArrayList<>();
     List<Example> validation = new ArrayList<>();
     for (int i = 0; i < all.size(); i++) {
-      (heldOut.get(i / sides) ? validation : training).add(all.get(i));
+      (heldOut.get(i) ? validation : training).addAll(all.get(i));
     }
     return new Examples(training, validation, paired);
   }
 
-  private static long key(Example example, long seed) {
+  /** A hash of the tokens. */
+  public static long key(Example example, long seed) {
     long key = CounterRandom.key(seed, CounterRandom.key("held-out examples"));
     for (int i = 0; i < example.length(); i++) {
       key = CounterRandom.key(key, example.token(i));

@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** JSON as strings, numbers, booleans, lists and maps. */
@@ -52,8 +53,32 @@ public final class JsonValues {
     return value;
   }
 
+  /** As {@link #unpacked}, also for what Python prints. */
+  static @Nullable Object unpackedCell(@Nullable Object value) {
+    Object json = unpacked(value);
+    if (!(json instanceof String text && text.strip().matches("(?s)[\\[{].*"))) {
+      return json;
+    }
+    Object python = unpacked(PythonLiteral.toJson(text));
+    return python instanceof String ? text : python;
+  }
+
   static String written(Object value) {
     return Readers.MAPPER.valueToTree(value).toString();
+  }
+
+  /** With spaces, as Python's {@code json.dumps} writes it and models have seen it. */
+  static String dumped(@Nullable Object value) {
+    return switch (value) {
+      case null -> "null";
+      case List<?> list ->
+          list.stream().map(JsonValues::dumped).collect(Collectors.joining(", ", "[", "]"));
+      case Map<?, ?> map ->
+          map.entrySet().stream()
+              .map(e -> written(String.valueOf(e.getKey())) + ": " + dumped(e.getValue()))
+              .collect(Collectors.joining(", ", "{", "}"));
+      default -> written(value);
+    };
   }
 
   /** A value in a message to the user. */

@@ -10,9 +10,15 @@ import java.util.Map;
  * @param fields the names of all its fields
  * @param values of those that are {@link FieldNames#wanted} and not null
  * @param cells whether its format knows only text, so that lists are spelled as JSON
+ * @param fault why it could not be read; empty if it could
  */
 public record RawRecord(
-    String file, String position, List<String> fields, Map<String, Object> values, boolean cells) {
+    String file,
+    String position,
+    List<String> fields,
+    Map<String, Object> values,
+    boolean cells,
+    String fault) {
   /** Whether it has the fields of a chat, a completion or a preference. */
   public boolean isChat(FieldNames names) {
     return ChatShape.of(new RecordFields(this, names)).isPresent();

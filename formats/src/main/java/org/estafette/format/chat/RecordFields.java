@@ -22,39 +22,65 @@ final class RecordFields {
     return names;
   }
 
+  /** The record's name for a field; null if it has no value for it. */
+  @Nullable String name(String usual) {
+    for (String name : names.candidates(usual)) {
+      if (record.values().containsKey(name)) {
+        return name;
+      }
+    }
+    return null;
+  }
+
   boolean has(String usual) {
-    String name = names.of(usual);
-    return name != null && record.values().containsKey(name);
+    return name(usual) != null;
+  }
+
+  /** Whether the record has a place for the field, even if that is null. */
+  boolean mentions(String usual) {
+    return names.candidates(usual).stream().anyMatch(record.fields()::contains);
   }
 
   /** Whether a field holds anything but an empty text, which an empty cell is. */
   boolean isFilled(String usual) {
-    return has(usual) && !"".equals(record.values().get(names.of(usual)));
+    return has(usual) && !"".equals(peek(usual));
+  }
+
+  /** A value, without counting the field as read. */
+  @Nullable Object peek(String usual) {
+    String name = name(usual);
+    return name == null ? null : record.values().get(name);
   }
 
   @Nullable Object get(String usual) {
-    String name = names.of(usual);
-    if (name == null) {
-      return null;
-    }
-    read.add(name);
-    return record.values().get(name);
+    String name = name(usual);
+    read.addAll(name == null ? names.candidates(usual) : List.of(name));
+    return peek(usual);
   }
 
   /** A field that is never plain text, so that a text in it must be JSON. */
   @Nullable Object structure(String usual) {
-    Object value = JsonValues.unpacked(get(usual));
+    Object value = unpacked(get(usual));
     return "".equals(value) ? null : value;
+  }
+
+  private @Nullable Object unpacked(@Nullable Object value) {
+    return names.formerRules() ? JsonValues.unpacked(value) : JsonValues.unpackedCell(value);
   }
 
   /** A field that holds either a text or messages. */
   @Nullable Object textOrMessages(String usual) {
     Object value = get(usual);
-    Object unpacked = record.cells() ? JsonValues.unpacked(value) : value;
+    Object unpacked = record.cells() ? unpacked(value) : value;
     if (unpacked instanceof List<?> list
         && !list.isEmpty()
         && list.getFirst() instanceof Map<?, ?> first
         && (first.containsKey(names.of("role")) || first.containsKey("from"))) {
+      return unpacked;
+    }
+    if (!names.formerRules()
+        && unpacked instanceof Map<?, ?> one
+        && one.keySet().containsAll(List.of("role", "content"))) {
       return unpacked;
     }
     return value instanceof Number || value instanceof Boolean ? value.toString() : value;
@@ -62,7 +88,7 @@ final class RecordFields {
 
   /** The text of a field; empty if it is missing. */
   String text(String usual) {
-    Object value = get(usual);
+    Object value = usual.equals("system") ? ApiForms.instruction(get(usual)) : get(usual);
     if (value instanceof List || value instanceof Map) {
       throw wrong(usual, value, "a text");
     }
@@ -71,7 +97,8 @@ final class RecordFields {
 
   /** A field's name in messages. */
   String label(String usual) {
-    return VisibleText.quoted(Objects.requireNonNullElse(names.of(usual), usual));
+    String name = has(usual) ? name(usual) : names.of(usual);
+    return VisibleText.quoted(Objects.requireNonNullElse(name, usual));
   }
 
   IllegalArgumentException wrong(String usual, @Nullable Object value, String expected) {

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import org.estafette.format.chat.Chat.Piece;
 import org.estafette.format.chat.Chat.Turn;
 import org.jspecify.annotations.Nullable;
 
@@ -26,9 +27,6 @@ final class TurnParser {
           "observation", "tool",
           "function_response", "tool");
 
-  /** The names under which a message says whether it is learned. */
-  private static final List<String> SWITCHES = List.of("weight", "train");
-
   private static final Set<String> TEXT_PARTS = Set.of("text", "input_text", "output_text");
 
   private TurnParser() {}
@@ -43,13 +41,19 @@ final class TurnParser {
       throw record.wrong(usual, value, "a list of messages in JSON");
     }
     List<Turn> turns = new ArrayList<>();
+    int number = 0;
     for (Object message : value instanceof List<?> list ? list : List.of(value)) {
+      number++;
       try {
-        turns.add(turn(JsonValues.unpacked(message), record.names()));
+        Object given = JsonValues.unpacked(message);
+        if (record.names().formerRules()) {
+          turns.add(turn(given, record.names()));
+        } else {
+          ApiForms.messages(given).forEach(each -> turns.add(turn(each, record.names())));
+        }
       } catch (IllegalArgumentException e) {
         throw new IllegalArgumentException(
-            "message " + (turns.size() + 1) + " of " + record.label(usual) + " " + e.getMessage(),
-            e);
+            "message " + number + " of " + record.label(usual) + " " + e.getMessage(), e);
       }
     }
     return turns;
@@ -90,7 +94,22 @@ final class TurnParser {
     } else if (!fields.containsKey("tool_calls")) {
       throw new IllegalArgumentException("has no content (expected a text, or tool_calls)");
     }
-    return new Turn(fields, takeSwitch(fields) && role.equals(Chat.ASSISTANT));
+    boolean learned = Marks.take(fields, names.formerRules()) && role.equals(Chat.ASSISTANT);
+    if (!learned || names.formerRules() || !(content instanceof List<?> parts)) {
+      return new Turn(fields, learned, List.of());
+    }
+    List<Piece> pieces =
+        parts.stream().map(TurnParser::piece).filter(piece -> !piece.text().isBlank()).toList();
+    if (pieces.stream().allMatch(Piece::learned)) {
+      return new Turn(fields, true, List.of());
+    }
+    return new Turn(fields, pieces.stream().anyMatch(Piece::learned), pieces);
+  }
+
+  private static Piece piece(Object part) {
+    Map<String, Object> fields = new LinkedHashMap<>();
+    ((Map<?, ?>) part).forEach((key, value) -> fields.put(String.valueOf(key), value));
+    return new Piece(String.valueOf(fields.get("text")), Marks.take(fields, false));
   }
 
   /** ShareGPT's calls, in the form that templates expect. */
@@ -148,22 +167,5 @@ final class TurnParser {
     Map<String, Object> plain = new LinkedHashMap<>(Map.of("type", "text"));
     plain.put("text", text);
     return plain;
-  }
-
-  /** Removes what says whether the message is learned, and returns the answer. */
-  private static boolean takeSwitch(Map<String, Object> fields) {
-    boolean learned = true;
-    for (String name : SWITCHES) {
-      Object value = fields.remove(name);
-      if (value instanceof Boolean on) {
-        learned &= on;
-      } else if (value instanceof Number n && (n.doubleValue() == 0 || n.doubleValue() == 1)) {
-        learned &= n.doubleValue() == 1;
-      } else if (value != null) {
-        throw new IllegalArgumentException(
-            "has " + JsonValues.described(value) + " as " + name + " (expected 0 or 1)");
-      }
-    }
-    return learned;
   }
 }

@@ -1,51 +1,91 @@
 package org.estafette.format.chat;
 
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.estafette.format.chat.Chat.Turn;
 
-/** Finds what a chat has and its template does not show, such as tool calls. Thread-safe. */
+/**
+ * Finds what a chat has and its template does not show, by rendering it with a change. Thread-safe.
+ */
 final class UnusedParts {
-  private static final List<String> REASONING =
-      List.of("reasoning_content", "thinking", "reasoning");
+  /** Fields that APIs need for their own bookkeeping, and that teach a model nothing. */
+  private static final Set<String> HARMLESS =
+      Set.of("role", "tool_call_id", "id", "index", "type", "annotations");
 
-  /** A piece of a message that no template would trim or escape. */
-  private static final Pattern WORD = Pattern.compile("[A-Za-z0-9]{4,20}");
+  private static final String TOOLS = "tools";
+  private static final String CALLS = "tool_calls";
 
   private final ChatRenderer renderer;
-  private final Map<String, Boolean> read = new ConcurrentHashMap<>();
+  private final Map<String, Boolean> named = new ConcurrentHashMap<>();
 
   UnusedParts(ChatRenderer renderer) {
     this.renderer = renderer;
   }
 
   /**
+   * The names of what is missing.
+   *
    * @param text the chat as the template renders it
+   * @param prompting whether that is the prompt for a further answer
    */
-  void report(Chat chat, String text, Consumer<String> leftOut) {
+  Set<String> missing(Chat chat, String text, boolean prompting) {
     Set<String> fields = new HashSet<>(chat.variables().keySet());
-    Set<String> roles = new HashSet<>();
     for (Turn turn : chat.turns()) {
-      fields.addAll(turn.fields().keySet());
-      if (!turn.isAssistants() && roles.add(turn.role())) {
-        Matcher word = WORD.matcher(turn.text());
-        if (word.find() && !text.contains(word.group())) {
-          leftOut.accept(turn.role() + " turns");
+      turn.fields().keySet().stream()
+          .filter(name -> !(name.equals("name") && turn.role().equals("tool")))
+          .forEach(fields::add);
+    }
+    fields.removeIf(name ->
+        name.equals(TOOLS) || name.equals(CALLS)
+            ? !renderer.attempt(without(name, chat), prompting).equals(text)
+            : named.computeIfAbsent(name, this::isNamed));
+    fields.addAll(missingTurns(chat, prompting));
+    return fields;
+  }
+
+  private static Chat without(String field, Chat chat) {
+    Map<String, Object> variables = new HashMap<>(chat.variables());
+    variables.remove(field);
+    return new Chat(chat.turns().stream().map(turn -> turn.without(field)).toList(), variables);
+  }
+
+  /** One rendering serves for all turns, since each gets a mark of its own. */
+  private Set<String> missingTurns(Chat chat, boolean prompting) {
+    List<Turn> marked = new ArrayList<>();
+    for (Turn turn : chat.turns()) {
+      marked.add(hasText(turn) ? turn.with("content", mark(marked.size())) : turn);
+    }
+    String text = renderer.attempt(chat.with(marked), prompting);
+    Set<String> roles = new HashSet<>();
+    for (int i = 0, from = 0; i < marked.size() && !text.isEmpty(); i++) {
+      if (hasText(chat.turns().get(i))) {
+        int at = text.indexOf(mark(i), from);
+        from = Math.max(from, at);
+        if (at < 0 && !text.contains(mark(i))) {
+          roles.add(marked.get(i).role() + " turns");
         }
       }
     }
-    fields.stream().filter(name -> !read.computeIfAbsent(name, this::isRead)).forEach(leftOut);
+    return roles;
   }
 
-  private boolean isRead(String field) {
-    return field.equals("role")
-        || (REASONING.contains(field) ? REASONING : List.of(field))
-            .stream().anyMatch(renderer::names);
+  private static boolean hasText(Turn turn) {
+    return !turn.isAssistants() && !turn.text().isBlank();
+  }
+
+  /** Digits, which no template would trim, escape or capitalise. */
+  private static String mark(int turn) {
+    return "80357" + turn + "75308";
+  }
+
+  private boolean isNamed(String field) {
+    return HARMLESS.contains(field)
+        || Thinking.FIELDS.contains(field) // The encoder looks for the reasoning itself.
+        || renderer.names(field);
   }
 }

@@ -5,16 +5,21 @@ import java.time.LocalDate;
 import java.time.ZoneId;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.DatasetRequest;
 import org.estafette.algorithm.data.Example;
 import org.estafette.algorithm.data.ExampleDataset;
 import org.estafette.algorithm.data.Examples;
 import org.estafette.algorithm.method.Option;
+import org.estafette.algorithm.method.Range;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.tokenizer.Tokenizer;
 import org.estafette.format.chat.BadRecordException;
@@ -46,6 +51,24 @@ public final class ChatData implements AutoCloseable {
           "",
           "What a chat template takes for today, as in \"2026-03-31\"; a run records its first"
               + " day.");
+  static final Option<Boolean> SKIP_BAD =
+      Option.flag(
+          "skip-bad-records",
+          false,
+          "Leave out and count the records of chats that cannot be trained on, instead of"
+              + " stopping.");
+
+  /**
+   * The rules that a new run on chats records; earlier runs lack the key, and keep their tokens.
+   */
+  public static final int NEWEST_RULES = 2;
+
+  static final Option<Integer> RULES =
+      Option.integer(
+          "chat-rules",
+          1,
+          Range.within(1, NEWEST_RULES),
+          "Version of the rules by which chats become examples; a new run takes 2, and keeps it.");
 
   /** Records that are encoded at once, on all cores. */
   private static final int BATCH = 256;
@@ -80,10 +103,10 @@ public final class ChatData implements AutoCloseable {
     this.sources = sources;
     this.parts = sources.parts(share);
     this.byteLimit = byteLimit;
-    this.names = new FieldNames(request.get(FIELDS));
+    this.names = names(request);
     this.today = parsedDate(request.get(DATE));
     this.tokenizer = new ChatTokenizer(base, request.get(TEMPLATE), today);
-    this.reader = new ChatReader(tokenizer, names, request.sequenceLength());
+    this.reader = new ChatReader(tokenizer, names, request.sequenceLength(), request.get(SKIP_BAD));
     this.tally = new ChatTally(request.sequenceLength());
   }
 
@@ -98,13 +121,17 @@ public final class ChatData implements AutoCloseable {
 
   /** Whether the files are to be read as chats. */
   static boolean isIn(TextSources sources, DatasetRequest request, String textField) {
-    FieldNames names = new FieldNames(request.get(FIELDS));
+    FieldNames names = names(request);
     if (names.isGiven()) {
       // A run that has named the fields of its chats can still be evaluated on plain text.
       return !request.measuring() || sources.main().isMostlyRecords();
     }
     return !textField.isEmpty()
         && new ChatFiles(sources.main(), names).holdChats(textField, request.notices());
+  }
+
+  private static FieldNames names(DatasetRequest request) {
+    return new FieldNames(request.get(FIELDS), request.get(RULES) < NEWEST_RULES);
   }
 
   private static LocalDate parsedDate(String given) {
@@ -128,28 +155,66 @@ public final class ChatData implements AutoCloseable {
   /** Reads everything, and tells the request's notices what was found. */
   Dataset dataset() throws UnreadableDataException {
     sources.notices().forEach(request.notices());
-    List<List<Example>> read = new ArrayList<>();
+    List<List<List<Example>>> read = new ArrayList<>();
     for (TextSources.Part part : parts) {
-      List<Example> examples = new ArrayList<>();
-      read(part.corpus(), record -> examples.addAll(tally.add(record)));
-      if (examples.isEmpty()) {
-        throw withoutExamples(part.corpus());
+      // The examples of one record are held out together.
+      Map<Long, List<Example>> byRecord = new LinkedHashMap<>();
+      read(
+          part.corpus(),
+          record ->
+              byRecord
+                  .computeIfAbsent(record.record(), _ -> new ArrayList<>(1))
+                  .addAll(tally.add(record)));
+      read.add(byRecord.values().stream().filter(kept -> !kept.isEmpty()).toList());
+    }
+    checkRecords();
+    for (int i = 0; i < read.size(); i++) {
+      if (read.get(i).isEmpty()) {
+        throw withoutExamples(parts.get(i).corpus());
       }
-      read.add(examples);
     }
     notices().forEach(request.notices());
-    return new ExampleDataset(split(read), reader.tokenizer(), request);
+    Examples examples = split(read);
+    checkHeldOut(examples);
+    return new ExampleDataset(examples, reader.tokenizer(), request);
   }
 
-  private Examples split(List<List<Example>> read) throws UnreadableDataException {
+  private void checkHeldOut(Examples examples) {
+    Set<Long> trained =
+        examples.training().stream()
+            .map(example -> HeldOutExamples.key(example, 0))
+            .collect(Collectors.toSet());
+    int sides = examples.paired() ? 2 : 1;
+    int copies = 0;
+    for (int i = 0; i < examples.validation().size(); i += sides) {
+      copies += trained.contains(HeldOutExamples.key(examples.validation().get(i), 0)) ? 1 : 0;
+    }
+    if (copies > 0) {
+      request
+          .notices()
+          .accept(
+              String.format(
+                  Locale.ROOT,
+                  "caution   %,d of %,d validation examples are also in the training data, so the"
+                      + " validation loss is too good; remove them from one of the two",
+                  copies,
+                  examples.validation().size() / sides));
+    }
+  }
+
+  private static List<Example> joined(List<List<Example>> byRecord) {
+    return byRecord.stream().flatMap(List::stream).toList();
+  }
+
+  private Examples split(List<List<List<Example>>> read) throws UnreadableDataException {
     boolean paired = reader.isPaired();
     if (request.measuring()) {
-      return new Examples(List.of(), read.getFirst(), paired);
+      return new Examples(List.of(), joined(read.getFirst()), paired);
     }
     if (read.size() > 1) {
-      return new Examples(read.getFirst(), read.getLast(), paired);
+      return new Examples(joined(read.getFirst()), joined(read.getLast()), paired);
     }
-    if (read.getFirst().size() == (paired ? 2 : 1)) {
+    if (read.getFirst().size() == 1) {
       throw new UnreadableDataException(
           sources.main().path().toString(),
           "it has only one example (expected another to hold out, or data in --validation)");
@@ -160,7 +225,10 @@ public final class ChatData implements AutoCloseable {
 
   private UnreadableDataException withoutExamples(CorpusStream corpus) {
     List<String> reasons =
-        tally.notices().stream().map(line -> line.replaceFirst("^caution +", ": ")).toList();
+        notices().stream()
+            .filter(line -> line.contains("left out") || line.startsWith(" "))
+            .map(line -> line.replaceFirst("^(caution)? +", ": "))
+            .toList();
     List<String> files = corpus.files().stream().map(DocumentCandidate::name).toList();
     return new UnreadableDataException(
         corpus.path().toString(),
@@ -180,6 +248,7 @@ public final class ChatData implements AutoCloseable {
     for (TextSources.Part part : parts) {
       read(part.corpus(), each.andThen(tally::add));
     }
+    checkRecords();
     notices().forEach(request.notices());
     return tally;
   }
@@ -225,8 +294,20 @@ public final class ChatData implements AutoCloseable {
     try {
       return reader.encode(records);
     } catch (BadRecordException e) {
-      throw new UnreadableDataException(e.file(), 0, String.valueOf(e.getMessage()), e);
+      throw unreadable(e);
     }
+  }
+
+  private void checkRecords() throws UnreadableDataException {
+    try {
+      reader.checkRecords();
+    } catch (BadRecordException e) {
+      throw unreadable(e);
+    }
+  }
+
+  private static UnreadableDataException unreadable(BadRecordException e) {
+    return new UnreadableDataException(e.file(), 0, String.valueOf(e.getMessage()), e);
   }
 
   /** Refuses data that is far too large as soon as the part that was read shows it. */
@@ -251,7 +332,7 @@ public final class ChatData implements AutoCloseable {
   /**
    * The lengths of the records: of all if they are only measured, otherwise of a sample.
    *
-   * @throws UnreadableDataException if one of them is bad
+   * @throws UnreadableDataException if many of them are bad
    */
   public ChatTally lengths() throws UnreadableDataException {
     if (request.measuring()) {

@@ -73,6 +73,7 @@ final class ChatFiles {
           file,
           wanted,
           record -> {
+            first.damaged |= !record.fault().isEmpty();
             first.text = record.values().get(textField) instanceof String;
             first.chats = first.chats.isEmpty() ? record.selection(names) : first.chats;
             return ++first.records < RecordTexts.MAX_WITHOUT_TEXT && !first.text;
@@ -123,6 +124,9 @@ final class ChatFiles {
         wanted,
         true,
         records -> {
+          if (records instanceof JsonRecords json && !names.formerRules()) {
+            json.expectChats();
+          }
           String previous = "";
           for (long number = 1; records.next(); number++) {
             Map<String, Object> values = new HashMap<>();
@@ -135,7 +139,8 @@ final class ChatFiles {
             String exact = position.equals(previous) ? position + ", record " + number : position;
             previous = position;
             boolean cells = records instanceof CsvRecords;
-            if (!sink.accept(new RawRecord(label, exact, records.fields(), values, cells))) {
+            String fault = records instanceof JsonRecords json ? json.fault() : "";
+            if (!sink.accept(new RawRecord(label, exact, records.fields(), values, cells, fault))) {
               return false;
             }
           }

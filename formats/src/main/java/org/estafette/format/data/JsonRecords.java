@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.estafette.format.chat.JsonValues;
 import org.jspecify.annotations.Nullable;
@@ -33,14 +34,32 @@ final class JsonRecords implements Records {
   /** Maximum number of field names to list in a message: some objects have thousands. */
   private static final int MAX_NAMES = 20;
 
+  private static final String MESSAGES = "messages";
+
+  /** The fields in which a file's only object may hold its records. */
+  private static final Set<String> WRAPPERS =
+      Set.of("data", "dataset", "records", "rows", "items", "examples", "samples", "train");
+
+  /** Fields of a record that a message may have too. */
+  private static final Set<String> MARKS = Set.of("weight", "train", "tools");
+
   private final String file;
   private final Set<String> wanted;
-  private final JsonParser json;
+  private final LineFeed lines;
+  private JsonParser json;
   private final Map<String, @Nullable Object> values = new HashMap<>();
   private final List<String> fields = new ArrayList<>();
 
   /** Where the current record begins. */
   private int line;
+
+  /** The lines before the parser's first. */
+  private int skippedLines;
+
+  private boolean chats;
+  private boolean wrapped;
+  private boolean begun;
+  private String fault = "";
 
   /**
    * @param file for messages
@@ -48,27 +67,62 @@ final class JsonRecords implements Records {
   JsonRecords(String file, InputStream in, Set<String> wanted) throws IOException {
     this.file = file;
     this.wanted = wanted;
+    this.lines = new LineFeed(in);
     try {
-      this.json = JSON.createParser(in);
+      this.json = JSON.createParser(lines);
     } catch (CharConversionException e) {
       throw new UnreadableDataException(file, 0, "line 1 is not text: " + e.getMessage(), e);
     }
   }
 
+  /**
+   * From now on, a list of messages is a record too, the records may stand in a field of one
+   * object, and a damaged line is a record with a {@link #fault}.
+   */
+  void expectChats() {
+    chats = true;
+  }
+
+  /** Why the current record could not be read; empty if it could. */
+  String fault() {
+    return fault;
+  }
+
   @Override
   public boolean next() throws IOException {
+    values.clear();
+    fields.clear();
+    fault = "";
+    boolean ownLine = json.getParsingContext().inRoot();
+    line = 0;
     try {
+      boolean opensList = false;
       for (JsonToken token = json.nextToken(); token != null; token = json.nextToken()) {
+        line = opensList && chats && token == JsonToken.START_OBJECT ? line : tokenLine();
         if (token == JsonToken.START_OBJECT) {
-          readObject();
+          if (chats && opensList) {
+            readFirstOfList();
+          } else if (!readObject()) {
+            opensList = true;
+            continue;
+          }
+          begun = true;
           return true;
+        } else if (wrapped && (token == JsonToken.FIELD_NAME || token == JsonToken.END_OBJECT)) {
+          skipRestOfWrapper(token);
         } else if (token != JsonToken.START_ARRAY && token != JsonToken.END_ARRAY) {
           throw new UnreadableDataException(
               file, here() + ": found " + token + " (expected the start of a record)");
         }
+        opensList = json.currentToken() == JsonToken.START_ARRAY;
       }
       return false;
     } catch (JsonProcessingException e) {
+      // Jackson has no offsets in bytes unless the file is in UTF-8.
+      if (chats && ownLine && hasLines() && json.currentLocation().getByteOffset() >= 0) {
+        resume(e);
+        return true;
+      }
       throw new UnreadableDataException(
           file, 0, here() + " is not valid JSON: " + e.getOriginalMessage(), e);
     } catch (CharConversionException e) {
@@ -77,20 +131,93 @@ final class JsonRecords implements Records {
     }
   }
 
-  private void readObject() throws IOException {
+  private boolean hasLines() {
+    return !DataFile.extension(file).equals("json");
+  }
+
+  private void resume(JsonProcessingException cause) throws IOException {
+    int seenAt = skippedLines + json.currentLocation().getLineNr();
+    line = line == 0 ? seenAt : line;
     values.clear();
-    line = json.currentTokenLocation().getLineNr();
-    fields.clear();
+    skippedLines = lines.resume(line);
+    fault =
+        (seenAt > line + 1 ? "the text up to line " + skippedLines : "it")
+            + " is not valid JSON: "
+            + cause.getOriginalMessage();
+    json = JSON.createParser(lines);
+  }
+
+  private int tokenLine() {
+    return skippedLines + json.currentTokenLocation().getLineNr();
+  }
+
+  /** Returns false if the object only wraps the records, whose list is then open. */
+  private boolean readObject() throws IOException {
+    boolean mayWrap = chats && !begun && !wrapped && !hasLines() && isOutermost();
     while (json.nextToken() == JsonToken.FIELD_NAME) {
       String name = json.currentName();
-      json.nextToken();
+      JsonToken value = json.nextToken();
+      if (mayWrap
+          && values.isEmpty()
+          && value == JsonToken.START_ARRAY
+          && WRAPPERS.contains(name)) {
+        wrapped = true;
+        fields.clear();
+        return false;
+      }
       if (wanted.contains(name)) {
         values.put(name, JsonValues.read(json));
       }
       json.skipChildren();
-      if (fields.size() < MAX_NAMES) {
-        fields.add(name);
+      name(name);
+    }
+    return true;
+  }
+
+  private boolean isOutermost() {
+    return json.getParsingContext().getParent().inRoot();
+  }
+
+  private void name(String field) {
+    if (fields.size() < MAX_NAMES) {
+      fields.add(field);
+    }
+  }
+
+  /** Reads a list of messages as one record, and of any other list the first. */
+  private void readFirstOfList() throws IOException {
+    int ownLine = tokenLine();
+    Map<?, ?> first = (Map<?, ?>) Objects.requireNonNull(JsonValues.read(json));
+    if ((first.containsKey("role") || first.containsKey("from"))
+        && first.keySet().stream().allMatch(key -> MARKS.contains(key) || !wanted.contains(key))) {
+      List<@Nullable Object> messages = new ArrayList<>(List.of(first));
+      while (json.nextToken() != JsonToken.END_ARRAY) {
+        messages.add(JsonValues.read(json));
       }
+      values.put(MESSAGES, messages);
+      name(MESSAGES);
+      return;
+    }
+    line = ownLine;
+    first.forEach((key, value) -> {
+      values.put(String.valueOf(key), value);
+      name(String.valueOf(key));
+    });
+  }
+
+  private void skipRestOfWrapper(JsonToken first) throws IOException {
+    for (JsonToken token = first; token == JsonToken.FIELD_NAME; token = json.nextToken()) {
+      String name = json.currentName();
+      if (json.nextToken() == JsonToken.START_ARRAY
+          && (WRAPPERS.contains(name) || name.matches("test|dev|val.*|eval.*"))) {
+        throw new UnreadableDataException(
+            file,
+            here()
+                + ": there are further records in \""
+                + name
+                + "\" (expected one list); save each list in a file of its own");
+      }
+      json.skipChildren();
     }
   }
 
@@ -115,7 +242,7 @@ final class JsonRecords implements Records {
   }
 
   private String here() {
-    return "line " + json.currentLocation().getLineNr();
+    return "line " + (skippedLines + json.currentLocation().getLineNr());
   }
 
   @Override

@@ -115,7 +115,9 @@ public final class TextProvider implements DatasetProvider {
         RULES,
         ChatData.FIELDS,
         ChatData.TEMPLATE,
-        ChatData.DATE);
+        ChatData.DATE,
+        ChatData.RULES,
+        ChatData.SKIP_BAD);
   }
 
   @Override

@@ -9,13 +9,10 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.Example;
@@ -24,28 +21,22 @@ import org.estafette.algorithm.data.Examples;
 import org.estafette.algorithm.tokenizer.ChatMessage;
 import org.estafette.algorithm.tokenizer.Tokenizer;
 import org.estafette.algorithm.tokenizer.Tokenizers;
-import org.estafette.format.tokenizer.ChatTokenizer;
-import org.estafette.format.tokenizer.TokenizerFolder;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Chats become examples. The expected tokens are those of transformers: see chats/make.py. */
-class ChatDataTest {
-  private static final Path CHATS = DataFolder.RESOURCES.resolve("chats");
+@ParameterizedClass(name = "data.chat-rules = {0}")
+@ValueSource(ints = {1, 2})
+class ChatDataTest extends ChatFolder {
   private static final ObjectMapper JSON = new ObjectMapper();
-  private static final String ONE =
-      "{'messages':[{'role':'user','content':'Q'},{'role':'assistant','content':'A'}]}\n";
-  private static final String PLAIN = "User:\nQ\n\nAssistant:\n[A</s>]";
 
-  private DataFolder data;
-  private ChatTokenizer tokenizer;
+  @Parameter int rules;
 
-  @BeforeEach
-  void open(@TempDir Path scratch) throws IOException {
-    data = new DataFolder(scratch);
-    tokenizer =
-        new ChatTokenizer(TokenizerFolder.open(CHATS.resolve("tokenizer")), "", LocalDate.EPOCH);
+  @Override
+  int rules() {
+    return rules;
   }
 
   @Test
@@ -53,6 +44,9 @@ class ChatDataTest {
       throws IOException {
     for (JsonNode expected : JSON.readTree(CHATS.resolve("expected.json").toFile())) {
       String name = expected.get("template").asText();
+      if (rules == 2 && name.equals("qwen3.jinja")) {
+        continue; // It rewrites earlier answers, which ServedAnswersTest covers.
+      }
       List<Example> examples =
           measured(
               CHATS.resolve("chats.jsonl"),
@@ -217,6 +211,11 @@ class ChatDataTest {
             {'prompt':'Q','chosen':[{'role':'user','content':'Q'},{'role':'assistant','content':'A'}],
              'rejected':[{'role':'user','content':'Q'},{'role':'assistant','content':'B'}]}
             """);
+    if (rules == 2) {
+      assertThatThrownBy(() -> marked(file))
+          .hasMessageContaining("line 3: this record needs the chat template, unlike those before");
+      return;
+    }
     assertThat(marked(file))
         .containsExactly(
             "Q[A</s>]",
@@ -303,38 +302,5 @@ class ChatDataTest {
     Tokenizer saved = Tokenizers.of(given.tokenizer().files());
     assertThat(saved.chat(question).orElseThrow()).endsWith("<|im_start|>assistant\n");
     assertThat(saved.stops()).contains(saved.encode("<|im_end|>")[0]);
-  }
-
-  private static String template(String name) throws IOException {
-    return Files.readString(CHATS.resolve(name));
-  }
-
-  private Path json(String name, String singleQuoted) throws IOException {
-    return data.write(name, singleQuoted.replace('\'', '"'));
-  }
-
-  private Dataset open(Path path, boolean measuring, int context, String... options) {
-    Stream<String> own = Stream.of("tokenizer", CHATS.resolve("tokenizer").toString());
-    return data.open(
-        path, measuring, 1, context, Stream.concat(own, Stream.of(options)).toArray(String[]::new));
-  }
-
-  private List<Example> measured(Path path, String... options) {
-    return ((ExampleDataset) open(path, true, 2000, options)).examples().validation();
-  }
-
-  /** The text of each example, with what counts in square brackets. */
-  private List<String> marked(Path path, String... options) {
-    List<String> texts = new ArrayList<>();
-    for (Example example : measured(path, options)) {
-      StringBuilder text = new StringBuilder();
-      for (int i = 0; i < example.length(); i++) {
-        text.append(example.counts(i) && !example.counts(i - 1) ? "[" : "");
-        text.append(tokenizer.spelled(example.token(i)));
-        text.append(example.counts(i) && !example.counts(i + 1) ? "]" : "");
-      }
-      texts.add(text.toString());
-    }
-    return texts;
   }
 }

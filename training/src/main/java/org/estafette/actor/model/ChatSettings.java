@@ -27,6 +27,8 @@ public final class ChatSettings {
   /** The key that follows the data unless the user has set it. */
   public static final String CONTEXT = "model.context";
 
+  private static final String RULES = "data.chat-rules";
+
   /** Longer contexts take so much memory that users should ask for them. */
   private static final int MAX_CONTEXT = 2048;
 
@@ -38,7 +40,8 @@ public final class ChatSettings {
   private ChatSettings() {}
 
   /**
-   * The date for the chat template, and a context that is long enough; none for other data.
+   * The newest rules, the date for the chat template, and a context that is long enough; none for
+   * other data.
    *
    * @param contextGiven whether the user has chosen the context
    * @param measuring whether the data is only evaluated, so that all examples should fit
@@ -46,10 +49,16 @@ public final class ChatSettings {
   public static Map<String, String> of(RunConfig config, boolean contextGiven, boolean measuring)
       throws IOException {
     Map<String, String> settings = new LinkedHashMap<>();
-    try (ChatData chats = open(config, measuring, ReadProgress.NONE, line -> {}).orElse(null)) {
+    Map<String, String> rules =
+        hasText(config) && !config.typed(RULES)
+            ? Map.of(RULES, String.valueOf(ChatData.NEWEST_RULES))
+            : Map.of();
+    RunConfig newest = rules.isEmpty() ? config : ConfigReader.with(config, rules);
+    try (ChatData chats = open(newest, measuring, ReadProgress.NONE, line -> {}).orElse(null)) {
       if (chats == null) {
         return settings;
       }
+      settings.putAll(rules);
       chats
           .date()
           .ifPresent(
@@ -74,6 +83,12 @@ public final class ChatSettings {
     return settings.keySet().stream().map(ConfigReader::currentName).anyMatch(CONTEXT::equals);
   }
 
+  private static boolean hasText(RunConfig config) {
+    return !config.data().path().isEmpty()
+        && !config.model().external()
+        && MethodKind.DATA.provider(config.data().kind()) instanceof TextProvider;
+  }
+
   /** The longest context that the model can have. */
   private static int positions(RunConfig config) {
     String architecture = BaseSettings.architecture(config);
@@ -92,14 +107,11 @@ public final class ChatSettings {
   public static Optional<ChatData> open(
       RunConfig config, boolean measuring, ReadProgress progress, Consumer<String> notices)
       throws IOException {
+    if (!hasText(config)) {
+      return Optional.empty();
+    }
     DataSection data = config.data();
-    if (data.path().isEmpty() || config.model().external()) {
-      return Optional.empty();
-    }
     DatasetProvider provider = MethodKind.DATA.provider(data.kind());
-    if (!(provider instanceof TextProvider)) {
-      return Optional.empty();
-    }
     return ChatData.open(
         new DatasetRequest(
             Map.of("path", data.path()),

@@ -1,0 +1,115 @@
+package org.estafette.format.chat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.estafette.format.chat.Chat.Piece;
+import org.estafette.format.tokenizer.jinja.Rendering.Span;
+import org.jspecify.annotations.Nullable;
+
+/** What data says about whether a message, or a part of one, is to be learned. */
+final class Marks {
+  private static final List<String> FIRST_NAMES = List.of("weight", "train");
+
+  /** With those of Axolotl, ms-swift, slime and some data sets in ShareGPT's shape. */
+  private static final List<String> NAMES =
+      List.of(
+          "weight",
+          "train",
+          "training",
+          "trainable",
+          "loss",
+          "loss_weight",
+          "loss_scale",
+          "loss_mask",
+          "step_loss_mask");
+
+  /** Torchtune's, which says the opposite. */
+  private static final String MASKED = "masked";
+
+  private Marks() {}
+
+  /**
+   * Removes the marks, and returns whether the text is learned.
+   *
+   * @throws IllegalArgumentException if a mark cannot be honoured
+   */
+  static boolean take(Map<String, Object> fields, boolean formerRules) {
+    boolean learned = true;
+    for (String name : formerRules ? FIRST_NAMES : NAMES) {
+      Object value = fields.remove(name);
+      learned &= value == null || isOn(name, value);
+    }
+    if (formerRules) {
+      return learned;
+    }
+    if (fields.get("train_detail") instanceof List<?> ranges && !ranges.isEmpty()) {
+      throw new IllegalArgumentException(
+          "has ranges in train_detail (expected typed parts, each with \"train\")");
+    }
+    Object masked = fields.remove(MASKED);
+    return learned && (masked == null || !isOn(MASKED, masked));
+  }
+
+  private static boolean isOn(String name, Object value) {
+    Boolean on = truth(value, true);
+    if (on == null) {
+      throw new IllegalArgumentException(
+          "has " + JsonValues.described(value) + " as " + name + " (expected 0 or 1)");
+    }
+    return on;
+  }
+
+  /**
+   * A value as yes or no, also if a cell spells it; null if it is neither.
+   *
+   * @param numbers whether 0 and 1 count
+   */
+  static @Nullable Boolean truth(@Nullable Object value, boolean numbers) {
+    return switch (String.valueOf(value).strip().toLowerCase(Locale.ROOT)) {
+      case "true" -> true;
+      case "false" -> false;
+      case "1", "1.0" -> numbers ? Boolean.TRUE : null;
+      case "0", "0.0" -> numbers ? Boolean.FALSE : null;
+      default -> null;
+    };
+  }
+
+  /**
+   * The place of an answer without its pieces that are not learned. The end of the turn goes with
+   * the last piece.
+   *
+   * @throws IllegalArgumentException if the template has changed a piece
+   */
+  static List<Span> learned(List<Piece> pieces, String text, Span answer) {
+    List<Span> spans = new ArrayList<>();
+    int end = answer.end();
+    int searched = end;
+    // From the end, since reasoning before the content may quote it.
+    for (int i = pieces.size() - 1; i >= 0; i--) {
+      String piece = pieces.get(i).text().strip();
+      int at = text.lastIndexOf(piece, searched - piece.length());
+      if (at < answer.start()) {
+        throw new IllegalArgumentException(
+            "cannot tell where the chat template puts the part "
+                + VisibleText.quoted(piece)
+                + ", so its mark cannot be honoured; mark whole messages instead");
+      }
+      if (!pieces.get(i).learned()) {
+        if (i < pieces.size() - 1 && !text.substring(at + piece.length(), end).isBlank()) {
+          spans.addFirst(new Span(at + piece.length(), end));
+        }
+        end = at;
+        while (end > answer.start() && Character.isWhitespace(text.charAt(end - 1))) {
+          end--; // A space belongs to the token after it.
+        }
+      }
+      searched = at;
+    }
+    if (end > answer.start()) {
+      spans.addFirst(new Span(answer.start(), end));
+    }
+    return spans;
+  }
+}
