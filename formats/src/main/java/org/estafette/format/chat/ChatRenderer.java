@@ -22,6 +22,7 @@ final class ChatRenderer {
   private final ChatTokenizer tokenizer;
   private final boolean formerRules;
   private final boolean readsParts;
+  private final boolean readsThinking;
 
   /** Whether the template copies the arguments of a call, so that they must be JSON already. */
   private final boolean copiesArguments;
@@ -36,6 +37,10 @@ final class ChatRenderer {
             .toList();
     String expected = attempt(new Chat(plain, Map.of()), false);
     this.readsParts = attempt(new Chat(typed, Map.of()), false).equals(expected);
+    Turn reasoned = Turn.of(Chat.ASSISTANT, "b").with(Thinking.FIELDS.getFirst(), PLACEHOLDER);
+    this.readsThinking =
+        attempt(new Chat(List.of(plain.getFirst(), reasoned), Map.of()), false)
+            .contains(PLACEHOLDER);
     String ofObject = withCall(Map.of("k", "v"));
     this.copiesArguments =
         (ofObject.isEmpty() || ofObject.contains("{'k'"))
@@ -86,12 +91,28 @@ final class ChatRenderer {
       }
       boolean joined = !readsParts && turn.fields().get("content") instanceof List;
       Turn readable = joined ? turn.with("content", turn.text()) : turn;
-      turns.add(formerRules ? readable : withCalls(readable, this::forTemplate));
+      turns.add(formerRules ? readable : withCalls(withThinking(readable), this::forTemplate));
     }
     boolean calls = turns.stream().anyMatch(turn -> turn.fields().containsKey("tool_calls"));
     return calls && attempt(chat.with(turns), false).isEmpty()
         ? chat.with(turns.stream().map(this::inTextOnly).toList())
         : chat.with(turns);
+  }
+
+  /** A template with a place for reasoning would write an empty one before that of the content. */
+  private Turn withThinking(Turn turn) {
+    boolean inline =
+        turn.isAssistants()
+            && turn.pieces().isEmpty()
+            && turn.text().stripLeading().startsWith(Thinking.OPEN)
+            && turn.text().contains(Thinking.CLOSE)
+            && Thinking.FIELDS.stream().noneMatch(turn.fields()::containsKey);
+    if (!inline || !readsThinking) {
+      return turn;
+    }
+    int end = turn.text().lastIndexOf(Thinking.CLOSE) + Thinking.CLOSE.length();
+    return turn.with(Thinking.FIELDS.getFirst(), Thinking.of(turn).text())
+        .with("content", turn.text().substring(end).stripLeading());
   }
 
   private Turn inTextOnly(Turn turn) {

@@ -74,6 +74,11 @@ class ServedAnswersTest extends ChatFolder {
     }
     assertThat(marked(json("c.jsonl", ONE), TEMPLATE, opening))
         .containsExactly("user:Q</s>assistant:<think>\n[\n</think>\n\nA</s>]");
+    String withPlace =
+        "{% for m in messages %}{{ m.role + ':' }}{% if m.role == 'assistant' %}"
+            + "({{ m.reasoning_content }}){% endif %}{{ m.content + eos_token }}{% endfor %}"
+            + "{% if add_generation_prompt %}assistant:{% endif %}";
+    assertThat(marked(inline, TEMPLATE, withPlace)).containsExactly("user:Q</s>assistant:[(hm)A</s>]");
     assertThat(formerly(inline, opening)).containsExactly("user:Q</s>assistant:[\n\nA</s>]");
     marked(field, TEMPLATE, template("smollm2.jinja"));
     assertThat(data.notices).contains("caution   the chat template leaves out \"reasoning\"");
