@@ -28,8 +28,12 @@ final class ApiForms {
     if (JsonValues.unpacked(fields.remove("function_call")) instanceof Map<?, ?> function) {
       calls.add(object("type", "function", "function", function));
     }
-    if (!fields.containsKey("content") && fields.get("parts") instanceof List) {
-      fields.put("content", fields.remove("parts"));
+    if (!fields.containsKey("content") && fields.get("refusal") instanceof String) {
+      fields.put("content", fields.remove("refusal"));
+    }
+    if (!fields.containsKey("content") && fields.containsKey("parts")) {
+      Object parts = fields.remove("parts");
+      fields.put("content", parts instanceof List ? parts : List.of(parts));
       fields.putIfAbsent("role", "user");
     }
     List<Object> messages = new ArrayList<>();
@@ -67,6 +71,7 @@ final class ApiForms {
     Map<?, ?> part = any instanceof Map<?, ?> map ? map : object("text", any);
     String type = String.valueOf(Objects.requireNonNullElse(part.get("type"), "text"));
     Object text = first(part, "text", "value", "content", "thinking");
+    int plain = rest.size();
     if (first(part, "functionCall", "function_call") instanceof Map<?, ?> call) {
       calls.add(call(call.get("id"), call.get("name"), call.get("args")));
     } else if (type.equals("tool_use")) {
@@ -85,6 +90,10 @@ final class ApiForms {
       boolean other = text == null && !part.containsKey("type") && !part.isEmpty();
       typed.putAll(object("type", other ? part.keySet().iterator().next() : type, "text", text));
       rest.add(typed);
+    }
+    if (rest.size() == plain && !Marks.isLearned(part)) {
+      throw new IllegalArgumentException(
+          "marks reasoning or a call as not to be learned (expected marks on text or on messages)");
     }
   }
 

@@ -111,7 +111,9 @@ final class AssistantTurns {
    * @throws IllegalArgumentException if it cannot be found
    */
   Span place(Chat chat, int turn, String whole) {
-    int start = start(chat, turn, whole, 0);
+    // An earlier answer may have the header that this one lacks.
+    String before = turn == 0 ? "" : renderer.attempt(chat.until(turn), false);
+    int start = start(chat, turn, whole, whole.startsWith(before) ? before.length() : 0);
     return new Span(start, end(chat, turn, whole, start));
   }
 

@@ -99,7 +99,10 @@ final class ChatEncoder {
     for (Passage passage : passages) {
       List<Span> spans = new ArrayList<>();
       for (Answer answer : passage.answers()) {
-        spans.addAll(Marks.learned(answer.turn().pieces(), passage.text(), answer.span()));
+        String written = passage.text().substring(answer.span().start(), answer.span().end());
+        if (UnusedParts.showsCalls(answer.turn(), written, result.leftOut())) {
+          spans.addAll(Marks.learned(answer.turn().pieces(), passage.text(), answer.span()));
+        }
       }
       result.examples().add(example(passage.text(), context, limit -> spans));
     }

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.estafette.algorithm.data.Example;
 import org.estafette.algorithm.tokenizer.Tokenizer;
 import org.estafette.format.tokenizer.ChatTokenizer;
@@ -18,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 public final class ChatReader {
   /** More names than a notice shows. */
   private static final int MAX_NAMES = 32;
+
+  private static final List<String> MARKS =
+      Stream.concat(Stream.of("label"), Marks.NAMES.stream()).toList();
 
   private final ChatTokenizer tokenizer;
   private final ChatEncoder encoder;
@@ -30,6 +34,7 @@ public final class ChatReader {
   private final SortedSet<String> unusedFields = new TreeSet<>();
   private final SortedSet<String> leftOut = new TreeSet<>();
   private final SortedSet<String> restored = new TreeSet<>();
+  private final SortedSet<String> ignoredMarks = new TreeSet<>();
   private boolean templated;
   private boolean untemplated;
   private long emptyAnswers;
@@ -130,7 +135,7 @@ public final class ChatReader {
   /** A label of 0 may as well be a class, so it counts only if the user has named the field. */
   private boolean isMarkedAsBad(RecordFields fields) {
     boolean marked = false;
-    for (String field : List.of("label", "train", "weight")) {
+    for (String field : MARKS) {
       boolean numbers = !field.equals("label") || names.named().contains(field);
       Boolean good = Marks.truth(fields.peek(field), numbers);
       if (good != null) {
@@ -234,6 +239,12 @@ public final class ChatReader {
     if (!isPaired() && Boolean.FALSE.equals(Marks.truth(read.fields().peek("label"), true))) {
       labelledZero++;
     }
+    for (String field : Marks.NAMES) {
+      Object mark = read.fields().peek(field);
+      if (read.fields().isFilled(field) && !Boolean.TRUE.equals(Marks.truth(mark, true))) {
+        ignoredMarks.add(field);
+      }
+    }
     Chat chat = chat(read.content());
     if (chat != null && chat.turns().stream().anyMatch(ChatReader::isEmptyAnswer)) {
       emptyAnswers++;
@@ -332,6 +343,12 @@ public final class ChatReader {
         labelledZero,
         "caution   records with the label 0, which are learned unless you add --fields label",
         lines);
+    if (!ignoredMarks.isEmpty()) {
+      lines.add(
+          "caution   records are learned in full, whatever they have in "
+              + VisibleText.listed(ignoredMarks)
+              + "; only 0 or 1 on a chat or an answer has an effect");
+    }
     lines.addAll(bad.notices());
     return lines;
   }

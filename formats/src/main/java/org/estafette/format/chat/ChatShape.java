@@ -24,7 +24,7 @@ enum ChatShape {
 
   /** The same since {@code data.chat-rules = 2}. */
   private static final List<String> FURTHER_PROMPTS =
-      List.of("messages", "question", "query", "input");
+      List.of("messages", "question", "query", "problem", "input");
 
   private final String title;
   private final List<String> required;

@@ -45,7 +45,8 @@ public final class FieldNames {
 
   /** Fields that are read only beside certain others, or only as marks. */
   private static final List<String> OCCASIONAL =
-      List.of("question", "query", "context", "weight", "train");
+      Stream.concat(Stream.of("question", "query", "problem", "context"), Marks.NAMES.stream())
+          .toList();
 
   /** Those of a message. */
   private static final List<String> OF_MESSAGE = List.of("role", "content");

@@ -1,6 +1,7 @@
 package org.estafette.format.chat;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -13,7 +14,7 @@ final class Marks {
   private static final List<String> FIRST_NAMES = List.of("weight", "train");
 
   /** With those of Axolotl, ms-swift, slime and some data sets in ShareGPT's shape. */
-  private static final List<String> NAMES =
+  static final List<String> NAMES =
       List.of(
           "weight",
           "train",
@@ -48,8 +49,19 @@ final class Marks {
       throw new IllegalArgumentException(
           "has ranges in train_detail (expected typed parts, each with \"train\")");
     }
+    if (fields.get("label") instanceof Boolean good) {
+      fields.remove("label");
+      learned &= good;
+    }
     Object masked = fields.remove(MASKED);
     return learned && (masked == null || !isOn(MASKED, masked));
+  }
+
+  /** Whether a typed part is learned. */
+  static boolean isLearned(Map<?, ?> part) {
+    Map<String, Object> fields = new HashMap<>();
+    part.forEach((key, value) -> fields.put(String.valueOf(key), value));
+    return take(fields, false);
   }
 
   private static boolean isOn(String name, Object value) {
@@ -64,14 +76,14 @@ final class Marks {
   /**
    * A value as yes or no, also if a cell spells it; null if it is neither.
    *
-   * @param numbers whether 0 and 1 count
+   * @param numbers whether 0, 1, yes and no count, which may also be classes
    */
   static @Nullable Boolean truth(@Nullable Object value, boolean numbers) {
     return switch (String.valueOf(value).strip().toLowerCase(Locale.ROOT)) {
-      case "true" -> true;
-      case "false" -> false;
-      case "1", "1.0" -> numbers ? Boolean.TRUE : null;
-      case "0", "0.0" -> numbers ? Boolean.FALSE : null;
+      case "true", "good" -> true;
+      case "false", "bad" -> false;
+      case "1", "1.0", "yes" -> numbers ? Boolean.TRUE : null;
+      case "0", "0.0", "no" -> numbers ? Boolean.FALSE : null;
       default -> null;
     };
   }

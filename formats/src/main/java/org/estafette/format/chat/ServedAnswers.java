@@ -77,12 +77,17 @@ final class ServedAnswers {
     String answer = last.substring(span.start(), span.end());
     Thinking thinking = Thinking.of(turn);
     boolean opened = prompt.stripTrailing().endsWith(Thinking.OPEN);
+    boolean closed = prompt.stripTrailing().endsWith(Thinking.CLOSE);
+    if (opened && !answer.contains(Thinking.CLOSE) && thinking.text().isEmpty()) {
+      return withEmptyThinking(asked, index);
+    }
     String text;
-    if (prompt.isEmpty() || (!follows && thinking.isIn(answer) && !sameEnding(prompt, before))) {
+    if (prompt.isEmpty()
+        || (!follows && thinking.isIn(answer) && (closed || !sameEnding(prompt, before)))) {
       return passage(last, turn, span);
     } else if (opened && !answer.contains(Thinking.CLOSE)) {
       text = thinking.afterOpening(prompt) + answer.stripLeading();
-    } else if (isDropped(thinking, answer, prompt)) {
+    } else if (!closed && isDropped(thinking, answer)) {
       text = Thinking.OPEN + thinking.afterOpening(Thinking.OPEN) + answer.stripLeading();
     } else if (!follows && (prompt.startsWith(before) || sameEnding(prompt, before))) {
       text = answer;
@@ -95,13 +100,24 @@ final class ServedAnswers {
         new Span(prompt.length(), prompt.length() + text.length()));
   }
 
+  /** The model must close the block that its prompt opens, in the template's own way. */
+  private Passage withEmptyThinking(Chat asked, int index) {
+    Turn turn = asked.turns().get(index);
+    Turn reasoned = turn.with(Thinking.FIELDS.getFirst(), ChatRenderer.PLACEHOLDER);
+    Chat other = asked.until(index).followedBy(List.of(reasoned));
+    Passage full = served(other, index, renderer.render(other, false).text());
+    String text = full.text().replace(ChatRenderer.PLACEHOLDER, "");
+    Span span = full.answers().getFirst().span();
+    return passage(
+        text, turn, new Span(span.start(), span.end() - (full.text().length() - text.length())));
+  }
+
   /** Whether the template removes reasoning that the model is free to write. */
-  private boolean isDropped(Thinking thinking, String answer, String prompt) {
+  private boolean isDropped(Thinking thinking, String answer) {
     return !thinking.text().isEmpty()
         && !thinking.isIn(answer)
         && renderer.names(Thinking.CLOSE)
-        && !answer.contains(Thinking.CLOSE)
-        && !prompt.stripTrailing().endsWith(Thinking.CLOSE);
+        && !answer.contains(Thinking.CLOSE);
   }
 
   private static boolean sameEnding(String prompt, String before) {

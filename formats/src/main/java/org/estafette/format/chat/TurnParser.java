@@ -106,10 +106,9 @@ final class TurnParser {
     return new Turn(fields, pieces.stream().anyMatch(Piece::learned), pieces);
   }
 
-  private static Piece piece(Object part) {
-    Map<String, Object> fields = new LinkedHashMap<>();
-    ((Map<?, ?>) part).forEach((key, value) -> fields.put(String.valueOf(key), value));
-    return new Piece(String.valueOf(fields.get("text")), Marks.take(fields, false));
+  private static Piece piece(Object any) {
+    Map<?, ?> part = (Map<?, ?>) any;
+    return new Piece(String.valueOf(part.get("text")), Marks.isLearned(part));
   }
 
   /** ShareGPT's calls, in the form that templates expect. */

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.estafette.format.chat.Chat.Turn;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds what a chat has and its template does not show, by rendering it with a change. Thread-safe.
@@ -46,6 +47,41 @@ final class UnusedParts {
             : named.computeIfAbsent(name, this::isNamed));
     fields.addAll(missingTurns(chat, prompting));
     return fields;
+  }
+
+  /**
+   * Whether an answer is written with its tool calls, if it has any. Without them, it would teach
+   * the model not to call.
+   *
+   * @param leftOut what the template is known to leave out; more may be added
+   */
+  static boolean showsCalls(Turn turn, String written, Set<String> leftOut) {
+    if (!(turn.fields().get(CALLS) instanceof List<?> calls)) {
+      return true;
+    }
+    int shown = 0;
+    int from = 0;
+    for (Object call : calls) {
+      int at = written.indexOf(functionName(call), from);
+      shown += at < 0 ? 0 : 1;
+      from = at < 0 ? from : at + 1;
+    }
+    if (shown == 0) {
+      return !leftOut.contains(CALLS);
+    }
+    if (shown < calls.size()) {
+      leftOut.add("further tool_calls of an answer");
+    } else if (!turn.text().contains(Thinking.CLOSE) && !written.contains(turn.text().strip())) {
+      leftOut.add("text beside tool_calls");
+    }
+    return true;
+  }
+
+  private static String functionName(@Nullable Object call) {
+    if (!(call instanceof Map<?, ?> map)) {
+      return "";
+    }
+    return map.get("name") instanceof String name ? name : functionName(map.get("function"));
   }
 
   private static Chat without(String field, Chat chat) {

@@ -104,6 +104,37 @@ class ServedAnswersTest extends ChatFolder {
     assertThat(marked(json("b.jsonl", call), TEMPLATE, qwen)).hasSize(1);
   }
 
+  /** As GLM does, which closes the block without opening it if there is no reasoning. */
+  @Test
+  void aToolsResultShouldNotCountWhereOnlyAnEarlierAnswerHasThePromptsHeader() throws IOException {
+    String template =
+        "{% for m in messages %}{{ m.role }}:{% if m.role == 'assistant' %}"
+            + "{{ '<think>' + m.reasoning_content if m.reasoning_content }}</think>"
+            + "{{ m.tool_calls[0].function.name if m.tool_calls }}{% endif %}"
+            + "{{ m.content + eos_token }}{% endfor %}"
+            + "{% if add_generation_prompt %}assistant:<think>{% endif %}";
+    Path file =
+        json("a.jsonl", CALL.replace("ARGUMENTS", "{}").replace("null", "null,'reasoning':'hm'"));
+    assertThat(marked(file, TEMPLATE, template))
+        .containsExactly(
+            "user:Q</s>assistant:<think>[hm</think>f</s>]tool:r</s>assistant:<think>[</think>A</s>]");
+    String closing = template.replace("<think>{% endif %}", "<think></think>{% endif %}");
+    assertThat(marked(json("b.jsonl", ONE.replace("'A'", "'A','reasoning':'hm'")), TEMPLATE, closing))
+        .singleElement()
+        .asString()
+        .containsOnlyOnce("</think>");
+  }
+
+  @Test
+  void aCallThatTheTemplateDropsShouldNotBeLearnedAsAnEmptyAnswer() throws IOException {
+    Path file = json("a.jsonl", CALL.replace("ARGUMENTS", "{}").replace("null", "'See'"));
+    assertThat(marked(file, TEMPLATE, template("smollm2.jinja")).getFirst())
+        .contains("assistant\nSee<|im_end|>", "[A<|im_end|>]");
+    marked(file, TEMPLATE, template("llama3_2.jinja"));
+    assertThat(data.notices)
+        .contains("caution   the chat template leaves out \"text beside tool_calls\"");
+  }
+
   @Test
   void theExamplesOfOneChatShouldBeHeldOutTogether() throws IOException {
     StringBuilder chats = new StringBuilder();
@@ -161,6 +192,13 @@ class ServedAnswersTest extends ChatFolder {
         .containsExactly(PLAIN.replace("[A", "a[ b"), PLAIN.replace("[A</s>]", "[a] b</s>"));
     Path half = json("c.jsonl", ONE.replace("'A'", "'A','loss_weight':0.5"));
     assertThatThrownBy(() -> marked(half)).hasMessageContaining("0.5 as loss_weight");
+
+    String thought = "[{'type':'thinking','thinking':'hm','train':false}]";
+    Path reasoned = json("f.jsonl", ONE.replace("'A'", thought));
+    assertThatThrownBy(() -> marked(reasoned)).hasMessageContaining("marks reasoning or a call");
+    String records = ONE.replace("]}", "],'loss_weight':0}") + ONE.replace("]}", "],'weight':0.2}");
+    assertThat(marked(json("g.jsonl", records))).hasSize(1);
+    assertThat(data.notices).anyMatch(line -> line.contains("whatever they have in \"weight\""));
 
     Path labelled = data.write("d.csv", "prompt,completion,label\nQ,B,False\nQ,A,True\n");
     assertThat(marked(labelled)).containsExactly(PLAIN);
