@@ -48,6 +48,23 @@ public final class Network {
     this.outputOf = outputOf;
   }
 
+  /** The types of Java's key stores that hold the authorities which the system trusts. */
+  public List<String> certificateStores() {
+    return switch (os) {
+      case WINDOWS -> List.of("Windows-ROOT");
+      case MACOS -> List.of("KeychainStore", "KeychainStore-ROOT");
+      default -> List.of();
+    };
+  }
+
+  /** Ends the advice after "no route to host", which macOS 15 also says to a program it blocks. */
+  public String noRouteAdvice() {
+    return os == Platform.Os.MACOS
+        ? "; on a Mac, also allow your terminal or editor in System Settings > Privacy & Security"
+            + " > Local Network"
+        : "";
+  }
+
   /** The name of an interface. On Windows only the long one says what it is. */
   public String name(NetworkInterface device) {
     return os == Platform.Os.WINDOWS && device.getDisplayName() != null

@@ -170,18 +170,20 @@ public final class PlatformFiles {
       Files.createSymbolicLink(link, target);
     } catch (FileSystemException | UnsupportedOperationException noLinks) {
       Path file = link.resolveSibling(target);
-      if (!onWindows(link) || !hardLink(link, file)) {
+      if (onWindows(link)) {
+        hardLinkOrCopy(link, file);
+      } else {
         Files.copy(file, link);
       }
     }
   }
 
-  private static boolean hardLink(Path link, Path file) throws IOException {
+  /** Gives a file a second name that is no symbolic link. */
+  public void hardLinkOrCopy(Path link, Path file) throws IOException {
     try {
       Files.createLink(link, file);
-      return true;
     } catch (FileSystemException | UnsupportedOperationException noLinks) {
-      return false;
+      Files.copy(file, link);
     }
   }
 

@@ -23,6 +23,12 @@ final class NetworkTest {
   }
 
   @Test
+  void onlyAMacShouldBeToldOfItsPermissionForTheLocalNetwork() {
+    assertThat(network(Platform.MACOS_ARM64, "").noRouteAdvice()).contains("Local Network");
+    assertThat(network(Platform.LINUX_X86_64, "").noRouteAdvice()).isEmpty();
+  }
+
+  @Test
   void linuxShouldBeReadFromItsTables() throws IOException {
     write(
         "proc/net/route",

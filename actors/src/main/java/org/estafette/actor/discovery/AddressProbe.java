@@ -9,6 +9,7 @@ import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.util.Objects;
 import org.estafette.actor.discovery.ProbeResult.Kind;
+import org.estafette.platform.Platform;
 
 /**
  * Checks an address from outside the cluster: whether the name resolves, something listens there,
@@ -85,7 +86,7 @@ public record AddressProbe(String host, boolean tls, int timeout) {
         Kind.NO_ROUTE,
         "no route from this machine to " + at + " (" + e.getMessage() + ")",
         "a network that connects both",
-        "check `ip route get` for that address");
+        "check `ip route get` for that address" + Platform.current().network().noRouteAdvice());
   }
 
   private ProbeResult classify(ArteryDetector.Protocol protocol, String at, InetAddress address) {

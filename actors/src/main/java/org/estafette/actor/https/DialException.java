@@ -15,6 +15,7 @@ import javax.net.ssl.SSLException;
 import org.estafette.actor.invitation.GatewayAddress;
 import org.estafette.format.chat.VisibleText;
 import org.estafette.format.hub.NetworkSettings;
+import org.estafette.platform.Platform;
 import org.jspecify.annotations.Nullable;
 
 /** One address of a gateway does not work. The message says why, and what to do. */
@@ -108,7 +109,9 @@ final class DialException extends IOException {
     } else if (has(e, UnresolvedAddressException.class)) {
       return other("unknown host; check its name, and this machine's network");
     } else if (lower.contains("unreachable") || lower.contains("no route")) {
-      return other("no route to it; check this machine's network, and that the other one is on");
+      return other(
+          "no route to it; check this machine's network, and that the other one is on"
+              + Platform.current().network().noRouteAdvice());
     } else if (has(e, ConnectException.class)) {
       return other(
           "connection refused; check that the run is active, and was started with --invite");

@@ -62,8 +62,7 @@ final class GatewayRequests implements AutoCloseable {
     URI proxy = proxy(address);
     HttpRequest.Builder request =
         HttpRequest.newBuilder(URI.create(address.uri() + route.path()))
-            .method(route.method(), HttpRequest.BodyPublishers.ofByteArray(body))
-            .timeout(answer);
+            .method(route.method(), HttpRequest.BodyPublishers.ofByteArray(body));
     headers(proxy).forEach(request::header);
     HttpClient client;
     try {
@@ -74,7 +73,7 @@ final class GatewayRequests implements AutoCloseable {
     keep(client, client::shutdownNow);
     HttpResponse<InputStream> response;
     try {
-      response = client.send(request.build(), HttpResponse.BodyHandlers.ofInputStream());
+      response = NetworkSettings.begin(client, request.build(), answer);
     } catch (InterruptedException e) {
       end(client);
       throw Waits.interrupted();

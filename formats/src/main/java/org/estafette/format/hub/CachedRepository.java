@@ -99,11 +99,17 @@ final class CachedRepository {
   }
 
   /** Puts a blob into a snapshot, as a copy if the file system has no links. */
-  void link(String commit, RemoteFile file) throws IOException {
+  void link(String commit, RemoteFile file, boolean symbolic) throws IOException {
     Path entry = snapshot(commit).resolve(file.name());
     Path temporary = temporary(entry);
-    Platform.current().files().link(temporary, snapshot(commit).relativize(blob(file)));
+    if (symbolic) {
+      Platform.current().files().link(temporary, snapshot(commit).relativize(blob(file)));
+    } else {
+      Platform.current().files().hardLinkOrCopy(temporary, blob(file));
+    }
     Platform.current().files().replace(temporary, entry);
+    // Renaming does nothing if another program has just made the same hard link.
+    Files.deleteIfExists(temporary);
   }
 
   /** Readers take no lock, so a file must appear whole. */

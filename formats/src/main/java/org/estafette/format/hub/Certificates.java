@@ -1,14 +1,17 @@
 package org.estafette.format.hub;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.security.ProviderException;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -19,8 +22,12 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 import javax.net.ssl.X509TrustManager;
 import org.estafette.format.ModelFileException;
+import org.estafette.platform.Platform;
 
-/** The authorities that are trusted: Java's own, and those that the user has given to Python. */
+/**
+ * The authorities that are trusted: Java's, the system's, and those that the user has given to
+ * Python.
+ */
 final class Certificates {
   private static final List<String> VARIABLES =
       List.of("SSL_CERT_FILE", "REQUESTS_CA_BUNDLE", "CURL_CA_BUNDLE");
@@ -62,7 +69,38 @@ final class Certificates {
         given.addAll(read(variable, Path.of(path)));
       }
     }
+    for (String folder : settings.get("SSL_CERT_DIR").split(File.pathSeparator, -1)) {
+      try {
+        given.addAll(folder.isEmpty() ? List.of() : read("SSL_CERT_DIR", Path.of(folder)));
+      } catch (ModelFileException unusable) {
+        // OpenSSL passes over such a folder too, so environments often name one.
+      }
+    }
+    // Whoever has given Java its stores wants exactly those.
+    if (Stream.of("trustStore", "keyStore")
+        .allMatch(store -> System.getProperty("javax.net.ssl." + store) == null)) {
+      given.addAll(inStores(Platform.current().network().certificateStores()));
+    }
     return given;
+  }
+
+  /** The authorities in the system's stores, where a company or a virus scanner puts its own. */
+  private static List<Certificate> inStores(List<String> types) {
+    List<Certificate> found = new ArrayList<>();
+    for (String type : types) {
+      try {
+        KeyStore store = KeyStore.getInstance(type);
+        store.load(null, null);
+        for (String alias : Collections.list(store.aliases())) {
+          if (store.isCertificateEntry(alias)) {
+            found.add(store.getCertificate(alias));
+          }
+        }
+      } catch (IOException | GeneralSecurityException | ProviderException unavailable) {
+        // Java's own authorities remain, and a connection that fails names SSL_CERT_FILE.
+      }
+    }
+    return found;
   }
 
   private static List<Certificate> read(String variable, Path path) throws ModelFileException {

@@ -17,12 +17,22 @@ import org.estafette.platform.Flock;
 
 /** Brings files of one commit into the cache. A file appears there only with the right hash. */
 final class Downloader {
+  /** As in huggingface_hub. A mirror may serve larger files, so they are still tried. */
+  private static final long MAX_HTTP_BYTES = 50_000_000_000L;
+
   private final HubName pinned;
   private final HubApi api;
   private final CachedRepository cache;
   private final DownloadProgress progress;
+  private final boolean symlinks;
 
-  Downloader(HubName pinned, HubApi api, CachedRepository cache, DownloadProgress progress) {
+  Downloader(
+      HubName pinned,
+      HubApi api,
+      CachedRepository cache,
+      DownloadProgress progress,
+      boolean symlinks) {
+    this.symlinks = symlinks;
     this.pinned = pinned;
     this.api = api;
     this.cache = cache;
@@ -75,6 +85,15 @@ final class Downloader {
     long bytes = 0;
     for (RemoteFile file : missing) {
       bytes += Math.max(0, file.size() - cache.partialBytes(file));
+      if (file.size() > MAX_HTTP_BYTES) {
+        progress.notice(
+            String.format(
+                Locale.ROOT,
+                "note      %s has more than 50 GB, and the Hub serves such files only with Xet,"
+                    + " which Estafette lacks; if the download fails, Python's `hf download` can"
+                    + " fetch it into the same cache",
+                file.name()));
+      }
     }
     long free = cache.freeBytes();
     // Some network file systems report no size at all.
@@ -106,7 +125,7 @@ final class Downloader {
       if (!Files.exists(cache.blob(file))) {
         store(file);
       }
-      cache.link(pinned.revision(), file);
+      cache.link(pinned.revision(), file, symlinks);
     }
   }
 

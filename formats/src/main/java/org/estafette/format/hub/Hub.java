@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Turns a name into a folder. A branch or tag is looked up on the Hub each time, and a commit only
- * if the cache cannot answer. If the Hub cannot be reached, the cache is used alone.
+ * if the cache cannot answer. If the Hub cannot be reached or refuses, the cache is used alone.
  */
 public final class Hub {
   /** Snapshots that were used without the Hub. A command opens one often, but waits only once. */
@@ -118,11 +118,20 @@ public final class Hub {
       return online(name, cache, selection, api);
     } catch (TransferException e) {
       String reason = "the Hub cannot be reached (" + e.getMessage() + ")";
-      Snapshot snapshot = cached(name, cache, selection, reason);
-      USED_ALONE.add(snapshot.folder());
-      progress.notice("note      " + reason + ", so " + snapshot.name() + " comes from the cache");
-      return snapshot;
+      return usedAlone(cached(name, cache, selection, reason), reason);
+    } catch (RefusalException e) {
+      try {
+        return usedAlone(cached(name, cache, selection, e.answer()), e.answer());
+      } catch (ModelFileException notCached) {
+        throw e;
+      }
     }
+  }
+
+  private Snapshot usedAlone(Snapshot snapshot, String reason) {
+    USED_ALONE.add(snapshot.folder());
+    progress.notice("note      " + reason + ", so " + snapshot.name() + " comes from the cache");
+    return snapshot;
   }
 
   private Snapshot online(HubName name, CachedRepository cache, Selection selection, HubApi api)
@@ -139,7 +148,7 @@ public final class Hub {
 
           @Override
           public void fetch(List<String> files) throws IOException {
-            new Downloader(pinned, api, cache, progress).fetch(files);
+            new Downloader(pinned, api, cache, progress, settings.symlinks()).fetch(files);
           }
         };
     Snapshot snapshot = select(new Snapshot(pinned, cache, source), selection);

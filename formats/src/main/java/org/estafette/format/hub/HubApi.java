@@ -21,12 +21,16 @@ import org.jspecify.annotations.Nullable;
 /** What the Hub is asked about a model, and what its refusals mean. */
 final class HubApi implements AutoCloseable {
   private static final int MAX_LISTING_BYTES = 1 << 26;
+  private static final String RENEW = "put a valid token into HF_TOKEN, or run `hf auth login`";
 
   private final HubSettings settings;
   private final Consumer<String> notices;
 
   /** Made at the first request, since a model in the cache needs none. */
   private @Nullable HubHttp http;
+
+  /** What the Hub has answered to the user's token, which is no longer sent; empty if nothing. */
+  private String tokenRefusal = "";
 
   /** A revision's commit, and the names of its files. */
   record Listing(String commit, Set<String> files) {}
@@ -43,6 +47,34 @@ final class HubApi implements AutoCloseable {
     return http;
   }
 
+  /** The Hub refuses a token that has expired even for a public model, which needs none. */
+  private Answer send(String method, String path, long from, Duration timeout) throws IOException {
+    HubHttp withToken = http();
+    Answer first = withToken.send(method, path, from, timeout);
+    if (first.status() != 401 || !first.fromHub() || !withToken.hasToken()) {
+      return first;
+    }
+    first.close();
+    HubHttp anonymous = new HubHttp(settings, withToken.endpoint(), "");
+    try {
+      Answer second = anonymous.send(method, path, from, timeout);
+      boolean served = second.status() < 300;
+      if (!served && !first.header("X-Error-Code").isEmpty()) {
+        second.close();
+        return first; // It is about the model, and says nothing against the token.
+      }
+      http = anonymous;
+      tokenRefusal =
+          withToken.endpoint() + " refuses your token (status " + withToken.status(first) + ")";
+      if (served) {
+        notices.accept("note      " + tokenRefusal + ", so Estafette goes on without it; " + RENEW);
+      }
+      return second;
+    } finally {
+      (anonymous.equals(http) ? withToken : anonymous).close();
+    }
+  }
+
   /**
    * Lists a revision.
    *
@@ -54,7 +86,7 @@ final class HubApi implements AutoCloseable {
     String path = "/api/models/" + name.qualified() + "/revision/" + revision;
     Retries retries = new Retries(new HubPatience(e -> patient && e.connected(), notices));
     return retries.get(() -> {
-      try (Answer answer = http().send("GET", path, 0, settings.answerTimeout())) {
+      try (Answer answer = send("GET", path, 0, settings.answerTimeout())) {
         if (answer.status() != 200) {
           throw refusal(name, null, answer);
         }
@@ -87,7 +119,7 @@ final class HubApi implements AutoCloseable {
   RemoteFile describe(HubName pinned, String file) throws IOException {
     Retries retries = HubPatience.retries(notices);
     return retries.get(() -> {
-      try (Answer answer = http().send("HEAD", path(pinned, file), 0, settings.answerTimeout())) {
+      try (Answer answer = send("HEAD", path(pinned, file), 0, settings.answerTimeout())) {
         if (answer.status() != 200) {
           throw refusal(pinned, file, answer);
         }
@@ -111,7 +143,7 @@ final class HubApi implements AutoCloseable {
 
   /** A file's content from some byte on (status 206), or all of it (200). */
   Answer open(HubName pinned, String file, long from) throws IOException {
-    Answer answer = http().send("GET", path(pinned, file), from, settings.downloadTimeout());
+    Answer answer = send("GET", path(pinned, file), from, settings.downloadTimeout());
     if (answer.status() == 200 || answer.status() == 206) {
       return answer;
     }
@@ -132,11 +164,15 @@ final class HubApi implements AutoCloseable {
     String hub = http().endpoint().toString();
     String page = hub + "/" + name.qualified();
     String code = answer.header("X-Error-Code");
-    String token =
-        http().hasToken()
-            ? "check that your token (HF_TOKEN, or the one of `hf auth login`) is valid and may"
-                + " read it"
-            : "set HF_TOKEN to your access token, or run `hf auth login`";
+    String status = http().status(answer);
+    String token = "set HF_TOKEN to your access token, or run `hf auth login`";
+    if (http().hasToken()) {
+      token =
+          "check that your token (HF_TOKEN, or the one of `hf auth login`) is valid and may read"
+              + " it";
+    } else if (!tokenRefusal.isEmpty()) {
+      token = RENEW;
+    }
     String reason;
     if (code.equals("GatedRepo")) {
       reason = "this model is gated; accept its terms at " + page + ", and " + token;
@@ -150,16 +186,16 @@ final class HubApi implements AutoCloseable {
     } else if (code.equals("DisabledRepo")) {
       reason = hub + " has disabled this model";
     } else if (!Set.of(401, 403, 404).contains(answer.status())) {
-      reason = hub + " answers " + answer.status() + (file == null ? "" : " for " + file);
+      reason = hub + " answers " + status + (file == null ? "" : " for " + file);
     } else if (file == null) {
       reason =
           String.format(
               Locale.ROOT,
-              "there is no such folder, and %s has no such model%s (status %d); check the spelling,"
+              "there is no such folder, and %s has no such model%s (status %s); check the spelling,"
                   + " and if the model is private or gated, %s",
               hub,
               name.isLatest() || code.equals("RepoNotFound") ? "" : " or revision",
-              answer.status(),
+              status,
               token);
     } else if (answer.status() == 404) {
       reason = hub + " lists " + file + ", but does not have it";
@@ -167,14 +203,19 @@ final class HubApi implements AutoCloseable {
       reason =
           String.format(
               Locale.ROOT,
-              "%s refuses %s (status %d); if the model is gated, accept its terms at %s, and %s",
+              "%s refuses %s (status %s); if the model is gated, accept its terms at %s, and %s",
               hub,
               file,
-              answer.status(),
+              status,
               page,
               token);
     }
-    return new ModelFileException((file == null ? name : name.repository()) + ": " + reason);
+    String subject = (file == null ? name : name.repository()) + ": ";
+    if (code.equals("RevisionNotFound")) {
+      return new ModelFileException(subject + reason);
+    }
+    String before = tokenRefusal.isEmpty() ? "" : tokenRefusal + "; without it, ";
+    return new RefusalException(subject + before + reason, before + hub + " answers " + status);
   }
 
   @Override

@@ -12,7 +12,12 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
 import java.nio.channels.UnresolvedAddressException;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLHandshakeException;
 import org.estafette.format.ModelFileException;
 import org.estafette.format.download.PartialFile;
@@ -24,10 +29,21 @@ final class HubHttp implements AutoCloseable {
   private static final Set<Integer> REDIRECTS = Set.of(301, 302, 303, 307, 308);
   private static final int MAX_REDIRECTS = 10;
 
+  private static final int MAX_REASON = 200;
+
+  /** In the header RateLimit, the seconds until requests are counted anew. */
+  private static final Pattern RESET = Pattern.compile(";\\s*t\\s*=\\s*([0-9]{1,9})\\b");
+
+  /** Lets the client's own timeout come first, which tells that there was no connection. */
+  private static final Duration GRACE = Duration.ofMillis(500);
+
   private final URI endpoint;
   private final String authorization;
   private final Proxies proxies;
-  private final HttpClient client;
+  private final SSLContext tls;
+
+  /** By their timeouts for a connection. */
+  private final Map<Duration, HttpClient> clients = new ConcurrentHashMap<>();
 
   /**
    * The last response to a request.
@@ -77,12 +93,17 @@ final class HubHttp implements AutoCloseable {
     this.authorization = authorization;
     this.proxies = new Proxies(settings);
     allowProxyPassword(settings);
-    HttpClient.Builder builder =
-        HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .followRedirects(HttpClient.Redirect.NEVER)
-            .proxy(proxies);
-    this.client = builder.sslContext(Certificates.context(settings)).build();
+    this.tls = Certificates.context(settings);
+  }
+
+  private HttpClient newClient(Duration timeout) {
+    return HttpClient.newBuilder()
+        .version(HttpClient.Version.HTTP_1_1)
+        .followRedirects(HttpClient.Redirect.NEVER)
+        .proxy(proxies)
+        .sslContext(tls)
+        .connectTimeout(timeout)
+        .build();
   }
 
   /** See {@link Hub#allowProxyPassword}. */
@@ -98,6 +119,16 @@ final class HubHttp implements AutoCloseable {
 
   boolean hasToken() {
     return !authorization.isEmpty();
+  }
+
+  /** The status of a refusal with the server's own reason, in a form that is safe to print. */
+  String status(Answer answer) {
+    String reason = answer.header("X-Error-Message");
+    if (hasToken()) {
+      reason = reason.replace(authorization.substring(authorization.indexOf(' ') + 1), "...");
+    }
+    reason = reason.substring(0, Math.min(reason.length(), MAX_REASON)).replaceAll("[^ -~]", "?");
+    return answer.status() + (reason.isEmpty() ? "" : " \"" + reason + "\"");
   }
 
   /**
@@ -148,7 +179,6 @@ final class HubHttp implements AutoCloseable {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(target)
             .method(method, HttpRequest.BodyPublishers.noBody())
-            .timeout(timeout)
             .header("User-Agent", "estafette")
             .header("Accept-Encoding", "identity");
     if (from > 0) {
@@ -163,8 +193,9 @@ final class HubHttp implements AutoCloseable {
       request.header("Proxy-Authorization", password);
     }
     try {
+      HttpClient client = clients.computeIfAbsent(timeout, this::newClient);
       HttpResponse<InputStream> response =
-          client.send(request.build(), HttpResponse.BodyHandlers.ofInputStream());
+          TimedInput.begin(client, request.build(), timeout.plus(GRACE));
       String status = Integer.toString(response.statusCode());
       if (Proxies.socksProblem(proxy, status) != null) {
         response.body().close();
@@ -203,7 +234,7 @@ final class HubHttp implements AutoCloseable {
     return address.getHost() + (address.getPort() < 0 ? "" : ":" + address.getPort());
   }
 
-  private static TransferException failure(URI target, int status, HttpHeaders headers) {
+  private TransferException failure(URI target, int status, HttpHeaders headers) {
     if (status == 407) {
       return new TransferException(
           "the proxy refuses the credentials (expected http://user:password@host:port in"
@@ -213,8 +244,15 @@ final class HubHttp implements AutoCloseable {
           null);
     }
     String seconds = headers.firstValue("Retry-After").orElse("");
+    String reason = status == 429 ? " (too many requests)" : "";
+    Matcher reset = RESET.matcher(headers.firstValue("RateLimit").orElse(""));
+    if (status == 429 && reset.find()) {
+      seconds = reset.group(1);
+      String token = hasToken() ? "" : "; the limit is higher with a token in HF_TOKEN";
+      reason = " (too many requests for the next " + seconds + " s" + token + ")";
+    }
     return new TransferException(
-        host(target) + " answers " + status + (status == 429 ? " (too many requests)" : ""),
+        host(target) + " answers " + status + reason,
         true,
         Duration.ofSeconds(seconds.matches("[0-9]{1,9}") ? Long.parseLong(seconds) : 0),
         null);
@@ -228,6 +266,8 @@ final class HubHttp implements AutoCloseable {
     }
     String reason =
         switch (e) {
+          case HttpConnectTimeoutException timeout when proxy == null ->
+              "no answer in time; if this network needs a proxy, name it in HTTPS_PROXY";
           case HttpTimeoutException timeout -> "no answer in time";
           case SSLHandshakeException tls ->
               "no trusted connection ("
@@ -249,6 +289,6 @@ final class HubHttp implements AutoCloseable {
 
   @Override
   public void close() {
-    client.shutdownNow();
+    clients.values().forEach(HttpClient::shutdownNow);
   }
 }

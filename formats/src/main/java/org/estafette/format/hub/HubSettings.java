@@ -9,6 +9,9 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.estafette.format.ModelFileException;
 import org.estafette.platform.Platform;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +20,10 @@ import org.jspecify.annotations.Nullable;
 final class HubSettings {
   private static final Set<String> TRUE = Set.of("1", "on", "yes", "true");
   private static final double MAX_TIMEOUT_SECONDS = 86_400;
+
+  /** What Python replaces in a path: $NAME and ${NAME}, and on Windows also %NAME%. */
+  private static final Pattern VARIABLE =
+      Pattern.compile("\\$\\w+|\\$\\{\\w+}" + (File.separatorChar == '/' ? "" : "|%\\w+%"));
 
   private final Function<String, @Nullable String> variables;
 
@@ -48,6 +55,10 @@ final class HubSettings {
     return isOn("HF_HUB_OFFLINE", "TRANSFORMERS_OFFLINE");
   }
 
+  boolean symlinks() {
+    return !isOn("HF_HUB_DISABLE_SYMLINKS");
+  }
+
   Path cache() {
     return path(home().resolve("hub"), "HF_HUB_CACHE", "HUGGINGFACE_HUB_CACHE");
   }
@@ -66,7 +77,14 @@ final class HubSettings {
     if (value.equals("~") || value.startsWith("~/") || value.startsWith("~" + File.separator)) {
       value = userHome() + value.substring(1);
     }
+    value = VARIABLE.matcher(value).replaceAll(this::expanded);
     return (value.isEmpty() ? otherwise : Path.of(value)).toAbsolutePath().normalize();
+  }
+
+  /** A variable that is not set stays as it is written. */
+  private String expanded(MatchResult variable) {
+    String value = variables.apply(variable.group().replaceAll("\\W", ""));
+    return Matcher.quoteReplacement(value == null ? variable.group() : value);
   }
 
   /** The Hub's address, without a slash at its end. */

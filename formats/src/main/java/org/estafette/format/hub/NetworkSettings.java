@@ -4,6 +4,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.ProxySelector;
 import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.Map;
 import javax.net.ssl.X509ExtendedTrustManager;
@@ -55,9 +58,16 @@ public final class NetworkSettings {
     return Proxies.socksProblem(proxy, message);
   }
 
-  /** Trusts Java's authorities, and those of {@code SSL_CERT_FILE} and its like. */
+  /** Trusts the authorities of Java, of the system, and of {@code SSL_CERT_FILE} and its like. */
   public X509ExtendedTrustManager trust() throws IOException {
     return Certificates.trust(settings);
+  }
+
+  /** See {@link TimedInput#begin}. */
+  public static HttpResponse<InputStream> begin(
+      HttpClient client, HttpRequest request, Duration timeout)
+      throws IOException, InterruptedException {
+    return TimedInput.begin(client, request, timeout);
   }
 
   /**

@@ -3,9 +3,15 @@ package org.estafette.format.hub;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.estafette.format.download.Retries;
 
 /**
@@ -21,6 +27,26 @@ final class TimedInput extends InputStream {
     this.body = body;
     this.timeout = timeout;
     this.host = host;
+  }
+
+  /**
+   * Sends a request, and waits for its response to begin. The request must have no timeout of its
+   * own, because from JDK 26 on that also ends a body that is still arriving (JDK-8208693).
+   */
+  static HttpResponse<InputStream> begin(HttpClient client, HttpRequest request, Duration timeout)
+      throws IOException, InterruptedException {
+    CompletableFuture<HttpResponse<InputStream>> response =
+        client.sendAsync(request, HttpResponse.BodyHandlers.ofInputStream());
+    try {
+      return response.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (TimeoutException e) {
+      throw new HttpTimeoutException("no answer");
+    } catch (ExecutionException e) {
+      Throwable cause = e.getCause() == null ? e : e.getCause();
+      throw cause instanceof IOException io ? io : new IOException(cause.getMessage(), cause);
+    } finally {
+      response.cancel(true); // Does nothing once the response has begun.
+    }
   }
 
   @Override

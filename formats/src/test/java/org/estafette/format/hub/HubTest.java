@@ -21,6 +21,7 @@ import org.estafette.format.hub.LocalHub.Fault;
 import org.estafette.platform.Flock;
 import org.estafette.platform.Platform;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -166,6 +167,71 @@ final class HubTest {
     assertThat(screen.toString(UTF_8)).doesNotContain(LocalHub.TOKEN);
   }
 
+  @Test
+  void expiredTokenShouldNotKeepAPublicModelAway() throws IOException {
+    serve(true);
+    variables.put("HF_TOKEN", LocalHub.EXPIRED_TOKEN);
+    assertFetched();
+    assertThat(screen.toString(UTF_8))
+        .containsOnlyOnce("refuses your token (status 401 \"Invalid credentials")
+        .doesNotContain("secret");
+    assertThat(server.requests)
+        .filteredOn(r -> r.headers().containsKey("Authorization"))
+        .hasSize(1);
+  }
+
+  @Test
+  void expiredTokenShouldBeBlamedForAModelThatNeedsOne() throws IOException {
+    serve(true);
+    variables.put("HF_TOKEN", LocalHub.EXPIRED_TOKEN);
+    server.gated.add("org/tiny");
+    assertRefused("org/tiny", "refuses your token", "is gated", "a valid token");
+    server.hidden.add("org/tiny");
+    assertRefused("org/tiny", "org/tiny: " + server.address() + " refuses your token", "Invalid");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void cacheShouldServeWithANoticeIfTheHubRefuses(boolean redirects) throws IOException {
+    serve(redirects);
+    assertFetched();
+    server.hidden.add("org/tiny");
+    variables.put("HF_TOKEN", redirects ? LocalHub.EXPIRED_TOKEN : "");
+    assertFetched();
+    assertThat(screen.toString(UTF_8))
+        .contains(redirects ? "refuses your token" : "answers 403", commit + " comes from the");
+    Files.delete(cached("snapshots/" + commit + "/" + WEIGHTS));
+    assertRefused("org/tiny", "private");
+  }
+
+  @Test
+  void downloadShouldWaitAsLongAsTheRateLimitLasts() throws IOException {
+    serve(false);
+    server.faults.add(Fault.LIMITED);
+    assertFetched();
+    assertThat(screen.toString(UTF_8)).contains("token in HF_TOKEN", "trying again in 1 s");
+  }
+
+  /** From JDK 26 on, a timeout on the request would cut the slow answer. */
+  @Test
+  @Tag("nightly")
+  void timeoutShouldEndASilenceButNotASlowDownload() throws IOException {
+    serve(true);
+    variables.put("HF_HUB_DOWNLOAD_TIMEOUT", "1");
+    server.faults.addAll(List.of(Fault.SILENT, Fault.SLOW));
+    assertFetched();
+    assertThat(screen.toString(UTF_8)).contains("no answer in time");
+    assertThat(ranges()).containsExactly("null", "null");
+  }
+
+  @Test
+  void cacheShouldHaveNoSymbolicLinksIfTheyAreDisabled() throws IOException {
+    serve(false);
+    variables.put("HF_HUB_DISABLE_SYMLINKS", "1");
+    assertFetched();
+    assertThat(Files.isSymbolicLink(cached("snapshots/" + commit + "/" + WEIGHTS))).isFalse();
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void misspeltNamesAndRevisionsShouldBeCalledSo(boolean redirects) throws IOException {
@@ -216,6 +282,7 @@ final class HubTest {
     server.lies.clear();
     server.lies.put("X-Linked-Size", "9000000000000000");
     assertRefused("org/tiny", "needs 9,000,000,000.0 MB", "HF_HUB_CACHE");
+    assertThat(screen.toString(UTF_8)).contains(WEIGHTS + " has more than 50 GB", "hf download");
     assertThat(server.downloads()).doesNotContain(WEIGHTS);
   }
 
@@ -334,6 +401,8 @@ final class HubTest {
     assertThat(settings().cache()).hasToString("/x/huggingface/hub");
     variables.put("HF_HOME", "~/hf");
     assertThat(settings().cache()).hasToString("/h/hf/hub");
+    variables.put("HF_HOME", "$HOME/a${XDG_CACHE_HOME}/$UNSET");
+    assertThat(settings().cache()).hasToString("/h/a/x/$UNSET/hub");
     variables.put("HF_HUB_CACHE", "/c");
     assertThat(settings().cache()).hasToString("/c");
   }

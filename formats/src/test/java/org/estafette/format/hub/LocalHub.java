@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
@@ -25,6 +26,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
+import org.estafette.format.download.Retries;
 
 /**
  * A Hub on the loopback interface. It answers for files itself, as a mirror does, or redirects as
@@ -33,12 +35,18 @@ import java.util.stream.Stream;
 public final class LocalHub implements AutoCloseable {
   public static final String TOKEN = "hf_secret";
 
+  /** The Hub refuses it, whatever is asked for. */
+  static final String EXPIRED_TOKEN = "hf_expired_secret";
+
   /** What happens to a download of weights. */
   enum Fault {
     CUT,
     STALL,
     DAMAGE,
     BUSY,
+    LIMITED,
+    SLOW,
+    SILENT,
     NO_RANGES
   }
 
@@ -47,6 +55,9 @@ public final class LocalHub implements AutoCloseable {
   final List<Request> requests = new CopyOnWriteArrayList<>();
   final Queue<Fault> faults = new ConcurrentLinkedQueue<>();
   final Set<String> gated = ConcurrentHashMap.newKeySet();
+
+  /** Models that have become private. */
+  final Set<String> hidden = ConcurrentHashMap.newKeySet();
 
   /** Headers that replace the true ones in what is said about weights. */
   final Map<String, String> lies = new ConcurrentHashMap<>();
@@ -88,7 +99,8 @@ public final class LocalHub implements AutoCloseable {
     set("HF_TOKEN", TOKEN);
     set("HF_HUB_OFFLINE", "0");
     set("no_proxy", "*");
-    Stream.of("SSL_CERT_FILE", "REQUESTS_CA_BUNDLE", "CURL_CA_BUNDLE").forEach(v -> set(v, ""));
+    Stream.of("SSL_CERT_FILE", "SSL_CERT_DIR", "REQUESTS_CA_BUNDLE", "CURL_CA_BUNDLE")
+        .forEach(v -> set(v, ""));
   }
 
   public void set(String variable, String value) {
@@ -146,7 +158,12 @@ public final class LocalHub implements AutoCloseable {
     String[] parts = path.replaceFirst("^/(api/models/|stored/)?", "").split("/", listing ? 4 : 5);
     String repository = parts[0] + "/" + parts[1];
     String commit = commits.get(repository + "@" + parts[3]);
-    if (commit == null) {
+    if (("Bearer " + EXPIRED_TOKEN).equals(x.getRequestHeaders().getFirst("Authorization"))) {
+      x.getResponseHeaders().set("X-Error-Message", "Invalid credentials: " + EXPIRED_TOKEN);
+      refuse(x, 401, "");
+    } else if (hidden.contains(repository)) {
+      refuse(x, redirects ? 401 : 403, "RepoNotFound");
+    } else if (commit == null) {
       boolean known = commits.containsKey(repository + "@main");
       refuse(x, known || !redirects ? 404 : 401, known ? "RevisionNotFound" : "RepoNotFound");
     } else if (listing) {
@@ -201,7 +218,13 @@ public final class LocalHub implements AutoCloseable {
   }
 
   private void send(HttpExchange x, byte[] content, Fault fault) throws IOException {
-    if (fault == Fault.BUSY) {
+    if (fault == Fault.SILENT) {
+      return;
+    }
+    if (fault == Fault.LIMITED) {
+      x.getResponseHeaders().set("RateLimit", "\"resolvers\";r=0;t=1");
+    }
+    if (fault == Fault.BUSY || fault == Fault.LIMITED) {
       refuse(x, 429, "");
       return;
     }
@@ -218,6 +241,11 @@ public final class LocalHub implements AutoCloseable {
     }
     // Without a length, half of the file looks like a whole answer.
     x.sendResponseHeaders(range == null ? 200 : 206, fault == Fault.CUT ? 0 : length);
+    for (int i = 0; fault == Fault.SLOW && i < 20; i++, from++, length--) {
+      x.getResponseBody().write(content[from]);
+      x.getResponseBody().flush();
+      Retries.sleep(Duration.ofMillis(100));
+    }
     boolean half = fault == Fault.CUT || fault == Fault.STALL;
     x.getResponseBody().write(content, from, half ? length / 2 : length);
     x.getResponseBody().flush();

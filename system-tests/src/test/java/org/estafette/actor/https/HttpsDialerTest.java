@@ -6,6 +6,7 @@ import static org.estafette.actor.https.TestPort.HOST;
 import static org.estafette.actor.https.TestPort.bytes;
 
 import akka.actor.ActorSystem;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -13,6 +14,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -27,6 +29,7 @@ import org.estafette.actor.invitation.Invitation;
 import org.estafette.actor.invitation.Invitations;
 import org.estafette.actor.security.KeyFolder;
 import org.estafette.actor.security.KeyFolderGenerator;
+import org.estafette.format.download.Retries;
 import org.estafette.format.hub.LocalSocks;
 import org.estafette.format.hub.NetworkSettings;
 import org.junit.jupiter.api.AfterAll;
@@ -158,6 +161,11 @@ class HttpsDialerTest {
 
     assertThat(dialer(trusting, proxy).files().manifest()).asString().isEqualTo("{}");
     assertThat(heads.getLast()).startsWith("GET /a/run/v1/manifest ");
+
+    Files.copy(keys.resolve("ca.crt"), folder.resolve("0123abcd.0"));
+    String folders = folder.resolve("absent") + File.pathSeparator + folder;
+    Map<String, String> byFolder = Map.of("SSL_CERT_DIR", folders, "HTTPS_PROXY", tunnel);
+    assertThat(dialer(byFolder, proxy).files().manifest()).asString().isEqualTo("{}");
   }
 
   @Test
@@ -213,6 +221,25 @@ class HttpsDialerTest {
     assertThatThrownBy(dialer(Map.of(), impostor(redirect)).files()::manifest)
         .hasMessageContaining("a proxy answered 302");
     assertThat(heads).hasSize(1);
+  }
+
+  /** From JDK 26 on, a timeout on the request would cut the body. */
+  @Test
+  @Tag("nightly")
+  void theTimeForAnAnswerShouldNotLimitItsBody() throws Exception {
+    int slow =
+        accept(
+            port.invitations.tls().getServerSocketFactory(),
+            socket -> {
+              socket.getOutputStream().write(bytes(OK + "{"));
+              Retries.sleep(Duration.ofSeconds(4));
+              socket.getOutputStream().write(bytes("}"));
+            });
+    Invitation invitation = port.invitation.at(List.of(GatewayAddress.of(HOST, slow)));
+    var timeouts =
+        new HttpsDialer.Timeouts(Duration.ofHours(1), Duration.ofSeconds(3), Duration.ofHours(1));
+    Dialer dialer = kept(new HttpsDialer(invitation, NetworkSettings.of(Map.of()), timeouts));
+    assertThat(kept(dialer.files().open(TestPort.FILE, 0))).hasContent("{}");
   }
 
   @Test
