@@ -30,6 +30,10 @@ Requires-Dist: torch>=2.14; extra == "torch"
 Requires-Dist: transformers>=5.27,<6; extra == "torch"
 Requires-Dist: peft>=0.22; extra == "torch"
 """
+BUNDLED_LICENSE = (
+    "License: Apache-2.0 for Estafette. The bundled Java runtime (GPL-2.0 with the Classpath"
+    " Exception) and libraries have their own licenses; see estafette/_app/NOTICE."
+)
 INFO = f"estafette-{VERSION}.dist-info"
 COMMAND = b"[console_scripts]\nestafette = estafette._launcher:main\n"
 PROGRAMS = re.compile(r"estafette/_app/(estafette|runtime/(bin/.*|lib/(jspawnhelper|jexec)))")
@@ -39,7 +43,10 @@ def _wheel(folder: str, files: dict[str, bytes], platform: str = "any", level: i
     tag = f"py3-none-{platform}"
     pure = str(platform == "any").lower()
     about = f"Wheel-Version: 1.0\nGenerator: estafette\nRoot-Is-Purelib: {pure}\nTag: {tag}\n"
-    files = {**files, f"{INFO}/METADATA": METADATA.encode(), f"{INFO}/WHEEL": about.encode()}
+    metadata = METADATA
+    if platform != "any":
+        metadata = metadata.replace("License: Apache-2.0", BUNDLED_LICENSE)
+    files = {**files, f"{INFO}/METADATA": metadata.encode(), f"{INFO}/WHEEL": about.encode()}
     record = ""
     for path, content in files.items():
         digest = base64.urlsafe_b64encode(hashlib.sha256(content).digest()).rstrip(b"=")

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipFile;
+import org.estafette.platform.Libraries.Blas;
 import org.estafette.platform.Libraries.Bundled;
 import org.estafette.platform.Platform;
 
@@ -67,9 +68,15 @@ record Jars(List<Path> base, List<Path> nd4j) {
         .toList();
   }
 
-  /** The native libraries that Estafette loads from a release without its companion. */
+  /**
+   * The native libraries that Estafette loads from a release without its companion. OpenBLAS is
+   * among them where it is preferred to oneDNN.
+   */
   static List<String> required(Platform platform) {
-    return Stream.of(Bundled.ONE_DNN, Bundled.TOKENIZERS)
+    List<Blas> order = platform.libraries().blas();
+    boolean openBlas = order.indexOf(Blas.OPEN_BLAS) < order.indexOf(Blas.ONE_DNN);
+    return Stream.of(Bundled.values())
+        .filter(library -> openBlas || library != Bundled.OPEN_BLAS)
         .flatMap(library -> platform.libraries().resources(library).stream())
         .toList();
   }

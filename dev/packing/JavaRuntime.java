@@ -75,6 +75,9 @@ final class JavaRuntime {
     // The JDK's own class archive, for starts without ours. jlink would write four of them.
     tool(to, "java", List.of("-Xshare:dump"));
     Files.copy(HOME.resolve(SOURCES), to.resolve(SOURCES));
+    // The GPL asks where the sources are, and jlink's own file leaves out the vendor and the
+    // commit.
+    Files.copy(HOME.resolve("release"), to.resolve("legal/jdk-release"));
   }
 
   private static String tool(Path home, String name, List<String> arguments)

@@ -19,17 +19,9 @@ import org.estafette.platform.Platform;
 final class Release {
   private static final int LIMIT_MB = 90;
   private static final List<String> FROM_CHECKOUT =
-      List.of(
-          "estafette",
-          "README.md",
-          "CHANGELOG.md",
-          "SECURITY.md",
-          "LICENSE",
-          "NOTICE",
-          "THIRD-PARTY.txt",
-          "conf",
-          "docs",
-          "python");
+      List.of("estafette", "README.md", "CHANGELOG.md", "SECURITY.md", "conf", "docs", "python");
+  private static final List<String> LEGAL =
+      List.of("LICENSE", "NOTICE", "THIRD-PARTY.txt", "licenses");
   private static final List<String> FROM_DEV =
       List.of("find-jdk.sh", "launch.sh", "launcher.options", "windows.options");
 
@@ -118,6 +110,8 @@ final class Release {
     PackLibraries libraries = new PackLibraries(platform, level);
     libraries.copy(jars.nd4j(), more.resolve("lib/nd4j"));
     libraries.addOpenMpForNd4j(jars.base(), more.resolve("lib/nd4j"));
+    // It may be passed on alone, and must not overwrite files of the release when it is unpacked.
+    copyFromCheckout(LEGAL, more.resolve("lib/nd4j/legal"));
     Map<String, Binary> both = new TreeMap<>(binaries);
     both.putAll(Binaries.in(more, platform.cpu()));
     check(stem + " with ND4J", platform, both);
@@ -150,11 +144,16 @@ final class Release {
     for (String file : FROM_DEV) {
       Folders.copy(root.resolve("dev").resolve(file), lib.resolve(file));
     }
-    for (String file : FROM_CHECKOUT) {
-      Folders.copy(root.resolve(file), tree.resolve(file));
-    }
+    copyFromCheckout(FROM_CHECKOUT, tree);
+    copyFromCheckout(LEGAL, tree);
     if (platform.os() == Platform.Os.WINDOWS) {
       Folders.copy(root.resolve("estafette.cmd"), tree.resolve("estafette.cmd"));
+    }
+  }
+
+  private void copyFromCheckout(List<String> files, Path folder) throws IOException {
+    for (String file : files) {
+      Folders.copy(root.resolve(file), folder.resolve(file));
     }
   }
 

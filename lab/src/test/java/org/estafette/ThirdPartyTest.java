@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.estafette.platform.Libraries;
@@ -41,6 +43,30 @@ final class ThirdPartyTest {
         .contains("org.scala-lang:scala-library:", "    libgomp of GCC", "at.yawk.lz4:lz4-java:")
         .doesNotContain("org.lz4:", "junit");
     assertThat(ROOT.resolve("THIRD-PARTY.txt")).as("run dev/docs").content().isEqualTo(expected);
+  }
+
+  @Test
+  void everyLibraryShouldHaveTheTextOfItsLicence() throws IOException {
+    String list = Files.readString(ROOT.resolve("THIRD-PARTY.txt"));
+    Set<String> texts = LicenceTexts.in(ROOT.resolve("licenses"));
+    assertThat(new LicenceTexts(texts).missing(list))
+        .as("libraries whose licence file must be copied from their source into licenses/")
+        .isEmpty();
+    for (String text :
+        List.of("paranamer", "bitshuffle", "libomp", "EPL-1.0", "GCC-exception-3.1")) {
+      Set<String> others = new HashSet<>(texts);
+      others.remove(text);
+      assertThat(new LicenceTexts(others).missing(list)).as("without " + text).isNotEmpty();
+    }
+  }
+
+  @Test
+  void theRustCratesShouldBeThoseOfTheShippedTokenizers() throws IOException {
+    String title = Files.readAllLines(ROOT.resolve("licenses/rust-crates.txt")).getFirst();
+    assertThat(ROOT.resolve("THIRD-PARTY.txt"))
+        .as("another version of the tokenizers has other crates, so renew their list")
+        .content()
+        .contains(title.substring(title.lastIndexOf(' ') + 1) + " ");
   }
 
   @Test
