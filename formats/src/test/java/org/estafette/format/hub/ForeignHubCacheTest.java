@@ -43,7 +43,7 @@ final class ForeignHubCacheTest {
       try (HubApi api = new HubApi(new HubSettings(variables::get), _ -> {})) {
         for (int revision = 0; revision < 2; revision++) {
           String commit = hub.publish("org/tiny", "main", published);
-          new Downloader(name.at(commit), api, cache, silent).fetch(List.of(WEIGHTS));
+          new Downloader(name.at(commit), api, cache, silent, true).fetch(List.of(WEIGHTS));
           cache.setCommit(name, commit);
           assertThat(cache.commit(name)).isEqualTo(commit);
           Path entry = cache.snapshot(commit).resolve(WEIGHTS);
