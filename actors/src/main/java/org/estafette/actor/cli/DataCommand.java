@@ -56,8 +56,8 @@ final class DataCommand {
         names = "--data",
         paramLabel = "PATH",
         required = true,
-        description = "Chats or text, in the formats that `train` reads.")
-    Path data = Path.of("");
+        description = "Chats or text, as for `train`; may be repeated.")
+    List<String> data = List.of();
 
     @Option(
         names = "--model",

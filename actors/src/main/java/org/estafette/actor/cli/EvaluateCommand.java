@@ -21,6 +21,7 @@ import org.estafette.actor.feed.DataUse;
 import org.estafette.actor.feed.Feed;
 import org.estafette.actor.feed.TableSettings;
 import org.estafette.actor.model.ChatSettings;
+import org.estafette.actor.model.DataSettings;
 import org.estafette.actor.plan.EngineKind;
 import org.estafette.actor.run.RunBuilder;
 import org.estafette.actor.run.RunParts;
@@ -37,6 +38,7 @@ import org.estafette.algorithm.train.DeviceValidator;
 import org.estafette.algorithm.train.GradientReport;
 import org.estafette.algorithm.train.LocalScorer;
 import org.estafette.algorithm.train.Measurement;
+import org.estafette.format.data.SplitUse;
 import org.estafette.format.data.UnreadableDataException;
 import org.estafette.format.model.ModelFolder;
 import org.estafette.memory.Float32Vector;
@@ -81,8 +83,8 @@ final class EvaluateCommand implements Callable<Integer> {
       names = "--data",
       paramLabel = "PATH",
       description =
-          "Data to use instead of the run's; a text or a file of chats is evaluated in full.")
-  @Nullable Path data;
+          "Data to use instead of the run's; a text or a file of chats is evaluated in full. May be repeated.")
+  @Nullable List<String> data;
 
   @Mixin ChatOptions chats = new ChatOptions();
 
@@ -152,7 +154,7 @@ final class EvaluateCommand implements Callable<Integer> {
     String trained = ConfigReader.recorded(conf, Map.of()).data().path();
     boolean other = !config.data().path().equals(trained);
     if (data != null && !other) {
-      System.err.println(data + " is the run's own data: measuring only its validation part");
+      System.err.println(String.join(" with ", data) + " is the run's own data: measuring only its validation part");
     }
     if (other && !config.model().init().isEmpty()) {
       config = withChats(config);
@@ -439,6 +441,7 @@ final class EvaluateCommand implements Callable<Integer> {
     if (data != null && (loss.equals(Dpo.NAME) || loss.equals(CrossEntropy.NAME))) {
       defaults.put("loss.kind", LossSection.AUTO); // The run's --loss was meant for its own data.
     }
+    data = data == null ? null : DataSettings.asBegun(run, data);
     Map<String, String> settings = settings(defaults);
     boolean otherTable =
         TableSettings.apply(run)
@@ -447,7 +450,7 @@ final class EvaluateCommand implements Callable<Integer> {
     return otherTable ? TableSettings.forOtherFile(settings) : settings;
   }
 
-  private Map<String, String> settings(Map<String, String> defaults) {
+  private Map<String, String> settings(Map<String, String> defaults) throws IOException {
     Map<String, String> settings = new LinkedHashMap<>(defaults);
     // A model's loss should not depend on the processor that measures it.
     settings.put("compute.precision", "float32");
@@ -458,7 +461,7 @@ final class EvaluateCommand implements Callable<Integer> {
     settings.putAll(chats.settings());
     settings.putAll(given);
     if (data != null) {
-      settings.put("data.path", TrainingOptions.absolute(data));
+      settings.put("data.path", TrainingOptions.dataSetting(DataSettings.pinned(data, SplitUse.MEASURING)));
     }
     return settings;
   }

@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import org.estafette.actor.config.BundledFaultPlans;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.DataSection;
 import org.estafette.actor.config.Processors;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.feature.stages.ChainSettings;
@@ -19,8 +20,10 @@ import org.estafette.actor.feed.ConfigSource;
 import org.estafette.actor.feed.TableSettings;
 import org.estafette.actor.model.BaseSettings;
 import org.estafette.actor.model.ChatSettings;
+import org.estafette.actor.model.DataSettings;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.model.lora.LoraConfig;
+import org.estafette.format.data.DataSetName;
 import org.estafette.format.hub.HubName;
 import org.estafette.format.model.BaseFormat;
 import org.estafette.platform.Platform;
@@ -41,9 +44,10 @@ final class TrainingOptions {
       names = "--data",
       paramLabel = "PATH",
       description =
-          "Text or chats, also in JSON, CSV, Parquet or Arrow: a file, a folder or a zip. Default:"
-              + " the Java sources of the running JDK.")
-  @Nullable Path data;
+          "Text or chats, also in JSON, CSV, Parquet or Arrow: a file, a folder, a zip, or"
+              + " org/name[:subset][:split] on the Hub; may be repeated. Default: the Java sources"
+              + " of the running JDK.")
+  @Nullable List<String> data;
 
   @Option(
       names = "--validation",
@@ -243,7 +247,7 @@ final class TrainingOptions {
   Map<String, String> settings() {
     Map<String, String> settings =
         new LinkedHashMap<>(pretrained == null ? Map.of() : pretrained.settings());
-    put(settings, "data.path", data == null ? null : absolute(data));
+    put(settings, "data.path", data == null ? null : dataSetting(data));
     put(settings, "data.validation", validation == null ? null : shareOrLocation(validation));
     settings.putAll(chats.settings());
     settings.putAll(table.settings());
@@ -325,15 +329,27 @@ final class TrainingOptions {
         : quoted(Platform.current().fileNames().withSlashes(given));
   }
 
+  /** The value of {@code data.path} for the values of {@code --data}. */
+  static String dataSetting(List<String> given) {
+    return DataSection.setting(given.stream().map(TrainingOptions::dataLocation).toList());
+  }
+
+  /** The name of a data set as it is, anything else as an absolute path. */
+  private static String dataLocation(String given) {
+    return DataSetName.of(given) != null
+        ? given
+        : Path.of(given).toAbsolutePath().normalize().toString();
+  }
+
   /** A whole number as it is, anything else quoted. */
   static String countOrWord(String given) {
     return given.matches("[0-9]{1,9}") ? given : quoted(given);
   }
 
-  /** A number as it is, anything else as an absolute path. */
+  /** A number as it is, anything else as for {@code --data}. */
   private static String shareOrLocation(String given) {
     boolean number = given.matches("[0-9]*\\.?[0-9]+") && !Files.exists(Path.of(given));
-    return number ? given : absolute(Path.of(given));
+    return number ? given : quoted(dataLocation(given));
   }
 
   private static void put(Map<String, String> map, String key, @Nullable Object value) {
@@ -507,7 +523,8 @@ final class TrainingOptions {
     if (pretrained != null) {
       pretrained.checkTokenizer(config);
     }
-    return withChats(config);
+    derived.putAll(DataSettings.commits(config));
+    return withChats(read(null));
   }
 
   private RunConfig withChats(RunConfig config) throws IOException {

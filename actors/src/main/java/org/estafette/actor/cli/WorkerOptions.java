@@ -2,10 +2,13 @@ package org.estafette.actor.cli;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.estafette.actor.config.CoreSection;
 import org.estafette.actor.config.Processors;
+import org.estafette.format.data.HubData;
+import org.estafette.format.data.SplitUse;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -40,14 +43,14 @@ final class WorkerOptions {
       names = "--data",
       paramLabel = "PATH",
       description =
-          "A copy of the run's data, or data of this node's own. Default: fetched from the run.")
-  @Nullable Path data;
+          "A copy of the run's data, or data of this node's own; may be repeated. Default: fetched from the run.")
+  @Nullable List<String> data;
 
   @Option(
       names = "--validation",
       paramLabel = "PATH",
       description = "The same for the run's validation data.")
-  @Nullable Path validation;
+  @Nullable String validation;
 
   @Option(
       names = "--ignore",
@@ -84,10 +87,15 @@ final class WorkerOptions {
       overrides.put(CoreSection.TRAINING.name(), "core");
     }
     if (data != null) {
-      overrides.put("data.path", TrainingOptions.absolute(data));
+      List<String> folders = new ArrayList<>();
+      for (String given : data) {
+        folders.add(HubData.folder(given, SplitUse.TRAINING_AND_VALIDATION, _ -> {}).toString());
+      }
+      overrides.put("data.path", TrainingOptions.dataSetting(folders));
     }
     if (validation != null) {
-      overrides.put("data.validation", TrainingOptions.absolute(validation));
+      Path folder = HubData.folder(validation, SplitUse.MEASURING, _ -> {});
+      overrides.put("data.validation", TrainingOptions.absolute(folder));
     }
     TableFlags.put(overrides, TableFlags.IGNORE, ignore);
     if (base != null) {

@@ -3,6 +3,7 @@ package org.estafette.actor.session;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,7 @@ import org.estafette.actor.invitation.Invitations;
 import org.estafette.actor.invitation.MachineAddresses;
 import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.security.KeyFolderGenerator;
+import org.estafette.format.data.DataSetName;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -138,9 +140,10 @@ public record InvitedRun(RunConfig config, GatewayPlan plan, @Nullable Invitatio
   private static void checkOutsideData(RunConfig config, Path folder) throws IOException {
     Path run = real(folder);
     Path runs = real(Path.of(config.output().runFolder()));
-    for (String key : List.of("estafette.data.path", "estafette.data.validation")) {
-      String value = config.source().hasPath(key) ? config.source().getString(key) : "";
-      if (value.isEmpty() || !Files.isDirectory(Path.of(value))) {
+    List<String> values = new ArrayList<>(config.data().paths());
+    values.add(config.source().getString("estafette.data.validation"));
+    for (String value : values) {
+      if (value.isEmpty() || DataSetName.of(value) != null || !Files.isDirectory(Path.of(value))) {
         continue;
       }
       Path data = real(Path.of(value));

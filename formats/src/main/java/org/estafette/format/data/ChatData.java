@@ -120,14 +120,14 @@ public final class ChatData implements AutoCloseable {
   }
 
   /** Whether the files are to be read as chats. */
-  static boolean isIn(TextSources sources, DatasetRequest request, String textField) {
+  static boolean isIn(CorpusStream corpus, DatasetRequest request, String textField) {
     FieldNames names = names(request);
     if (names.isGiven()) {
       // A run that has named the fields of its chats can still be evaluated on plain text.
-      return !request.measuring() || sources.main().isMostlyRecords();
+      return !request.measuring() || corpus.isMostlyRecords();
     }
     return !textField.isEmpty()
-        && new ChatFiles(sources.main(), names).holdChats(textField, request.notices());
+        && new ChatFiles(corpus, names).holdChats(textField, request.notices());
   }
 
   private static FieldNames names(DatasetRequest request) {
@@ -208,19 +208,30 @@ public final class ChatData implements AutoCloseable {
 
   private Examples split(List<List<List<Example>>> read) throws UnreadableDataException {
     boolean paired = reader.isPaired();
-    if (request.measuring()) {
-      return new Examples(List.of(), joined(read.getFirst()), paired);
+    List<Example> training = new ArrayList<>();
+    List<Example> validation = new ArrayList<>();
+    List<List<Example>> toSplit = new ArrayList<>();
+    for (int i = 0; i < read.size(); i++) {
+      double share = request.measuring() ? 1 : parts.get(i).validation();
+      if (share == 0 || share == 1) {
+        (share == 0 ? training : validation).addAll(joined(read.get(i)));
+      } else {
+        toSplit.addAll(read.get(i));
+      }
     }
-    if (read.size() > 1) {
-      return new Examples(joined(read.getFirst()), joined(read.getLast()), paired);
-    }
-    if (read.getFirst().size() == 1) {
+    if (toSplit.size() > 1) {
+      Examples split =
+          HeldOutExamples.split(toSplit, paired, TextProvider.share(request), request.seed());
+      training.addAll(split.training());
+      validation.addAll(split.validation());
+    } else if (validation.isEmpty()) {
       throw new UnreadableDataException(
           sources.main().path().toString(),
           "it has only one example (expected another to hold out, or data in --validation)");
+    } else {
+      training.addAll(joined(toSplit));
     }
-    return HeldOutExamples.split(
-        read.getFirst(), paired, parts.getFirst().validation(), request.seed());
+    return new Examples(training, validation, paired);
   }
 
   private UnreadableDataException withoutExamples(CorpusStream corpus) {

@@ -9,7 +9,6 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.estafette.algorithm.data.DatasetProvider;
 import org.estafette.algorithm.data.DatasetRequest;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Says which files of a folder a run reads. A copy of the folder with only these gives the same
@@ -19,7 +18,20 @@ public final class DataFiles {
   /** What a run without {@code data.path} reads of the JDK's sources, unless it says otherwise. */
   public static final long JDK_DEFAULT_BYTES = 1 << 25;
 
+  /** Stands between several paths in the text of one option, as no path can contain it. */
+  private static final String BETWEEN_PATHS = "\0";
+
   private DataFiles() {}
+
+  /** Several paths or names as the option "path" of a request. */
+  public static String joined(List<String> paths) {
+    return String.join(BETWEEN_PATHS, paths);
+  }
+
+  /** The reverse of {@link #joined}; for the default data, one empty path. */
+  public static List<String> paths(String joined) {
+    return List.of(joined.split(BETWEEN_PATHS, -1));
+  }
 
   /** The files in the folder {@code data.path}. For a user's own kind of data, these are all. */
   public static List<String> ofTraining(
@@ -39,11 +51,10 @@ public final class DataFiles {
     return TextProvider.files(request, folder, true);
   }
 
-  /** The path in {@code data.validation}; null if that is a share, or the data has no such key. */
-  public static @Nullable Path validation(DatasetProvider provider, DatasetRequest request) {
-    return provider instanceof TextProvider || provider instanceof TableProvider
-        ? TextProvider.validationLocation(request)
-        : null;
+  /** False if {@code data.validation} is a share, or the data has no such key. */
+  public static boolean hasValidation(DatasetProvider provider, DatasetRequest request) {
+    return (provider instanceof TextProvider || provider instanceof TableProvider)
+        && TextProvider.validationLocation(request) != null;
   }
 
   /** Whether a value of {@code data.validation} is a share, and not a path. */
@@ -59,7 +70,7 @@ public final class DataFiles {
    * The files of the splits in use. Whether a folder is a data set depends on all that is in it, so
    * the others stay if these would be read differently without them.
    */
-  static List<String> used(Path folder, TextFiles.Options options, SplitFiles.Use use)
+  static List<String> used(Path folder, TextFiles.Options options, SplitUse use)
       throws UnreadableDataException {
     List<DocumentCandidate> all = FolderScanner.of(folder, true, options.excluded()).candidates();
     return names(used(all, options, use, false));
@@ -71,7 +82,7 @@ public final class DataFiles {
    * @param emptied whether the others may stay as empty files, where that is enough
    */
   static List<DocumentCandidate> used(
-      List<DocumentCandidate> all, TextFiles.Options options, SplitFiles.Use use, boolean emptied) {
+      List<DocumentCandidate> all, TextFiles.Options options, SplitUse use, boolean emptied) {
     if (!options.byNames()) {
       return all;
     }
@@ -111,7 +122,7 @@ public final class DataFiles {
     return new FolderLayout(files, options.field(), TextDecoder.charset(options.encoding()));
   }
 
-  private static Set<String> inUse(FolderLayout layout, SplitFiles.Use use) {
+  private static Set<String> inUse(FolderLayout layout, SplitUse use) {
     SplitFiles splits = layout.splits().usedFor(use);
     return new HashSet<>(
         Stream.concat(splits.training().stream(), splits.validation().stream()).toList());

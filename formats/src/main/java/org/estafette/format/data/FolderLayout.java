@@ -173,17 +173,26 @@ final class FolderLayout {
   }
 
   private static boolean mayBeData(DocumentCandidate file) {
-    String name = file.name().substring(file.name().lastIndexOf('/') + 1);
     return file.size() > 0
-        && !DESCRIPTION.matcher(name.toLowerCase(Locale.ROOT)).matches()
-        && !BINARY.contains(DataFile.extension(name));
+        && !isDescription(file.name())
+        && !BINARY.contains(DataFile.extension(file.name()));
+  }
+
+  static boolean isDescription(String path) {
+    String name = path.substring(path.lastIndexOf('/') + 1);
+    return DESCRIPTION.matcher(name.toLowerCase(Locale.ROOT)).matches();
+  }
+
+  /** Whether the name of a file says that it holds plain text. */
+  static boolean isText(String path) {
+    return TEXTS.contains(DataFile.extension(path));
   }
 
   private static Content content(DocumentCandidate file, String field, @Nullable Charset encoding) {
     DataFile format = DataFile.named(file.name());
     String extension = DataFile.extension(file.name());
     if (format == DataFile.TEXT || (field.isEmpty() && format.isText())) {
-      return TEXTS.contains(extension) ? Content.TEXT : Content.OTHER;
+      return isText(file.name()) ? Content.TEXT : Content.OTHER;
     }
     if (format != DataFile.CSV && !extension.equals("json")) {
       return Content.RECORDS;

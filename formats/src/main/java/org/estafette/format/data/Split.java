@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -23,11 +22,16 @@ enum Split {
   private static final Pattern SHARD =
       Pattern.compile("(?:.*/)?data/([^/]+)-\\d{5}-of-\\d{5}[^/]*\\.[^/]*");
 
-  @SuppressWarnings("ImmutableEnumChecker") // made by Set.of
-  private final Set<String> words;
+  @SuppressWarnings("ImmutableEnumChecker") // made by List.of
+  private final List<String> words;
 
   Split(String... words) {
-    this.words = Set.of(words);
+    this.words = List.of(words);
+  }
+
+  /** What {@code datasets} calls it. */
+  String usualName() {
+    return words.getFirst();
   }
 
   /** The split that a name holds as a whole word: {@code my-val2}, but not {@code medieval}. */
@@ -60,6 +64,21 @@ enum Split {
     return splits.isEmpty()
         ? named(paths, path -> path.substring(path.lastIndexOf('/') + 1))
         : splits;
+  }
+
+  /** The same by their names, of which those of shards may be any, such as "train_sft". */
+  static Map<String, String> namesOf(List<String> paths) {
+    Map<String, String> names = new HashMap<>();
+    for (String path : paths) {
+      Matcher shard = SHARD.matcher(path);
+      if (path.startsWith("data/") && shard.matches()) {
+        names.put(path, shard.group(1));
+      }
+    }
+    if (names.isEmpty()) {
+      of(paths).forEach((path, split) -> names.put(path, split.usualName()));
+    }
+    return names;
   }
 
   private static Map<String, Split> ofShards(List<String> paths) {

@@ -14,15 +14,6 @@ record SplitFiles(
     List<String> training, List<String> validation, List<String> test, List<String> other) {
   private static final int MAX_NAMES = 4;
 
-  /** What the files at a path are wanted for. */
-  enum Use {
-    TRAINING_AND_VALIDATION,
-    /** The validation text comes from elsewhere, or none is needed. */
-    TRAINING,
-    /** Takes the validation files, or else the test files, or else all. */
-    MEASURING
-  }
-
   /**
    * @param all names of the files, in the order in which they are to be listed
    */
@@ -35,7 +26,7 @@ record SplitFiles(
   }
 
   /** The same files, of which those that are not wanted are left out. */
-  SplitFiles usedFor(Use use) {
+  SplitFiles usedFor(SplitUse use) {
     return switch (use) {
       case TRAINING_AND_VALIDATION -> this;
       case TRAINING -> new SplitFiles(training, List.of(), test, concat(validation, other));

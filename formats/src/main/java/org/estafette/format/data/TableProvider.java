@@ -187,6 +187,12 @@ public final class TableProvider implements DatasetProvider {
       throw new IllegalArgumentException(
           "a table needs its file and the column to predict (expected --data FILE --label COLUMN)");
     }
+    if (DataSetName.of(path) != null) {
+      throw new UnreadableDataException(
+          path,
+          "there is no such file, and only text and chats come from the Hub by name (expected the"
+              + " table's file); download it first");
+    }
     return new LabelledTable(Path.of(path), options, notices);
   }
 

@@ -35,7 +35,7 @@ final class TextFiles implements AutoCloseable {
   }
 
   /** Lists the files and decides what they are for. */
-  static TextFiles open(Path path, Options options, SplitFiles.Use use)
+  static TextFiles open(Path path, Options options, SplitUse use)
       throws UnreadableDataException {
     CorpusStream all =
         CorpusStream.open(path, options.field(), options.encoding(), options.excluded());
@@ -58,7 +58,7 @@ final class TextFiles implements AutoCloseable {
     return new TextFiles(all, all.only(name, file -> format), null, List.of());
   }
 
-  private static TextFiles folder(CorpusStream all, Options options, SplitFiles.Use use)
+  private static TextFiles folder(CorpusStream all, Options options, SplitUse use)
       throws UnreadableDataException {
     FolderLayout layout =
         new FolderLayout(all.files(), options.field(), TextDecoder.charset(options.encoding()));
@@ -68,7 +68,7 @@ final class TextFiles implements AutoCloseable {
       notices.addAll(splits.notices());
     }
     CorpusStream validation = all.only(splits.validation(), layout::format);
-    if (use == SplitFiles.Use.MEASURING) {
+    if (use == SplitUse.MEASURING) {
       return new TextFiles(all, validation, null, notices);
     }
     if (splits.training().isEmpty() && !splits.test().isEmpty()) {

@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.estafette.algorithm.data.Dataset;
@@ -129,27 +130,35 @@ public final class TextProvider implements DatasetProvider {
           return data.dataset();
         }
       }
-      String named = request.text("path", "");
-      Path path = named.isEmpty() ? CorpusReader.jdkSources() : Path.of(named);
+      List<Path> paths = locations(request, request.notices());
+      Path path = paths.getFirst();
       String folder = request.get(TOKENIZER);
       Tokenizer tokenizer = tokenizer(folder, request.get(RULES));
-      Path heldOut = validationLocation(request, path);
+      Path heldOut = validationLocation(request, paths, request.notices());
       if (request.get(RULES) == 1) {
         return inMemory(request, path, request.get(MAX_BYTES).orElse(IN_MEMORY));
       }
-      TokenSplits tokens = tokenFiles(request, path, heldOut, use(request, heldOut));
-      if (!tokens.all().isEmpty() && (!folder.isEmpty() || tokens.all().equals(List.of(path)))) {
-        return dataset(request, tokenizer, mapped(request, tokens, heldOut, tokenizer));
+      for (Path one : paths) {
+        TokenSplits tokens = tokenFiles(request, one, heldOut, use(request, heldOut));
+        if (areRead(tokens, request, one)) {
+          if (paths.size() > 1) {
+            throw new UnreadableDataException(
+                one.toString(),
+                "token files cannot be one of several --data, because they are read in place"
+                    + " (expected them alone); put them into one folder");
+          }
+          return dataset(request, tokenizer, mapped(request, tokens, heldOut, tokenizer));
+        }
+        if (!tokens.all().isEmpty()) {
+          request
+              .notices()
+              .accept(
+                  "skipped "
+                      + tokens.all()
+                      + ": set data.tokenizer to the tokenizer that produced them");
+        }
       }
-      if (!tokens.all().isEmpty()) {
-        request
-            .notices()
-            .accept(
-                "skipped "
-                    + tokens.all()
-                    + ": set data.tokenizer to the tokenizer that produced them");
-      }
-      try (TextSources texts = texts(request, path, heldOut)) {
+      try (TextSources texts = texts(request, paths, heldOut)) {
         long byteLimit = byteLimit(request);
         if (folder.isEmpty()
             && texts.isPlain()
@@ -170,21 +179,24 @@ public final class TextProvider implements DatasetProvider {
 
   /** See {@link ChatData#open}. */
   static Optional<ChatData> chats(DatasetRequest request) throws IOException {
-    String named = request.text("path", "");
-    Path path = Path.of(named);
-    if (!named.isEmpty() && byNames(request)) {
-      Path heldOut = validationLocation(request, path);
-      TokenSplits tokens = tokenFiles(request, path, heldOut, use(request, heldOut));
-      if (tokens.all().isEmpty()
-          || (request.get(TOKENIZER).isEmpty() && !tokens.all().equals(List.of(path)))) {
-        TextSources texts = texts(request, path, heldOut);
+    if (!request.text("path", "").isEmpty() && byNames(request)) {
+      List<String> fetched = new ArrayList<>();
+      List<Path> paths = locations(request, fetched::add);
+      Path heldOut = validationLocation(request, paths, fetched::add);
+      boolean tokens = false;
+      for (Path path : paths) {
+        tokens |= areRead(tokenFiles(request, path, heldOut, use(request, heldOut)), request, path);
+      }
+      if (!tokens) {
+        TextSources texts = texts(request, paths, heldOut);
         try {
-          if (ChatData.isIn(texts, request, request.get(FIELD))) {
+          if (holdChats(texts, request)) {
+            fetched.forEach(request.notices());
             Tokenizer tokenizer = tokenizer(request.get(TOKENIZER), request.get(RULES));
             return Optional.of(
                 new ChatData(request, texts, tokenizer, share(request), byteLimit(request)));
           }
-        } catch (RuntimeException e) {
+        } catch (UnreadableDataException | RuntimeException e) {
           texts.close();
           throw e;
         }
@@ -201,6 +213,51 @@ public final class TextProvider implements DatasetProvider {
     return Optional.empty();
   }
 
+  /** Whether the token files at a path are the data. Those of a folder need their tokenizer. */
+  private static boolean areRead(TokenSplits tokens, DatasetRequest request, Path path) {
+    return !tokens.all().isEmpty()
+        && (!request.get(TOKENIZER).isEmpty() || tokens.all().equals(List.of(path)));
+  }
+
+  private static boolean holdChats(TextSources texts, DatasetRequest request)
+      throws UnreadableDataException {
+    List<CorpusStream> others = new ArrayList<>(texts.mains());
+    List<CorpusStream> chats =
+        others.stream().filter(one -> ChatData.isIn(one, request, request.get(FIELD))).toList();
+    others.removeAll(chats);
+    if (!chats.isEmpty() && !others.isEmpty()) {
+      throw new UnreadableDataException(
+          others.getFirst().path().toString(),
+          "it holds no chats, unlike "
+              + chats.getFirst().path()
+              + " (expected chats in all --data, or text in all, as a run learns either answers"
+              + " or whole texts); if its records are chats, name their fields with --fields");
+    }
+    return others.isEmpty();
+  }
+
+  /** Where the data is. Data sets on the Hub are fetched. */
+  private static List<Path> locations(DatasetRequest request, Consumer<String> notices)
+      throws IOException {
+    List<String> given = DataFiles.paths(request.text("path", ""));
+    if (!byNames(request) && (given.size() > 1 || DataSetName.of(given.getFirst()) != null)) {
+      throw new IllegalArgumentException(
+          "data.path = "
+              + String.join(", ", given)
+              + " (expected one file or folder that exists, because data.rules = "
+              + request.get(RULES)
+              + ")");
+    }
+    List<Path> paths = new ArrayList<>();
+    for (String one : given) {
+      paths.add(
+          one.isEmpty()
+              ? CorpusReader.jdkSources()
+              : HubData.folder(one, use(request, validationLocation(request)), notices));
+    }
+    return paths;
+  }
+
   /**
    * See {@link DataFiles}.
    *
@@ -212,23 +269,26 @@ public final class TextProvider implements DatasetProvider {
       return DataFiles.names(FolderScanner.of(folder, false, Set.of()).candidates());
     }
     Path heldOut = validationLocation(request);
-    SplitFiles.Use use = validation ? SplitFiles.Use.MEASURING : use(request, heldOut);
+    SplitUse use = validation ? SplitUse.MEASURING : use(request, heldOut);
     TokenSplits tokens = tokenFiles(request, folder, validation ? null : heldOut, use);
     if (!tokens.all().isEmpty() && !request.get(TOKENIZER).isEmpty()) {
       return tokens.all().stream().map(CorpusReader::fileName).toList();
     }
-    String data = request.text("path", "");
-    Path other = !validation ? heldOut : data.isEmpty() ? null : Path.of(data);
-    TextFiles.Options options = fileOptions(request);
-    return DataFiles.used(
-        folder, other == null ? options : TextSources.without(other, options), use);
+    List<Path> others =
+        validation
+            ? DataFiles.paths(request.text("path", "")).stream()
+                .filter(path -> !path.isEmpty())
+                .map(TextProvider::local)
+                .toList()
+            : Stream.ofNullable(heldOut).toList();
+    return DataFiles.used(folder, TextSources.without(others, fileOptions(request)), use);
   }
 
   /** The same for a zip; see {@link ZipExcerpt}. */
   static List<DocumentCandidate> entries(
       DatasetRequest request, ZipScanner zip, boolean validation) {
-    SplitFiles.Use use =
-        validation ? SplitFiles.Use.MEASURING : use(request, validationLocation(request));
+    SplitUse use =
+        validation ? SplitUse.MEASURING : use(request, validationLocation(request));
     return DataFiles.used(zip.candidates(request.get(RULES) == 1), fileOptions(request), use, true);
   }
 
@@ -255,19 +315,26 @@ public final class TextProvider implements DatasetProvider {
   /** The path in data.validation; null if it is a share, or if all data is for validation. */
   static @Nullable Path validationLocation(DatasetRequest request) {
     String given = request.get(VALIDATION);
-    return request.measuring() || SHARE.read(given) != null ? null : Path.of(given);
+    return request.measuring() || SHARE.read(given) != null ? null : local(given);
   }
 
-  /** The same, checked against the path of the data. */
-  private static @Nullable Path validationLocation(DatasetRequest request, Path data) {
-    Path path = validationLocation(request);
-    if (path == null) {
+  /** A path; for a name on the Hub, which is not looked up, one where nothing is. */
+  private static Path local(String given) {
+    DataSetName name = DataSetName.of(given);
+    return Path.of(name == null ? given : name.hub().repository() + "@");
+  }
+
+  /** The same, fetched if it is a name, and checked against the paths of the data. */
+  private static @Nullable Path validationLocation(
+      DatasetRequest request, List<Path> data, Consumer<String> notices) throws IOException {
+    if (validationLocation(request) == null) {
       return null;
     }
+    Path path = HubData.folder(request.get(VALIDATION), SplitUse.MEASURING, notices);
     String expected =
         !Files.exists(path)
             ? "a share such as 0.1, or a file or folder that exists"
-            : absolute(path).equals(absolute(data))
+            : data.stream().map(TextProvider::absolute).anyMatch(absolute(path)::equals)
                 ? "other data than data.path"
                 : request.get(RULES) == 1 ? "a share, because data.rules = 1" : null;
     if (expected != null) {
@@ -278,15 +345,15 @@ public final class TextProvider implements DatasetProvider {
   }
 
   /** What the splits of the data are needed for. */
-  private static SplitFiles.Use use(DatasetRequest request, @Nullable Path heldOut) {
+  private static SplitUse use(DatasetRequest request, @Nullable Path heldOut) {
     if (request.measuring()) {
-      return SplitFiles.Use.MEASURING;
+      return SplitUse.MEASURING;
     }
-    return heldOut == null ? SplitFiles.Use.TRAINING_AND_VALIDATION : SplitFiles.Use.TRAINING;
+    return heldOut == null ? SplitUse.TRAINING_AND_VALIDATION : SplitUse.TRAINING;
   }
 
   private static TokenSplits tokenFiles(
-      DatasetRequest request, Path path, @Nullable Path excluded, SplitFiles.Use use)
+      DatasetRequest request, Path path, @Nullable Path excluded, SplitUse use)
       throws IOException {
     return byNames(request) ? TokenSplits.at(path, excluded, use) : TokenSplits.byFormerRules(path);
   }
@@ -296,7 +363,7 @@ public final class TextProvider implements DatasetProvider {
       throws IOException {
     TokenSplits all = files;
     if (heldOut != null) {
-      TokenSplits others = tokenFiles(request, heldOut, null, SplitFiles.Use.MEASURING);
+      TokenSplits others = tokenFiles(request, heldOut, null, SplitUse.MEASURING);
       if (others.all().isEmpty()) {
         throw new UnreadableDataException(
             heldOut.toString(), "it is no token file (expected one, as for training)");
@@ -307,9 +374,9 @@ public final class TextProvider implements DatasetProvider {
     return TokenFiles.read(all, tokenizer, validation(request), byNames(request));
   }
 
-  private static TextSources texts(DatasetRequest request, Path path, @Nullable Path heldOut)
+  private static TextSources texts(DatasetRequest request, List<Path> paths, @Nullable Path heldOut)
       throws UnreadableDataException {
-    return TextSources.open(path, heldOut, fileOptions(request), use(request, heldOut));
+    return TextSources.open(paths, heldOut, fileOptions(request), use(request, heldOut));
   }
 
   private static TextFiles.Options fileOptions(DatasetRequest request) {
@@ -376,7 +443,7 @@ public final class TextProvider implements DatasetProvider {
     return new TokenCache(cache(request), bounding, request.notices())
         .get(
             TokenCache.key(content),
-            data.isEmpty() ? "the JDK's sources" : absolute(Path.of(data)).toString(),
+            data.isEmpty() ? "the JDK's sources" : absolute(texts.main().path()).toString(),
             into -> {
               try (TokenFolder tokens = new TokenFolder(into, tokenizer.vocabulary())) {
                 DocumentEncoder encoder = new DocumentEncoder(tokenizer, request.get(RULES) < 3);
@@ -399,12 +466,12 @@ public final class TextProvider implements DatasetProvider {
   /** Fails if the data changed while it was read: the cache entry would not match its key. */
   private static void checkUnchanged(
       DatasetRequest request, TextSources read, @Nullable Path heldOut) throws IOException {
-    Path path = read.main().path();
-    try (TextSources now = texts(request, path, heldOut)) {
+    List<Path> paths = read.mains().stream().map(CorpusStream::path).toList();
+    try (TextSources now = texts(request, paths, heldOut)) {
       now.limit(byteLimit(request));
       if (!now.identity().equals(read.identity())) {
         throw new UnreadableDataException(
-            path.toString(), "it changed while being read; try again when it is complete");
+            paths.stream().map(Path::toString).collect(Collectors.joining(" or ")), "it changed while being read; try again when it is complete");
       }
     }
   }

@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** All text of a run: its data, and validation data that may be at a path of its own. */
+/** All text of a run: its data at one path or several, and validation data that may be at another. */
 final class TextSources implements AutoCloseable {
-  private final TextFiles data;
-  private final @Nullable TextFiles heldOut;
+  private final List<TextFiles> data = new ArrayList<>();
+  private @Nullable TextFiles heldOut;
 
   /**
    * Files that are split alike.
@@ -19,83 +19,98 @@ final class TextSources implements AutoCloseable {
    */
   record Part(CorpusStream corpus, double validation) {}
 
-  private TextSources(TextFiles data, @Nullable TextFiles heldOut) {
-    this.data = data;
-    this.heldOut = heldOut;
-  }
+  private TextSources() {}
 
   /**
    * Lists the files.
    *
-   * @param heldOut path of the validation data, which is not trained on even if it is below the
-   *     other; null if there is none
+   * @param heldOut path of the validation data, which is not trained on even if it is below
+   *     another; null if there is none
    */
   static TextSources open(
-      Path path, @Nullable Path heldOut, TextFiles.Options options, SplitFiles.Use use)
+      List<Path> paths, @Nullable Path heldOut, TextFiles.Options options, SplitUse use)
       throws UnreadableDataException {
-    if (heldOut == null) {
-      return new TextSources(TextFiles.open(path, options, use), null);
-    }
-    if (heldOut.toString().endsWith(".bin")) {
+    if (heldOut != null && heldOut.toString().endsWith(".bin")) {
       throw new UnreadableDataException(
           heldOut.toString(), "it is a token file (expected text, as for training)");
     }
-    TextFiles data = TextFiles.open(path, without(heldOut, options), use);
+    TextSources sources = new TextSources();
     try {
-      return new TextSources(
-          data, TextFiles.open(heldOut, without(path, options), SplitFiles.Use.MEASURING));
+      for (Path path : paths) {
+        sources.data.add(
+            TextFiles.open(path, heldOut == null ? options : without(List.of(heldOut), options), use));
+      }
+      if (heldOut != null) {
+        sources.heldOut = TextFiles.open(heldOut, without(paths, options), SplitUse.MEASURING);
+      }
+      return sources;
     } catch (UnreadableDataException e) {
-      data.close();
+      sources.close();
       throw e;
     }
   }
 
-  static TextFiles.Options without(Path path, TextFiles.Options options) {
+  static TextFiles.Options without(List<Path> paths, TextFiles.Options options) {
     Set<Path> excluded = new HashSet<>(options.excluded());
-    excluded.add(path.toAbsolutePath().normalize());
+    paths.forEach(path -> excluded.add(path.toAbsolutePath().normalize()));
     return new TextFiles.Options(options.field(), options.encoding(), excluded, options.byNames());
   }
 
-  /** The text for training; for data that is only measured, that text. */
+  /** The text for training at each path; for data that is only measured, that text. */
+  List<CorpusStream> mains() {
+    return data.stream().map(TextFiles::main).toList();
+  }
+
+  /** That of the first path. */
   CorpusStream main() {
-    return data.main();
+    return data.getFirst().main();
   }
 
   /**
-   * What is to be tokenized.
+   * What is to be tokenized. Each path is split as if it were the only one.
    *
    * @param share for validation, unless there are files for that
    */
   List<Part> parts(double share) {
-    CorpusStream validation = validation();
-    return validation == null
-        ? List.of(new Part(main(), share))
-        : List.of(new Part(main(), 0), new Part(validation, 1));
+    List<Part> training = new ArrayList<>();
+    List<Part> validation = new ArrayList<>();
+    for (TextFiles files : data) {
+      CorpusStream own = files.validation();
+      training.add(new Part(files.main(), own == null && heldOut == null ? share : 0));
+      if (own != null) {
+        validation.add(new Part(own, 1));
+      }
+    }
+    training.addAll(heldOut == null ? validation : List.of(new Part(heldOut.main(), 1)));
+    return training;
   }
 
   /** Whether {@link CorpusReader} would read the same from the path of the data. */
   boolean isPlain() {
-    return heldOut == null && data.isPlain();
+    return heldOut == null && data.size() == 1 && data.getFirst().isPlain();
   }
 
-  /** Limits the bytes of text to read for training, and those for validation. */
+  /** Limits the bytes of text to read at each path for training, and those for validation. */
   void limit(long bytes) {
-    main().limit(bytes);
-    CorpusStream validation = validation();
-    if (validation != null) {
-      validation.limit(bytes);
-    }
+    parts(0).forEach(part -> part.corpus().limit(bytes));
   }
 
   /** A fingerprint of the files and their uses. */
   String identity() {
-    CorpusStream validation = validation();
-    return main().identity() + (validation == null ? "" : "\n\n" + validation.identity());
+    // Two paths for training must differ from one for training and one for validation.
+    return (data.size() == 1 ? "" : data.size() + " paths\n")
+        + String.join("\n\n", parts(0).stream().map(part -> part.corpus().identity()).toList());
   }
 
   /** Lines that say which file is what. */
   List<String> notices() {
-    List<String> lines = new ArrayList<>(data.notices());
+    List<String> lines = new ArrayList<>();
+    for (TextFiles files : data) {
+      if (data.size() > 1) {
+        lines.add("files     reading " + files.main().path());
+      }
+      lines.addAll(files.notices());
+    }
     if (heldOut != null) {
       lines.addAll(
           heldOut.notices().isEmpty()
@@ -105,16 +120,13 @@ final class TextSources implements AutoCloseable {
     return lines;
   }
 
-  private @Nullable CorpusStream validation() {
-    return heldOut == null ? data.validation() : heldOut.main();
-  }
-
   @Override
   public void close() throws UnreadableDataException {
-    try (data) {
-      if (heldOut != null) {
-        heldOut.close();
-      }
+    for (TextFiles files : data) {
+      files.close();
+    }
+    if (heldOut != null) {
+      heldOut.close();
     }
   }
 }

@@ -28,7 +28,7 @@ record TokenSplits(List<Path> training, List<Path> validation, List<String> noti
    * @param excluded a file that is not to be listed; null for none
    * @throws UnreadableDataException if the path itself is a file of PyTorch
    */
-  static TokenSplits at(Path path, @Nullable Path excluded, SplitFiles.Use use) throws IOException {
+  static TokenSplits at(Path path, @Nullable Path excluded, SplitUse use) throws IOException {
     if (!Files.isDirectory(path)) {
       if (isBin(path) && CorpusReader.isZip(path)) {
         throw new UnreadableDataException(

@@ -11,7 +11,7 @@ import org.estafette.platform.Platform;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One model's part of the cache, laid out as huggingface_hub does: {@code blobs/TAG} has a file's
+ * One repository's part of the cache, laid out as huggingface_hub does: {@code blobs/TAG} has a file's
  * content, {@code snapshots/COMMIT/FILE} links to it, {@code refs/REVISION} names a commit, and
  * {@code .no_exist/COMMIT/FILE} says that a commit lacks a file.
  */
@@ -20,7 +20,7 @@ final class CachedRepository {
   private final Path locks;
 
   CachedRepository(Path cache, HubName name) {
-    String own = "models--" + name.repository().replace("/", "--");
+    String own = (name.dataSet() ? "datasets--" : "models--") + name.repository().replace("/", "--");
     this.folder = cache.resolve(own);
     this.locks = cache.resolve(".locks").resolve(own);
   }
@@ -92,7 +92,7 @@ final class CachedRepository {
   }
 
   /** Notes only save requests, so a cache that may not be written goes without them. */
-  private static void note(Path file, String text) throws IOException {
+  static void note(Path file, String text) throws IOException {
     if (Files.isWritable(existingAncestor(file.getParent()))) {
       Platform.current().files().replace(Files.writeString(temporary(file), text), file);
     }
@@ -100,9 +100,12 @@ final class CachedRepository {
 
   /** Puts a blob into a snapshot, as a copy if the file system has no links. */
   void link(String commit, RemoteFile file) throws IOException {
-    Path entry = snapshot(commit).resolve(file.name());
+    link(snapshot(commit).resolve(file.name()), blob(file));
+  }
+
+  static void link(Path entry, Path target) throws IOException {
     Path temporary = temporary(entry);
-    Platform.current().files().link(temporary, snapshot(commit).relativize(blob(file)));
+    Platform.current().files().link(temporary, entry.resolveSibling("").relativize(target));
     Platform.current().files().replace(temporary, entry);
   }
 

@@ -148,6 +148,11 @@ public final class Hub {
     return snapshot;
   }
 
+  /** As {@link #fetch}, from the cache alone. */
+  public Snapshot cached(HubName name, Selection selection) throws IOException {
+    return cached(name, new CachedRepository(settings.cache(), name), selection, "it is not asked");
+  }
+
   private Snapshot cached(HubName name, CachedRepository cache, Selection selection, String reason)
       throws IOException {
     String commit = cache.commit(name);

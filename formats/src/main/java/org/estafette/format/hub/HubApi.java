@@ -51,7 +51,7 @@ final class HubApi implements AutoCloseable {
    */
   Listing list(HubName name, boolean patient) throws IOException {
     String revision = URLEncoder.encode(name.revision(), StandardCharsets.UTF_8);
-    String path = "/api/models/" + name.qualified() + "/revision/" + revision;
+    String path = (name.dataSet() ? "/api/" : "/api/models/") + name.qualified() + "/revision/" + revision;
     Retries retries = new Retries(new HubPatience(e -> patient && e.connected(), notices));
     return retries.get(() -> {
       try (Answer answer = http().send("GET", path, 0, settings.answerTimeout())) {
@@ -124,7 +124,9 @@ final class HubApi implements AutoCloseable {
   }
 
   private static String path(HubName pinned, String file) {
-    return "/" + pinned.qualified() + "/resolve/" + pinned.revision() + "/" + file;
+    String encoded =
+        URLEncoder.encode(file, StandardCharsets.UTF_8).replace("+", "%20").replace("%2F", "/");
+    return "/" + pinned.qualified() + "/resolve/" + pinned.revision() + "/" + encoded;
   }
 
   private ModelFileException refusal(HubName name, @Nullable String file, Answer answer)

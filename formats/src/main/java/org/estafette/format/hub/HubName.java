@@ -9,12 +9,12 @@ import org.estafette.platform.Platform;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A model's name on the Hub: {@code org/name} or {@code org/name@revision}.
+ * The name of a model or a data set on the Hub: {@code org/name} or {@code org/name@revision}.
  *
  * @param repository the part before the {@code @}
  * @param revision a branch, a tag or a commit
  */
-public record HubName(String repository, String revision) {
+public record HubName(String repository, String revision, boolean dataSet) {
   private static final String MAIN = "main";
   private static final String PART = "\\w[\\w.-]{0,95}";
   private static final Pattern REPOSITORY = Pattern.compile(PART + "/" + PART);
@@ -40,6 +40,17 @@ public record HubName(String repository, String revision) {
       throw new IllegalArgumentException(
           repository + "@" + revision + " (expected org/name, and a branch, tag or commit)");
     }
+  }
+
+  /** The name of a model. */
+  public HubName(String repository, String revision) {
+    this(repository, revision, false);
+  }
+
+  /** The name of a data set that a text spells; null if it spells none. */
+  public static @Nullable HubName ofDataSet(String text) {
+    HubName name = parse(text);
+    return name == null ? null : new HubName(name.repository, name.revision, true);
   }
 
   /** The name that a path spells; null if it spells none, or if there is such a file or folder. */
@@ -73,7 +84,7 @@ public record HubName(String repository, String revision) {
 
   /** The same model at another revision. */
   public HubName at(String other) {
-    return new HubName(repository, other);
+    return new HubName(repository, other, dataSet);
   }
 
   /** Whether the revision is a commit, whose files never change. */
@@ -86,9 +97,9 @@ public record HubName(String repository, String revision) {
     return revision.equals(MAIN);
   }
 
-  /** The repository with its organization; not every mirror knows the names without one. */
+  /** The path of its page, with its organization; not every mirror knows names without one. */
   String qualified() {
-    String organization = ONE_WORD.get(repository);
+    String organization = dataSet ? "datasets" : ONE_WORD.get(repository);
     return organization == null ? repository : organization + "/" + repository;
   }
 

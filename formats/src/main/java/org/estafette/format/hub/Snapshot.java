@@ -16,6 +16,9 @@ public final class Snapshot {
   /** Names may come from the server, and must not lead out of the folder. */
   private static final Pattern FILE = Pattern.compile("\\w[\\w.-]{0,199}");
 
+  /** Those of a data set may be in folders. */
+  private static final Pattern NESTED = Pattern.compile("(?!/|.:|(.*/)?\\.)[^\\\\\\p{Cc}]{1,1000}");
+
   private final HubName name;
   private final CachedRepository cache;
   private final Source source;
@@ -64,14 +67,20 @@ public final class Snapshot {
 
   /** Whether the name of one of the commit's files ends like this; false without the Hub. */
   public boolean hasAny(String ending) throws IOException {
+    Set<String> all = files();
+    return all != null && all.stream().anyMatch(file -> file.endsWith(ending));
+  }
+
+  /** The commit's files; null without the Hub. */
+  @Nullable Set<String> files() throws IOException {
     if (listed == null) {
       listed = source.files();
     }
-    return listed != null && listed.stream().anyMatch(file -> file.endsWith(ending));
+    return listed;
   }
 
   private boolean isCached(String file) throws ModelFileException {
-    if (!FILE.matcher(file).matches()) {
+    if (!(name.dataSet() ? NESTED : FILE).matcher(file).matches()) {
       throw new ModelFileException(
           name
               + " refers to "

@@ -51,6 +51,10 @@ final class DataFolder {
   }
 
   Dataset open(Path data, boolean measuring, int shards, int context, String... options) {
+    return open(data.toString(), measuring, shards, context, options);
+  }
+
+  Dataset open(String data, boolean measuring, int shards, int context, String... options) {
     notices.clear();
     Map<String, String> given = new TreeMap<>();
     for (int i = 0; i < options.length; i += 2) {
@@ -59,7 +63,7 @@ final class DataFolder {
     TextProvider provider = new TextProvider();
     return provider.open(
         new DatasetRequest(
-            Map.of("path", data.toString()),
+            Map.of("path", data),
             shards,
             context,
             1,

@@ -96,12 +96,21 @@ public final class LocalHub implements AutoCloseable {
     System.setProperty(variable, value);
   }
 
-  /** Publishes the files of a folder under a branch or tag, and returns the new commit. */
+  /** From now on its files are only given to those who have the {@link #TOKEN}. */
+  public void gate(String repository) {
+    gated.add(repository);
+  }
+
+  /**
+   * Publishes the files of a folder under a branch or tag, and returns the new commit.
+   *
+   * @param repository begins with "datasets/" for a data set
+   */
   public String publish(String repository, String revision, Path folder) throws IOException {
     Map<String, byte[]> content = new TreeMap<>();
-    try (Stream<Path> all = Files.list(folder)) {
-      for (Path file : all.toList()) {
-        content.put(file.getFileName().toString(), Files.readAllBytes(file));
+    try (Stream<Path> all = Files.walk(folder)) {
+      for (Path file : all.filter(Files::isRegularFile).toList()) {
+        content.put(folder.relativize(file).toString().replace('\\', '/'), Files.readAllBytes(file));
       }
     }
     String commit = hash("SHA-1", "commit " + files.size(), new byte[0]);
@@ -115,7 +124,7 @@ public final class LocalHub implements AutoCloseable {
   public List<String> downloads() {
     List<String> names =
         requests.stream()
-            .filter(r -> r.method().equals("GET") && r.path().matches("/\\w+/[^/]+/resolve/.*"))
+            .filter(r -> r.method().equals("GET") && r.path().matches("/(?!stored/)(datasets/)?\\w+/[^/]+/resolve/.*"))
             .map(r -> r.path().substring(r.path().lastIndexOf('/') + 1))
             .toList();
     requests.clear();
@@ -141,10 +150,12 @@ public final class LocalHub implements AutoCloseable {
   private void answer(HttpExchange x, boolean isStorage) throws IOException {
     String path = x.getRequestURI().getPath();
     requests.add(new Request(x.getRequestMethod(), path, x.getRequestHeaders(), isStorage));
-    boolean listing = path.startsWith("/api/models/");
+    boolean listing = path.startsWith("/api/");
     boolean redirected = path.startsWith("/stored/");
-    String[] parts = path.replaceFirst("^/(api/models/|stored/)?", "").split("/", listing ? 4 : 5);
-    String repository = parts[0] + "/" + parts[1];
+    String rest = path.replaceFirst("^/(api/(models/)?|stored/)?", "");
+    String kind = rest.startsWith("datasets/") ? "datasets/" : "";
+    String[] parts = rest.substring(kind.length()).split("/", listing ? 4 : 5);
+    String repository = kind + parts[0] + "/" + parts[1];
     String commit = commits.get(repository + "@" + parts[3]);
     if (commit == null) {
       boolean known = commits.containsKey(repository + "@main");
@@ -180,7 +191,7 @@ public final class LocalHub implements AutoCloseable {
     String tag = '"' + tag(name, content) + '"';
     boolean redirect = redirects && !redirected;
     if (redirect) {
-      String path = "/stored" + x.getRequestURI().getPath();
+      String path = "/stored" + x.getRequestURI().getRawPath();
       headers.set("Location", large ? address(storage) + path + "?signature=1" : path);
       if (large) {
         headers.set("X-Linked-Etag", tag);

@@ -1,15 +1,21 @@
 package org.estafette.actor.config;
 
+import com.typesafe.config.ConfigUtil;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.estafette.algorithm.data.Partitions;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.Range;
 import org.estafette.algorithm.method.Scope;
 import org.estafette.algorithm.method.StrategyKind;
+import org.estafette.format.data.DataFiles;
+import org.estafette.format.data.TextProvider;
 
 /**
  * {@code estafette.data}.
  *
+ * @param path as a request for data has it; see {@link #paths}
  * @param packTokens 0 for the context
  * @param size tokens of the training data, if the run's length was derived from them; otherwise 0
  */
@@ -21,8 +27,13 @@ public record DataSection(
     MethodChoice transform,
     int packTokens,
     long size) {
+  /** The most paths that {@code data.path} can list. */
+  public static final int MAX_PATHS = 32;
+
   private static final Option<String> PATH =
-      Option.text("data.path", "", "File, folder or zip (docs/text.md).").in(Scope.FILE);
+      Option.text("data.path", "", "File, folder, zip or name on the Hub, or a list of them (docs/text.md).").in(Scope.FILE);
+  private static final Option<List<String>> PATHS =
+      Option.list(PATH.name(), "a path, or a list of paths", path -> path instanceof String text && !text.isEmpty() ? text : null, "");
   private static final Option<Double> ALPHA = Partitions.ALPHA.under("data");
   static final Option<Optional<Integer>> PACK_TOKENS =
       Option.integer(
@@ -53,13 +64,42 @@ public record DataSection(
 
   static DataSection read(SectionReader v, StrategyKind strategy) {
     v.get(ALPHA); // Checked whichever partition is chosen.
+    MethodChoice kind = MethodKind.DATA.choose(v, strategy);
+    List<String> paths = v.isList(PATH) ? v.get(PATHS) : DataFiles.paths(v.get(PATH));
+    if (paths.isEmpty() || paths.size() > MAX_PATHS) {
+      throw v.invalid(PATH, "1 to " + MAX_PATHS + " paths; a folder may hold any number of files");
+    }
+    if (paths.size() > 1 && !isText(kind)) {
+      throw v.invalid(
+          PATH, "one --data, because only text and chats can be joined, and data.kind is " + kind.name());
+    }
     return new DataSection(
-        MethodKind.DATA.choose(v, strategy),
-        v.get(PATH),
+        kind,
+        DataFiles.joined(paths),
         MethodKind.PARTITION.choose(v, strategy),
         MethodKind.ORDER.choose(v, strategy),
         MethodKind.TRANSFORM.choose(v, strategy),
         v.get(PACK_TOKENS).orElse(0),
         v.get(SIZE));
+  }
+
+  /** The paths and names of the data; for the default data, one empty path. */
+  public List<String> paths() {
+    return DataFiles.paths(path);
+  }
+
+  /** Whether the data is text or chats. */
+  public boolean isText() {
+    return isText(kind);
+  }
+
+  private static boolean isText(MethodChoice kind) {
+    return MethodKind.DATA.methods().find(kind.name()).orElse(null) instanceof TextProvider;
+  }
+
+  /** The value of {@code data.path} in HOCON. One path is no list, which older releases refuse. */
+  public static String setting(List<String> paths) {
+    String all = paths.stream().map(ConfigUtil::quoteString).collect(Collectors.joining(", "));
+    return paths.size() == 1 ? all : "[" + all + "]";
   }
 }

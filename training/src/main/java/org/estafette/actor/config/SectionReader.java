@@ -1,6 +1,7 @@
 package org.estafette.actor.config;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigList;
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
@@ -51,6 +52,10 @@ final class SectionReader implements OptionReader {
         yield alone.getList("value").stream().map(SectionReader::written).toList();
       }
     };
+  }
+
+  boolean isList(Option<?> option) {
+    return raw(option.name()) instanceof ConfigList;
   }
 
   ConfigException invalid(Option<?> option, String expected) {

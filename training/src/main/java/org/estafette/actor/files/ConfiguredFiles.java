@@ -15,7 +15,8 @@ import org.estafette.algorithm.data.Partition;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.format.data.CorpusReader;
 import org.estafette.format.data.DataFiles;
-import org.estafette.format.data.TextProvider;
+import org.estafette.format.data.HubData;
+import org.estafette.format.data.SplitUse;
 import org.estafette.format.data.ZipExcerpt;
 import org.estafette.format.hub.Hub;
 import org.estafette.format.hub.HubName;
@@ -35,9 +36,17 @@ final class ConfiguredFiles {
     this.config = config;
   }
 
-  /** The path or name that the configuration gives. */
+  /** The path or name that the configuration gives; empty if there is none. */
   String value(Part part) {
-    return config.source().getString("estafette." + part.key);
+    List<String> all = values(part);
+    return part.index < all.size() ? all.get(part.index) : "";
+  }
+
+  /** All that the key of a part gives. */
+  List<String> values(Part part) {
+    return part.kind == Part.Kind.DATA
+        ? config.data().paths()
+        : List.of(config.source().getString("estafette." + part.setting));
   }
 
   /**
@@ -48,13 +57,13 @@ final class ConfiguredFiles {
   boolean isRead(Part part, boolean reference) {
     boolean lora = config.model().lora().isPresent();
     boolean named = !value(part).isEmpty();
-    return switch (part) {
+    return switch (part.kind) {
       case MODEL -> named && (lora || reference);
       case ADAPTER -> named && (reference || (lora && config.model().loraConfig().isEmpty()));
       case TOKENIZER -> named;
       case FLOW -> named && transformHas(part.key);
-      case VALIDATION -> DataFiles.validation(provider(), request()) != null;
-      case DATA -> named ? !WITHOUT_FILES.contains(config.data().kind().name()) : isText();
+      case VALIDATION -> DataFiles.hasValidation(provider(), request());
+      case DATA -> named ? !WITHOUT_FILES.contains(config.data().kind().name()) : part == Part.DATA && isText();
     };
   }
 
@@ -76,7 +85,7 @@ final class ConfiguredFiles {
   }
 
   boolean isText() {
-    return provider() instanceof TextProvider;
+    return config.data().isText();
   }
 
   /** Where a part would be; null if the Hub's cache lacks its name, or the JDK its sources. */
@@ -85,12 +94,22 @@ final class ConfiguredFiles {
       if (part == Part.DATA && value(part).isEmpty()) {
         return CorpusReader.jdkSources();
       }
+      if (part.isData() && isText()) {
+        return HubData.cachedFolder(value(part), use(part));
+      }
       Path path = Path.of(value(part));
       HubName name = part.isOnHub() ? HubName.of(path) : null;
       return name == null ? path : Hub.cachedFolder(name);
     } catch (IOException | IllegalArgumentException e) {
       return null;
     }
+  }
+
+  private SplitUse use(Part part) {
+    if (part == Part.VALIDATION) {
+      return SplitUse.MEASURING;
+    }
+    return namesFile(Part.VALIDATION) ? SplitUse.TRAINING : SplitUse.TRAINING_AND_VALIDATION;
   }
 
   /** The files that are read of a part. */
@@ -105,7 +124,7 @@ final class ConfiguredFiles {
     try {
       return LocalFiles.of(
           root,
-          switch (part) {
+          switch (part.kind) {
             case MODEL, ADAPTER -> ModelFolder.files(root);
             case TOKENIZER -> TokenizerFolder.files(root);
             case FLOW -> throw new IOException(root + " is a folder (expected a file)");

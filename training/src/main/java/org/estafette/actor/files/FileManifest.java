@@ -19,7 +19,7 @@ public final class FileManifest {
   static final int MAX_FILES = 100_000;
 
   private static final String WHOLE = ".whole";
-  private static final int MAX_PARTS = 32;
+  private static final int MAX_PARTS = 128;
   private static final int MAX_MESSAGE = 300;
 
   static final ObjectMapper JSON =

@@ -9,11 +9,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.DataSection;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.files.ListedPart.Offer;
 import org.estafette.algorithm.data.TextOptions;
 import org.estafette.format.chat.VisibleText;
 import org.estafette.format.data.DataFiles;
+import org.estafette.format.data.DataSetName;
 import org.estafette.format.hub.HubName;
 import org.jspecify.annotations.Nullable;
 
@@ -61,14 +63,33 @@ final class FilePlan {
     this.cache = cache;
     this.notices = notices;
     // Whether the node has data of its own decides whether it needs the run's validation data.
-    boolean dataFirst = given.typed(Part.DATA.key);
+    boolean dataFirst = given.typed(Part.DATA.setting);
     if (dataFirst) {
-      decide(Part.DATA);
+      decideNamedData();
     }
     for (Part part : Part.values()) {
-      if (part != Part.DATA || !dataFirst) {
+      if (part.kind != Part.Kind.DATA || !dataFirst) {
         decide(part);
       }
+    }
+  }
+
+  /** The node's paths are compared with the run's in their order. */
+  private void decideNamedData() throws IOException {
+    long run = Part.ALL_DATA.stream().filter(part -> manifest.get(part) != null).count();
+    int own = given.data().paths().size();
+    if (run > 0 && run != own) {
+      String text =
+          "this node has "
+              + own
+              + " --data and the run has "
+              + run
+              + ", so it uses its data as its own; that stays on this machine";
+      steps.add(new Step(Part.DATA, Action.OWN, text, null, null));
+      return;
+    }
+    for (Part part : Part.ALL_DATA) {
+      decide(part);
     }
   }
 
@@ -82,7 +103,7 @@ final class FilePlan {
   }
 
   boolean ownData() {
-    return steps.stream().anyMatch(step -> step.part() == Part.DATA && step.action() == Action.OWN);
+    return steps.stream().anyMatch(step -> step.part().kind == Part.Kind.DATA && step.action() == Action.OWN);
   }
 
   List<ListedPart> toFetch() {
@@ -99,7 +120,7 @@ final class FilePlan {
     ListedPart listed = manifest.get(part);
     ConfiguredFiles configured = new ConfiguredFiles(config);
     if (listed == null) {
-      if (given.typed(part.key) && !part.isData() && configured.isRead(part, false)) {
+      if (given.typed(part.setting) && !part.isData() && configured.isRead(part, false)) {
         String text = "this node sets " + part.key + " (expected no " + part.label;
         steps.add(
             new Step(part, Action.REFUSE, text + ", as in the run); leave that out", null, null));
@@ -178,7 +199,7 @@ final class FilePlan {
 
   /** Whether the user has said where on this disk the part is. A name on the Hub says no place. */
   private boolean isNamed(Part part) {
-    return given.typed(part.key) && (!part.isOnHub() || HubName.of(Path.of(value(part))) == null);
+    return given.typed(part.setting) && (!part.isOnHub() || HubName.of(Path.of(value(part))) == null);
   }
 
   /** Finds a copy, and points the configuration at it, which keeps it from asking the Hub. */
@@ -192,7 +213,9 @@ final class FilePlan {
       if (single && Files.isRegularFile(found.resolve(listed.name()))) {
         found = found.resolve(listed.name());
       }
-      set(part.key, found.toString());
+      set(part, found);
+    } else if (DataSetName.of(value(part)) != null) {
+      set(part, found);
     }
     return found;
   }
@@ -224,7 +247,7 @@ final class FilePlan {
 
   private void moveToCache(Part part, ListedPart listed) {
     CachedPart entry = cache.entry(listed);
-    if (part == Part.DATA && new ConfiguredFiles(config).isText()) {
+    if (part.kind == Part.Kind.DATA && new ConfiguredFiles(config).isText()) {
       if (!given.typed("data.cache")) {
         set("data.cache", entry.tokens().toString());
       }
@@ -232,7 +255,13 @@ final class FilePlan {
         set("data.max-bytes", DataFiles.JDK_DEFAULT_BYTES + "B");
       }
     }
-    set(part.key, entry.root(listed).toString());
+    set(part, entry.root(listed));
+  }
+
+  private void set(Part part, Path place) {
+    List<String> all = new ArrayList<>(new ConfiguredFiles(config).values(part));
+    all.set(part.index, place.toString());
+    config = ConfigReader.with(config, Map.of(part.setting, DataSection.setting(all)));
   }
 
   private void set(String key, String value) {

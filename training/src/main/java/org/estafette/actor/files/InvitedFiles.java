@@ -2,11 +2,13 @@ package org.estafette.actor.files;
 
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.MethodKind;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.cache.UserCache;
+import org.estafette.format.data.DataFiles;
 
 /**
  * Keeps the paths of a coordinator from meaning anything on a node that it has invited. Such a node
@@ -25,8 +27,9 @@ public final class InvitedFiles {
     ConfiguredFiles configured = new ConfiguredFiles(config);
     Map<String, String> places = new HashMap<>();
     for (Part part : Part.values()) {
-      if (configured.namesFile(part) && !config.typed(part.key)) {
-        places.put(part.key, nowhere(part).toString());
+      if (configured.namesFile(part) && !config.typed(part.setting)) {
+        places.merge(
+            part.setting, nowhere(part).toString(), (a, b) -> DataFiles.joined(List.of(a, b)));
       }
     }
     return ConfigReader.withUnrecorded(config, places);

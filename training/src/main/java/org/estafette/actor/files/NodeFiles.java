@@ -75,7 +75,7 @@ public record NodeFiles(RunConfig config, @Nullable RunData run, Runnable releas
       Retries retries,
       Consumer<String> notices)
       throws IOException {
-    if (Arrays.stream(Part.values()).noneMatch(part -> config.typed(part.key))) {
+    if (Arrays.stream(Part.values()).noneMatch(part -> config.typed(part.setting))) {
       List<String> cautions = onSameDisk(config, retries.get(source::stamps), sameMachine);
       if (cautions != null) {
         cautions.forEach(notices);

@@ -8,8 +8,8 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -46,8 +46,8 @@ public final class ServedFiles implements FileSource, AutoCloseable {
   private static final Set<String> SECRETS =
       Set.of("tls.key", "ca.key", "channel.key", "management.password", "invitation.txt");
 
-  /** What each of the two parts with data may take of a manifest. */
-  private static final int MAX_PART_BYTES = FileManifest.MAX_BYTES / 2 - (1 << 20);
+  /** What the parts with data may take of a manifest, in equal shares. */
+  private static final int MAX_DATA_BYTES = FileManifest.MAX_BYTES - (2 << 20);
 
   private record Served(String name, LocalFiles.File file) {}
 
@@ -60,7 +60,7 @@ public final class ServedFiles implements FileSource, AutoCloseable {
   private final ServedMemory memory;
   private final ServedZips zips;
   private final List<Path> secretPlaces = new ArrayList<>();
-  private final Map<Part, LocalFiles> parts = new EnumMap<>(Part.class);
+  private final Map<Part, LocalFiles> parts = new LinkedHashMap<>();
   private final List<ListedPart> unlisted = new ArrayList<>();
   private final List<String> stamps = new ArrayList<>();
   private final AtomicLong unread = new AtomicLong();
@@ -312,7 +312,7 @@ public final class ServedFiles implements FileSource, AutoCloseable {
       }
       length += 110 + 3L * file.name().length();
     }
-    return files.files().size() <= FileManifest.MAX_FILES && length <= MAX_PART_BYTES
+    return files.files().size() <= FileManifest.MAX_FILES && length <= MAX_DATA_BYTES / (config.data().paths().size() + 1)
         ? ""
         : String.format(
             Locale.ROOT,

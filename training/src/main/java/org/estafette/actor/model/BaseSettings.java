@@ -99,7 +99,7 @@ public final class BaseSettings {
 
   /** Replaces branches and tags by their commits, which mean the same files on every machine. */
   private static Map<String, String> commits(RunConfig config, boolean resumed) throws IOException {
-    Map<String, String> settings = new LinkedHashMap<>();
+    Map<String, String> settings = new LinkedHashMap<>(DataSettings.commits(config));
     Map<HubName, HubName> found = new HashMap<>();
     for (String key : needsModel(config.model(), resumed) ? NAMED : List.of(TOKENIZER)) {
       HubName name = HubName.of(Path.of(value(config, key)));
@@ -133,6 +133,9 @@ public final class BaseSettings {
       if (name != null && name.isLatest()) {
         put(settings, key, asBegun(ConfigReader.recorded(recorded, Map.of()), given));
       }
+    }
+    if (DataSettings.namesLatest(now)) {
+      settings.putAll(DataSettings.keptCommits(ConfigReader.recorded(recorded, Map.of()), now));
     }
     return settings;
   }

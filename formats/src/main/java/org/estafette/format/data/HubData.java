@@ -1,0 +1,222 @@
+package org.estafette.format.data;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.estafette.format.ModelFileException;
+import org.estafette.format.chat.VisibleText;
+import org.estafette.format.hub.DataSetFiles;
+import org.estafette.format.hub.Hub;
+import org.estafette.format.hub.Snapshot;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Turns the name of a data set into a folder with the files of the splits that are needed, in
+ * {@code train} and {@code validation}. From there on it is read and served like any other folder.
+ */
+public final class HubData {
+  static final String FORMATS = "in JSON, CSV, Parquet, Arrow or text, plain or with gzip or zstd";
+
+  private static final int MAX_LISTED = 40;
+
+  private final DataSetName name;
+  private final SplitUse use;
+  private final List<String> notices = new ArrayList<>();
+  private Path folder = Path.of("");
+
+  private HubData(DataSetName name, SplitUse use) {
+    this.name = name;
+    this.use = use;
+  }
+
+  /** A path as it is, or the folder of a name, whose files are fetched if need be. */
+  public static Path folder(String given, SplitUse use, Consumer<String> notices)
+      throws UnreadableDataException {
+    DataSetName name = DataSetName.of(given);
+    if (name == null) {
+      return Path.of(given);
+    }
+    HubData data = new HubData(name, use);
+    data.fetch();
+    data.notices.forEach(line -> notices.accept(VisibleText.of(line)));
+    return data.folder;
+  }
+
+  /** The same without the network; null if the cache lacks something. */
+  public static @Nullable Path cachedFolder(String given, SplitUse use) {
+    DataSetName name = DataSetName.of(given);
+    if (name == null) {
+      return Path.of(given);
+    }
+    HubData data = new HubData(name, use);
+    try {
+      Hub.ofEnvironment().cached(name.hub(), data::select);
+      return data.folder;
+    } catch (IOException e) {
+      return null;
+    }
+  }
+
+  /** A path as it is, or a name with its commit, which means the same files on every machine. */
+  public static String pinned(String given, SplitUse use) throws UnreadableDataException {
+    DataSetName name = DataSetName.of(given);
+    return name == null || name.hub().isPinned()
+        ? given
+        : name.at(new HubData(name, use).fetch().name().revision()).toString();
+  }
+
+  private Snapshot fetch() throws UnreadableDataException {
+    try {
+      return Hub.ofEnvironment().fetch(name.hub(), this::select);
+    } catch (IOException e) {
+      // The Hub's client speaks of models, and begins with the name.
+      String reason =
+          UnreadableDataException.reason(e)
+              .replaceFirst("^" + name.hub().repository() + "(@\\S+)?: ", "")
+              .replaceAll("\\b(this|the|such) model\\b", "$1 data set")
+              .replace("no such folder", "no such file or folder");
+      throw new UnreadableDataException(name.toString(), 0, VisibleText.of(reason), e);
+    }
+  }
+
+  private void select(Snapshot snapshot) throws IOException {
+    DataSetFiles files = new DataSetFiles(snapshot);
+    List<String> words = new ArrayList<>(name.choice());
+    HubSubset subset = subset(HubSubset.of(files), words);
+    Set<String> splits = subset.splits().keySet();
+    if (splits.isEmpty()) {
+      throw withoutData(files);
+    }
+    Map<String, String> roles = words.isEmpty() ? usualSplits(subset, splits) : only(words, subset);
+    SortedMap<String, String> chosen = new TreeMap<>();
+    for (Map.Entry<String, String> role : roles.entrySet()) {
+      for (String file : subset.filesOf(role.getValue())) {
+        // The folders of the data set would be taken for splits.
+        String flat = file.replace("%", "%25").replace("+", "%2B").replace('/', '+');
+        chosen.put(role.getKey() + "/" + flat, file);
+      }
+    }
+    folder = files.folderOf(chosen);
+    notices.clear();
+    List<String> others = splits.stream().filter(split -> !roles.containsValue(split)).toList();
+    notices.add(
+        "data set  "
+            + name.at(files.commit().substring(0, 7))
+            + ": "
+            + String.join(" and ", roles.values())
+            + (others.isEmpty() ? "" : ", without " + SplitFiles.listed(others)));
+    if (!subset.unusedKeys().isEmpty()) {
+      notices.add("caution   not used of its README's configs: " + listed(subset.unusedKeys()));
+    }
+    if (!files.isListed()) {
+      notices.add("caution   without the Hub, it is unknown whether the cache has all its files");
+    }
+  }
+
+  /**
+   * @param words loses the first, if that names the subset
+   */
+  private HubSubset subset(List<HubSubset> all, List<String> words) throws IOException {
+    for (HubSubset subset : all) {
+      if (!words.isEmpty() && subset.name().equals(words.getFirst())) {
+        words.removeFirst();
+        return subset;
+      }
+    }
+    HubSubset usual = HubSubset.usual(all);
+    if (usual != null
+        && (words.isEmpty()
+            || (words.size() == 1
+                && (all.size() == 1 || usual.splits().containsKey(words.getFirst()))))) {
+      return usual;
+    }
+    throw choose(
+        words.isEmpty() ? "it has several subsets" : "it has no subset " + words.getFirst(),
+        all.stream().map(HubSubset::name).toList(),
+        List.of());
+  }
+
+  private IOException withoutData(DataSetFiles files) {
+    String repository = name.hub().repository();
+    String script = repository.substring(repository.indexOf('/') + 1) + ".py";
+    return files.names().contains(script)
+        ? new ModelFileException(
+            "it has only the script "
+                + script
+                + ", which is never run (expected files "
+                + FORMATS
+                + "); look for a copy in Parquet, or save its records with Python")
+        : files.lacking("files " + FORMATS);
+  }
+
+  /** The split that the name asks for, by the folder that it goes to. */
+  private Map<String, String> only(List<String> words, HubSubset subset) throws IOException {
+    String split = words.getFirst();
+    if (!subset.splits().containsKey(split)) {
+      throw chooseSplit("it has no split " + split, subset);
+    }
+    boolean training = use != SplitUse.MEASURING || Split.in(split).orElse(null) == Split.TRAINING;
+    return Map.of((training ? Split.TRAINING : Split.VALIDATION).usualName(), split);
+  }
+
+  private Map<String, String> usualSplits(HubSubset subset, Set<String> splits) throws IOException {
+    List<String> training = ofKind(Split.TRAINING, splits);
+    List<String> validation = ofKind(Split.VALIDATION, splits);
+    List<String> heldOut = validation.isEmpty() ? ofKind(Split.TEST, splits) : validation;
+    boolean measured = use == SplitUse.MEASURING && !heldOut.isEmpty();
+    List<String> main =
+        measured
+            ? heldOut
+            : training.isEmpty() && heldOut.isEmpty() ? List.copyOf(splits) : training;
+    if (main.size() != 1) {
+      throw chooseSplit(
+          main.isEmpty() ? "it has no split for training" : "several of its splits may be meant",
+          subset);
+    }
+    Map<String, String> roles = new LinkedHashMap<>();
+    roles.put((measured ? Split.VALIDATION : Split.TRAINING).usualName(), main.getFirst());
+    if (use == SplitUse.TRAINING_AND_VALIDATION && validation.size() == 1) {
+      roles.put(Split.VALIDATION.usualName(), validation.getFirst());
+    }
+    return roles;
+  }
+
+  /** Beside "train", a name such as "train_small" is a split of its own. */
+  private static List<String> ofKind(Split kind, Set<String> splits) {
+    return splits.contains(kind.usualName())
+        ? List.of(kind.usualName())
+        : splits.stream().filter(split -> Split.in(split).orElse(null) == kind).toList();
+  }
+
+  private IOException chooseSplit(String seen, HubSubset subset) {
+    List<String> before = name.choice().stream().limit(1).filter(subset.name()::equals).toList();
+    return choose(seen, subset.splits().keySet(), before);
+  }
+
+  /**
+   * @param before the words of the name that are right
+   */
+  private IOException choose(String seen, Collection<String> choices, List<String> before) {
+    List<String> example = new ArrayList<>(before);
+    example.add(choices.iterator().next());
+    return new ModelFileException(
+        seen
+            + " (expected one of "
+            + listed(choices)
+            + "); name it as in "
+            + new DataSetName(name.hub(), example));
+  }
+
+  private static String listed(Collection<String> names) {
+    return String.join(", ", names.stream().limit(MAX_LISTED).toList())
+        + (names.size() > MAX_LISTED ? " and " + (names.size() - MAX_LISTED) + " more" : "");
+  }
+}

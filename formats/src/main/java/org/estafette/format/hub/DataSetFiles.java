@@ -1,0 +1,118 @@
+package org.estafette.format.hub;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.stream.Stream;
+import org.estafette.format.ModelFileException;
+import org.estafette.format.hub.Snapshot.NotCachedException;
+import org.estafette.platform.Platform;
+import org.estafette.platform.Sha256;
+
+/**
+ * One commit of a data set. Beside its snapshot, the cache keeps the list of its files, by which an
+ * interrupted download is told from a whole one, and folders of links to the files that are used.
+ */
+public final class DataSetFiles {
+  private static final String README = "README.md";
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  private final Snapshot snapshot;
+  private final Path own;
+  private final List<String> names;
+  private final boolean listed;
+
+  public DataSetFiles(Snapshot snapshot) throws IOException {
+    this.snapshot = snapshot;
+    this.own = snapshot.folder().resolve("../../estafette").normalize().resolve(commit());
+    Path note = own.resolve("files.json");
+    Set<String> all =
+        Files.exists(note)
+            ? Set.of(JSON.readValue(note.toFile(), String[].class))
+            : snapshot.files();
+    this.listed = all != null;
+    this.names = all == null ? cached() : all.stream().sorted().toList();
+    if (listed && !Files.exists(note)) {
+      CachedRepository.note(note, JSON.writeValueAsString(names));
+    }
+  }
+
+  public String commit() {
+    return snapshot.name().revision();
+  }
+
+  private List<String> cached() throws IOException {
+    Path folder = snapshot.folder();
+    try (Stream<Path> files = Files.walk(folder)) {
+      return files
+          .filter(Files::isRegularFile)
+          .map(file -> Platform.current().fileNames().withSlashes(folder.relativize(file)))
+          .sorted()
+          .toList();
+    }
+  }
+
+  /** The paths of its files, with slashes. */
+  public List<String> names() {
+    return names;
+  }
+
+  /** False if the names are only those that another program has left in the cache. */
+  public boolean isListed() {
+    return listed;
+  }
+
+  /** The failure for something that is not among the {@link #names}. */
+  public IOException lacking(String what) {
+    return listed ? new ModelFileException("it lacks " + what) : new NotCachedException(what);
+  }
+
+  /** The {@code configs} of its README; missing if there are none. */
+  public JsonNode configs() throws IOException {
+    if (!names.contains(README)) {
+      return MissingNode.getInstance();
+    }
+    snapshot.fetch(List.of(README));
+    byte[] readme = Files.readAllBytes(snapshot.folder().resolve(README));
+    try {
+      return CardYaml.value(new String(readme, StandardCharsets.UTF_8), "configs");
+    } catch (IllegalArgumentException e) {
+      throw new ModelFileException(
+          "the configs of its README have " + e.getMessage() + "; download its files instead", e);
+    }
+  }
+
+  /**
+   * Fetches some files, and returns a folder that has only these.
+   *
+   * @param files the name of each in the data set, by its path in that folder
+   */
+  public Path folderOf(SortedMap<String, String> files) throws IOException {
+    snapshot.fetch(files.values());
+    String repository = snapshot.name().repository();
+    Path folder =
+        own.resolve(HexFormat.of().formatHex(Sha256.of(JSON.writeValueAsBytes(files)), 0, 8))
+            .resolve(repository.substring(repository.indexOf('/') + 1));
+    for (Map.Entry<String, String> file : files.entrySet()) {
+      Path link = folder.resolve(file.getKey());
+      if (!Files.exists(link)) {
+        try {
+          CachedRepository.link(link, snapshot.folder().resolve(file.getValue()));
+        } catch (IOException e) {
+          throw new ModelFileException(
+              "the cache cannot be written (" + e + "); HF_HUB_CACHE can name another folder", e);
+        }
+      }
+    }
+    return folder;
+  }
+}

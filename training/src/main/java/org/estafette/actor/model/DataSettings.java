@@ -1,0 +1,92 @@
+package org.estafette.actor.model;
+
+import com.typesafe.config.ConfigUtil;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.estafette.actor.config.DataSection;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.format.data.DataFiles;
+import org.estafette.format.data.DataSetName;
+import org.estafette.format.data.HubData;
+import org.estafette.format.data.SplitUse;
+
+/** The settings that tie a run to the commits of its data sets on the Hub. Values are in HOCON. */
+public final class DataSettings {
+  private static final String VALIDATION = "data.validation";
+
+  private DataSettings() {}
+
+  /** Fetches the data sets, and replaces branches and tags by their commits. */
+  public static Map<String, String> commits(RunConfig config) throws IOException {
+    if (!config.data().isText()) {
+      return Map.of();
+    }
+    String validation = validation(config);
+    SplitUse use =
+        DataFiles.isShare(validation) ? SplitUse.TRAINING_AND_VALIDATION : SplitUse.TRAINING;
+    return changes(
+        config, pinned(config.data().paths(), use), HubData.pinned(validation, SplitUse.MEASURING));
+  }
+
+  /** The same for some paths and names. */
+  public static List<String> pinned(List<String> given, SplitUse use) throws IOException {
+    List<String> all = new ArrayList<>();
+    for (String one : given) {
+      all.add(HubData.pinned(one, use));
+    }
+    return all;
+  }
+
+  /** Whether a run's data or validation data is a name without a revision. */
+  static boolean namesLatest(RunConfig config) {
+    return names(config).anyMatch(name -> name.hub().isLatest());
+  }
+
+  /** The commits that a resumed run keeps, where it is given the same names without a revision. */
+  static Map<String, String> keptCommits(RunConfig recorded, RunConfig now) {
+    return changes(now, asBegun(recorded, now.data().paths()), asBegun(recorded, validation(now)));
+  }
+
+  /** Paths as they are, and names without a revision at the commits that a run has for them. */
+  public static List<String> asBegun(RunConfig recorded, List<String> given) {
+    return given.stream().map(one -> asBegun(recorded, one)).toList();
+  }
+
+  private static String asBegun(RunConfig recorded, String given) {
+    DataSetName name = DataSetName.of(given);
+    if (name == null || !name.hub().isLatest()) {
+      return given;
+    }
+    return names(recorded)
+        .filter(begun -> begun.hub().repository().equals(name.hub().repository()))
+        .min(Comparator.comparing(begun -> !begun.choice().equals(name.choice())))
+        .map(begun -> name.at(begun.hub().revision()).toString())
+        .orElse(given);
+  }
+
+  private static Stream<DataSetName> names(RunConfig config) {
+    return Stream.concat(config.data().paths().stream(), Stream.of(validation(config)))
+        .flatMap(given -> Stream.ofNullable(DataSetName.of(given)));
+  }
+
+  private static String validation(RunConfig config) {
+    return config.source().getString("estafette." + VALIDATION);
+  }
+
+  private static Map<String, String> changes(
+      RunConfig config, List<String> paths, String validation) {
+    Map<String, String> settings = new LinkedHashMap<>();
+    if (!paths.equals(config.data().paths())) {
+      settings.put("data.path", DataSection.setting(paths));
+    }
+    if (!validation.equals(validation(config))) {
+      settings.put(VALIDATION, ConfigUtil.quoteString(validation));
+    }
+    return settings;
+  }
+}
