@@ -83,7 +83,8 @@ final class EvaluateCommand implements Callable<Integer> {
       names = "--data",
       paramLabel = "PATH",
       description =
-          "Data to use instead of the run's; a text or a file of chats is evaluated in full. May be repeated.")
+          "Data to use instead of the run's; a text or a file of chats is evaluated in full. May be"
+              + " repeated.")
   @Nullable List<String> data;
 
   @Mixin ChatOptions chats = new ChatOptions();
@@ -154,7 +155,9 @@ final class EvaluateCommand implements Callable<Integer> {
     String trained = ConfigReader.recorded(conf, Map.of()).data().path();
     boolean other = !config.data().path().equals(trained);
     if (data != null && !other) {
-      System.err.println(String.join(" with ", data) + " is the run's own data: measuring only its validation part");
+      System.err.println(
+          String.join(" with ", data)
+              + " is the run's own data: measuring only its validation part");
     }
     if (other && !config.model().init().isEmpty()) {
       config = withChats(config);
@@ -461,7 +464,8 @@ final class EvaluateCommand implements Callable<Integer> {
     settings.putAll(chats.settings());
     settings.putAll(given);
     if (data != null) {
-      settings.put("data.path", TrainingOptions.dataSetting(DataSettings.pinned(data, SplitUse.MEASURING)));
+      settings.put(
+          "data.path", TrainingOptions.dataSetting(DataSettings.pinned(data, SplitUse.MEASURING)));
     }
     return settings;
   }

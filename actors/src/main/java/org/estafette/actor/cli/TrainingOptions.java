@@ -45,8 +45,8 @@ final class TrainingOptions {
       paramLabel = "PATH",
       description =
           "Text or chats, also in JSON, CSV, Parquet or Arrow: a file, a folder, a zip, or"
-              + " org/name[:subset][:split] on the Hub; may be repeated. Default: the Java sources"
-              + " of the running JDK.")
+              + " org/name on the Hub; may be repeated. Default: the Java sources of the running"
+              + " JDK.")
   @Nullable List<String> data;
 
   @Option(

@@ -43,7 +43,8 @@ final class WorkerOptions {
       names = "--data",
       paramLabel = "PATH",
       description =
-          "A copy of the run's data, or data of this node's own; may be repeated. Default: fetched from the run.")
+          "A copy of the run's data, or data of this node's own; may be repeated. Default: fetched"
+              + " from the run.")
   @Nullable List<String> data;
 
   @Option(

@@ -35,8 +35,7 @@ final class TextFiles implements AutoCloseable {
   }
 
   /** Lists the files and decides what they are for. */
-  static TextFiles open(Path path, Options options, SplitUse use)
-      throws UnreadableDataException {
+  static TextFiles open(Path path, Options options, SplitUse use) throws UnreadableDataException {
     CorpusStream all =
         CorpusStream.open(path, options.field(), options.encoding(), options.excluded());
     if (!options.byNames()) {

@@ -287,8 +287,7 @@ public final class TextProvider implements DatasetProvider {
   /** The same for a zip; see {@link ZipExcerpt}. */
   static List<DocumentCandidate> entries(
       DatasetRequest request, ZipScanner zip, boolean validation) {
-    SplitUse use =
-        validation ? SplitUse.MEASURING : use(request, validationLocation(request));
+    SplitUse use = validation ? SplitUse.MEASURING : use(request, validationLocation(request));
     return DataFiles.used(zip.candidates(request.get(RULES) == 1), fileOptions(request), use, true);
   }
 
@@ -353,8 +352,7 @@ public final class TextProvider implements DatasetProvider {
   }
 
   private static TokenSplits tokenFiles(
-      DatasetRequest request, Path path, @Nullable Path excluded, SplitUse use)
-      throws IOException {
+      DatasetRequest request, Path path, @Nullable Path excluded, SplitUse use) throws IOException {
     return byNames(request) ? TokenSplits.at(path, excluded, use) : TokenSplits.byFormerRules(path);
   }
 
@@ -471,7 +469,8 @@ public final class TextProvider implements DatasetProvider {
       now.limit(byteLimit(request));
       if (!now.identity().equals(read.identity())) {
         throw new UnreadableDataException(
-            paths.stream().map(Path::toString).collect(Collectors.joining(" or ")), "it changed while being read; try again when it is complete");
+            paths.stream().map(Path::toString).collect(Collectors.joining(" or ")),
+            "it changed while being read; try again when it is complete");
       }
     }
   }

@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** All text of a run: its data at one path or several, and validation data that may be at another. */
+/**
+ * All text of a run: its data at one path or several, and validation data that may be at another.
+ */
 final class TextSources implements AutoCloseable {
   private final List<TextFiles> data = new ArrayList<>();
   private @Nullable TextFiles heldOut;
@@ -38,7 +40,8 @@ final class TextSources implements AutoCloseable {
     try {
       for (Path path : paths) {
         sources.data.add(
-            TextFiles.open(path, heldOut == null ? options : without(List.of(heldOut), options), use));
+            TextFiles.open(
+                path, heldOut == null ? options : without(List.of(heldOut), options), use));
       }
       if (heldOut != null) {
         sources.heldOut = TextFiles.open(heldOut, without(paths, options), SplitUse.MEASURING);

@@ -11,16 +11,17 @@ import org.estafette.platform.Platform;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One repository's part of the cache, laid out as huggingface_hub does: {@code blobs/TAG} has a file's
- * content, {@code snapshots/COMMIT/FILE} links to it, {@code refs/REVISION} names a commit, and
- * {@code .no_exist/COMMIT/FILE} says that a commit lacks a file.
+ * One repository's part of the cache, laid out as huggingface_hub does: {@code blobs/TAG} has a
+ * file's content, {@code snapshots/COMMIT/FILE} links to it, {@code refs/REVISION} names a commit,
+ * and {@code .no_exist/COMMIT/FILE} says that a commit lacks a file.
  */
 final class CachedRepository {
   private final Path folder;
   private final Path locks;
 
   CachedRepository(Path cache, HubName name) {
-    String own = (name.dataSet() ? "datasets--" : "models--") + name.repository().replace("/", "--");
+    String own =
+        (name.dataSet() ? "datasets--" : "models--") + name.repository().replace("/", "--");
     this.folder = cache.resolve(own);
     this.locks = cache.resolve(".locks").resolve(own);
   }

@@ -51,7 +51,8 @@ final class HubApi implements AutoCloseable {
    */
   Listing list(HubName name, boolean patient) throws IOException {
     String revision = URLEncoder.encode(name.revision(), StandardCharsets.UTF_8);
-    String path = (name.dataSet() ? "/api/" : "/api/models/") + name.qualified() + "/revision/" + revision;
+    String path =
+        (name.dataSet() ? "/api/" : "/api/models/") + name.qualified() + "/revision/" + revision;
     Retries retries = new Retries(new HubPatience(e -> patient && e.connected(), notices));
     return retries.get(() -> {
       try (Answer answer = http().send("GET", path, 0, settings.answerTimeout())) {

@@ -84,7 +84,8 @@ final class HubDataTest {
 
   @Test
   void shouldFetchOnlyTheSplitsThatAreNeededIntoTheUsualCache() throws IOException {
-    String commit = publish("A", "a b/train.jsonl", "dev.jsonl", "test.jsonl", "train.csv", "x.png");
+    String commit =
+        publish("A", "a b/train.jsonl", "dev.jsonl", "test.jsonl", "train.csv", "x.png");
     assertThat(fetch("org/set", TRAINING)).containsExactly("train a b/train.jsonl");
     assertThat(hub.downloads()).containsExactly("README.md", "train.jsonl");
     assertThat(dir.resolve("home/hub/datasets--org--set/snapshots/" + commit + "/a b/train.jsonl"))

@@ -110,7 +110,8 @@ public final class LocalHub implements AutoCloseable {
     Map<String, byte[]> content = new TreeMap<>();
     try (Stream<Path> all = Files.walk(folder)) {
       for (Path file : all.filter(Files::isRegularFile).toList()) {
-        content.put(folder.relativize(file).toString().replace('\\', '/'), Files.readAllBytes(file));
+        content.put(
+            folder.relativize(file).toString().replace('\\', '/'), Files.readAllBytes(file));
       }
     }
     String commit = hash("SHA-1", "commit " + files.size(), new byte[0]);
@@ -124,7 +125,9 @@ public final class LocalHub implements AutoCloseable {
   public List<String> downloads() {
     List<String> names =
         requests.stream()
-            .filter(r -> r.method().equals("GET") && r.path().matches("/(?!stored/)(datasets/)?\\w+/[^/]+/resolve/.*"))
+            .filter(r ->
+                r.method().equals("GET")
+                    && r.path().matches("/(?!stored/)(datasets/)?\\w+/[^/]+/resolve/.*"))
             .map(r -> r.path().substring(r.path().lastIndexOf('/') + 1))
             .toList();
     requests.clear();

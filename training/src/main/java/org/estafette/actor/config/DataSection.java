@@ -31,9 +31,17 @@ public record DataSection(
   public static final int MAX_PATHS = 32;
 
   private static final Option<String> PATH =
-      Option.text("data.path", "", "File, folder, zip or name on the Hub, or a list of them (docs/text.md).").in(Scope.FILE);
+      Option.text(
+              "data.path",
+              "",
+              "File, folder, zip or name on the Hub, or a list of them (docs/text.md).")
+          .in(Scope.FILE);
   private static final Option<List<String>> PATHS =
-      Option.list(PATH.name(), "a path, or a list of paths", path -> path instanceof String text && !text.isEmpty() ? text : null, "");
+      Option.list(
+          PATH.name(),
+          "a path, or a list of paths",
+          path -> path instanceof String text && !text.isEmpty() ? text : null,
+          "");
   private static final Option<Double> ALPHA = Partitions.ALPHA.under("data");
   static final Option<Optional<Integer>> PACK_TOKENS =
       Option.integer(
@@ -71,7 +79,8 @@ public record DataSection(
     }
     if (paths.size() > 1 && !isText(kind)) {
       throw v.invalid(
-          PATH, "one --data, because only text and chats can be joined, and data.kind is " + kind.name());
+          PATH,
+          "one --data, because only text and chats can be joined, and data.kind is " + kind.name());
     }
     return new DataSection(
         kind,

@@ -63,7 +63,10 @@ final class ConfiguredFiles {
       case TOKENIZER -> named;
       case FLOW -> named && transformHas(part.key);
       case VALIDATION -> DataFiles.hasValidation(provider(), request());
-      case DATA -> named ? !WITHOUT_FILES.contains(config.data().kind().name()) : part == Part.DATA && isText();
+      case DATA ->
+          named
+              ? !WITHOUT_FILES.contains(config.data().kind().name())
+              : part == Part.DATA && isText();
     };
   }
 

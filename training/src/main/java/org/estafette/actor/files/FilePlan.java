@@ -103,7 +103,8 @@ final class FilePlan {
   }
 
   boolean ownData() {
-    return steps.stream().anyMatch(step -> step.part().kind == Part.Kind.DATA && step.action() == Action.OWN);
+    return steps.stream()
+        .anyMatch(step -> step.part().kind == Part.Kind.DATA && step.action() == Action.OWN);
   }
 
   List<ListedPart> toFetch() {
@@ -199,7 +200,8 @@ final class FilePlan {
 
   /** Whether the user has said where on this disk the part is. A name on the Hub says no place. */
   private boolean isNamed(Part part) {
-    return given.typed(part.setting) && (!part.isOnHub() || HubName.of(Path.of(value(part))) == null);
+    return given.typed(part.setting)
+        && (!part.isOnHub() || HubName.of(Path.of(value(part))) == null);
   }
 
   /** Finds a copy, and points the configuration at it, which keeps it from asking the Hub. */

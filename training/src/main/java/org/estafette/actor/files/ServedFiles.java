@@ -312,7 +312,8 @@ public final class ServedFiles implements FileSource, AutoCloseable {
       }
       length += 110 + 3L * file.name().length();
     }
-    return files.files().size() <= FileManifest.MAX_FILES && length <= MAX_DATA_BYTES / (config.data().paths().size() + 1)
+    return files.files().size() <= FileManifest.MAX_FILES
+            && length <= MAX_DATA_BYTES / (config.data().paths().size() + 1)
         ? ""
         : String.format(
             Locale.ROOT,

@@ -88,7 +88,8 @@ final class SeveralDataTest {
       hub.use(disks.a.resolve("hf"));
       String commit = hub.publish("datasets/org/set", "main", disks.a.resolve("set"));
       RunConfig given =
-          ConfigReader.read(null, Map.of("data.path", "org/set", "data.validation", "org/set:test"));
+          ConfigReader.read(
+              null, Map.of("data.path", "org/set", "data.validation", "org/set:test"));
       Map<String, String> pins = BaseSettings.recorded(given, false);
       RunConfig begun = ConfigReader.with(given, pins);
       assertThat(begun.data().path()).isEqualTo("org/set@" + commit);
