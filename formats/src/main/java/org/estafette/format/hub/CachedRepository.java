@@ -11,16 +11,17 @@ import org.estafette.platform.Platform;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One model's part of the cache, laid out as huggingface_hub does: {@code blobs/TAG} has a file's
- * content, {@code snapshots/COMMIT/FILE} links to it, {@code refs/REVISION} names a commit, and
- * {@code .no_exist/COMMIT/FILE} says that a commit lacks a file.
+ * One repository's part of the cache, laid out as huggingface_hub does: {@code blobs/TAG} has a
+ * file's content, {@code snapshots/COMMIT/FILE} links to it, {@code refs/REVISION} names a commit,
+ * and {@code .no_exist/COMMIT/FILE} says that a commit lacks a file.
  */
 final class CachedRepository {
   private final Path folder;
   private final Path locks;
 
   CachedRepository(Path cache, HubName name) {
-    String own = "models--" + name.repository().replace("/", "--");
+    String own =
+        (name.dataSet() ? "datasets--" : "models--") + name.repository().replace("/", "--");
     this.folder = cache.resolve(own);
     this.locks = cache.resolve(".locks").resolve(own);
   }
@@ -92,7 +93,7 @@ final class CachedRepository {
   }
 
   /** Notes only save requests, so a cache that may not be written goes without them. */
-  private static void note(Path file, String text) throws IOException {
+  static void note(Path file, String text) throws IOException {
     if (Files.isWritable(existingAncestor(file.getParent()))) {
       Platform.current().files().replace(Files.writeString(temporary(file), text), file);
     }
@@ -100,12 +101,15 @@ final class CachedRepository {
 
   /** Puts a blob into a snapshot, as a copy if the file system has no links. */
   void link(String commit, RemoteFile file, boolean symbolic) throws IOException {
-    Path entry = snapshot(commit).resolve(file.name());
+    link(snapshot(commit).resolve(file.name()), blob(file), symbolic);
+  }
+
+  static void link(Path entry, Path target, boolean symbolic) throws IOException {
     Path temporary = temporary(entry);
     if (symbolic) {
-      Platform.current().files().link(temporary, snapshot(commit).relativize(blob(file)));
+      Platform.current().files().link(temporary, entry.resolveSibling("").relativize(target));
     } else {
-      Platform.current().files().hardLinkOrCopy(temporary, blob(file));
+      Platform.current().files().hardLinkOrCopy(temporary, target.toRealPath());
     }
     Platform.current().files().replace(temporary, entry);
     // Renaming does nothing if another program has just made the same hard link.
