@@ -11,6 +11,7 @@ from torch.utils.checkpoint import checkpoint
 from . import frozen
 from .devices import Device
 from .frozen import Stored
+from .rows import Rows
 
 # The most logits, and the most expanded weights, at once. A CPU wants them in its cache.
 CPU_CHUNK = 1 << 21
@@ -69,16 +70,18 @@ class Head:
             for i, values in enumerate(torch.split(weight.values, size))
         ]
 
-    def _logits(self, hidden: Tensor, weight: Stored, bias: Tensor | None) -> Tensor:
+    def _logits(self, hidden: Tensor, first: int, weight: Stored, bias: Tensor | None) -> Tensor:
         logits = nn.functional.linear(hidden, weight.expand(self.device.dtype), bias)
+        if rows := Rows.of(self.layer):
+            logits = rows.replace(logits, hidden, first, bias)
         return self._finish(logits.float())
 
     def logits(self, hidden: Tensor) -> Tensor:
-        return torch.cat([self._logits(hidden, w, b) for _, w, b in self._chunks(len(hidden))], -1)
+        return torch.cat([self._logits(hidden, *chunk) for chunk in self._chunks(len(hidden))], -1)
 
     def log_probabilities(self, hidden: Tensor, targets: Tensor) -> Tensor:
         def part(states: Tensor, first: int, weight: Stored, bias: Tensor | None) -> Tensor:
-            logits = self._logits(states, weight, bias)
+            logits = self._logits(states, first, weight, bias)
             index = targets - first
             inside = index.clamp(0, logits.shape[1] - 1)
             chosen = logits.gather(1, inside[:, None])[:, 0].where(inside == index, 0)

@@ -13,6 +13,7 @@ from . import frozen
 from .devices import Device
 from .frozen import Stored
 from .link import Message
+from .rows import Rows
 from .skeleton import Group, Skeleton, Unsupported
 
 ADAPTER = "default"
@@ -51,6 +52,8 @@ class Weights:
         self._bound: tuple[Tensor, Tensor | None] | None = None
         if adapters:
             self._add_adapters(adapters, specs)
+        for rows in recipe.get("rows", []):
+            self._add_rows(rows, specs.pop(rows["name"]))
         whole = self.skeleton.groups(list(specs))
         for group in whole:
             self._train(group, [specs[name] for name in group.names])
@@ -82,6 +85,15 @@ class Weights:
                     getattr(layer, f"lora_embedding_{side}")[ADAPTER] = matrix
                 self._views.append((matrix, spec))
                 self.trained.append(spec)
+
+    def _add_rows(self, rows: Message, spec: Spec) -> None:
+        values, expected = self._placeholder(), self.skeleton.expected
+        replacing = Rows(rows["tokens"], values)
+        matrix = expected[f"{self.skeleton.module_of(rows['matrix'])}.weight"]
+        for key in [key for key, tensor in expected.items() if tensor is matrix]:  # Two if tied.
+            replacing.attach(self.skeleton.places[key][0])
+        self._views.append((values, spec))
+        self.trained.append(spec)
 
     def _train(self, group: Group, specs: list[Spec]) -> None:
         if group.converter is None:

@@ -40,6 +40,7 @@ final class FineTuneDefaults {
       defaults.put("model.lora.rank", "16");
       defaults.put("model.lora.alpha", "64");
       defaults.put("model.lora.targets", "all");
+      defaults.put("model.lora.tokens", "auto");
     } else {
       defaults.put("model.lora.rank", String.valueOf(given.config().rank()));
     }

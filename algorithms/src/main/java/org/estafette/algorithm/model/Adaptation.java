@@ -1,5 +1,6 @@
 package org.estafette.algorithm.model;
 
+import java.util.List;
 import java.util.Map;
 import org.estafette.memory.Layout;
 import org.estafette.memory.TensorSpec;
@@ -9,8 +10,17 @@ import org.estafette.memory.TensorSpec;
  *
  * @param parameters the adapters' matrices, and tensors that replace the base's of the same name
  * @param adapters by the name of the matrix that they adapt
+ * @param rows by the name of the frozen matrix in which they replace some
  */
-public record Adaptation(FrozenBase base, Layout parameters, Map<String, Adapter> adapters) {
+public record Adaptation(
+    FrozenBase base, Layout parameters, Map<String, Adapter> adapters, Map<String, Rows> rows) {
+  /**
+   * Replaces the rows of some tokens.
+   *
+   * @param values tokens × width, among the parameters
+   */
+  public record Rows(TensorSpec values, List<Integer> tokens) {}
+
   /**
    * Adds scale·B·A to a matrix.
    *
@@ -33,8 +43,9 @@ public record Adaptation(FrozenBase base, Layout parameters, Map<String, Adapter
     }
   }
 
-  /** Copies the map. */
+  /** Copies the maps. */
   public Adaptation {
     adapters = Map.copyOf(adapters);
+    rows = Map.copyOf(rows);
   }
 }

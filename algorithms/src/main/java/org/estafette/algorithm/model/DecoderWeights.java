@@ -38,6 +38,7 @@ public final class DecoderWeights {
   private final Map<String, TensorSpec> trained = new HashMap<>();
 
   private final Map<List<String>, Weight> byNames = new HashMap<>();
+  private final Map<String, ReplacedRows> withRows = new HashMap<>();
   private final List<Weight> all = new ArrayList<>();
   private final List<Runnable> uploads = new ArrayList<>();
   private final Set<String> used = new HashSet<>();
@@ -126,6 +127,10 @@ public final class DecoderWeights {
 
   /** The output matrix, which may be the token table. */
   public Linear output(String name, int vocabulary, int width) {
+    ReplacedRows replaced = replacedRows(name, width);
+    if (replaced != null) {
+      return replaced;
+    }
     return linear(
         Matrices.of(name, vocabulary, width), false, () -> products == null ? null : IGNORE);
   }
@@ -157,6 +162,10 @@ public final class DecoderWeights {
 
   /** A table of tokens or positions. */
   public Embedding embedding(String name, int width) {
+    ReplacedRows replaced = replacedRows(name, width);
+    if (replaced != null) {
+      return replaced.table();
+    }
     Embedding table =
         trained.containsKey(name)
             ? new TrainedEmbedding(device, weight(List.of(name), false, false), width)
@@ -169,6 +178,25 @@ public final class DecoderWeights {
     return adapter == null
         ? table
         : new AdaptedEmbedding(device, table, adapter, rows, this, allocator);
+  }
+
+  /** Null unless some rows of the matrix are trained. */
+  private @Nullable ReplacedRows replacedRows(String name, int width) {
+    Adaptation.Rows own = adaptation == null ? null : adaptation.rows().get(name);
+    if (own == null) {
+      return null;
+    }
+    Weight values = parameter(own.values());
+    ReplacedRows layer = withRows.get(name);
+    if (layer == null) {
+      int vocabulary = architecture.get(name).shape().getFirst();
+      layer =
+          new ReplacedRows(
+              device, frozen(List.of(name)), values, own.tokens(), vocabulary, width, rows, allocator);
+      withRows.put(name, layer);
+      uploads.add(layer::prepare);
+    }
+    return layer;
   }
 
   /** A bias or a norm's weights; several names give one after another. */

@@ -1,11 +1,14 @@
 package org.estafette.format.model;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -13,6 +16,7 @@ import java.util.stream.Collectors;
 import org.estafette.algorithm.model.lora.LoraConfig;
 import org.estafette.algorithm.model.lora.LoraLayout;
 import org.estafette.algorithm.model.lora.LowRank;
+import org.estafette.algorithm.model.lora.TokenRows;
 import org.estafette.format.hub.HubName;
 import org.estafette.memory.HiddenWeights;
 import org.estafette.memory.Layout;
@@ -29,6 +33,8 @@ public final class AdapterConfig {
 
   static final String BASE = "base_model_name_or_path";
 
+  static final String TOKENS = "trainable_token_indices";
+
   private static final String REVISION = "revision";
   private static final String TARGETS = "target_modules";
 
@@ -42,6 +48,7 @@ public final class AdapterConfig {
           BASE,
           REVISION,
           TARGETS,
+          TOKENS,
           "peft_type",
           "task_type",
           "bias",
@@ -121,15 +128,7 @@ public final class AdapterConfig {
    */
   public static AdapterConfig of(
       LoraConfig lora, Layout model, boolean transposed, UnaryOperator<String> names) {
-    ObjectNode json = JsonNodeFactory.instance.objectNode();
-    json.put("peft_type", "LORA");
-    json.put("task_type", "CAUSAL_LM");
-    json.put("r", lora.rank());
-    json.put("lora_alpha", lora.alpha());
-    json.put("lora_dropout", 0.0);
-    json.put("bias", "none");
-    json.put("fan_in_fan_out", transposed);
-    json.put("inference_mode", true);
+    ObjectNode json = withoutTargets(lora, transposed);
     LoraLayout layout = new LoraLayout(lora, model, transposed);
     List<String> parts = layout.parts();
     // To peft, a short name such as c_proj means every module of that name.
@@ -156,6 +155,50 @@ public final class AdapterConfig {
         .only(new LoraLayout(lora, model.layout(), transposed).lowRank(), model.moduleNames());
   }
 
+  /**
+   * The configuration of new adapters that also reach outside the blocks.
+   *
+   * @param model untied if the targets name its token table or its output matrix
+   * @param names maps the names of its tensors to those by which adapters know them
+   * @param tokens whose rows are trained in both of these matrices
+   */
+  public static AdapterConfig of(
+      LoraConfig lora, ModelArchitecture model, UnaryOperator<String> names, List<Integer> tokens) {
+    List<String> ends = model.endsNamed(lora.targets());
+    ObjectNode json;
+    if (!ends.isEmpty()
+        && model.layout().hidden().stream().noneMatch(h -> lora.targets(h.tensor().name()))) {
+      json = withoutTargets(lora, model.isTransposed());
+    } else if (model.whyNotBuiltIn().isPresent()) {
+      json = of(lora, model).json;
+    } else {
+      json = of(lora, model.layout(), model.isTransposed(), names).json;
+    }
+    ends.forEach(matrix -> json.withArrayProperty(TARGETS).add(ModuleNames.of(names.apply(matrix))));
+    if (!tokens.isEmpty() && model.isTied()) {
+      tokens.forEach(json.putArray(TOKENS)::add);
+    } else if (!tokens.isEmpty()) {
+      ObjectNode byModule = json.putObject(TOKENS);
+      for (String matrix : List.of(model.table(), model.head())) {
+        tokens.forEach(byModule.putArray(ModuleNames.of(names.apply(matrix)))::add);
+      }
+    }
+    return new AdapterConfig(json);
+  }
+
+  private static ObjectNode withoutTargets(LoraConfig lora, boolean transposed) {
+    ObjectNode json = JsonNodeFactory.instance.objectNode();
+    json.put("peft_type", "LORA");
+    json.put("task_type", "CAUSAL_LM");
+    json.put("r", lora.rank());
+    json.put("lora_alpha", lora.alpha());
+    json.put("lora_dropout", 0.0);
+    json.put("bias", "none");
+    json.put("fan_in_fan_out", transposed);
+    json.put("inference_mode", true);
+    return json;
+  }
+
   private static List<String> modules(List<LowRank> adapters, UnaryOperator<String> names) {
     return adapters.stream().map(l -> ModuleNames.of(names.apply(l.matrix()))).toList();
   }
@@ -165,6 +208,12 @@ public final class AdapterConfig {
     ObjectNode narrowed = json.deepCopy().remove(FILTERS);
     modules(adapters, names).forEach(narrowed.putArray(TARGETS)::add);
     return new AdapterConfig(narrowed);
+  }
+
+  /** How it names the tensors of a built-in family, as far as its targets tell. */
+  public UnaryOperator<String> moduleNames() {
+    boolean nested = c.strings(TARGETS).stream().anyMatch(t -> t.startsWith(TextModel.MODULES));
+    return nested ? TextModel::moduleName : Transformers.names();
   }
 
   /** The rank of the matrices that rank_pattern does not name. */
@@ -197,7 +246,8 @@ public final class AdapterConfig {
    * @param names see {@link ModelArchitecture#moduleNames}
    */
   public LoraLayout layout(Layout model, boolean transposed, UnaryOperator<String> names) {
-    return layout(model, transposed, names, name -> !name.equals(ModelArchitecture.HEAD));
+    List<String> ends = List.of(ModelArchitecture.table(transposed), ModelArchitecture.HEAD);
+    return layout(model, transposed, names, name -> !name.equals(ModelArchitecture.HEAD), ends);
   }
 
   /**
@@ -206,20 +256,41 @@ public final class AdapterConfig {
    * @param model the layout of that architecture, or of a variant such as the untied one
    */
   public LoraLayout layout(Layout model, ModelArchitecture form) {
-    return layout(model, form.isTransposed(), form.moduleNames(), form::isTable);
+    return layout(model, form, form.moduleNames());
   }
 
+  /** The same with other names of the modules, such as those inside a multimodal model. */
+  public LoraLayout layout(Layout model, ModelArchitecture form, UnaryOperator<String> names) {
+    List<String> ends = List.of(form.table(), form.head());
+    return layout(model, form.isTransposed(), names, form::isTable, ends);
+  }
+
+  /**
+   * @param ends the names of the token table and of the output matrix, which a tied model lacks
+   */
   private LoraLayout layout(
-      Layout model, boolean transposed, UnaryOperator<String> names, Predicate<String> isTable) {
+      Layout model,
+      boolean transposed,
+      UnaryOperator<String> names,
+      Predicate<String> isTable,
+      List<String> ends) {
     ModuleNames modules = new ModuleNames(c, transposed);
     Set<TensorSpec> hidden =
         model.hidden().stream().map(HiddenWeights::tensor).collect(Collectors.toSet());
     List<LowRank> lowRank = new ArrayList<>();
     List<String> inFull = new ArrayList<>();
+    List<TokenRows> rows = new ArrayList<>();
+    Map<String, JsonNode> tokens = tokensByMatrix(ends, names);
     for (TensorSpec tensor : model.tensors()) {
       String module = ModuleNames.of(names.apply(tensor.name()));
       boolean inBlock = hidden.contains(tensor);
-      if (modules.isSaved(module)) {
+      JsonNode indices = tokens.get(tensor.name());
+      if (indices != null) {
+        if (modules.isSaved(module) || modules.isTarget(module, inBlock)) {
+          throw c.unsupported(TOKENS, "none in " + module + ", which is a target or saved in full");
+        }
+        rows.add(rows(tensor, indices));
+      } else if (modules.isSaved(module)) {
         inFull.add(tensor.name());
       } else if (tensor.shape().size() == 2 && modules.isTarget(module, inBlock)) {
         LowRank.Kind kind = transposed ? LowRank.Kind.TRANSPOSED : LowRank.Kind.LINEAR;
@@ -237,7 +308,49 @@ public final class AdapterConfig {
     if (lowRank.isEmpty()) {
       throw c.unsupported(TARGETS, "the name of at least one of the base model's matrices");
     }
-    return new LoraLayout(model, lowRank, inFull);
+    return new LoraLayout(model, lowRank, inFull, rows);
+  }
+
+  /** A list means the token table, and the keys of a dictionary are ends of modules' names. */
+  private Map<String, JsonNode> tokensByMatrix(List<String> ends, UnaryOperator<String> names) {
+    JsonNode given = json.path(TOKENS);
+    if (!given.isObject()) {
+      return c.isSet(TOKENS) ? Map.of(ends.getFirst(), given) : Map.of();
+    }
+    Map<String, JsonNode> tokens = new HashMap<>();
+    for (Map.Entry<String, JsonNode> e : given.properties()) {
+      String matrix =
+          ends.stream()
+              .filter(end -> ModuleNames.of(names.apply(end)).endsWith(e.getKey()))
+              .findFirst()
+              .orElseThrow(() -> c.unsupported(TOKENS, "only the embeddings and the head"));
+      tokens.put(matrix, e.getValue());
+    }
+    return tokens;
+  }
+
+  private TokenRows rows(TensorSpec matrix, JsonNode indices) {
+    List<Integer> tokens =
+        indices
+            .valueStream()
+            .filter(index -> index.isInt() && index.intValue() >= 0)
+            .map(JsonNode::intValue)
+            .distinct()
+            .toList();
+    if (!indices.isArray() || tokens.isEmpty() || tokens.size() < indices.size()) {
+      throw c.unsupported(TOKENS, "lists of distinct numbers of tokens");
+    }
+    return new TokenRows(matrix.name(), tokens);
+  }
+
+  /** Refuses rows that the model lacks. Only the adapter's tensors tell if it has added tokens. */
+  public void checkTokens(LoraLayout layout, Layout model) {
+    for (TokenRows rows : layout.rows()) {
+      int count = model.get(rows.matrix()).shape().getFirst();
+      if (rows.tokens().stream().anyMatch(token -> token >= count)) {
+        throw c.unsupported(TOKENS, "numbers below " + count);
+      }
+    }
   }
 
   /** The configuration on one line, without the base model's place. */

@@ -49,6 +49,7 @@ final class BaseTensors {
     sources.add(folder.path());
     List<String> changed = new ArrayList<>(adapter.layout().inFull());
     adapter.layout().lowRank().forEach(l -> changed.add(l.matrix()));
+    adapter.layout().rows().forEach(r -> changed.add(r.matrix()));
     for (String name : changed) {
       TensorSpec spec = layout.get(name);
       put(BaseTensor.computed(spec, values -> folder.readTensor(spec, values)));

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -229,11 +230,36 @@ public final class ModelArchitecture {
   }
 
   /** The name of the token table in the layout. */
-  String table() {
+  public String table() {
     if (listed != null) {
       return listed.table();
     }
-    return isTransposed() ? "wte.weight" : "model.embed_tokens.weight";
+    return table(isTransposed());
+  }
+
+  /** The same in a built-in family. */
+  static String table(boolean gpt2) {
+    return gpt2 ? "wte.weight" : "model.embed_tokens.weight";
+  }
+
+  /** The name of the output matrix in the layout, or in that of the {@link #untied} model. */
+  public String head() {
+    return listed == null ? HEAD : listed.head().orElse(HEAD);
+  }
+
+  /**
+   * Which of the {@link #table} and the {@link #head} some targets of adapters mean: by the last
+   * part of their modules' names, or by those that they have in Llama.
+   */
+  public List<String> endsNamed(List<String> targets) {
+    List<String> named = new ArrayList<>();
+    if (targets.contains("embed_tokens") || ModuleNames.endsWithAny(ModuleNames.of(table()), targets)) {
+      named.add(table());
+    }
+    if (targets.contains("lm_head") || ModuleNames.endsWithAny(ModuleNames.of(head()), targets)) {
+      named.add(head());
+    }
+    return named;
   }
 
   /** Whether a matrix outside the blocks is a table to look things up in. */
@@ -266,7 +292,7 @@ public final class ModelArchitecture {
   }
 
   /** The same with an output matrix of its own. */
-  ModelArchitecture untied() {
+  public ModelArchitecture untied() {
     if (!isTied()) {
       return this;
     }

@@ -3,6 +3,7 @@ package org.estafette.format.model;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -50,6 +51,7 @@ public final class StoredAdapter {
       this.config = withoutMissingTargets(given, base.form(), weights.names());
       this.form = resized(untied(base.form()), weights);
       this.layout = config.layout(form.layout(), form);
+      config.checkTokens(layout, form.layout());
       weights.check(layout.adapters(), savedAs);
       findFrozen(weights);
     }
@@ -73,15 +75,25 @@ public final class StoredAdapter {
         : config.only(present, base.moduleNames());
   }
 
-  /** peft adapts the token table or the output matrix without changing the other. */
+  /**
+   * peft adapts the token table or the output matrix without changing the other. Only the trained
+   * rows of the table are those of the output matrix too, unless that is given others.
+   */
   private ModelArchitecture untied(ModelArchitecture model) {
     ModelArchitecture untied = model.untied();
     LoraLayout all = config.layout(untied.layout(), model);
     Set<String> changed = new HashSet<>(all.inFull());
     all.lowRank().forEach(l -> changed.add(l.matrix()));
+    Map<String, List<Integer>> rows = new HashMap<>();
+    all.rows().forEach(r -> rows.put(r.matrix(), r.tokens()));
+    List<Integer> ofHead = rows.get(ModelArchitecture.HEAD);
+    boolean ownRows = ofHead != null && !ofHead.equals(rows.get(model.table()));
     if (!model.isTied()
-        || !(changed.contains(model.table()) || changed.contains(ModelArchitecture.HEAD))) {
+        || !(ownRows || changed.contains(model.table()) || changed.contains(ModelArchitecture.HEAD))) {
       return model;
+    }
+    if (!ownRows && rows.containsKey(model.table())) {
+      throw config.values().unsupported(AdapterConfig.TOKENS, "none beside a change to a tied head");
     }
     config.values().expect("ensure_weight_tying", false);
     return untied;
@@ -98,14 +110,18 @@ public final class StoredAdapter {
     return model;
   }
 
-  /** The names of a tensor: of its own, below a low-rank adapter, and beside its trained copy. */
+  /**
+   * The names of a tensor: of its own, below a low-rank adapter, beside its trained copy, and below
+   * trained rows.
+   */
   private List<String> spellings(String tensor) {
     String name = savedAs.apply(tensor);
     int dot = name.lastIndexOf('.');
     return List.of(
         name,
         name.substring(0, dot) + ".base_layer" + name.substring(dot),
-        name.substring(0, dot) + ".original_module" + name.substring(dot));
+        name.substring(0, dot) + ".original_module" + name.substring(dot),
+        name.substring(0, dot) + ".token_adapter.base_layer" + name.substring(dot));
   }
 
   private void findFrozen(WeightFiles weights) throws ModelFileException {
@@ -118,7 +134,9 @@ public final class StoredAdapter {
     for (TensorSpec tensor : form.untied().layout().tensors()) {
       String name = tensor.name();
       int spelling = inFull.contains(name) ? 2 : adapted.contains(ModuleNames.of(name)) ? 1 : 0;
-      String saved = spellings(name).get(spelling);
+      List<String> spelled = spellings(name);
+      boolean belowRows = !layout.rows().isEmpty() && unused.contains(spelled.getLast());
+      String saved = belowRows ? spelled.getLast() : spelled.get(spelling);
       if (unused.remove(saved)) {
         boolean tied = base.form().isTied() && shared.contains(name);
         (tied ? shared : List.of(name)).forEach(each -> frozen.put(each, saved));
@@ -215,11 +233,7 @@ public final class StoredAdapter {
   /** As {@link #readMerged}, for a layout with just one of the model's tensors. */
   void readMergedTensor(Layout alone, Float32Vector values) throws IOException {
     TensorSpec tensor = alone.tensors().getFirst();
-    LoraLayout part =
-        new LoraLayout(
-            alone,
-            layout.lowRank().stream().filter(l -> l.matrix().equals(tensor.name())).toList(),
-            layout.inFull().stream().filter(tensor.name()::equals).toList());
+    LoraLayout part = layout.within(alone);
     String own = frozen.get(tensor.name());
     if (own != null) {
       try (WeightFiles weights = WeightFiles.open(path)) {

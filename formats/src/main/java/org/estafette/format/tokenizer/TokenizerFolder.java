@@ -35,6 +35,11 @@ public final class TokenizerFolder {
 
   private TokenizerFolder() {}
 
+  /** The numbers of a tokenizer's added tokens, such as {@code <|im_end|>}, by their texts. */
+  public static Map<String, Integer> addedTokens(Tokenizer tokenizer) {
+    return tokenizer instanceof HuggingFaceTokenizer own ? own.added() : Map.of();
+  }
+
   /**
    * Opens a folder's tokenizer, or the byte tokenizer if it has no tokenizer files.
    *

@@ -22,7 +22,9 @@ import org.estafette.kernel.WeightFormat;
  *     memory
  * @param lora the adapters that are trained in place of the model; empty if it is trained itself
  * @param adapter folder of an adapter for {@code init} to start from; empty for none
- * @param loraConfig that adapter's configuration, if it is trained on; empty if it is merged
+ * @param loraConfig the configuration of that adapter if it is trained on, or of a new one that
+ *     reaches outside the blocks; else empty
+ * @param loraTokens whose rows a new adapter trains; empty to find them in the data
  * @param digest of the files of {@code init} and of the tokenizer; empty if none was recorded
  * @param base the format of the frozen weights below adapters; empty for that of their files
  */
@@ -36,6 +38,7 @@ public record ModelSection(
     Optional<LoraConfig> lora,
     String adapter,
     String loraConfig,
+    Optional<List<Integer>> loraTokens,
     String digest,
     Optional<WeightFormat> base) {
   static final Option<Integer> BATCH =
@@ -108,13 +111,20 @@ public record ModelSection(
       Option.text(
           "model.lora.targets",
           "q_proj, v_proj, c_attn",
-          "Substrings of the matrix names to adapt, or \"all\".");
+          "Substrings of the names of the blocks' matrices to adapt, or \"all\"; also lm_head and"
+              + " embed_tokens.");
+  private static final Option<String> LORA_TOKENS =
+      Option.text(
+          "model.lora.tokens",
+          "",
+          "Numbers of the tokens whose rows are trained too. \"auto\", as with --lora: the chats'"
+              + " special tokens that the model has never learned.");
   private static final Option<String> LORA_CONFIG =
       Option.text(
           "model.lora.config",
           "",
-          "The adapter_config.json of model.adapter, which a run records; it replaces the keys"
-              + " above.");
+          "The adapter_config.json of model.adapter, or of an adapter beyond the blocks, which a run"
+              + " records; it replaces the keys above.");
 
   static final Keys KEYS =
       new Keys()
@@ -123,7 +133,7 @@ public record ModelSection(
           .add(BATCH, ACCUMULATE, CONTEXT, INIT, ADAPTER, DIGEST, BASE, RECOMPUTE, FINE_TUNING)
           .section(
               "model.lora", "Train, exchange and save only low-rank adapters on top of model.init.")
-          .add(LORA_RANK, LORA_ALPHA, LORA_TARGETS, LORA_CONFIG);
+          .add(LORA_RANK, LORA_ALPHA, LORA_TARGETS, LORA_TOKENS, LORA_CONFIG);
 
   static ModelSection read(SectionReader v, StrategyKind strategy) {
     v.get(FINE_TUNING); // Checked also without tuning, which alone reads it.
@@ -137,6 +147,7 @@ public record ModelSection(
         lora(v),
         v.get(ADAPTER),
         v.get(LORA_CONFIG),
+        loraTokens(v),
         v.get(DIGEST),
         v.get(BASE));
   }
@@ -153,6 +164,18 @@ public record ModelSection(
       throw v.invalid(LORA_TARGETS, "names of matrices, for example q_proj, v_proj");
     }
     return rank == 0 ? Optional.empty() : Optional.of(new LoraConfig(rank, alpha, targets));
+  }
+
+  private static Optional<List<Integer>> loraTokens(SectionReader v) {
+    String given = v.get(LORA_TOKENS).strip();
+    if (given.equals("auto")) {
+      return Optional.empty();
+    }
+    List<String> numbers = given.isEmpty() ? List.of() : List.of(given.split("\\s*,\\s*", -1));
+    if (!numbers.stream().allMatch(number -> number.matches("[0-9]{1,9}"))) {
+      throw v.invalid(LORA_TOKENS, "auto, nothing, or numbers of tokens, for example \"1, 2\"");
+    }
+    return Optional.of(numbers.stream().map(Integer::valueOf).distinct().sorted().toList());
   }
 
   /** Samples of a local step. */

@@ -87,13 +87,13 @@ public final class ConfiguredModel implements AutoCloseable {
       throw new IllegalArgumentException(
           "model.adapter without model.init (expected the model that it adapts, or --model DIR)");
     }
-    if (keys.adapter().isEmpty() && !keys.loraConfig().isEmpty()) {
-      throw new IllegalArgumentException(
-          "model.lora.config without model.adapter (expected --model with an adapter, which sets"
-              + " both)");
+    boolean pretrained = keys.kind().name().equals(PretrainedProvider.KIND);
+    boolean newAdapter = pretrained && keys.lora().isPresent();
+    if (keys.adapter().isEmpty() && !keys.loraConfig().isEmpty() && !newAdapter) {
+      throw new IllegalArgumentException(AdapterSettings.CONFIG_WITHOUT_ADAPTER);
     }
     InitialModel.checkTokenizer(config);
-    this.form = keys.kind().name().equals(PretrainedProvider.KIND) ? readForm(keys, dataset) : null;
+    this.form = pretrained ? readForm(keys, dataset) : null;
     ModelSpec plain = form == null ? describePlain() : ModelSpec.of(form);
     ModelArchitecture listed = plain.whyNotBuiltIn().isPresent() ? form : null;
     this.frozen =
@@ -286,7 +286,7 @@ public final class ConfiguredModel implements AutoCloseable {
     if (frozen == null && !keys.init().isEmpty()) {
       return InitialModel.read(keys, layout(), names(spec.transformersConfig()));
     }
-    if (!keys.loraConfig().isEmpty()) {
+    if (!keys.adapter().isEmpty() && !keys.loraConfig().isEmpty()) {
       return InitialModel.readAdapter(keys, spec.base(), layout());
     }
     Float32Vector parameters = Float32Vector.allocate(layout().length());

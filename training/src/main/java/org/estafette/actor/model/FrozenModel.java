@@ -21,7 +21,6 @@ import org.estafette.format.model.AdapterConfig;
 import org.estafette.format.model.BaseFormat;
 import org.estafette.format.model.FileDigests;
 import org.estafette.format.model.ModelArchitecture;
-import org.estafette.format.model.Transformers;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,14 +72,23 @@ public record FrozenModel(
               ? AdapterConfig.of(lora, model.base(), transposed, modules)
               : AdapterConfig.of(lora, listed);
       layout = new LoraLayout(lora, model.base(), transposed);
-      reportUnusedTargets(config, lora, layout, notices);
     } else {
       adapter = AdapterConfig.parse(m.loraConfig());
       layout =
           listed == null
               ? adapter.layout(model.base(), transposed, modules)
               : adapter.layout(model.base(), listed);
+      adapter.checkTokens(layout, model.base());
+    }
+    if (m.adapter().isEmpty() || m.loraConfig().isEmpty()) {
+      reportUnusedTargets(config, lora, layout, notices);
+    } else {
       reportUnusedKeys(config, lora, adapter, notices);
+    }
+    if (config.typed("model.lora.tokens")
+        && m.loraTokens().filter(own -> !Set.copyOf(own).equals(Set.copyOf(layout.tokens()))).isPresent()) {
+      notices.accept(
+          "caution   no effect in this run: model.lora.tokens (a trained adapter keeps its rows)");
     }
     return new FrozenModel(
         adapter,
@@ -99,15 +107,15 @@ public record FrozenModel(
     if (m.lora().isEmpty() || m.loraConfig().isEmpty()) {
       return m.lora().map(lora -> new LoraLayout(lora, model.layout(), transposed));
     }
+    AdapterConfig adapter = AdapterConfig.parse(m.loraConfig());
     UnaryOperator<String> modules =
         Optional.of(BaseSettings.architecture(config))
             .filter(text -> !text.isEmpty())
             .map(ModelArchitecture::parse)
             .filter(ModelArchitecture::isNested)
             .map(ModelArchitecture::moduleNames)
-            .orElse(Transformers.names());
-    return Optional.of(
-        AdapterConfig.parse(m.loraConfig()).layout(model.layout(), transposed, modules));
+            .orElse(adapter.moduleNames());
+    return Optional.of(adapter.layout(model.layout(), transposed, modules));
   }
 
   private static void reportUnusedTargets(
@@ -115,6 +123,8 @@ public record FrozenModel(
     List<String> unused =
         lora.targets().stream()
             .filter(t -> !t.equals(LoraConfig.ALL))
+            // These two may have other names in this family.
+            .filter(t -> config.model().loraConfig().isEmpty() || !t.matches("lm_head|embed_tokens"))
             .filter(t -> layout.lowRank().stream().noneMatch(l -> l.matrix().contains(t)))
             .toList();
     // The default has names for each family.

@@ -76,6 +76,7 @@ public record RunSize(
         adapters && keys.lora().isEmpty() ? Optional.of(SUGGESTED) : keys.lora(),
         keys.adapter(),
         keys.loraConfig(),
+        keys.loraTokens(),
         keys.digest(),
         base);
   }

@@ -60,6 +60,8 @@ public final class UnusedKeys {
               "model.lora.alpha", "adapters, as with --lora", c -> c.model().lora().isPresent()),
           new Rule(
               "model.lora.targets", "adapters, as with --lora", c -> c.model().lora().isPresent()),
+          new Rule(
+              "model.lora.tokens", "adapters, as with --lora", c -> c.model().lora().isPresent()),
           new Rule("model.context", "text or chats", c -> !hasRows(c)),
           new Rule(
               "data.path",

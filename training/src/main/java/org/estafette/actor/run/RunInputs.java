@@ -1,5 +1,6 @@
 package org.estafette.actor.run;
 
+import java.util.Map;
 import java.util.function.Consumer;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
@@ -15,6 +16,7 @@ import org.estafette.actor.machine.WorkerDevices;
 import org.estafette.actor.method.ConfiguredGraph;
 import org.estafette.actor.method.ConfiguredMethods;
 import org.estafette.actor.method.ConfiguredPeers;
+import org.estafette.actor.model.AdapterSettings;
 import org.estafette.actor.model.ConfiguredModel;
 import org.estafette.actor.plan.Circumstance;
 import org.estafette.actor.plan.ConfigAdvice;
@@ -104,8 +106,7 @@ public final class RunInputs implements AutoCloseable {
       Dataset dataset = read.dataset();
       facts = facts.with(new Facts.Data(Feed.isPreferences(dataset), Routing.supports(dataset)));
       Planner.plan(read.config(), facts);
-      SettledData data =
-          RoutedData.routed(use instanceof DataUse.New ? RoutedData.withoutRouter(read) : read);
+      SettledData data = RoutedData.routed(use instanceof DataUse.New ? begun(read, once) : read);
       UnusedKeys.report(config, data.dataset(), once);
       ChosenEngine engine = search.finish(!(use instanceof DataUse.Measured));
       try {
@@ -123,6 +124,15 @@ public final class RunInputs implements AutoCloseable {
     } catch (IllegalArgumentException e) {
       throw new ConfigException(String.valueOf(e.getMessage()));
     }
+  }
+
+  /** A new run chooses its own router and rows, even if its file is a copy of another run's. */
+  private static SettledData begun(SettledData read, Consumer<String> notices) {
+    Map<String, String> settings = AdapterSettings.of(read.config(), read.dataset(), notices);
+    return RoutedData.withoutRouter(
+        settings.isEmpty()
+            ? read
+            : new SettledData(ConfigReader.with(read.config(), settings), read.dataset()));
   }
 
   /** Makes each method once, so that wrong options are reported before the data is read. */

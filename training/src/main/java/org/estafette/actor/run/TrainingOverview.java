@@ -6,12 +6,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.feed.Feed;
 import org.estafette.actor.feed.StepBudget;
 import org.estafette.actor.method.ConfiguredMethods;
 import org.estafette.actor.method.ConfiguredPeers;
+import org.estafette.actor.model.AdapterSettings;
 import org.estafette.actor.model.BaseSettings;
 import org.estafette.actor.model.ConfiguredModel;
 import org.estafette.actor.plan.EngineKind;
@@ -84,7 +86,7 @@ public final class TrainingOverview {
     }
     facts.put("model", model.describe());
     model.describeBase().ifPresent(base -> facts.put("base", base));
-    config.model().lora().ifPresent(lora -> facts.put("adapters", adapters(lora)));
+    config.model().lora().ifPresent(lora -> facts.put("adapters", adapters(lora) + rows()));
     facts.putAll(parts.exchange().factsOfModel());
     facts.putAll(parts.engine().facts());
     // Not in a server's own process: the one that started it has said how the machine is used.
@@ -117,7 +119,7 @@ public final class TrainingOverview {
   }
 
   private String adapters(LoraConfig lora) {
-    if (!config.model().loraConfig().isEmpty()) {
+    if (!config.model().adapter().isEmpty() && !config.model().loraConfig().isEmpty()) {
       return "those of " + config.model().adapter() + ", with their rank and alpha";
     }
     return "LoRA of rank "
@@ -125,8 +127,23 @@ public final class TrainingOverview {
         + " and alpha "
         + plain(BigDecimal.valueOf(lora.alpha()))
         + (lora.targets().contains(LoraConfig.ALL)
-            ? " on all matrices of the blocks"
+            ? " on all matrices of the blocks" + ends()
             : " on " + String.join(", ", lora.targets()));
+  }
+
+  private String ends() {
+    return model.form().map(form -> form.endsNamed(config.model().lora().orElseThrow().targets()))
+        .filter(_ -> !config.model().loraConfig().isEmpty())
+        .orElse(List.of()).stream()
+        .map(matrix -> ", " + matrix.replaceFirst("\\.weight$", ""))
+        .collect(Collectors.joining());
+  }
+
+  private String rows() {
+    List<Integer> tokens = model.spec().adapters().orElseThrow().tokens();
+    return tokens.isEmpty()
+        ? ""
+        : "; also the rows of " + AdapterSettings.names(tokens, dataset.tokenizer());
   }
 
   /** Packed examples make a step much larger than users of other trainers expect of a batch. */

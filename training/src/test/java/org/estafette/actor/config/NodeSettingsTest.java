@@ -167,6 +167,7 @@ final class NodeSettingsTest {
             "model.digest",
             "model.lora.config",
             "model.lora.targets",
+            "model.lora.tokens",
             "model.pretrained.config",
             "model.process.tensors",
             "paths.modules",

@@ -29,7 +29,8 @@ public record LoraConfig(int rank, double alpha, List<String> targets) {
     return alpha / rank;
   }
 
-  boolean targets(String tensor) {
+  /** Whether a hidden matrix gets an adapter. */
+  public boolean targets(String tensor) {
     return targets.contains(ALL) || targets.stream().anyMatch(tensor::contains);
   }
 }

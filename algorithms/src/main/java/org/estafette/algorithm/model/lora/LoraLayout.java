@@ -16,12 +16,14 @@ import org.estafette.memory.TensorSpec;
 
 /**
  * What is trained in place of a model: low-rank adapters, each with two matrices, A of r × inputs
- * and B of outputs × r, and copies of tensors that are trained in full.
+ * and B of outputs × r, and copies of tensors or of some of their rows that are trained in full.
  */
 public final class LoraLayout {
   private final Layout adapters;
   private final List<Target> targets = new ArrayList<>();
   private final List<Copy> copies = new ArrayList<>();
+  private final List<String> inFull;
+  private final List<TokenRows> rows;
   private final boolean onlyHidden;
 
   /**
@@ -53,7 +55,7 @@ public final class LoraLayout {
   }
 
   /**
-   * A tensor that is trained in full.
+   * A tensor or a row that is trained in full.
    *
    * @param original in the model's layout
    * @param trained in the adapters' layout
@@ -70,12 +72,20 @@ public final class LoraLayout {
     this(base, select(config, base, transposed), List.of());
   }
 
+  /** Adapters without the rows of tokens. */
+  public LoraLayout(Layout base, List<LowRank> lowRank, List<String> inFull) {
+    this(base, lowRank, inFull, List.of());
+  }
+
   /**
    * Any adapters.
    *
    * @param inFull names of the tensors that are trained in full
+   * @param rows of matrices that are otherwise frozen, and have no adapter
    */
-  public LoraLayout(Layout base, List<LowRank> lowRank, List<String> inFull) {
+  public LoraLayout(Layout base, List<LowRank> lowRank, List<String> inFull, List<TokenRows> rows) {
+    this.inFull = List.copyOf(inFull);
+    this.rows = List.copyOf(rows);
     Layout.Builder builder = Layout.builder();
     for (LowRank adapter : lowRank) {
       List<Integer> shape = base.get(adapter.matrix()).shape();
@@ -86,14 +96,38 @@ public final class LoraLayout {
     for (String name : inFull) {
       builder.add(name, base.get(name).shape().stream().mapToInt(Integer::intValue).toArray());
     }
+    for (TokenRows some : rows) {
+      builder.add(some.name(), some.tokens().size(), base.get(some.matrix()).shape().getLast());
+    }
     adapters = builder.build();
     for (LowRank l : lowRank) {
       targets.add(new Target(l, base.get(l.matrix()), adapters.get(l.a()), adapters.get(l.b())));
     }
     inFull.forEach(name -> copies.add(new Copy(base.get(name), adapters.get(name))));
+    for (TokenRows some : rows) {
+      for (int i = 0; i < some.tokens().size(); i++) {
+        TensorSpec original = row(base.get(some.matrix()), some.tokens().get(i));
+        copies.add(new Copy(original, row(adapters.get(some.name()), i)));
+      }
+    }
     Set<TensorSpec> hidden =
         base.hidden().stream().map(HiddenWeights::tensor).collect(Collectors.toSet());
     onlyHidden = copies.isEmpty() && targets.stream().allMatch(t -> hidden.contains(t.matrix()));
+  }
+
+  private static TensorSpec row(TensorSpec matrix, long index) {
+    int width = matrix.shape().getLast();
+    return new TensorSpec(matrix.name(), List.of(width), matrix.offset() + index * width);
+  }
+
+  /** Those of the adapters that belong to a part of the model. */
+  public LoraLayout within(Layout part) {
+    Set<String> names = part.tensors().stream().map(TensorSpec::name).collect(Collectors.toSet());
+    return new LoraLayout(
+        part,
+        lowRank().stream().filter(l -> names.contains(l.matrix())).toList(),
+        inFull.stream().filter(names::contains).toList(),
+        rows.stream().filter(r -> names.contains(r.matrix())).toList());
   }
 
   private static List<LowRank> select(LoraConfig config, Layout base, boolean transposed) {
@@ -133,7 +167,17 @@ public final class LoraLayout {
 
   /** Names of the tensors that are trained in full. */
   public List<String> inFull() {
-    return copies.stream().map(c -> c.original().name()).toList();
+    return inFull;
+  }
+
+  /** The rows that are trained in full. */
+  public List<TokenRows> rows() {
+    return rows;
+  }
+
+  /** The tokens that have such a row in any matrix. */
+  public List<Integer> tokens() {
+    return rows.stream().flatMap(r -> r.tokens().stream()).distinct().toList();
   }
 
   /** The tensors that are trained. */
@@ -141,14 +185,25 @@ public final class LoraLayout {
     return adapters;
   }
 
-  /** A is uniform in ±1/√inputs and B is 0, so that training starts from the base model. */
+  /**
+   * A is uniform in ±1/√inputs and B is 0, so that training starts from the base model. In a table
+   * it is A that is 0, as in peft: a token's column of A is only trained where the token occurs.
+   */
   public void initialize(Float32Vector x, long seed, StoredWeights base) {
     x.fill(0);
     for (Target t : targets) {
-      InitialValues.uniform(x, adapters, t.a().name(), 1 / Math.sqrt(t.inputs()), seed);
+      TensorSpec random = t.adapter().kind() == LowRank.Kind.EMBEDDING ? t.b() : t.a();
+      int inputs = random.shape().getLast();
+      InitialValues.uniform(x, adapters, random.name(), 1 / Math.sqrt(inputs), seed);
     }
-    for (Copy c : copies) {
-      base.get(c.original().name()).widenInto(x.view(c.trained()));
+    for (String name : inFull) {
+      base.get(name).widenInto(x.view(adapters.get(name)));
+    }
+    for (TokenRows some : rows) {
+      for (int i = 0; i < some.tokens().size(); i++) {
+        Float32Vector trained = x.view(row(adapters.get(some.name()), i));
+        base.get(some.matrix()).rows(some.tokens().get(i), 1).widenInto(trained);
+      }
     }
   }
 
@@ -161,7 +216,11 @@ public final class LoraLayout {
             .collect(
                 Collectors.toMap(
                     t -> t.matrix().name(),
-                    t -> new Adaptation.Adapter(t.a(), t.b(), t.scale(), t.transposed()))));
+                    t -> new Adaptation.Adapter(t.a(), t.b(), t.scale(), t.transposed()))),
+        rows.stream()
+            .collect(
+                Collectors.toMap(
+                    TokenRows::matrix, r -> new Adaptation.Rows(adapters.get(r.name()), r.tokens()))));
   }
 
   List<Target> targets() {

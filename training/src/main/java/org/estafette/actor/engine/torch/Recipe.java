@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.estafette.algorithm.model.lora.LoraLayout;
 import org.estafette.algorithm.model.lora.LowRank;
+import org.estafette.algorithm.model.lora.TokenRows;
 import org.estafette.memory.Layout;
 import org.estafette.memory.StoredWeights;
 import org.estafette.memory.TensorSpec;
@@ -17,9 +18,14 @@ import org.jspecify.annotations.Nullable;
  * @param config the content of config.json
  * @param vector the tensors that the node sends as parameters; none if all are frozen
  */
-record Recipe(Map<String, Object> config, Layout vector, List<LowRank> adapters) {
+record Recipe(
+    Map<String, Object> config, Layout vector, List<LowRank> adapters, List<TokenRows> rows) {
+  Recipe(Map<String, Object> config, Layout vector, List<LowRank> adapters) {
+    this(config, vector, adapters, List.of());
+  }
+
   static Recipe of(Map<String, Object> config, LoraLayout adapters) {
-    return new Recipe(config, adapters.adapters(), adapters.lowRank());
+    return new Recipe(config, adapters.adapters(), adapters.lowRank(), adapters.rows());
   }
 
   /**
@@ -40,6 +46,10 @@ record Recipe(Map<String, Object> config, Layout vector, List<LowRank> adapters)
         "adapters",
             adapters.stream()
                 .map(l -> Map.of("matrix", l.matrix(), "A", l.a(), "B", l.b(), "scale", l.scale()))
+                .toList(),
+        "rows",
+            rows.stream()
+                .map(r -> Map.of("matrix", r.matrix(), "name", r.name(), "tokens", r.tokens()))
                 .toList(),
         "frozen",
             stored.stream().map(TensorSpec::name).filter(name -> !trained.contains(name)).toList());

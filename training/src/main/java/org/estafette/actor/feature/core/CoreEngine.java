@@ -192,13 +192,7 @@ public final class CoreEngine extends JavaEngine {
   }
 
   private LoraLayout ownAdapters(LoraLayout all) {
-    Set<String> names =
-        base.layout().tensors().stream().map(TensorSpec::name).collect(Collectors.toSet());
-    LoraLayout own =
-        new LoraLayout(
-            base.layout(),
-            all.lowRank().stream().filter(l -> names.contains(l.matrix())).toList(),
-            all.inFull().stream().filter(names::contains).toList());
+    LoraLayout own = all.within(base.layout());
     if (own.adapters().length() == 0) {
       throw new ConfigException(
           "core.layers = " + size.layers() + ", which have no adapter (expected more layers)");
