@@ -67,6 +67,9 @@ ADAPTERS: dict[str, tuple[str, bool, dict[str, Any]]] = {
         target_modules="all-linear",
         modules_to_save=["lm_head", "norm", "layers.0.self_attn.v_proj"],
     )),
+    "trainable tokens of a tied model": ("qwen3", True, dict(
+        target_modules=["v_proj"], trainable_token_indices=[265, 2, 261],
+    )),
     "Phi-3's fused matrices": ("phi3", False, dict(target_modules="all-linear")),
     "GPT-2's tables, head and norms": ("gpt2", True, dict(
         target_modules=["attn.c_proj", "c_fc", "wte", "wpe", "lm_head"], fan_in_fan_out=True,

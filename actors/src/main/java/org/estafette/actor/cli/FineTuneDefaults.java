@@ -30,19 +30,20 @@ final class FineTuneDefaults {
 
   /**
    * The defaults of {@code --lora} for that model. An adapter keeps its rank, alpha and targets.
+   *
+   * @param set the values of {@code --set}, which may name an adapter too
    */
-  static Map<String, String> lora(ModelFolder model) {
+  static Map<String, String> lora(ModelFolder model, Map<String, String> set) {
     Map<String, String> defaults = new LinkedHashMap<>();
     defaults.put("model.fine-tuning", "true");
     defaults.put("inner.rate", twoDigits(Math.min(MAX_RATE, RATE / model.form().width())));
     StoredAdapter given = model.adapters();
-    if (given == null) {
-      defaults.put("model.lora.rank", "16");
+    int rank = given == null ? 16 : given.config().rank();
+    defaults.put("model.lora.rank", String.valueOf(rank));
+    if (given == null && set.getOrDefault("model.adapter", "").matches("(\"\")?")) {
       defaults.put("model.lora.alpha", "64");
       defaults.put("model.lora.targets", "all");
       defaults.put("model.lora.tokens", "auto");
-    } else {
-      defaults.put("model.lora.rank", String.valueOf(given.config().rank()));
     }
     return defaults;
   }

@@ -223,7 +223,7 @@ final class TrainingOptions {
       pretrained = PretrainedSettings.of(model, base.folder);
       defaults = new LinkedHashMap<>(pretrained.defaults());
       if (adapters()) {
-        defaults.putAll(FineTuneDefaults.lora(pretrained.folder()));
+        defaults.putAll(FineTuneDefaults.lora(pretrained.folder(), parse(set)));
         BaseFormat.of(pretrained.folder())
             .ifPresent(format -> defaults.put("model.base", format.toString()));
       }

@@ -159,6 +159,7 @@ final class HyperparameterOptionsTest {
         .contains("model.lora.rank=16 (the given adapter keeps its rank of 2)");
     assertThat(cautionsOfAdapter("--lora --set model.lora.alpha=64 --set model.lora.targets=all"))
         .hasSize(2);
+    assertThat(cautionsOfAdapter("--lora --set model.lora.targets=q_proj")).isEmpty();
   }
 
   private List<String> cautionsOfAdapter(String line) throws IOException {

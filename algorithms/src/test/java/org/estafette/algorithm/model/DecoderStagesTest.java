@@ -22,6 +22,7 @@ import org.estafette.algorithm.model.lora.FrozenModels;
 import org.estafette.algorithm.model.lora.LoraConfig;
 import org.estafette.algorithm.model.lora.LoraLayout;
 import org.estafette.algorithm.model.lora.LowRank;
+import org.estafette.algorithm.model.lora.TokenRows;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceArena;
 import org.estafette.device.DeviceVector;
@@ -102,6 +103,12 @@ class DecoderStagesTest {
         config, new LoraLayout(config.layout(), lowRank, List.of(inFull)), WeightFormat.BFLOAT16);
   }
 
+  private static Case rows(DecoderConfig config, String... matrices) {
+    List<TokenRows> rows = Stream.of(matrices).map(m -> new TokenRows(m, List.of(5, 1))).toList();
+    return new Case(
+        config, new LoraLayout(config.layout(), List.of(), List.of(), rows), WeightFormat.BFLOAT16);
+  }
+
   private static LowRank linear(String part) {
     return new LowRank("model.layers." + part + ".weight", LowRank.Kind.LINEAR, 2, 2);
   }
@@ -123,6 +130,8 @@ class DecoderStagesTest {
         Named.of("adapted norms after", adapted(AFTER, WeightFormat.FLOAT16)),
         Named.of("adapted GPT", adapted(GPT, WeightFormat.Q8_0)),
         Named.of("only an adapter of a tied table", some(LLAMA, List.of(table(TABLE)))),
+        Named.of("only rows of a tied table", rows(LLAMA, TABLE)),
+        Named.of("only rows of a table and the output", rows(FULL, TABLE, "lm_head.weight")),
         Named.of("only a tied table in full", some(LLAMA, List.of(), TABLE)),
         Named.of("a GPT's tables", some(GPT, List.of(table("wte.weight"), table("wpe.weight")))),
         Named.of("only the third network", some(FULL, List.of(linear("2.mlp.up_proj")))),

@@ -14,6 +14,7 @@ import java.util.function.UnaryOperator;
 import org.estafette.algorithm.model.lora.Adapters;
 import org.estafette.algorithm.model.lora.LoraLayout;
 import org.estafette.algorithm.model.lora.LowRank;
+import org.estafette.algorithm.model.lora.TokenRows;
 import org.estafette.device.Device;
 import org.estafette.device.Devices;
 import org.estafette.format.ModelFileException;
@@ -153,6 +154,10 @@ public final class StoredAdapter {
     }
     if (form.isTied()) {
       frozen.remove(ModelArchitecture.HEAD);
+      // It also saves the rows of a tied table twice, and reads only the table's.
+      for (TokenRows rows : layout.rows()) {
+        unused.remove(savedAs.apply(new TokenRows(ModelArchitecture.HEAD, rows.tokens()).name()));
+      }
     }
     if (!unused.isEmpty()) {
       throw new ModelFileException(

@@ -130,6 +130,16 @@ class StoredAdapterTest {
   }
 
   @Test
+  void trainedRowsShouldReplaceThoseOfTheBaseWhichStaysTied() throws IOException {
+    Map<String, int[]> tensors = queries(2, 0, 1);
+    tensors.put("model.embed_tokens.token_adapter.trainable_tokens_delta", new int[] {2, 8});
+    ModelFolder adapted = adapter(QUERIES + ", 'trainable_token_indices': [7, 0]", tensors);
+    assertThat(first(adapted, TABLE)).isEqualTo(0.25);
+    assertThat(adapted.form().isTied()).isTrue();
+    assertSameWhenMapped(adapted);
+  }
+
+  @Test
   void modulesToSaveShouldReplaceThoseOfTheBase() throws IOException {
     Map<String, int[]> tensors = queries(2, 0, 1);
     tensors.put(TABLE, new int[] {512, 8});
@@ -170,7 +180,12 @@ class StoredAdapterTest {
           'lora_bias': true; lora_bias=true
           'use_dora': true; use_dora=true
           'bias': 'all'; bias=
-          'trainable_token_indices': [0]; trainable_token_indices=[0]
+          'trainable_token_indices': [0]; no tensor base_model.model.model.embed_tokens.token_adapter
+          'trainable_token_indices': [512]; numbers below 512
+          'trainable_token_indices': [3, 3]; distinct numbers
+          'trainable_token_indices': {'v_proj': [0]}; only the embeddings and the head
+          'trainable_token_indices': [0], 'modules_to_save': ['embed_tokens']; saved in full
+          'trainable_token_indices': [0], 'modules_to_save': ['lm_head']; a change to a tied head
           'init_lora_weights': 'pissa_niter_4'; init_lora_weights=
           'layer_replication': [[0, 2]]; layer_replication=
           'a_key_of_next_year': 3; a_key_of_next_year=3

@@ -256,13 +256,28 @@ final class BaseModelCommandsTest {
   }
 
   @Test
+  void rowsThatCannotBeTrainedShouldBeRefused() {
+    String rows = START + " --model @/base" + LORA + " --set model.lora.tokens=";
+    assertThat(refusal(rows + "end")).contains("numbers of tokens");
+    assertThat(refusal(rows + "512")).contains("expected numbers below 512");
+    assertThat(refusal(rows + "2 --set model.lora.targets=lm_head")).contains("cannot load both");
+  }
+
+  @Test
+  void theHeadShouldBeATarget() {
+    String targets = "model.lora.targets=\"q_proj,lm_head\"";
+    assertThat(run(START + " --model @/base --set " + targets + LORA).out())
+        .contains("and 1,104 in adapters");
+  }
+
+  @Test
   void whatIsNotUsedShouldBeNamed() throws IOException {
     assertThat(refusal("generate @/base --base @/base")).contains("which is a whole model");
     assertThat(refusal(START + " --base @/base")).contains("a run that starts from no model");
     TinyFolders.weights(dir.resolve("base"), "'mlp_bias': true", UnaryOperator.identity(), 0);
     InProcessCli.Result result =
-        run(START + " --model @/base --set model.lora.targets=\"q_proj,lm_head\"" + LORA);
+        run(START + " --model @/base --set model.lora.targets=\"q_proj,output\"" + LORA);
     assertThat(result.err()).contains("has no use for model.layers.0.mlp.down_proj.bias");
-    assertThat(result.out()).contains("no matrix in the model's blocks is named lm_head");
+    assertThat(result.out()).contains("no matrix in the model's blocks is named output");
   }
 }

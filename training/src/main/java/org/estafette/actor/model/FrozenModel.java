@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.ModelSection;
 import org.estafette.actor.config.RunConfig;
@@ -17,10 +18,13 @@ import org.estafette.algorithm.model.Gpt;
 import org.estafette.algorithm.model.Model;
 import org.estafette.algorithm.model.lora.LoraConfig;
 import org.estafette.algorithm.model.lora.LoraLayout;
+import org.estafette.algorithm.model.lora.LowRank;
 import org.estafette.format.model.AdapterConfig;
 import org.estafette.format.model.BaseFormat;
 import org.estafette.format.model.FileDigests;
 import org.estafette.format.model.ModelArchitecture;
+import org.estafette.memory.HiddenWeights;
+import org.estafette.memory.TensorSpec;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +35,12 @@ import org.jspecify.annotations.Nullable;
  */
 public record FrozenModel(
     AdapterConfig adapter, LoraLayout layout, SharedBase weights, UnaryOperator<String> modules) {
+  private static final String KEPT =
+      "caution   no effect in this run: model.lora.%s (the given adapter keeps its %s)";
+
+  /** The targets outside the blocks, whose matrices have other names in some families. */
+  private static final Set<String> ENDS = Set.of("embed_tokens", "lm_head");
+
   /**
    * Finds its tensors, after checking that it is the one that the run began with.
    *
@@ -84,6 +94,9 @@ public record FrozenModel(
       reportUnusedTargets(config, lora, layout, notices);
     } else {
       reportUnusedKeys(config, lora, adapter, notices);
+      if (!ConfigReader.isDefault(config, "model.lora.targets") && !means(lora, layout, model)) {
+        notices.accept(String.format(Locale.ROOT, KEPT, "targets", "targets"));
+      }
     }
     if (config.typed("model.lora.tokens")
         && m.loraTokens().filter(own -> !Set.copyOf(own).equals(Set.copyOf(layout.tokens()))).isPresent()) {
@@ -123,8 +136,7 @@ public record FrozenModel(
     List<String> unused =
         lora.targets().stream()
             .filter(t -> !t.equals(LoraConfig.ALL))
-            // These two may have other names in this family.
-            .filter(t -> config.model().loraConfig().isEmpty() || !t.matches("lm_head|embed_tokens"))
+            .filter(t -> config.model().loraConfig().isEmpty() || !ENDS.contains(t))
             .filter(t -> layout.lowRank().stream().noneMatch(l -> l.matrix().contains(t)))
             .toList();
     // The default has names for each family.
@@ -137,17 +149,26 @@ public record FrozenModel(
 
   private static void reportUnusedKeys(
       RunConfig config, LoraConfig lora, AdapterConfig adapter, Consumer<String> notices) {
-    String own = "caution   no effect in this run: model.lora.%s (the given adapter keeps its %s)";
     if (lora.rank() != adapter.rank()) {
       notices.accept(
-          String.format(Locale.ROOT, own, "rank=" + lora.rank(), "rank of " + adapter.rank()));
+          String.format(Locale.ROOT, KEPT, "rank=" + lora.rank(), "rank of " + adapter.rank()));
     }
     if (lora.alpha() != adapter.alpha() && !ConfigReader.isDefault(config, "model.lora.alpha")) {
-      notices.accept(String.format(Locale.ROOT, own, "alpha", "alpha of " + adapter.alpha()));
+      notices.accept(String.format(Locale.ROOT, KEPT, "alpha", "alpha of " + adapter.alpha()));
     }
-    if (!ConfigReader.isDefault(config, "model.lora.targets")) {
-      notices.accept(String.format(Locale.ROOT, own, "targets", "targets"));
-    }
+  }
+
+  /** Whether the targets name just the matrices that an adapter has. */
+  private static boolean means(LoraConfig lora, LoraLayout layout, ModelSpec model) {
+    Set<String> adapted = layout.lowRank().stream().map(LowRank::matrix).collect(Collectors.toSet());
+    long ends = lora.targets().stream().filter(ENDS::contains).count();
+    List<String> named =
+        model.base().hidden().stream()
+            .map(HiddenWeights::tensor)
+            .filter(t -> t.shape().size() == 2 && lora.targets(t.name()))
+            .map(TensorSpec::name)
+            .toList();
+    return adapted.containsAll(named) && adapted.size() == named.size() + ends;
   }
 
   /** The files that describe the adapter and its base model in a checkpoint. */

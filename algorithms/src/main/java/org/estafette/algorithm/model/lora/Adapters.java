@@ -1,5 +1,6 @@
 package org.estafette.algorithm.model.lora;
 
+import java.lang.foreign.MemorySegment;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceArena;
 import org.estafette.device.DeviceVector;
@@ -43,7 +44,8 @@ public final class Adapters {
   public static void merge(
       Device device, LoraLayout layout, Float32Vector adapters, Float32Vector weights) {
     for (LoraLayout.Copy c : layout.copies()) {
-      weights.view(c.original()).copyFrom(adapters.view(c.trained()));
+      MemorySegment.copy(
+          adapters.segment(), c.trained() * Float.BYTES, weights.segment(), c.original() * Float.BYTES, c.size() * Float.BYTES);
     }
     for (LoraLayout.Target t : layout.targets()) {
       long a = t.a().size();

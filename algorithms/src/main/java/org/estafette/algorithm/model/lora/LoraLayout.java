@@ -11,6 +11,7 @@ import org.estafette.algorithm.model.InitialValues;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.HiddenWeights;
 import org.estafette.memory.Layout;
+import org.estafette.memory.StoredMatrix;
 import org.estafette.memory.StoredWeights;
 import org.estafette.memory.TensorSpec;
 
@@ -57,10 +58,10 @@ public final class LoraLayout {
   /**
    * A tensor or a row that is trained in full.
    *
-   * @param original in the model's layout
-   * @param trained in the adapters' layout
+   * @param original its offset in the model's layout
+   * @param trained its offset in the adapters' layout
    */
-  record Copy(TensorSpec original, TensorSpec trained) {}
+  record Copy(long original, long trained, long size) {}
 
   /**
    * Adapters of one size for the hidden matrices that a configuration names.
@@ -103,21 +104,21 @@ public final class LoraLayout {
     for (LowRank l : lowRank) {
       targets.add(new Target(l, base.get(l.matrix()), adapters.get(l.a()), adapters.get(l.b())));
     }
-    inFull.forEach(name -> copies.add(new Copy(base.get(name), adapters.get(name))));
+    for (String name : inFull) {
+      TensorSpec original = base.get(name);
+      copies.add(new Copy(original.offset(), adapters.get(name).offset(), original.size()));
+    }
     for (TokenRows some : rows) {
+      TensorSpec matrix = base.get(some.matrix());
+      long width = matrix.shape().getLast();
       for (int i = 0; i < some.tokens().size(); i++) {
-        TensorSpec original = row(base.get(some.matrix()), some.tokens().get(i));
-        copies.add(new Copy(original, row(adapters.get(some.name()), i)));
+        long original = matrix.offset() + some.tokens().get(i) * width;
+        copies.add(new Copy(original, adapters.get(some.name()).offset() + i * width, width));
       }
     }
     Set<TensorSpec> hidden =
         base.hidden().stream().map(HiddenWeights::tensor).collect(Collectors.toSet());
     onlyHidden = copies.isEmpty() && targets.stream().allMatch(t -> hidden.contains(t.matrix()));
-  }
-
-  private static TensorSpec row(TensorSpec matrix, long index) {
-    int width = matrix.shape().getLast();
-    return new TensorSpec(matrix.name(), List.of(width), matrix.offset() + index * width);
   }
 
   /** Those of the adapters that belong to a part of the model. */
@@ -200,9 +201,14 @@ public final class LoraLayout {
       base.get(name).widenInto(x.view(adapters.get(name)));
     }
     for (TokenRows some : rows) {
-      for (int i = 0; i < some.tokens().size(); i++) {
-        Float32Vector trained = x.view(row(adapters.get(some.name()), i));
-        base.get(some.matrix()).rows(some.tokens().get(i), 1).widenInto(trained);
+      StoredMatrix matrix = base.get(some.matrix());
+      Float32Vector row = Float32Vector.allocate(matrix.columns());
+      long at = adapters.get(some.name()).offset();
+      for (int token : some.tokens()) {
+        matrix.rows(token, 1).widenInto(row);
+        for (long i = 0; i < row.length(); i++) {
+          x.set(at++, row.get(i));
+        }
       }
     }
   }

@@ -71,7 +71,8 @@ final class MergedModel implements Model {
       added = allocator.next(layout.adapters().length());
       originals = new DeviceVector[layout.copies().size()];
       for (int i = 0; i < originals.length; i++) {
-        originals[i] = merged.slice(layout.copies().get(i).original());
+        LoraLayout.Copy copy = layout.copies().get(i);
+        originals[i] = merged.slice(copy.original(), copy.size());
       }
       adapters = new Adapters(device, allocator.next(Adapters.workspace(layout)));
       gradients =

@@ -106,8 +106,18 @@ class FrozenModelsTest {
     return new LowRank(name, LowRank.Kind.EMBEDDING, 2, 1.5);
   }
 
+  private static Named<Case> rows(String name, DecoderConfig config, String... matrices) {
+    List<TokenRows> rows =
+        Stream.of(matrices).map(matrix -> new TokenRows(matrix, List.of(12, 1, 4, 5))).toList();
+    return Named.of(
+        name, new Case(config, new LoraLayout(config.layout(), List.of(), List.of(), rows)));
+  }
+
   static Stream<Named<Case>> cases() {
     return Stream.of(
+        rows("rows of a table that is the output too", LLAMA, "model.embed_tokens.weight"),
+        rows("rows of a table and the output", FULL, "model.embed_tokens.weight", "lm_head.weight"),
+        rows("rows of a GPT's table", GPT, "wte.weight"),
         of(
             "ranks and scales that differ within one product",
             LLAMA,
