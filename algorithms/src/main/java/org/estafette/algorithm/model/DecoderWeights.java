@@ -192,7 +192,14 @@ public final class DecoderWeights {
       int vocabulary = architecture.get(name).shape().getFirst();
       layer =
           new ReplacedRows(
-              device, frozen(List.of(name)), values, own.tokens(), vocabulary, width, rows, allocator);
+              device,
+              frozen(List.of(name)),
+              values,
+              own.tokens(),
+              vocabulary,
+              width,
+              rows,
+              allocator);
       withRows.put(name, layer);
       uploads.add(layer::prepare);
     }

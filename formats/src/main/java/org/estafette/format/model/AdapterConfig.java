@@ -174,7 +174,8 @@ public final class AdapterConfig {
     } else {
       json = of(lora, model.layout(), model.isTransposed(), names).json;
     }
-    ends.forEach(matrix -> json.withArrayProperty(TARGETS).add(ModuleNames.of(names.apply(matrix))));
+    ends.forEach(
+        matrix -> json.withArrayProperty(TARGETS).add(ModuleNames.of(names.apply(matrix))));
     if (!tokens.isEmpty() && model.isTied()) {
       tokens.forEach(json.putArray(TOKENS)::add);
     } else if (!tokens.isEmpty()) {

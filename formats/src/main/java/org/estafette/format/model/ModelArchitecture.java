@@ -253,7 +253,8 @@ public final class ModelArchitecture {
    */
   public List<String> endsNamed(List<String> targets) {
     List<String> named = new ArrayList<>();
-    if (targets.contains("embed_tokens") || ModuleNames.endsWithAny(ModuleNames.of(table()), targets)) {
+    if (targets.contains("embed_tokens")
+        || ModuleNames.endsWithAny(ModuleNames.of(table()), targets)) {
       named.add(table());
     }
     if (targets.contains("lm_head") || ModuleNames.endsWithAny(ModuleNames.of(head()), targets)) {

@@ -90,11 +90,15 @@ public final class StoredAdapter {
     List<Integer> ofHead = rows.get(ModelArchitecture.HEAD);
     boolean ownRows = ofHead != null && !ofHead.equals(rows.get(model.table()));
     if (!model.isTied()
-        || !(ownRows || changed.contains(model.table()) || changed.contains(ModelArchitecture.HEAD))) {
+        || !(ownRows
+            || changed.contains(model.table())
+            || changed.contains(ModelArchitecture.HEAD))) {
       return model;
     }
     if (!ownRows && rows.containsKey(model.table())) {
-      throw config.values().unsupported(AdapterConfig.TOKENS, "none beside a change to a tied head");
+      throw config
+          .values()
+          .unsupported(AdapterConfig.TOKENS, "none beside a change to a tied head");
     }
     config.values().expect("ensure_weight_tying", false);
     return untied;

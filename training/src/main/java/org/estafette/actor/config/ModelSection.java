@@ -123,8 +123,8 @@ public record ModelSection(
       Option.text(
           "model.lora.config",
           "",
-          "The adapter_config.json of model.adapter, or of an adapter beyond the blocks, which a run"
-              + " records; it replaces the keys above.");
+          "The adapter_config.json of model.adapter, or of an adapter beyond the blocks, which a"
+              + " run records; it replaces the keys above.");
 
   static final Keys KEYS =
       new Keys()

@@ -99,7 +99,9 @@ public record FrozenModel(
       }
     }
     if (config.typed("model.lora.tokens")
-        && m.loraTokens().filter(own -> !Set.copyOf(own).equals(Set.copyOf(layout.tokens()))).isPresent()) {
+        && m.loraTokens()
+            .filter(own -> !Set.copyOf(own).equals(Set.copyOf(layout.tokens())))
+            .isPresent()) {
       notices.accept(
           "caution   no effect in this run: model.lora.tokens (a trained adapter keeps its rows)");
     }
@@ -160,7 +162,8 @@ public record FrozenModel(
 
   /** Whether the targets name just the matrices that an adapter has. */
   private static boolean means(LoraConfig lora, LoraLayout layout, ModelSpec model) {
-    Set<String> adapted = layout.lowRank().stream().map(LowRank::matrix).collect(Collectors.toSet());
+    Set<String> adapted =
+        layout.lowRank().stream().map(LowRank::matrix).collect(Collectors.toSet());
     long ends = lora.targets().stream().filter(ENDS::contains).count();
     List<String> named =
         model.base().hidden().stream()

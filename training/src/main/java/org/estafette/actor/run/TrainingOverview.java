@@ -132,9 +132,12 @@ public final class TrainingOverview {
   }
 
   private String ends() {
-    return model.form().map(form -> form.endsNamed(config.model().lora().orElseThrow().targets()))
+    return model
+        .form()
+        .map(form -> form.endsNamed(config.model().lora().orElseThrow().targets()))
         .filter(_ -> !config.model().loraConfig().isEmpty())
-        .orElse(List.of()).stream()
+        .orElse(List.of())
+        .stream()
         .map(matrix -> ", " + matrix.replaceFirst("\\.weight$", ""))
         .collect(Collectors.joining());
   }

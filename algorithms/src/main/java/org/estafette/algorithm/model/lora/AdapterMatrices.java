@@ -20,7 +20,8 @@ final class AdapterMatrices {
     this.source = source;
     this.a = targets.stream().map(t -> source.slice(t.a())).toArray(DeviceVector[]::new);
     this.b = targets.stream().map(t -> source.slice(t.b())).toArray(DeviceVector[]::new);
-    this.copies = copies.stream().map(c -> source.slice(c.trained(), c.size())).toArray(DeviceVector[]::new);
+    this.copies =
+        copies.stream().map(c -> source.slice(c.trained(), c.size())).toArray(DeviceVector[]::new);
   }
 
   /** The adapters in {@code vector}; this object if the vector is the same. */

@@ -45,7 +45,11 @@ public final class Adapters {
       Device device, LoraLayout layout, Float32Vector adapters, Float32Vector weights) {
     for (LoraLayout.Copy c : layout.copies()) {
       MemorySegment.copy(
-          adapters.segment(), c.trained() * Float.BYTES, weights.segment(), c.original() * Float.BYTES, c.size() * Float.BYTES);
+          adapters.segment(),
+          c.trained() * Float.BYTES,
+          weights.segment(),
+          c.original() * Float.BYTES,
+          c.size() * Float.BYTES);
     }
     for (LoraLayout.Target t : layout.targets()) {
       long a = t.a().size();

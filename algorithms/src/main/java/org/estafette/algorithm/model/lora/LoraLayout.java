@@ -226,7 +226,8 @@ public final class LoraLayout {
         rows.stream()
             .collect(
                 Collectors.toMap(
-                    TokenRows::matrix, r -> new Adaptation.Rows(adapters.get(r.name()), r.tokens()))));
+                    TokenRows::matrix,
+                    r -> new Adaptation.Rows(adapters.get(r.name()), r.tokens()))));
   }
 
   List<Target> targets() {

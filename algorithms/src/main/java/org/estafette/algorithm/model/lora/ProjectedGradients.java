@@ -31,7 +31,9 @@ final class ProjectedGradients implements AdapterBackward {
     matrices =
         layout.targets().stream().map(t -> all.slice(t.matrix())).toArray(DeviceVector[]::new);
     originals =
-        layout.copies().stream().map(c -> all.slice(c.original(), c.size())).toArray(DeviceVector[]::new);
+        layout.copies().stream()
+            .map(c -> all.slice(c.original(), c.size()))
+            .toArray(DeviceVector[]::new);
   }
 
   @Override

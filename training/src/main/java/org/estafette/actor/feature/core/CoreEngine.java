@@ -4,8 +4,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
-import java.util.stream.Collectors;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.CoreSection.Training;
 import org.estafette.actor.config.RunConfig;
@@ -31,7 +29,6 @@ import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Footprint;
 import org.estafette.memory.Footprint.Place;
 import org.estafette.memory.Pages;
-import org.estafette.memory.TensorSpec;
 import org.jspecify.annotations.Nullable;
 
 /**
