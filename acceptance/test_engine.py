@@ -238,6 +238,8 @@ TWO: dict[str, object] = {"workers.count": 2}
 SAME: dict[str, tuple[str, str, dict[str, object]]] = {
     "q4_0": ("qwen3", "chats", LORA | {"model.base": "q4_0"}),
     "q8_0": ("qwen3", "chats", LORA | {"model.base": "q8_0"}),
+    "rows": ("qwen3", "chats", LORA | {"model.base": "q8_0", "model.lora.tokens": '"1, 2"'}),
+    "head": ("qwen3", "chats", LORA | {"model.lora.targets": '"all, lm_head, embed_tokens"'}),
     "lora": ("qwen3", "text", LORA | {"model.accumulate": 2}),
     "all weights": ("qwen3", "chats", {}),
     "dpo": ("qwen3", "preferences", LORA),
