@@ -18,7 +18,7 @@ from resident import Resident
 from samples import STORIES
 from test_models import base_model, close_to, loss, save_adapter, text, train  # noqa: F401
 
-nightly = pytest.mark.nightly
+pytestmark = pytest.mark.nightly
 
 END = 2
 ROWS = "trainable_tokens_delta"
@@ -65,7 +65,6 @@ def test_a_default_run_teaches_a_base_model_to_stop(resident: Resident, tmp_path
         assert torch.allclose(merged, tuned(answer).logits, atol=1e-3)
 
 
-@nightly
 @pytest.mark.parametrize("family", ["qwen3_5", "gemma4", "qwen3_moe"])
 def test_the_pytorch_engine_trains_the_rows_of_other_families(
     resident: Resident, tmp_path: Path, family: str
@@ -91,7 +90,6 @@ def test_the_pytorch_engine_trains_the_rows_of_other_families(
     assert done.json()["validation_loss"] == pytest.approx(expected, abs=1e-4)
 
 
-@nightly
 @pytest.mark.parametrize("family, tied, own", [
     ("qwen2", True, {"model.lora.targets": '"all, lm_head, embed_tokens"'}),
     ("gpt2", True, {"model.lora.targets": "lm_head"}),
@@ -114,7 +112,6 @@ def test_peft_loads_new_adapters_that_reach_outside_the_blocks(
     assert loss(text, tmp_path / "export") == close_to(trained)
 
 
-@nightly
 @pytest.mark.parametrize("tied, size, tokens", [
     (True, 520, [261, 515]),
     (False, 520, [261, 515]),

@@ -254,7 +254,9 @@ final class HyperparameterOptionsTest {
   void aFineTuneShouldBeginWithWhatItsUserHasToKnow() throws IOException {
     try (RunParts parts = open(CHATS + "--rank 4 --lr 2e-4 --batch 2 --context 64")) {
       assertThat(parts.overview().mainFacts())
-          .containsEntry("adapters", "LoRA of rank 4 and alpha 64 on all matrices of the blocks; also the rows of </s>")
+          .containsEntry(
+              "adapters",
+              "LoRA of rank 4 and alpha 64 on all matrices of the blocks; also the rows of </s>")
           .containsEntry("training", "adamw at rate 0.0002")
           .doesNotContainKey("strategy");
       assertThat(parts.overview().mainFacts().get("step"))

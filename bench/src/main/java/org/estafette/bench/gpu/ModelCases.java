@@ -39,6 +39,7 @@ import org.estafette.algorithm.model.lora.LoraConfig;
 import org.estafette.algorithm.model.lora.LoraLayout;
 import org.estafette.algorithm.model.lora.LoraModel;
 import org.estafette.algorithm.model.lora.LowRank;
+import org.estafette.algorithm.model.lora.TokenRows;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceVector;
 import org.estafette.memory.Float32Vector;
@@ -149,7 +150,10 @@ final class ModelCases {
     addDecoder(name, (d, b) -> new Llama(d, config, TextLimits.of(b, 41)), tokens);
   }
 
-  /** Adapters for all matrices of the blocks and for the tied table, and one tensor in full. */
+  /**
+   * Adapters for all matrices of the blocks and for the tied table, and one tensor in full; or some
+   * rows of that table.
+   */
   private void adapters() {
     Attention attention = new Attention(2, 1, 32, true, false, true);
     List<Integer> windows = List.of(5, LlamaConfig.ALL);
@@ -168,16 +172,29 @@ final class ModelCases {
     lowRank.add(new LowRank(base.tensors().getFirst().name(), LowRank.Kind.EMBEDDING, 2, 1.5));
     LoraLayout layout = new LoraLayout(base, lowRank, List.of(inFull));
     int[] inputs = numbers.below(2 * 41, config.vocabulary());
+    Batch.Tokens batch =
+        new Batch.Tokens(2, 41, inputs, numbers.below(2 * 41, config.vocabulary()));
+    addAdapted("adapters of ", config, layout, batch);
+    TokenRows rows = new TokenRows(base.tensors().getFirst().name(), List.of(11, 1, 2));
+    addAdapted(
+        "trained rows of ",
+        config,
+        new LoraLayout(base, List.of(), List.of(), List.of(rows)),
+        batch);
+    cases.add(new Case("streamed base of " + config, s -> streamed(s, config, inputs)));
+  }
+
+  private void addAdapted(
+      String name, DecoderConfig config, LoraLayout layout, Batch.Tokens batch) {
     addDecoder(
-        "adapters of " + config,
+        name + config,
         (d, b) -> {
           LanguageModel model = config.create(d, TextLimits.of(b, 41));
-          Float32Vector weights = Float32Vector.allocate(base.length());
+          Float32Vector weights = Float32Vector.allocate(config.layout().length());
           model.initialize(weights, 1);
           return new LoraModel(d, model, layout, weights);
         },
-        new Batch.Tokens(2, 41, inputs, numbers.below(2 * 41, config.vocabulary())));
-    cases.add(new Case("streamed base of " + config, s -> streamed(s, config, inputs)));
+        batch);
   }
 
   private static void streamed(Side s, DecoderConfig config, int[] tokens) {
