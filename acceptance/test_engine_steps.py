@@ -172,6 +172,32 @@ def test_reading_token_by_token_gives_the_logits_of_the_whole_text(
         assert node.server._replicas[1]._cache is not None
 
 
+@pytest.mark.parametrize("family, kind", cases(["lora"], {"qwen3_moe lora", "qwen3_5 lora"}))
+def test_a_batch_writes_what_each_text_gets_alone(models: Models, family: str, kind: str) -> None:
+    node = Node(models(family))
+    texts = [chat(seed, length)[0] for seed, length in [(1, 4), (2, 5), (3, 4), (1, 4), (4, 12)]]
+    limits = [4, 1, 3, 2, 5]
+
+    def alone(text: list[int], most: int, stop: int) -> list[int]:
+        written: list[int] = []
+        while len(written) < most:
+            tokens = np.array(text + written, np.int32)
+            logits = node.ask("read", tokens.tobytes(), length=len(tokens), anew=True,
+                              vocabulary=tiny_models.VOCABULARY)["vector"]
+            if int(logits.argmax()) == stop:
+                break
+            written.append(int(logits.argmax()))
+        return written
+
+    stop = alone(texts[2], 2, -1)[1]
+    answer = node.ask(
+        "continue", np.concatenate(texts).astype(np.int32).tobytes(), stops=[stop], limits=limits,
+        lengths=[len(text) for text in texts], vocabulary=tiny_models.VOCABULARY)
+    assert answer["texts"] == [alone(text, most, stop) for text, most in zip(texts, limits)]
+    if node.server.model.packable:
+        assert node.server.writer._bytes > 0, "it has fallen back to one text at a time"
+
+
 def test_steps_are_those_of_adamw_with_clipping(models: Models) -> None:
     node = Node(models("qwen3_5"), lora=False)
     values = {name: t.clone().requires_grad_() for name, t in node.values.items()}

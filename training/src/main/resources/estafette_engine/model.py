@@ -75,13 +75,13 @@ class LanguageModel:
                 each = head.log_probabilities(self._hidden(step)[places], targets)
             else:
                 with self._only(places), frozen.expanding_again():
-                    logits = self._model(**self._arguments(step)).logits.flatten(0, -2).float()
+                    logits = self._model(**self.arguments(step)).logits.flatten(0, -2).float()
                 each = -nn.functional.cross_entropy(logits, targets, reduction="none")
         # A sum along a mask gives the same bits every time, which index_add does not.
         own = owners == torch.arange(len(step.examples), device=owners.device)[:, None]
         return each.where(own, 0).sum(1)
 
-    def _arguments(self, step: Pass) -> dict[str, Any]:
+    def arguments(self, step: Pass) -> dict[str, Any]:
         arguments: dict[str, Any] = {"input_ids": self.device.upload(step.inputs)}
         if step.positions is not None and step.last_readers is not None:
             last = self.device.upload(step.last_readers)
@@ -103,7 +103,7 @@ class LanguageModel:
 
         with self._output.register_forward_pre_hook(stop), frozen.expanding_again():
             with contextlib.suppress(_HeadReached):
-                self._model(**self._arguments(step))
+                self._model(**self.arguments(step))
         return reached.pop().flatten(0, -2)
 
     def _only(self, places: Tensor | slice) -> contextlib.AbstractContextManager[Any]:
@@ -115,12 +115,19 @@ class LanguageModel:
 
     def next_logits(self, tokens: passes.Ints, cache: Any) -> tuple[Tensor, Any]:
         """The logits after these tokens, which follow those in the cache, and the new cache."""
-        inputs = self.device.upload(tokens[None])
+        inputs = {"input_ids": self.device.upload(tokens[None])}
+        logits, cache = self.logits(inputs, slice(-1, None), cache)
+        return logits[0], cache
+
+    def logits(
+        self, inputs: dict[str, Any], places: Tensor | slice, cache: Any
+    ) -> tuple[Tensor, Any]:
+        """A row of logits for each of these places in the inputs, and the new cache."""
         earlier = {} if cache is None else {"cache": cache}
-        with torch.no_grad(), self.device.autocast(), self._only(slice(-1, None)):
+        with torch.no_grad(), self.device.autocast(), self._only(places):
             with self._chunked_output():
-                result = self._model(input_ids=inputs, use_cache=True, **earlier)
-        return result.logits.flatten().float(), getattr(result, "cache", None)
+                result = self._model(**{**inputs, "use_cache": True, **earlier})
+        return result.logits.flatten(0, -2).float(), getattr(result, "cache", None)
 
     @contextlib.contextmanager
     def _chunked_output(self) -> Iterator[None]:

@@ -13,6 +13,7 @@ import transformers
 from torch import Tensor
 
 from . import devices, frozen, passes, proof
+from .answers import Prompt, Writer
 from .devices import Device
 from .link import Link, Message
 from .losses import CrossEntropy, Dpo, Loss
@@ -34,6 +35,7 @@ class Server:
     device: Device
     weights: Weights
     model: LanguageModel
+    writer: Writer
 
     def __init__(self, link: Link) -> None:
         self._link = link
@@ -111,7 +113,7 @@ class Server:
         return {"tokens": self.model.tokens, "recomputes": self.model.recomputes}
 
     def _drop_model(self) -> None:
-        for name in ("model", "weights"):
+        for name in ("writer", "model", "weights"):
             self.__dict__.pop(name, None)
         gc.collect()
         if hasattr(self, "device"):
@@ -153,6 +155,7 @@ class Server:
     def do_complete(self, request: Message) -> None:
         self.weights.complete()
         self.model = LanguageModel(self.weights, request["tokens"], request["recomputes"])
+        self.writer = Writer(self.model)
 
     def do_dpo(self, request: Message) -> None:
         """Has the loss compare pairs, with the given values as the reference."""
@@ -216,6 +219,14 @@ class Server:
         # Some models pad their output layer, and some cut it short.
         missing = request["vocabulary"] - len(logits)
         return {}, torch.nn.functional.pad(logits, (0, missing), value=-math.inf)
+
+    def do_continue(self, request: Message) -> Answer:
+        """Continues texts with their likeliest tokens."""
+        texts = [self._ints(length) for length in request["lengths"]]
+        prompts = list(map(Prompt, texts, request["limits"]))
+        self.weights.bind(self._replica(request).values)
+        written = self.writer.complete(prompts, set(request["stops"]), request["vocabulary"])
+        return {"texts": written}, None
 
 
 def _number(value: float) -> float | None:

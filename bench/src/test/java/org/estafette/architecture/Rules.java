@@ -115,6 +115,7 @@ final class Rules {
           "feed",
           "model",
           "python",
+          "score",
           "machine",
           "engine",
           "feature.privacy",

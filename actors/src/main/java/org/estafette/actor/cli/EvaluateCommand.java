@@ -25,6 +25,7 @@ import org.estafette.actor.plan.EngineKind;
 import org.estafette.actor.run.RunBuilder;
 import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.StateCheckpoints;
+import org.estafette.actor.score.Scoring;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.CountedValidation;
 import org.estafette.algorithm.data.Dataset;
@@ -53,7 +54,7 @@ import picocli.CommandLine.Parameters;
     name = "evaluate",
     description =
         "Measures the loss of a checkpoint on its run's validation data, or of any model on other"
-            + " data.",
+            + " data. With --score, judges the model's answers instead.",
     mixinStandardHelpOptions = true,
     footer = {
       "",
@@ -61,6 +62,7 @@ import picocli.CommandLine.Parameters;
       "  estafette evaluate runs/run-20261120-190000 --batches 200",
       "  estafette evaluate HuggingFaceTB/SmolLM2-135M --data book.txt",
       "  estafette evaluate Qwen/Qwen3-0.6B --data chats.jsonl --json",
+      "  estafette evaluate runs/sql/best --data test.jsonl --score exact",
       "  estafette evaluate runs/a --diagnostic line-barrier --other runs/b",
     })
 final class EvaluateCommand implements Callable<Integer> {
@@ -111,6 +113,8 @@ final class EvaluateCommand implements Callable<Integer> {
   @Option(names = "--core", description = "Measure the core of the run's model.")
   boolean core;
 
+  @Mixin ScoreOptions score = new ScoreOptions();
+
   @Mixin DiagnosticOptions diagnostics = new DiagnosticOptions();
 
   @Option(names = "--json", description = "Print JSON.")
@@ -130,6 +134,10 @@ final class EvaluateCommand implements Callable<Integer> {
 
   private int evaluate() throws Exception {
     TrainingOptions.atLeast(1, "--batches", limit(false));
+    score.validate(
+        gradients
+            ? "--gradients"
+            : diagnostics.choose() ? "--diagnostic" : batches != null ? "--batches" : "");
     if (diagnostics.choose()) {
       return diagnose();
     }
@@ -154,11 +162,14 @@ final class EvaluateCommand implements Callable<Integer> {
     if (data != null && !other) {
       System.err.println(data + " is the run's own data: measuring only its validation part");
     }
-    if (other && !config.model().init().isEmpty()) {
+    if (other) {
       config = withChats(config);
     }
     try (RunParts parts = open(config, other)) {
       Modules modules = StateCheckpoints.modules(checkpoint, parts);
+      if (modules != null && score.isGiven()) {
+        throw StoredPaths.notOneModel(checkpoint);
+      }
       if (modules != null) {
         measurePaths(parts, limit(other), modules, checkpoint.folder());
         return ExitStatus.OK.code();
@@ -197,7 +208,7 @@ final class EvaluateCommand implements Callable<Integer> {
     CoreEngine engine = (CoreEngine) parts.engine();
     measure(
         engine::newCoreScorer,
-        parts.dataset(),
+        parts,
         limit,
         engine.slices().cutFrom(StateCheckpoints.parameters(checkpoint, parts.model())),
         average == null ? null : engine.slices().cutFrom(average),
@@ -309,7 +320,7 @@ final class EvaluateCommand implements Callable<Integer> {
     RunConfig trained = ConfigReader.recorded(conf, Map.of());
     RunConfig config = ConfigReader.recorded(conf, settingsOfRun(trained));
     boolean other = !config.data().path().equals(trained.data().path());
-    return open(other && !config.model().init().isEmpty() ? withChats(config) : config, other);
+    return open(other ? withChats(config) : config, other);
   }
 
   /** A checkpoint as a folder whose weights can be mapped; null if it is none. */
@@ -399,7 +410,7 @@ final class EvaluateCommand implements Callable<Integer> {
     model.checkTokenizer(config);
     config = withChats(config);
     try (RunParts parts = open(config, true)) {
-      if (Feed.isPreferences(parts.dataset())) {
+      if (Feed.isPreferences(parts.dataset()) && !score.isGiven()) {
         throw new ConfigException(
             "evaluate "
                 + location
@@ -417,10 +428,19 @@ final class EvaluateCommand implements Callable<Integer> {
     return ExitStatus.OK.code();
   }
 
-  /** With a context that holds the chats, unless the user has chosen one. */
+  /**
+   * With the newest rules for chats, and with a context that holds them, unless the user has chosen
+   * one or the model was trained from scratch with its own.
+   */
   private RunConfig withChats(RunConfig config) throws IOException {
-    boolean contextGiven = ChatSettings.setsContext(given);
-    Map<String, String> more = ChatSettings.of(config, contextGiven, true);
+    boolean contextGiven = ChatSettings.setsContext(given) || config.model().init().isEmpty();
+    RunConfig read = with(config, ChatSettings.of(config, contextGiven, true));
+    return contextGiven || !score.isGiven()
+        ? read
+        : with(read, ChatSettings.forAnswers(read, score::context));
+  }
+
+  private static RunConfig with(RunConfig config, Map<String, String> more) {
     return more.isEmpty() ? config : ConfigReader.with(config, more);
   }
 
@@ -483,7 +503,7 @@ final class EvaluateCommand implements Callable<Integer> {
       throws IOException {
     try (MappedModel weights = inference.map(folder)) {
       Supplier<LocalScorer> validator = () -> parts.engine().newScorer(weights);
-      measure(validator, parts.dataset(), limit, weights.parameters(), null, of);
+      measure(validator, parts, limit, weights.parameters(), null, of);
     }
   }
 
@@ -493,7 +513,7 @@ final class EvaluateCommand implements Callable<Integer> {
       Float32Vector parameters,
       @Nullable Float32Vector average,
       Path of) {
-    measure(parts.engine()::newScorer, parts.dataset(), limit, parameters, average, of);
+    measure(parts.engine()::newScorer, parts, limit, parameters, average, of);
   }
 
   /**
@@ -501,13 +521,19 @@ final class EvaluateCommand implements Callable<Integer> {
    */
   private void measure(
       Supplier<LocalScorer> validators,
-      Dataset dataset,
+      RunParts parts,
       long limit,
       Float32Vector parameters,
       @Nullable Float32Vector average,
       Path of) {
+    Scoring scoring = score.isGiven() ? score.open(parts) : null;
+    Dataset dataset = parts.dataset();
     try (LocalScorer validator = validators.get()) {
       validator.load(parameters);
+      if (scoring != null) {
+        score.print(scoring, validator.generator(), of, json);
+        return;
+      }
       Measurement measured = validator.measure(limit);
       double ofAverage = Double.NaN;
       if (average != null) {

@@ -36,10 +36,10 @@ final class FineTunePrinter {
           result.complete() ? "after" : "so far",
           result.measuredOn());
     }
-    String warning = result.warning();
-    if (warning != null) {
-      out.println("  warning   " + warning);
+    if (result.score() != null) {
+      out.println("  score     " + result.score());
     }
+    result.warnings().forEach(warning -> out.println("  warning   " + warning));
   }
 
   /**
@@ -47,7 +47,7 @@ final class FineTunePrinter {
    *
    * @param end whether to keep the end of a long text, and not its beginning
    */
-  private static void text(PrintStream out, String label, @Nullable String text, boolean end) {
+  static void text(PrintStream out, String label, @Nullable String text, boolean end) {
     if (text == null) {
       return;
     }

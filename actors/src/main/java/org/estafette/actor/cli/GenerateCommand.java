@@ -3,13 +3,13 @@ package org.estafette.actor.cli;
 import java.io.BufferedReader;
 import java.io.Console;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -22,6 +22,8 @@ import org.estafette.actor.engine.torch.TorchSearch;
 import org.estafette.actor.engine.torch.TorchText;
 import org.estafette.actor.machine.EngineChoice;
 import org.estafette.actor.machine.WorkerDevices;
+import org.estafette.algorithm.model.Generator;
+import org.estafette.algorithm.model.GrowingReader;
 import org.estafette.algorithm.model.Sampling;
 import org.estafette.algorithm.model.TextGenerator;
 import org.estafette.algorithm.model.TextLimits;
@@ -36,6 +38,8 @@ import org.estafette.device.Device;
 import org.estafette.device.DeviceArena;
 import org.estafette.device.DeviceVector;
 import org.estafette.format.model.ModelFolder;
+import org.estafette.memory.Float32Vector;
+import org.estafette.platform.ConsoleInput;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -58,9 +62,6 @@ import picocli.CommandLine.Parameters;
 final class GenerateCommand implements Callable<Integer> {
   /** The default prompt of a byte-level model. */
   private static final String BYTE_PROMPT = "\n";
-
-  /** Context length for chats, whose length is not known in advance. */
-  private static final int CHAT_CONTEXT = 2048;
 
   @Parameters(
       paramLabel = "MODEL",
@@ -150,14 +151,13 @@ final class GenerateCommand implements Callable<Integer> {
         paths == null ? StoredModel.open(path, base.folder) : paths.open(0, base.folder);
     ModelFolder folder = core ? stored.of(full) : full;
     Tokenizer tokenizer = folder.tokenizer();
-    int context = Math.min(CHAT_CONTEXT, folder.form().positions());
+    int context = folder.form().positions();
     int room = context - Math.min(tokens, context / 4);
     Conversation conversation = chat ? new Conversation(tokenizer, system, room, System.err) : null;
     boolean bytes = tokenizer instanceof ByteTokenizer;
     String start = prompt.isEmpty() && bytes ? BYTE_PROMPT : prompt;
     int[] text = chat ? new int[0] : beginning(tokenizer, start);
-    int length = chat ? CHAT_CONTEXT : text.length + tokens;
-    int seen = Math.clamp(length, 1, folder.form().positions());
+    int seen = chat ? context : Math.clamp((long) text.length + tokens, 1, context);
     PrintStream out = new PrintStream(System.out, false, StandardCharsets.UTF_8);
     // A byte-level model continues past the end of a document.
     Set<Integer> stops = chat ? ChatTurns.stops(tokenizer) : bytes ? Set.of() : tokenizer.stops();
@@ -186,6 +186,9 @@ final class GenerateCommand implements Callable<Integer> {
     private final boolean pretrained;
     private final Deque<Runnable> closers = new ArrayDeque<>();
     private @Nullable TextGenerator generator;
+
+    /** Closes the built-in model, which is replaced when a text outgrows it. */
+    private Runnable closeSized = () -> {};
 
     LoadedModel(int context, boolean pretrained) {
       this.pretrained = pretrained;
@@ -242,13 +245,25 @@ final class GenerateCommand implements Callable<Integer> {
     }
 
     private TextGenerator builtIn(Device on, MappedModel weights) throws IOException {
-      LoraModel model =
-          weights.create(on, weights.form().create(on, TextLimits.ofOneText(context)));
-      closers.push(model::close);
+      closers.push(() -> closeSized.run());
+      Float32Vector parameters = weights.parameters();
+      GrowingReader reader = new GrowingReader(context, length -> sized(on, weights, parameters, length));
+      return new Generator(weights.form().vocabulary(), context, () -> reader);
+    }
+
+    private Generator sized(Device on, MappedModel weights, Float32Vector parameters, int length) {
+      closeSized.run();
+      closeSized = () -> {};
+      LoraModel model = weights.create(on, weights.form().create(on, TextLimits.ofOneText(length)));
+      closeSized = model::close;
       DeviceArena arena = on.allocate("adapters", model.layout().length());
-      closers.push(arena::close);
+      closeSized =
+          () -> {
+            arena.close();
+            model.close();
+          };
       DeviceVector adapters = arena.all().slice(0, model.layout().length());
-      on.upload(weights.parameters(), adapters);
+      on.upload(parameters, adapters);
       return model.generator(adapters);
     }
 
@@ -291,7 +306,7 @@ final class GenerateCommand implements Callable<Integer> {
       throws IOException {
     if (prompt.isEmpty()) {
       BufferedReader in =
-          new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+          new BufferedReader(ConsoleInput.open());
       Console console = System.console();
       conversation.run(in, out, console != null && console.isTerminal(), answer);
     } else {
@@ -311,8 +326,16 @@ final class GenerateCommand implements Callable<Integer> {
     TokenStream stream = chat ? new TokenStream(tokenizer) : new TokenStream(tokenizer, text);
     StringBuilder generated = new StringBuilder();
     int read = Math.min(text.length, context);
+    if (read < text.length) {
+      tell(
+          String.format(
+              Locale.ROOT,
+              "caution   the prompt has %,d tokens, and the model's context %,d: it reads only the end",
+              text.length,
+              context));
+    }
     GenerationSpeed timed = new GenerationSpeed(read, System::nanoTime);
-    generator.generate(
+    int[] answer = generator.generate(
         text,
         tokens,
         new Sampling(temperature, topK, seed),
@@ -324,6 +347,9 @@ final class GenerateCommand implements Callable<Integer> {
     print(stream.end(), generated, out);
     out.println();
     out.flush();
+    if (chat && read == text.length && read + answer.length > context) {
+      tell("caution   the answer has outgrown the context, and lost sight of the prompt's beginning");
+    }
     if (speed) {
       System.err.println("  speed     " + timed.describe());
     }

@@ -103,6 +103,12 @@ final class TrainingOptions {
   @Nullable String loss;
 
   @Option(
+      names = "--score",
+      paramLabel = "SCORE",
+      description = "Judge the answers to held-out chats, before and after: " + ScoreOptions.SCORES)
+  @Nullable String score;
+
+  @Option(
       names = "--workers",
       paramLabel = "N",
       description =
@@ -250,6 +256,7 @@ final class TrainingOptions {
     TableFlags.put(settings, "data.table.modalities", modalities);
     put(settings, "data.tokenizer", tokenizer == null ? null : nameOrLocation(tokenizer));
     put(settings, "loss.kind", loss == null ? null : quoted(loss));
+    settings.putAll(score == null ? Map.of() : ScoreOptions.settings(score));
     put(settings, "model.base", baseFormat == null ? null : quoted(baseFormat));
     put(settings, "workers.count", workers);
     put(settings, "stages.count", stages == null ? null : countOrWord(stages));

@@ -46,6 +46,16 @@ public final class Example {
     return counted.cardinality();
   }
 
+  /** The position after the last token that counts; 0 if none does. */
+  public int answerEnd() {
+    return counted.length();
+  }
+
+  /** Where the last stretch of counted tokens begins; 0 if there is none. */
+  public int answerStart() {
+    return counted.previousClearBit(answerEnd() - 1) + 1;
+  }
+
   /** Writes inputs and targets into a batch, from index {@code at} on. */
   public void copyTo(Batch.Tokens batch, int at) {
     System.arraycopy(tokens, 0, batch.inputs(), at, tokens.length);

@@ -2,6 +2,7 @@ package org.estafette.algorithm.model;
 
 import java.util.Locale;
 import org.estafette.algorithm.data.Batch;
+import org.estafette.device.AttentionShape;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceVector;
 import org.estafette.memory.Layout;
@@ -191,7 +192,7 @@ public abstract class Decoder implements LanguageModel, HasCore {
     return loss / counted;
   }
 
-  private DecoderPasses reading(DeviceVector parameters) {
+  final DecoderPasses reading(DeviceVector parameters) {
     DecoderPasses passes = workspace.get();
     passes.weights.read(parameters);
     return passes;
@@ -216,13 +217,26 @@ public abstract class Decoder implements LanguageModel, HasCore {
 
   @Override
   public final long cacheElements() {
-    return KeyValueCache.elements(config.attentionShape(0, 1, limits.length()), config.layers());
+    return cacheElements(limits.length());
+  }
+
+  final long cacheElements(int tokens) {
+    return KeyValueCache.elements(config.attentionShape(0, 1, tokens), config.layers(), 1);
+  }
+
+  /** The longest text whose keys and values stay the same while it grows. */
+  final int steadyText() {
+    return Math.min(limits.length(), config.shortTexts());
   }
 
   @Override
   public final KeyValueCache newCache() {
-    return new KeyValueCache(
-        device, config.attentionShape(0, 1, limits.length()), config.layers(), config.shortTexts());
+    return newCache(1, limits.length());
+  }
+
+  final KeyValueCache newCache(int texts, int tokens) {
+    AttentionShape shape = config.attentionShape(0, 1, tokens);
+    return new KeyValueCache(device, shape, config.layers(), config.shortTexts(), texts);
   }
 
   @Override

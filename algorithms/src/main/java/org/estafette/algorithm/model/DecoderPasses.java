@@ -302,6 +302,31 @@ public abstract class DecoderPasses {
     device.download(logits, into, vocabulary);
   }
 
+  /** The most rows whose logits {@link #forwardTexts} can compute. */
+  final int logitRows() {
+    return chunkRows;
+  }
+
+  /**
+   * Reads the next tokens of several texts, as the cache {@linkplain KeyValueCache#expect expects}
+   * them, and computes the logits after the last row of each.
+   */
+  final void forwardTexts(
+      int[] tokens, int[] positions, int rows, int[] lastRows, int texts, KeyValueCache cache) {
+    upload(tokens, 0, rows, inputs);
+    device.upload(positions, 0, rows, pack.positions());
+    device.upload(lastRows, 0, texts, selection);
+    selected = texts < rows ? texts : 0;
+    training = false;
+    forward(pack.shape(rows), cache);
+    output().forward(norm, logits, texts);
+  }
+
+  /** The logits of one of those texts. */
+  final void downloadLogits(int text, float[] into) {
+    device.download(logits.slice((long) text * vocabulary, vocabulary), into, vocabulary);
+  }
+
   /** Validates tokens and copies them to the device, which uses them as unchecked indices. */
   private void upload(int[] tokens, int from, int count, DeviceVector to) {
     for (int i = from; i < from + count; i++) {

@@ -1,10 +1,12 @@
 package org.estafette.algorithm.model;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.Set;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import org.estafette.device.DeviceVector;
+import org.jspecify.annotations.Nullable;
 
 /** Continues a text with a language model, one token after another. */
 public final class Generator implements TextGenerator {
@@ -51,10 +53,18 @@ public final class Generator implements TextGenerator {
     }
   }
 
+  /** The most elements of device memory that {@link #complete} takes, unless one text needs more. */
+  public static final long BATCH_ELEMENTS = 1 << 27;
+
   private final int context;
   private final Supplier<Reader> readers;
   private final float[] logits;
   private final TokenChoice choice;
+
+  /** Null unless the model is a built-in decoder, which writes in batches. */
+  private @Nullable Batches batches;
+
+  private record Batches(Decoder model, DeviceVector parameters) {}
 
   /**
    * @param parameters on the model's device
@@ -64,6 +74,7 @@ public final class Generator implements TextGenerator {
         model.vocabulary(),
         model.context(),
         () -> new CachedReader(model, parameters, model.newCache()));
+    this.batches = model instanceof Decoder decoder ? new Batches(decoder, parameters) : null;
   }
 
   /**
@@ -109,6 +120,18 @@ public final class Generator implements TextGenerator {
       }
     }
     return Arrays.copyOfRange(text, prompt.length, end);
+  }
+
+  @Override
+  public List<int[]> complete(List<Prompt> prompts, Set<Integer> stops) {
+    Batches in = batches;
+    return in != null && prompts.stream().allMatch(p -> p.reach() <= in.model().steadyText())
+        ? GreedyBatch.complete(in.model(), in.parameters(), prompts, stops)
+        : TextGenerator.super.complete(prompts, stops);
+  }
+
+  Reader newReader() {
+    return readers.get();
   }
 
   /**

@@ -161,7 +161,8 @@ final class Pack {
     return shape(rows);
   }
 
-  private PassShape shape(int tokens) {
+  /** The same for any number of rows. */
+  PassShape shape(int tokens) {
     PassShape shape = shapes[tokens];
     if (shape == null) {
       shape = new PassShape(config, 1, tokens, this);

@@ -18,14 +18,8 @@ final class TokenChoice {
    * @param uniform a random number in [0, 1)
    */
   int of(float[] logits, Sampling sampling, double uniform) {
-    int likeliest = 0;
-    float largest = logits[0];
-    for (int i = 1; i < logits.length; i++) {
-      if (logits[i] > largest) {
-        likeliest = i;
-        largest = logits[i];
-      }
-    }
+    int likeliest = likeliest(logits);
+    float largest = logits[likeliest];
     if (sampling.temperature() == 0) {
       return likeliest;
     }
@@ -44,6 +38,19 @@ final class TokenChoice {
       left -= weights[i];
       if (weights[i] > 0 && left < 0) {
         return eligible[i];
+      }
+    }
+    return likeliest;
+  }
+
+  /** The first token with the largest logit. */
+  static int likeliest(float[] logits) {
+    int likeliest = 0;
+    float largest = logits[0];
+    for (int i = 1; i < logits.length; i++) {
+      if (logits[i] > largest) {
+        likeliest = i;
+        largest = logits[i];
       }
     }
     return likeliest;

@@ -87,7 +87,7 @@ class PackTest {
         Named.of("an adapter of the token table", withAdaptedTable(gpt(inPasses))));
   }
 
-  private static Float32Vector values(Layout layout) {
+  static Float32Vector values(Layout layout) {
     Random random = new Random(layout.length());
     Float32Vector values = Float32Vector.allocate(layout.length());
     for (TensorSpec tensor : layout.tensors()) {

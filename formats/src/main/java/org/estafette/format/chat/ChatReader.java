@@ -8,6 +8,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.estafette.algorithm.data.Example;
 import org.estafette.algorithm.tokenizer.Tokenizer;
@@ -88,6 +89,28 @@ public final class ChatReader {
       }
     }
     return encoded;
+  }
+
+  /**
+   * The questions of each record that is wanted. Bad records are passed over.
+   *
+   * @param wanted is asked about the examples of each record in turn, until it accepts one
+   * @param everyAnswer whether the earlier answers of a chat make questions too
+   */
+  public List<List<Question>> questions(
+      List<RawRecord> batch, Predicate<Example> wanted, boolean everyAnswer) {
+    List<List<Question>> questions = new ArrayList<>();
+    List<Outcome> outcomes = batch.parallelStream().map(this::read).toList();
+    for (int i = 0; i < batch.size(); i++) {
+      if (outcomes.get(i) instanceof Read read
+          && examples(batch.get(i), read).stream()
+              .anyMatch(each -> wanted.test(each.cut(context).getFirst()))) {
+        String text = read.fields().textOrMessages("prompt") instanceof String s ? s : null;
+        questions.add(Question.of(batch.get(i), read.content(), text, encoder, !everyAnswer));
+      }
+    }
+    questions.removeIf(List::isEmpty);
+    return questions;
   }
 
   /**

@@ -5,6 +5,7 @@ import java.time.LocalDate;
 import java.time.ZoneId;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.DatasetRequest;
@@ -28,6 +30,7 @@ import org.estafette.format.chat.ChatTally;
 import org.estafette.format.chat.EncodedRecord;
 import org.estafette.format.chat.FieldNames;
 import org.estafette.format.chat.HeldOutExamples;
+import org.estafette.format.chat.Question;
 import org.estafette.format.chat.RawRecord;
 import org.estafette.format.tokenizer.ChatTokenizer;
 
@@ -251,6 +254,47 @@ public final class ChatData implements AutoCloseable {
     checkRecords();
     notices().forEach(request.notices());
     return tally;
+  }
+
+  /**
+   * The questions of the records that the held-out examples of {@link #dataset} come from.
+   *
+   * @param everyAnswer whether the earlier answers of a chat make questions too
+   * @param allFields whether the questions get all fields of their records
+   */
+  public List<List<Question>> questions(
+      List<Example> heldOut, boolean everyAnswer, boolean allFields)
+      throws UnreadableDataException {
+    TextSources.Part part = request.measuring() ? parts.getFirst() : parts.getLast();
+    ChatFiles files = new ChatFiles(part.corpus(), names);
+    Set<String> fields = names.wanted();
+    if (allFields) {
+      files.read(record -> {
+        fields.addAll(record.fields());
+        return true;
+      });
+    }
+    Map<Long, Integer> open = new HashMap<>();
+    heldOut.forEach(example -> open.merge(HeldOutExamples.key(example, 0), 1, Integer::sum));
+    Predicate<Example> wanted =
+        example -> {
+          Integer left = open.computeIfPresent(HeldOutExamples.key(example, 0), (_, n) -> n - 1);
+          return left != null && left >= 0;
+        };
+    List<List<Question>> questions = new ArrayList<>();
+    List<RawRecord> batch = new ArrayList<>();
+    files.read(
+        fields,
+        record -> {
+          batch.add(record);
+          if (batch.size() == BATCH) {
+            questions.addAll(reader.questions(batch, wanted, everyAnswer));
+            batch.clear();
+          }
+          return true;
+        });
+    questions.addAll(reader.questions(batch, wanted, everyAnswer));
+    return questions;
   }
 
   private List<String> notices() {

@@ -90,12 +90,17 @@ final class ChatFiles {
    * @return the names of the files in a folder that hold no records, such as notes and settings
    */
   List<String> read(Sink sink) throws UnreadableDataException {
+    return read(names.wanted(), sink);
+  }
+
+  /** The same with the values of these fields. */
+  List<String> read(Set<String> wanted, Sink sink) throws UnreadableDataException {
     corpus.rewind(0);
     List<String> skipped = new ArrayList<>();
     for (DocumentCandidate file : corpus.files()) {
       if (!corpus.hasRecords(file) || isSettings(file)) {
         skipped.add(file.name());
-      } else if (!read(file, names.wanted(), sink)) {
+      } else if (!read(file, wanted, sink)) {
         break;
       }
     }

@@ -2,9 +2,14 @@ package org.estafette.actor.config;
 
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.Range;
+import org.estafette.algorithm.method.Scope;
 
-/** {@code estafette.evaluation}. */
-public record EvaluationSection(double every, int batches, int sample) {
+/**
+ * {@code estafette.evaluation}.
+ *
+ * @param judge the score of a fine-tune's answers, built in or a reward function; empty for none
+ */
+public record EvaluationSection(double every, int batches, int sample, String judge, int questions) {
   private static final Option<Double> EVERY =
       Option.number(
           "evaluation.every",
@@ -24,7 +29,33 @@ public record EvaluationSection(double every, int batches, int sample) {
           Range.within(0, 10_000),
           "Tokens of sample text generated per validation. A short fine-tune lowers the default.");
 
-  static final Keys KEYS = new Keys().add(EVERY, BATCHES, SAMPLE);
+  private static final Option<String> SCORE =
+      Option.text(
+              "evaluation.score",
+              "",
+              "Judges a fine-tune's answers to held-out chats, before and after (docs/validation.md).")
+          .where(
+              "exact, number, json, tool-call, regex:PATTERN, or \"\" for none",
+              score -> score.isEmpty() || isBuiltIn(score));
+  private static final Option<String> REWARD =
+      Option.text("evaluation.reward", "", "A Python function that judges them instead.")
+          .where("FILE.py:FUNCTION, or \"\" for none", given -> given.isEmpty() || isReward(given))
+          .in(Scope.MACHINE);
+  private static final Option<Integer> QUESTIONS =
+      Option.integer(
+          "evaluation.questions", 200, Range.atLeast(1), "The most answers that a run scores.");
+
+  static final Keys KEYS = new Keys().add(EVERY, BATCHES, SAMPLE, SCORE, REWARD, QUESTIONS);
+
+  /** Whether a score is one of ours. */
+  public static boolean isBuiltIn(String score) {
+    return score.matches("(?s)exact|number|json|tool-call|regex:.+");
+  }
+
+  /** Whether it names a function in a Python file. */
+  public static boolean isReward(String score) {
+    return !isBuiltIn(score) && score.matches("(?U).+\\.py:\\w+");
+  }
 
   /** Whether {@link #every} differs from its default, which a fine-tune adapts to its length. */
   public boolean setsEvery() {
@@ -42,6 +73,13 @@ public record EvaluationSection(double every, int batches, int sample) {
   }
 
   static EvaluationSection read(SectionReader v) {
-    return new EvaluationSection(v.get(EVERY), v.get(BATCHES), v.get(SAMPLE));
+    String score = v.get(SCORE);
+    String reward = v.get(REWARD);
+    if (!score.isEmpty() && !reward.isEmpty()) {
+      throw new ConfigException(
+          "evaluation.score with evaluation.reward (expected only one of the two)");
+    }
+    return new EvaluationSection(
+        v.get(EVERY), v.get(BATCHES), v.get(SAMPLE), score + reward, v.get(QUESTIONS));
   }
 }

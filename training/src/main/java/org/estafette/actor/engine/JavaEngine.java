@@ -21,6 +21,7 @@ import org.estafette.actor.plan.PlanRefusal;
 import org.estafette.actor.plan.SharedModelKind;
 import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.loss.LossModel;
+import org.estafette.algorithm.model.Generator;
 import org.estafette.algorithm.model.LanguageModel;
 import org.estafette.algorithm.model.Model;
 import org.estafette.algorithm.train.DeviceTrainer;
@@ -266,6 +267,11 @@ public class JavaEngine implements Engine {
   protected Footprint scorerFootprint() {
     try (Model probe = models.inspectValidated()) {
       long cache = config.output().evaluation().sample() > 0 ? TextSampler.cacheElements(probe) : 0;
+      if (!config.output().evaluation().judge().isEmpty()) {
+        long one = TextSampler.cacheElements(probe);
+        long all = one * config.output().evaluation().questions();
+        cache = Math.max(one, Math.min(all, Generator.BATCH_ELEMENTS));
+      }
       return DeviceValidator.footprint(VALIDATION, devices.of(0), probe)
           .plus(
               Footprint.of(

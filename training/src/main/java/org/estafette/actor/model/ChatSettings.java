@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.IntUnaryOperator;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.DataSection;
 import org.estafette.actor.config.MethodKind;
@@ -76,6 +77,24 @@ public final class ChatSettings {
       return settings;
     }
     return settings;
+  }
+
+  /**
+   * A context in which the model can answer the chats that are measured; none for other data.
+   *
+   * @param needed gives it for the length of the longest example
+   */
+  public static Map<String, String> forAnswers(RunConfig config, IntUnaryOperator needed)
+      throws IOException {
+    try (ChatData chats = open(config, true, ReadProgress.NONE, line -> {}).orElse(null)) {
+      int wanted = chats == null ? 0 : needed.applyAsInt(chats.lengths().length(1));
+      int context = Math.min(wanted, positions(config));
+      return context > config.model().context()
+          ? Map.of(CONTEXT, String.valueOf(context))
+          : Map.of();
+    } catch (UnreadableDataException | IllegalArgumentException e) {
+      return Map.of(); // Reading the data for good will report it.
+    }
   }
 
   /** Whether a user's settings choose the context. */

@@ -13,7 +13,6 @@ import org.estafette.actor.record.BytesPerToken;
 import org.estafette.actor.record.DiscardedWork;
 import org.estafette.actor.record.Exchanges;
 import org.estafette.actor.record.FineTuneResult;
-import org.estafette.actor.record.HeldOutQuestion;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.record.Pushes;
 import org.estafette.actor.record.Staleness;
@@ -207,15 +206,15 @@ public final class RunMonitor {
      * @param isNew whether the validation is new
      */
     public Metric.ProgressPoint point(double at, boolean isNew) {
-      return point(at, isNew, tokensPerSecond(), null, null);
+      return point(at, isNew, tokensPerSecond(), null);
     }
 
     private Metric.ProgressPoint point(
         double at,
         boolean isNew,
         double rate,
-        @Nullable String sample,
-        @Nullable HeldOutQuestion question) {
+        @Nullable Validation result) {
+      FineTuneResult fineTune = result == null ? null : result.fineTune();
       return new Metric.ProgressPoint(
           at,
           tokens,
@@ -230,10 +229,11 @@ public final class RunMonitor {
           updates.staleness(),
           updates.exchanges(),
           telemetry,
-          sample,
+          result == null ? null : result.sample(),
           epsilon,
-          question,
-          isNew ? loss(validated.core()) : null);
+          result == null ? null : result.question(),
+          isNew ? loss(validated.core()) : null,
+          fineTune == null ? null : fineTune.score());
     }
   }
 
@@ -671,6 +671,7 @@ public final class RunMonitor {
               result.sample(),
               null,
               result.question(),
+              null,
               null));
     }
   }
@@ -727,10 +728,7 @@ public final class RunMonitor {
     double rate = throughput.point(at, tokens);
     nextPoint = tokens + Math.max(1, budgetTokens / POINTS);
     Snapshot now = takeSnapshot(at);
-    write(
-        result == null
-            ? now.point(at, false, rate, null, null)
-            : now.point(at, true, rate, result.sample(), result.question()));
+    write(now.point(at, result != null, rate, result));
   }
 
   private static @Nullable Double loss(@Nullable Score score) {

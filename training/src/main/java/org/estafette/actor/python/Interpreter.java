@@ -19,6 +19,7 @@ import org.estafette.platform.Tools;
  */
 public record Interpreter(Path path, String source, Map<String, String> versions, String problem) {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final String BROKEN = "does not run";
   private static final String MARK = "estafette-has ";
 
   /** Imports none of the libraries, and nothing from the current folder. */
@@ -35,7 +36,7 @@ public record Interpreter(Path path, String source, Map<String, String> versions
     Library.ALL.forEach(library -> command.add(library.name()));
     Tools.Output output = tools.run(TIMEOUT, command);
     if (output.status() != 0) {
-      return new Interpreter(path, source, Map.of(), "does not run (" + output.lastLine() + ")");
+      return new Interpreter(path, source, Map.of(), BROKEN + " (" + output.lastLine() + ")");
     }
     Map<String, String> versions = new HashMap<>();
     for (String line : output.lines()) {
@@ -50,6 +51,11 @@ public record Interpreter(Path path, String source, Map<String, String> versions
             .collect(Collectors.joining(", "));
     return new Interpreter(
         path, source, Map.copyOf(versions), objections.isEmpty() ? "" : "has " + objections);
+  }
+
+  /** Whether it can be started, whatever libraries it has. */
+  public boolean runs() {
+    return !problem.startsWith(BROKEN);
   }
 
   boolean isUsable() {

@@ -2,7 +2,10 @@ package org.estafette.actor.record;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * @param answer the model's latest answer to it; null if there is none
  * @param time null for a simulated run
  * @param doubted a worker whose doubtful pushes are in the model; null if there is none
+ * @param score of the model's answers; null if the run has none
+ * @param endless whether the final model does not end its answer to the question
  */
 @API(status = API.Status.STABLE)
 public record FineTuneResult(
@@ -33,7 +38,9 @@ public record FineTuneResult(
     @Nullable HeldOutQuestion question,
     @Nullable String answer,
     @Nullable ValidationTime time,
-    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String doubted) {
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String doubted,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable TaskScores score,
+    boolean endless) {
   /** Losses that differ by a smaller factor count as equal. */
   public static final double NOTICEABLE = 1.02;
 
@@ -47,6 +54,22 @@ public record FineTuneResult(
    * @param checkpoint relative to the run folder
    */
   public record Best(double loss, long tokens, String checkpoint) {}
+
+  /** For a run without a score, whose model ends its answer. */
+  public FineTuneResult(
+      @Nullable Double before,
+      @Nullable Double after,
+      @Nullable Double accuracy,
+      @Nullable Best best,
+      String measuredOn,
+      boolean complete,
+      boolean chat,
+      @Nullable HeldOutQuestion question,
+      @Nullable String answer,
+      @Nullable ValidationTime time,
+      @Nullable String doubted) {
+    this(before, after, accuracy, best, measuredOn, complete, chat, question, answer, time, doubted, null, false);
+  }
 
   /** For a run that doubts no worker. */
   public FineTuneResult(
@@ -66,7 +89,7 @@ public record FineTuneResult(
   /** The same for a run that doubts that worker. */
   public FineTuneResult doubting(String worker) {
     return new FineTuneResult(
-        before, after, accuracy, best, measuredOn, complete, chat, question, answer, time, worker);
+        before, after, accuracy, best, measuredOn, complete, chat, question, answer, time, worker, score, endless);
   }
 
   /** The best checkpoint if it has learned something; otherwise null. */
@@ -88,6 +111,15 @@ public record FineTuneResult(
 
   private static boolean lower(double loss, double than) {
     return Double.isNaN(than) || loss * NOTICEABLE + TINY < than;
+  }
+
+  /** The {@link #warning} about the loss, and that about an answer without an end, if any. */
+  public List<String> warnings() {
+    String unended =
+        "The model does not end its held-out answer, so it will write on when it is served. Train"
+            + " for longer, or start from an instruct model, and check with `data show` that each"
+            + " answer ends with a token that is learned.";
+    return Stream.of(warning(), endless ? unended : null).filter(Objects::nonNull).toList();
   }
 
   /** What went wrong and what to do about it; null if the model has improved to the end. */

@@ -61,6 +61,7 @@ public sealed interface Metric {
    * @param epsilon privacy budget spent so far; null without differential privacy
    * @param question that the sample answers; null if it answers none
    * @param coreLoss the validation loss of the model's core; null if it was not measured
+   * @param score of a fine-tune's answers, as far as it is known at a validation; otherwise null
    */
   record ProgressPoint(
       double seconds,
@@ -79,7 +80,8 @@ public sealed interface Metric {
       @Nullable String sample,
       @Nullable Double epsilon,
       @Nullable HeldOutQuestion question,
-      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Double coreLoss)
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Double coreLoss,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable TaskScores score)
       implements Metric {
     /** Earlier releases wrote an ε for runs without a server, which were not private. */
     public ProgressPoint {
@@ -119,6 +121,7 @@ public sealed interface Metric {
           telemetry,
           sample,
           epsilon,
+          null,
           null,
           null);
     }
@@ -173,7 +176,8 @@ public sealed interface Metric {
           other.sample,
           epsilon,
           other.question,
-          other.coreLoss);
+          other.coreLoss,
+          other.score);
     }
   }
 

@@ -30,8 +30,12 @@ final class ReportFineTune {
           .raw("/best</code>.");
     }
     page.raw("</p>");
-    String warning = result.warning();
-    if (warning != null) {
+    if (result.score() != null) {
+      page.raw("<p>The score was ")
+          .text(result.score().toString())
+          .raw(". The ranges are 95 % confidence intervals.</p>");
+    }
+    for (String warning : result.warnings()) {
       page.raw("<p role=alert><strong>").text(warning).raw("</strong></p>");
     }
     page.raw("</section>");

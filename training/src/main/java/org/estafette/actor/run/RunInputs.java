@@ -24,6 +24,7 @@ import org.estafette.actor.plan.Planner;
 import org.estafette.actor.plan.RunPlan;
 import org.estafette.actor.plan.UnusedKeys;
 import org.estafette.actor.process.Processes;
+import org.estafette.actor.score.Scoring;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.data.Routing;
@@ -107,6 +108,7 @@ public final class RunInputs implements AutoCloseable {
       SettledData data =
           RoutedData.routed(use instanceof DataUse.New ? RoutedData.withoutRouter(read) : read);
       UnusedKeys.report(config, data.dataset(), once);
+      checkScore(data, use, once);
       ChosenEngine engine = search.finish(!(use instanceof DataUse.Measured));
       try {
         RunInputs inputs =
@@ -122,6 +124,16 @@ public final class RunInputs implements AutoCloseable {
       }
     } catch (IllegalArgumentException e) {
       throw new ConfigException(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** A score that cannot work is refused before the first step, and not found out after the last. */
+  private static void checkScore(SettledData data, DataUse use, Consumer<String> notices) {
+    RunConfig config = data.config();
+    boolean typed = config.typed("evaluation.score") || config.typed("evaluation.reward");
+    if (!config.output().evaluation().judge().isEmpty()
+        && (use instanceof DataUse.New || (typed && !(use instanceof DataUse.Measured)))) {
+      Scoring.ofRun(config, data.dataset(), notices).rehearse();
     }
   }
 

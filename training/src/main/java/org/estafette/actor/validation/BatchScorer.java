@@ -3,6 +3,7 @@ package org.estafette.actor.validation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CancellationException;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.estafette.actor.engine.Engine;
 import org.estafette.actor.feature.core.CoreEngine;
@@ -15,6 +16,7 @@ import org.estafette.algorithm.path.Modules;
 import org.estafette.algorithm.path.PathScores;
 import org.estafette.algorithm.train.Measurement;
 import org.estafette.algorithm.train.Scorer;
+import org.estafette.device.Cancellation;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
 import org.jspecify.annotations.Nullable;
@@ -136,6 +138,11 @@ final class BatchScorer implements AutoCloseable {
     }
     modules.readPath(path, assembled);
     return load(assembled);
+  }
+
+  /** Long work with these parameters, which {@link #cancel} ends early. */
+  <T> T with(FlatVector parameters, Function<Scorer, T> work) {
+    return Cancellation.call(() -> cancelled, () -> work.apply(load(parameters)));
   }
 
   /** The number of validation batches. */

@@ -22,6 +22,9 @@ final class ChosenQuestion {
   /** Room for an answer besides the expected one's length. */
   private static final int SPARE_TOKENS = 24;
 
+  /** A model that writes so many tokens after the whole expected answer does not end. */
+  private static final int ENDLESS = 64;
+
   /** Of a longer prompt, only the end is shown. */
   private static final int SHOWN_CHARACTERS = 2000;
 
@@ -31,9 +34,14 @@ final class ChosenQuestion {
   private final int[] expected;
   private final Set<Integer> stops;
 
+  /** The prompt and the expected answer; null if that has no end, because it was cut. */
+  private final int @Nullable [] answered;
+
+  private boolean lastWasCut;
+
   private ChosenQuestion(Example example, Tokenizer tokenizer) {
-    int end = answerEnd(example);
-    int start = answerStart(example, end);
+    int end = example.answerEnd();
+    int start = example.answerStart();
     this.tokenizer = tokenizer;
     this.prompt = example.tokens(0, start);
     this.firstPrompt = Routing.prompt(example);
@@ -43,6 +51,7 @@ final class ChosenQuestion {
       stop++;
     }
     this.expected = example.tokens(start, stop);
+    this.answered = stop < end ? example.tokens(0, stop) : null;
   }
 
   /**
@@ -56,8 +65,8 @@ final class ChosenQuestion {
     Example chosen = null;
     int shortest = Integer.MAX_VALUE;
     for (int i = 0; i < all.size() && shortest > SHORT_ANSWER; i += examples.paired() ? 2 : 1) {
-      int end = answerEnd(all.get(i));
-      int start = answerStart(all.get(i), end);
+      int end = all.get(i).answerEnd();
+      int start = all.get(i).answerStart();
       if (start > 1 && end - start < shortest) {
         shortest = end - start;
         chosen = all.get(i);
@@ -69,22 +78,6 @@ final class ChosenQuestion {
   /** The prompt of the chat's first answer. */
   int[] firstPrompt() {
     return firstPrompt;
-  }
-
-  private static int answerEnd(Example example) {
-    int end = example.length();
-    while (end > 0 && !example.counts(end - 1)) {
-      end--;
-    }
-    return end;
-  }
-
-  private static int answerStart(Example example, int end) {
-    int start = end;
-    while (start > 0 && example.counts(start - 1)) {
-      start--;
-    }
-    return start;
   }
 
   /**
@@ -109,8 +102,19 @@ final class ChosenQuestion {
     }
     int most = Math.min(limit, expected.length + SPARE_TOKENS);
     int[] answer = generator.generate(prompt, most, Sampling.greedy(), stops, token -> {});
-    return answer.length < most
-        ? tokenizer.decode(answer).strip()
-        : tokenizer.settled(answer).strip() + " …";
+    lastWasCut = answer.length == most;
+    return lastWasCut ? tokenizer.settled(answer).strip() + " …" : tokenizer.decode(answer).strip();
+  }
+
+  /**
+   * Whether the model of the last {@link #answer} does not stop. That answer may only have been too
+   * long for its limit, so the model is also given the expected one, which it just has to end.
+   */
+  boolean isEndless(Scorer loaded) {
+    TextGenerator generator = loaded.generator();
+    return lastWasCut
+        && answered != null
+        && generator != null
+        && generator.generate(answered, ENDLESS, Sampling.greedy(), stops, _ -> {}).length == ENDLESS;
   }
 }

@@ -39,6 +39,7 @@ final class FineTuneValidator implements Validator {
   private final TimeAccount time;
   private final boolean timed;
   private final Path file;
+  private final RunScores task;
 
   private volatile List<BatchScore> untrained;
   private @Nullable String firstSample;
@@ -63,6 +64,7 @@ final class FineTuneValidator implements Validator {
     this.timed = timed;
     this.file = checkpoints.folder().resolveSibling(ValidationFile.NAME);
     ValidationFile saved = ValidationFile.read(file);
+    this.task = new RunScores(parts, scorer, saved.task());
     this.untrained = batches.stillValid(saved.scores());
     if (Objects.equals(saved.question(), samples.question(null))) {
       this.firstSample = saved.sample();
@@ -97,7 +99,7 @@ final class FineTuneValidator implements Validator {
     ValidationPlan plan = plan(config);
     String data = batches.describe(plan.whole());
     if (last) {
-      return Metric.VALIDATING + " the final model on " + data;
+      return Metric.VALIDATING + " the final model on " + data + (task.isWanted() ? ", and scoring its answers" : "");
     }
     if (untrained.size() >= plan.whole()) {
       return "";
@@ -122,7 +124,7 @@ final class FineTuneValidator implements Validator {
       BatchScorer.Job sample =
           firstSample != null
               ? BatchScorer.Job.NONE
-              : loaded -> firstSample = sample(loaded, config, plan);
+              : loaded -> firstSample = sample(loaded, config, plan, false);
       untrained =
           time.validation(false, () -> scorer.extend(untrained, parameters, plan.curve(), sample));
       samples.restartShare(); // The plan has paid for the first sample.
@@ -134,6 +136,15 @@ final class FineTuneValidator implements Validator {
       untrained = time.validation(false, () -> extend(untrained, parameters, plan.whole()));
       save();
     }
+    if (task.isWanted()) {
+      time.validation(
+          false,
+          () -> {
+            task.measureUntrained();
+            return task;
+          });
+      save();
+    }
     return validation(score, firstSample, result(null, plan.whole(), false));
   }
 
@@ -143,7 +154,7 @@ final class FineTuneValidator implements Validator {
     ValidationPlan plan = plan(config);
     int count = last ? plan.whole() : plan.curve();
     BatchScorer.Job job =
-        sample ? loaded -> latestSample = sample(loaded, config, plan) : BatchScorer.Job.NONE;
+        sample ? loaded -> latestSample = sample(loaded, config, plan, last) : BatchScorer.Job.NONE;
     List<BatchScore> scores =
         time.validation(
             last,
@@ -152,6 +163,9 @@ final class FineTuneValidator implements Validator {
               keepIfBest(now, own, plan.curve());
               completeUntrained(count);
               ofCore = scorer.scoreOfCore(now, count);
+              if (last) {
+                task.measureFinal(now);
+              }
               return own;
             });
     save();
@@ -162,8 +176,8 @@ final class FineTuneValidator implements Validator {
         .withCore(ofCore);
   }
 
-  private @Nullable String sample(Scorer loaded, RunConfig config, ValidationPlan plan) {
-    return samples.write(loaded, config.output().evaluation().sample(), plan.sampleTokens());
+  private @Nullable String sample(Scorer loaded, RunConfig config, ValidationPlan plan, boolean last) {
+    return samples.write(loaded, config.output().evaluation().sample(), plan.sampleTokens(), last);
   }
 
   /** The same as the scorer's, for parameters that were read for this and are freed afterwards. */
@@ -240,7 +254,7 @@ final class FineTuneValidator implements Validator {
 
   private void save() {
     HeldOutQuestion asked = firstSample == null ? null : samples.question(null);
-    new ValidationFile(untrained, firstSample, asked, timed ? time.sum() : null).write(file);
+    new ValidationFile(untrained, firstSample, asked, timed ? time.sum() : null, task.saved()).write(file);
   }
 
   private Validation validation(Score score, @Nullable String sample, FineTuneResult result) {
@@ -269,7 +283,10 @@ final class FineTuneValidator implements Validator {
         samples.ofChats(),
         question,
         question == null ? null : latestSample,
-        timed ? time.sum() : null);
+        timed ? time.sum() : null,
+        null,
+        task.result(),
+        last && samples.isEndless());
   }
 
   @Override

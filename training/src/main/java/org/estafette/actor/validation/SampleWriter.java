@@ -24,6 +24,7 @@ final class SampleWriter {
   private final long seed;
   private final TimeAccount time;
   private final @Nullable ChosenQuestion question;
+  private boolean endless;
 
   /**
    * @param secret whether no text of the data may be shown
@@ -53,6 +54,11 @@ final class SampleWriter {
     share = new TimeShare(SHARE, System::nanoTime);
   }
 
+  /** Whether the final model does not end its answer to the question. */
+  boolean isEndless() {
+    return endless;
+  }
+
   boolean hasTimeLeft() {
     return share.hasTimeLeft();
   }
@@ -67,17 +73,22 @@ final class SampleWriter {
    *
    * @param answerTokens limit for an answer
    * @param textTokens length of a free text
+   * @param last whether the model is the final one of a fine-tune
    */
-  @Nullable String write(Scorer loaded, int answerTokens, int textTokens) {
+  @Nullable String write(Scorer loaded, int answerTokens, int textTokens, boolean last) {
     if (answerTokens == 0) {
       return null;
     }
     share.start();
     try {
-      return time.sample(() ->
-          question != null
-              ? question.answer(loaded, answerTokens)
-              : TextSampler.write(loaded, data.tokenizer(), textTokens, seed));
+      return time.sample(() -> {
+        if (question == null) {
+          return TextSampler.write(loaded, data.tokenizer(), textTokens, seed);
+        }
+        String answer = question.answer(loaded, answerTokens);
+        endless = last && question.isEndless(loaded);
+        return answer;
+      });
     } catch (CancellationException e) {
       throw e;
     } catch (RuntimeException e) {

@@ -50,14 +50,14 @@ final class ScratchValidator implements Validator {
     int batches = config.output().evaluation().batches();
     if (model.modules() == null) {
       Scorer loaded = scorer.load(model.dense());
-      return validation(loaded.score(batches), samples.write(loaded, tokens, tokens))
+      return validation(loaded.score(batches), samples.write(loaded, tokens, tokens, false))
           .withCore(scorer.scoreOfCore(model, Math.min(batches, scorer.batches())));
     }
     AtomicReference<@Nullable String> text = new AtomicReference<>();
     int count = Math.min(batches, scorer.batches());
     List<BatchScore> scores =
         scorer.extend(
-            List.of(), model, count, loaded -> text.set(samples.write(loaded, tokens, tokens)));
+            List.of(), model, count, loaded -> text.set(samples.write(loaded, tokens, tokens, false)));
     return validation(BatchScore.mean(scores, count), text.get());
   }
 

@@ -1,5 +1,6 @@
 package org.estafette.actor.validation;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,16 +20,18 @@ import org.slf4j.LoggerFactory;
  * @param sample that it wrote; null if there is none
  * @param question that the sample answers; null if it answers none
  * @param time spent so far; null in a simulation
+ * @param task the score of its answers; null if there is none
  */
 record ValidationFile(
     List<BatchScore> scores,
     @Nullable String sample,
     @Nullable HeldOutQuestion question,
-    @Nullable ValidationTime time) {
+    @Nullable ValidationTime time,
+    @JsonInclude(JsonInclude.Include.NON_NULL) RunScores.@Nullable Saved task) {
   static final String NAME = "validation.json";
 
   private static final Logger LOG = LoggerFactory.getLogger(ValidationFile.class);
-  private static final ValidationFile EMPTY = new ValidationFile(List.of(), null, null, null);
+  private static final ValidationFile EMPTY = new ValidationFile(List.of(), null, null, null, null);
 
   ValidationFile {
     scores = List.copyOf(scores);

@@ -1,7 +1,7 @@
 // Text that the model wrote at each validation, the newest unless an earlier one is chosen.
 
 import { $, say } from './dom.js';
-import { count, loss } from './format.js';
+import { count, loss, percent } from './format.js';
 
 let samples = [];
 let chosen = null; // Token count of the pinned sample; null follows the newest.
@@ -32,7 +32,22 @@ function show() {
   range.setAttribute('aria-valuetext', 'after ' + count(tokens) + ' tokens');
 }
 
+function estimate(score) {
+  const shown = score.share ? percent : (value) => value.toFixed(3);
+  return shown(score.value) + ' (' + shown(score.low) + ' to ' + shown(score.high) + ')';
+}
+
+/** The score of a fine-tune's answers, as far as it is known. */
+function showScore(scores) {
+  const known = ['before', 'after'].filter((when) => scores?.[when]);
+  $('task-score').hidden = known.length === 0;
+  if (!known.length) return;
+  const figures = known.map((when) => estimate(scores[when]) + ' ' + when).join(', ');
+  say($('task-score'), 'Score by ' + scores.name + ' on ' + count(scores[known[0]].answers) + ' held-out answers: ' + figures + '.');
+}
+
 export function showSample(store) {
+  showScore(store.points.findLast((p) => p.score)?.score);
   samples = store.points.filter((p) => p.sample || p.question);
   $('card-sample').hidden = samples.length === 0;
   $('card-loss').classList.toggle('alone', samples.length === 0);

@@ -7,9 +7,12 @@ import java.lang.foreign.ValueLayout;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.model.Generator;
 import org.estafette.algorithm.model.Score;
+import org.estafette.algorithm.model.TextGenerator;
 import org.estafette.algorithm.train.AdamW;
 import org.estafette.memory.Float32Vector;
 
@@ -140,6 +143,22 @@ final class Replica implements AutoCloseable {
       @Override
       public void close() {} // The engine drops its keys and values with the next parameters.
     };
+  }
+
+  /** See {@link TextGenerator#complete}. */
+  List<int[]> complete(List<TextGenerator.Prompt> prompts, Set<Integer> stops, int vocabulary) {
+    int[] all = prompts.stream().flatMapToInt(prompt -> IntStream.of(prompt.tokens())).toArray();
+    MemorySegment tokens = buffer((long) Integer.BYTES * all.length);
+    MemorySegment.copy(all, 0, tokens, ValueLayout.JAVA_INT, 0, all.length);
+    List<Integer> lengths = prompts.stream().map(prompt -> prompt.tokens().length).toList();
+    List<Integer> limits = prompts.stream().map(TextGenerator.Prompt::most).toList();
+    Map<String, ?> fields =
+        Map.of("lengths", lengths, "limits", limits, "stops", stops, "vocabulary", vocabulary);
+    return ask("continue", fields, tokens, MemorySegment.NULL)
+        .path("texts")
+        .valueStream()
+        .map(text -> text.valueStream().mapToInt(JsonNode::asInt).toArray())
+        .toList();
   }
 
   private JsonNode on(String op, Batch.Tokens batch, Map<String, ?> more, MemorySegment into) {

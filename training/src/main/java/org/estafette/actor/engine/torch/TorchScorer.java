@@ -1,13 +1,18 @@
 package org.estafette.actor.engine.torch;
 
+import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
+import java.util.function.Supplier;
 import org.estafette.actor.engine.Engine;
 import org.estafette.actor.model.ModelSpec;
 import org.estafette.actor.process.ProcessFailure;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.model.Generator;
+import org.estafette.algorithm.model.Sampling;
 import org.estafette.algorithm.model.Score;
 import org.estafette.algorithm.model.TextGenerator;
 import org.estafette.algorithm.train.LocalScorer;
@@ -75,18 +80,32 @@ final class TorchScorer implements LocalScorer {
 
   @Override
   public TextGenerator generator() {
-    // No second try here: the caller has seen the first tokens already.
     Generator generator = new Generator(spec.vocabulary(), context, () -> replica().reader());
-    return (prompt, most, sampling, stops, out) ->
-        host.inOneTurn(() -> generator.generate(prompt, most, sampling, stops, out));
+    return new TextGenerator() {
+      @Override
+      public int[] generate(
+          int[] prompt, int most, Sampling sampling, Set<Integer> stops, IntConsumer out) {
+        // No second try here: the caller has seen the first tokens already.
+        return host.inOneTurn(() -> generator.generate(prompt, most, sampling, stops, out));
+      }
+
+      @Override
+      public List<int[]> complete(List<Prompt> prompts, Set<Integer> stops) {
+        return triedTwice(() -> replica().complete(prompts, stops, spec.vocabulary()));
+      }
+    };
   }
 
   private <T> T pass(Function<ValidationPass, T> work) {
+    return triedTwice(() -> work.apply(newPass()));
+  }
+
+  private <T> T triedTwice(Supplier<T> work) {
     try {
-      return work.apply(newPass());
+      return work.get();
     } catch (ProcessFailure e) {
       dropReplica();
-      return work.apply(newPass());
+      return work.get();
     }
   }
 

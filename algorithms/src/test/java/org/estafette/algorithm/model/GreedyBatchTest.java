@@ -1,0 +1,96 @@
+package org.estafette.algorithm.model;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.estafette.algorithm.model.TextGenerator.Prompt;
+import org.estafette.algorithm.train.DeviceValidator;
+import org.estafette.device.Device;
+import org.estafette.device.DeviceArena;
+import org.estafette.device.DeviceVector;
+import org.estafette.device.Devices;
+import org.estafette.memory.Float32Vector;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Holds batches, and a model that grows, against one text at a time. */
+final class GreedyBatchTest {
+  private static final Device DEVICE = Devices.open("cpu");
+  private static final Set<Integer> STOPS = Set.of(4);
+
+  private static Generator generator(Model model, DeviceArena arena) {
+    DeviceVector parameters = arena.all().slice(0, model.layout().length());
+    Float32Vector values = PackTest.values(model.layout());
+    // Larger weights make the next token depend on all that came before.
+    for (long i = 0; i < values.length(); i++) {
+      values.set(i, 6 * values.get(i));
+    }
+    DEVICE.upload(values, parameters);
+    return Objects.requireNonNull(DeviceValidator.generator(model, parameters));
+  }
+
+  @ParameterizedTest
+  @MethodSource("org.estafette.algorithm.model.PackTest#models")
+  void aBatchShouldWriteWhatEachTextGetsAlone(Model model) {
+    Random random = new Random(1);
+    List<Prompt> prompts = new ArrayList<>();
+    int[] before = {1};
+    // More than a batch holds, with beginnings of any length in common, and some twice.
+    for (int i = 0; i < 80; i++) {
+      IntStream shared = IntStream.of(before).limit(1 + random.nextInt(40));
+      before = IntStream.concat(shared, random.ints(random.nextInt(12), 0, 13)).toArray();
+      before[0] = i % 9 == 0 ? random.nextInt(13) : before[0];
+      prompts.add(new Prompt(before, 1 + random.nextInt(12)));
+    }
+    try (model;
+        DeviceArena arena = DEVICE.allocate("parameters", model.layout().length())) {
+      Generator generator = generator(model, arena);
+      TextGenerator alone = generator::generate;
+      List<int[]> expected = alone.complete(prompts, STOPS);
+
+      assertThat(expected.stream().map(Arrays::toString).distinct().count()).isGreaterThan(10);
+      assertThat(generator.complete(prompts, STOPS)).containsExactlyElementsOf(expected);
+    }
+  }
+
+  @Test
+  void aTextThatOutgrowsItsModelShouldBeReadWholeByALargerOne() {
+    List<Integer> contexts = new ArrayList<>();
+    List<Integer> reads = new ArrayList<>();
+    Generator.Reader counting =
+        new Generator.Reader() {
+          @Override
+          public void read(int[] text, int from, int count, float[] logits) {
+            reads.add(count);
+          }
+
+          @Override
+          public void clear() {}
+
+          @Override
+          public void close() {}
+        };
+    GrowingReader reader =
+        new GrowingReader(
+            5000,
+            context -> {
+              contexts.add(context);
+              return new Generator(2, context, () -> counting);
+            });
+    Generator generator = new Generator(2, 5000, () -> reader);
+
+    generator.generate(new int[1000], 1060, Sampling.greedy(), _ -> {});
+    generator.generate(new int[10], 2, Sampling.greedy(), _ -> {});
+    generator.generate(new int[4500], 2, Sampling.greedy(), _ -> {});
+
+    assertThat(contexts).containsExactly(2048, 3073, 5000);
+    assertThat(reads).filteredOn(count -> count > 1).containsExactly(1000, 2049, 10, 4500);
+  }
+}

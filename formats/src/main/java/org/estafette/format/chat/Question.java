@@ -1,0 +1,93 @@
+package org.estafette.format.chat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.estafette.algorithm.data.Example;
+import org.estafette.format.chat.Chat.Turn;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An answer of a record, and the prompt that a server would write for it.
+ *
+ * @param place the record's file and position
+ * @param answer with the token that ends it
+ * @param asked the messages before the answer, or a text if that is the record's prompt
+ * @param calls the names of the tools in the answer's {@code tool_calls}
+ * @param columns the fields of the record that were read
+ */
+public record Question(
+    String place,
+    int[] prompt,
+    int[] answer,
+    Object asked,
+    List<String> calls,
+    Map<String, Object> columns) {
+  /** Long enough for the whole answer to be marked. */
+  private static final int ANY_CONTEXT = 1 << 24;
+
+  /**
+   * The answers of a record that would be learned; of a preference, the chosen ones.
+   *
+   * @param text the record's prompt, if that is a text
+   * @param onlyLast whether the earlier answers of a chat are left out
+   */
+  static List<Question> of(
+      RawRecord record,
+      ChatRecord content,
+      @Nullable String text,
+      ChatEncoder encoder,
+      boolean onlyLast) {
+    List<Question> questions = new ArrayList<>();
+    if (content instanceof ChatRecord.Untemplated plain) {
+      Example example = encoder.encode(plain, ANY_CONTEXT).examples().getFirst();
+      add(record, example, plain.prompt(), List.of(), questions);
+      return questions;
+    }
+    Chat chat =
+        content instanceof ChatRecord.Preferred pair
+            ? onlyRead(pair.prompt()).followedBy(pair.chosen())
+            : ((ChatRecord.Single) content).chat();
+    for (int i = chat.turns().size() - 1; i >= 0 && (!onlyLast || questions.isEmpty()); i--) {
+      Turn turn = chat.turns().get(i);
+      if (turn.learned()) {
+        Chat before = onlyRead(chat.until(i));
+        Chat asked = before.followedBy(List.of(new Turn(turn.fields(), true, List.of())));
+        add(
+            record,
+            encoder.encode(new ChatRecord.Single(asked), ANY_CONTEXT).examples().getLast(),
+            text != null ? text : before.turns().stream().map(Turn::fields).toList(),
+            calls(turn),
+            questions);
+      }
+    }
+    return questions.reversed();
+  }
+
+  private static Chat onlyRead(Chat chat) {
+    return chat.with(chat.turns().stream().map(Turn::onlyRead).toList());
+  }
+
+  private static void add(
+      RawRecord record, Example example, Object asked, List<String> calls, List<Question> to) {
+    int start = example.answerStart();
+    if (start > 0) {
+      String place = record.file() + ", " + record.position();
+      int[] answer = example.tokens(start, example.answerEnd());
+      to.add(new Question(place, example.tokens(0, start), answer, asked, calls, record.values()));
+    }
+  }
+
+  private static List<String> calls(Turn turn) {
+    List<String> names = new ArrayList<>();
+    if (turn.fields().get("tool_calls") instanceof List<?> calls) {
+      for (Object call : calls) {
+        if (call instanceof Map<?, ?> outer) {
+          Map<?, ?> function = outer.get("function") instanceof Map<?, ?> inner ? inner : outer;
+          names.add(String.valueOf(function.get("name")));
+        }
+      }
+    }
+    return names;
+  }
+}

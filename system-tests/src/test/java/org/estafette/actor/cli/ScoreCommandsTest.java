@@ -1,0 +1,141 @@
+package org.estafette.actor.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.format.model.PretrainedModelsTest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Whether a model has learned its task: {@code evaluate --score} and {@code train --score}. */
+@Tag("system")
+final class ScoreCommandsTest {
+  private static final String MODEL = PretrainedModelsTest.folder("stories260K").toString();
+  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final String CALL =
+      """
+      {"messages": [{"role": "user", "content": "When?"}, {"role": "assistant", "tool_calls": \
+      [{"function": {"name": "tide", "arguments": "{\\"at\\": 1}"}}]}, {"role": "tool", \
+      "content": "5"}, {"role": "assistant", "content": "That is done."}]}""";
+
+  @TempDir static Path dir;
+
+  private static String chats(String name, String... things) throws IOException {
+    String line =
+        """
+        {"messages": [{"role": "user", "content": "What has Tom %d?"}, \
+        {"role": "assistant", "content": "A %s."}], "points": %1$d}""";
+    return Files.write(
+            dir.resolve(name),
+            IntStream.range(0, things.length).mapToObj(i -> line.formatted(i, things[i])).toList())
+        .toString();
+  }
+
+  private static InProcessCli.Result call(String options, String... command) throws Exception {
+    return InProcessCli.call(
+        dir, Stream.concat(Stream.of(command), Stream.of(options.split(" "))).toArray(String[]::new));
+  }
+
+  private static String output(String options, String... command) throws Exception {
+    InProcessCli.Result result = call(options, command);
+    assertThat(result.status()).as(result.err()).isZero();
+    return result.out();
+  }
+
+  private static String refusal(String options, String... command) throws Exception {
+    InProcessCli.Result result = call(options, command);
+    assertThat(result.status()).as(result.err()).isEqualTo(2);
+    return result.err();
+  }
+
+  private static String fineTune(Path run, String options) throws Exception {
+    String train = chats("train.jsonl", "ball", "ball", "ball", "ball", "ball", "ball");
+    String test = chats("test.jsonl", "ball", "cat", "ball", "ball");
+    return output(
+        "--plain --workers 1 --context 64 --batch 1 " + options,
+        "simulate", "--model", MODEL, "--data", train, "--validation", test, "--out", run.toString());
+  }
+
+  @Test
+  void aFineTuneShouldShowTheScoreThatEvaluateFinds() throws Exception {
+    Path run = dir.resolve("learned");
+    String screen = fineTune(run, "--epochs 10 --lr 0.003 --score exact");
+
+    String both = "0.0 % (0.0 % to 49.0 %) before, 75.0 % (30.1 % to 95.4 %) after, by exact on 4";
+    assertThat(screen).contains("  score     " + both).doesNotContain("does not end");
+    assertThat(run.resolve("report.html")).content().contains(both);
+    JsonNode scores = JSON.readTree(run.resolve("summary.json").toFile()).at("/fine_tune/score");
+    assertThat(scores.at("/after/value").asDouble()).isEqualTo(0.75);
+    assertThat(run.resolve("metrics.jsonl")).content().contains("\"score\":" + scores);
+
+    Path answers = dir.resolve("answers.jsonl");
+    String[] evaluate = {"evaluate", run.toString(), "--answers", answers.toString()};
+    assertThat(JSON.readTree(output("--score exact --json", evaluate)).get("score").asDouble())
+        .isEqualTo(0.75);
+    assertThat(output("--score exact", evaluate))
+        .contains("test.jsonl, line 2", "expected  A cat.", "answer    A ball.", "3 of 4 answers");
+    assertThat(Files.readAllLines(answers)).hasSize(4).element(1).asString().endsWith("\"score\":0.0}");
+  }
+
+  @Test
+  void aModelThatDoesNotEndItsAnswerShouldGetAWarning() throws Exception {
+    assertThat(fineTune(dir.resolve("endless"), "--epochs 1 --lr 1e-7"))
+        .contains("  warning   The model does not end its held-out answer");
+  }
+
+  @Test
+  void aToolCallShouldBeJudgedAndNotTheClosingSentence() throws Exception {
+    Path data = Files.writeString(dir.resolve("calls.jsonl"), CALL);
+    assertThat(output("--score tool-call --tokens 3", evaluate(data.toString())))
+        .contains("\"tide\"", "0 of 1 answers", "1 did not end")
+        .doesNotContain("That is done.");
+  }
+
+  private static String[] evaluate(String data, String... more) {
+    String answers = dir.resolve("other.jsonl").toString();
+    return Stream.concat(Stream.of("evaluate", MODEL, "--data", data, "--answers", answers), Stream.of(more))
+        .toArray(String[]::new);
+  }
+
+  @Test
+  void aRewardFunctionShouldGetTheArgumentsOfTrl() throws Exception {
+    Path code =
+        Files.writeString(
+            dir.resolve("rewards.py"),
+            """
+            def paid(prompts, completions, points, **kwargs):
+                assert prompts[0] == [{"role": "user", "content": "What has Tom 0?"}]
+                assert completions[0][0]["role"] == "assistant" and kwargs["expected"][0] == "A a."
+                return [p or None for p in points]
+            """);
+    String data = chats("rewarded.jsonl", "a", "b", "c");
+    String out = output("--json --tokens 2", evaluate(data, "--score", code + ":paid"));
+    assertThat(JSON.readTree(out).get("score").asDouble()).isEqualTo(1.5);
+
+    RunConfig config = ConfigReader.read(null, ScoreOptions.settings(code + ":paid"));
+    assertThat(config.output().evaluation().judge()).endsWith("rewards.py:paid");
+    assertThat(ConfigReader.renderForNodes(config)).doesNotContain("rewards.py");
+  }
+
+  @Test
+  void aScoreThatCannotWorkShouldBeRefused() throws Exception {
+    String data = chats("words.jsonl", "ball", "cat");
+    assertThat(refusal("--score exat", evaluate(data))).contains("regex:PATTERN");
+    assertThat(refusal("--score number", evaluate(data))).contains("have no number");
+    assertThat(refusal("--score tool-call", evaluate(data))).contains("no held-out chat calls");
+    assertThat(refusal("--score exact", "evaluate", MODEL, "--data", data, "--answers", data))
+        .contains("holds something else");
+    String out = dir.resolve("refused").toString();
+    assertThat(refusal("--score json", "simulate", "--model", MODEL, "--data", data, "--out", out))
+        .contains("no held-out answer can be scored");
+  }
+}
