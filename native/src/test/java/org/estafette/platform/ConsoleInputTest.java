@@ -33,7 +33,9 @@ final class ConsoleInputTest {
           }
         };
     InputStream piped = new ByteArrayInputStream("piped é\n".getBytes(UTF_8));
-    return new BufferedReader(ConsoleInput.open(Platform.Os.WINDOWS, windows, piped)).lines().toList();
+    return new BufferedReader(ConsoleInput.open(Platform.Os.WINDOWS, windows, piped))
+        .lines()
+        .toList();
   }
 
   @Test

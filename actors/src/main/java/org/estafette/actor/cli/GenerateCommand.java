@@ -247,7 +247,8 @@ final class GenerateCommand implements Callable<Integer> {
     private TextGenerator builtIn(Device on, MappedModel weights) throws IOException {
       closers.push(() -> closeSized.run());
       Float32Vector parameters = weights.parameters();
-      GrowingReader reader = new GrowingReader(context, length -> sized(on, weights, parameters, length));
+      GrowingReader reader =
+          new GrowingReader(context, length -> sized(on, weights, parameters, length));
       return new Generator(weights.form().vocabulary(), context, () -> reader);
     }
 
@@ -305,8 +306,7 @@ final class GenerateCommand implements Callable<Integer> {
   private void talk(Conversation conversation, Conversation.Answer answer, PrintStream out)
       throws IOException {
     if (prompt.isEmpty()) {
-      BufferedReader in =
-          new BufferedReader(ConsoleInput.open());
+      BufferedReader in = new BufferedReader(ConsoleInput.open());
       Console console = System.console();
       conversation.run(in, out, console != null && console.isTerminal(), answer);
     } else {
@@ -330,25 +330,29 @@ final class GenerateCommand implements Callable<Integer> {
       tell(
           String.format(
               Locale.ROOT,
-              "caution   the prompt has %,d tokens, and the model's context %,d: it reads only the end",
+              "caution   the prompt has %,d tokens, and the model's context %,d: it reads only the"
+                  + " end",
               text.length,
               context));
     }
     GenerationSpeed timed = new GenerationSpeed(read, System::nanoTime);
-    int[] answer = generator.generate(
-        text,
-        tokens,
-        new Sampling(temperature, topK, seed),
-        stops,
-        token -> {
-          timed.onToken();
-          print(stream.next(token), generated, out);
-        });
+    int[] answer =
+        generator.generate(
+            text,
+            tokens,
+            new Sampling(temperature, topK, seed),
+            stops,
+            token -> {
+              timed.onToken();
+              print(stream.next(token), generated, out);
+            });
     print(stream.end(), generated, out);
     out.println();
     out.flush();
     if (chat && read == text.length && read + answer.length > context) {
-      tell("caution   the answer has outgrown the context, and lost sight of the prompt's beginning");
+      tell(
+          "caution   the answer has outgrown the context, and lost sight of the prompt's"
+              + " beginning");
     }
     if (speed) {
       System.err.println("  speed     " + timed.describe());

@@ -84,7 +84,8 @@ final class ScoreOptions {
     if (score == null) {
       if (file != null || tokens != null) {
         throw new ConfigException(
-            (file != null ? "--answers" : "--tokens") + " without --score (expected both, or neither)");
+            (file != null ? "--answers" : "--tokens")
+                + " without --score (expected both, or neither)");
       }
       return;
     }
@@ -127,7 +128,8 @@ final class ScoreOptions {
             scoring.of(
                 generator,
                 limit(),
-                done -> System.err.printf(Locale.ROOT, "answering %,d to go%n", scoring.size() - done));
+                done ->
+                    System.err.printf(Locale.ROOT, "answering %,d to go%n", scoring.size() - done));
         write(marked, out);
       }
       if (json) {
@@ -138,7 +140,10 @@ final class ScoreOptions {
       }
     } catch (IOException e) {
       throw new ConfigException(
-          "--answers: the file cannot be written: " + e + " (expected a file in an existing folder)", e);
+          "--answers: the file cannot be written: "
+              + e
+              + " (expected a file in an existing folder)",
+          e);
     }
   }
 
@@ -151,7 +156,9 @@ final class ScoreOptions {
     try (InputStream in = Files.newInputStream(answers)) {
       if (!Arrays.equals(in.readNBytes(ours.length), ours)) {
         throw new ConfigException(
-            "--answers " + answers + " holds something else (expected a new file, or earlier answers)");
+            "--answers "
+                + answers
+                + " holds something else (expected a new file, or earlier answers)");
       }
     }
   }

@@ -53,7 +53,9 @@ public final class Generator implements TextGenerator {
     }
   }
 
-  /** The most elements of device memory that {@link #complete} takes, unless one text needs more. */
+  /**
+   * The most elements of device memory that {@link #complete} takes, unless one text needs more.
+   */
   public static final long BATCH_ELEMENTS = 1 << 27;
 
   private final int context;

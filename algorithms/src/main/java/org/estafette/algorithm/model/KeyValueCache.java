@@ -54,7 +54,9 @@ public final class KeyValueCache implements AutoCloseable {
     long ofLayer = texts * each;
     long attended = (long) shape.heads() * capacity;
     this.arena =
-        device.allocate("keys and values of " + (long) texts * capacity + " tokens", elements(shape, layers, texts));
+        device.allocate(
+            "keys and values of " + (long) texts * capacity + " tokens",
+            elements(shape, layers, texts));
     DeviceVector all = arena.all();
     this.keys = new DeviceVector[layers];
     this.values = new DeviceVector[layers];

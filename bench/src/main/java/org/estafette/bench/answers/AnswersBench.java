@@ -10,7 +10,9 @@ import java.util.Objects;
 import org.estafette.bench.Benchmarks;
 import org.estafette.bench.finetune.Workspace;
 
-/** Times {@code evaluate --score} against transformers' batched generate, and compares the texts. */
+/**
+ * Times {@code evaluate --score} against transformers' batched generate, and compares the texts.
+ */
 public final class AnswersBench {
   private static final int TOKENS = 64;
 
@@ -30,7 +32,8 @@ public final class AnswersBench {
 
     Path theirs = workspace.folder().resolve("transformers.json");
     List<String> script =
-        workspace.script(AnswersBench.class, "batched.py", workspace.model(), chats, TOKENS, theirs);
+        workspace.script(
+            AnswersBench.class, "batched.py", workspace.model(), chats, TOKENS, theirs);
     double whole = workspace.run("transformers", script).seconds();
     JsonNode peer = workspace.read("transformers.json");
     double generating = peer.get("seconds").asDouble();
@@ -45,7 +48,8 @@ public final class AnswersBench {
       command.addAll(List.of("--device", "cpu", "--engine", engine, "--answers", ours.toString()));
       double seconds = workspace.run(engine, command).seconds();
       int same = same(Files.readAllLines(ours), peer.get("answers"));
-      report.put(engine, Map.of("seconds", seconds, "share_of_time", seconds / whole, "same", same));
+      report.put(
+          engine, Map.of("seconds", seconds, "share_of_time", seconds / whole, "same", same));
     }
     report.put("wanted_share_of_time", 0.5);
     System.out.println(Benchmarks.json(report));

@@ -25,7 +25,8 @@ final class ScoreCommandsTest {
       """
       {"messages": [{"role": "user", "content": "When?"}, {"role": "assistant", "tool_calls": \
       [{"function": {"name": "tide", "arguments": "{\\"at\\": 1}"}}]}, {"role": "tool", \
-      "content": "5"}, {"role": "assistant", "content": "That is done."}]}""";
+      "content": "5"}, {"role": "assistant", "content": "That is done."}]}\
+      """;
 
   @TempDir static Path dir;
 
@@ -33,7 +34,8 @@ final class ScoreCommandsTest {
     String line =
         """
         {"messages": [{"role": "user", "content": "What has Tom %d?"}, \
-        {"role": "assistant", "content": "A %s."}], "points": %1$d}""";
+        {"role": "assistant", "content": "A %s."}], "points": %1$d}\
+        """;
     return Files.write(
             dir.resolve(name),
             IntStream.range(0, things.length).mapToObj(i -> line.formatted(i, things[i])).toList())
@@ -42,7 +44,8 @@ final class ScoreCommandsTest {
 
   private static InProcessCli.Result call(String options, String... command) throws Exception {
     return InProcessCli.call(
-        dir, Stream.concat(Stream.of(command), Stream.of(options.split(" "))).toArray(String[]::new));
+        dir,
+        Stream.concat(Stream.of(command), Stream.of(options.split(" "))).toArray(String[]::new));
   }
 
   private static String output(String options, String... command) throws Exception {
@@ -62,7 +65,15 @@ final class ScoreCommandsTest {
     String test = chats("test.jsonl", "ball", "cat", "ball", "ball");
     return output(
         "--plain --workers 1 --context 64 --batch 1 " + options,
-        "simulate", "--model", MODEL, "--data", train, "--validation", test, "--out", run.toString());
+        "simulate",
+        "--model",
+        MODEL,
+        "--data",
+        train,
+        "--validation",
+        test,
+        "--out",
+        run.toString());
   }
 
   @Test
@@ -83,7 +94,11 @@ final class ScoreCommandsTest {
         .isEqualTo(0.75);
     assertThat(output("--score exact", evaluate))
         .contains("test.jsonl, line 2", "expected  A cat.", "answer    A ball.", "3 of 4 answers");
-    assertThat(Files.readAllLines(answers)).hasSize(4).element(1).asString().endsWith("\"score\":0.0}");
+    assertThat(Files.readAllLines(answers))
+        .hasSize(4)
+        .element(1)
+        .asString()
+        .endsWith("\"score\":0.0}");
   }
 
   @Test
@@ -102,7 +117,8 @@ final class ScoreCommandsTest {
 
   private static String[] evaluate(String data, String... more) {
     String answers = dir.resolve("other.jsonl").toString();
-    return Stream.concat(Stream.of("evaluate", MODEL, "--data", data, "--answers", answers), Stream.of(more))
+    return Stream.concat(
+            Stream.of("evaluate", MODEL, "--data", data, "--answers", answers), Stream.of(more))
         .toArray(String[]::new);
   }
 
@@ -124,6 +140,13 @@ final class ScoreCommandsTest {
     RunConfig config = ConfigReader.read(null, ScoreOptions.settings(code + ":paid"));
     assertThat(config.output().evaluation().judge()).endsWith("rewards.py:paid");
     assertThat(ConfigReader.renderForNodes(config)).doesNotContain("rewards.py");
+  }
+
+  @Test
+  void aPromptThatIsCutShouldGetACaution() throws Exception {
+    String prompt = "Tom has a ball. ".repeat(120);
+    assertThat(call("--tokens 1", "generate", MODEL, "--prompt", prompt).err())
+        .containsPattern("the prompt has \\d+ tokens, and the model's context \\d+");
   }
 
   @Test

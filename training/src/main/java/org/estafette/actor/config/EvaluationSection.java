@@ -9,7 +9,8 @@ import org.estafette.algorithm.method.Scope;
  *
  * @param judge the score of a fine-tune's answers, built in or a reward function; empty for none
  */
-public record EvaluationSection(double every, int batches, int sample, String judge, int questions) {
+public record EvaluationSection(
+    double every, int batches, int sample, String judge, int questions) {
   private static final Option<Double> EVERY =
       Option.number(
           "evaluation.every",
@@ -33,7 +34,8 @@ public record EvaluationSection(double every, int batches, int sample, String ju
       Option.text(
               "evaluation.score",
               "",
-              "Judges a fine-tune's answers to held-out chats, before and after (docs/validation.md).")
+              "Judges a fine-tune's answers to held-out chats, before and after"
+                  + " (docs/validation.md).")
           .where(
               "exact, number, json, tool-call, regex:PATTERN, or \"\" for none",
               score -> score.isEmpty() || isBuiltIn(score));

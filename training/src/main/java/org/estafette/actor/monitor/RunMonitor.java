@@ -210,10 +210,7 @@ public final class RunMonitor {
     }
 
     private Metric.ProgressPoint point(
-        double at,
-        boolean isNew,
-        double rate,
-        @Nullable Validation result) {
+        double at, boolean isNew, double rate, @Nullable Validation result) {
       FineTuneResult fineTune = result == null ? null : result.fineTune();
       return new Metric.ProgressPoint(
           at,

@@ -68,7 +68,20 @@ public record FineTuneResult(
       @Nullable String answer,
       @Nullable ValidationTime time,
       @Nullable String doubted) {
-    this(before, after, accuracy, best, measuredOn, complete, chat, question, answer, time, doubted, null, false);
+    this(
+        before,
+        after,
+        accuracy,
+        best,
+        measuredOn,
+        complete,
+        chat,
+        question,
+        answer,
+        time,
+        doubted,
+        null,
+        false);
   }
 
   /** For a run that doubts no worker. */
@@ -89,7 +102,19 @@ public record FineTuneResult(
   /** The same for a run that doubts that worker. */
   public FineTuneResult doubting(String worker) {
     return new FineTuneResult(
-        before, after, accuracy, best, measuredOn, complete, chat, question, answer, time, worker, score, endless);
+        before,
+        after,
+        accuracy,
+        best,
+        measuredOn,
+        complete,
+        chat,
+        question,
+        answer,
+        time,
+        worker,
+        score,
+        endless);
   }
 
   /** The best checkpoint if it has learned something; otherwise null. */

@@ -127,7 +127,9 @@ public final class RunInputs implements AutoCloseable {
     }
   }
 
-  /** A score that cannot work is refused before the first step, and not found out after the last. */
+  /**
+   * A score that cannot work is refused before the first step, and not found out after the last.
+   */
   private static void checkScore(SettledData data, DataUse use, Consumer<String> notices) {
     RunConfig config = data.config();
     boolean typed = config.typed("evaluation.score") || config.typed("evaluation.reward");

@@ -55,7 +55,11 @@ record Comparison(
       pattern = Pattern.compile(expression);
     } catch (PatternSyntaxException e) {
       throw new ConfigException(
-          "--score regex:" + expression + ": " + e.getDescription() + " (expected a regular expression)",
+          "--score regex:"
+              + expression
+              + ": "
+              + e.getDescription()
+              + " (expected a regular expression)",
           e);
     }
     if (pattern.matcher("").groupCount() == 0) {

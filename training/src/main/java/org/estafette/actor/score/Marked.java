@@ -43,7 +43,8 @@ public record Marked(List<Answer> answers, double[] marks) {
 
   /** The wrong answers, or with rewards those below the best; the worst first. */
   public List<Answer> worst() {
-    double best = score().share() ? 1 : Arrays.stream(marks).filter(Double::isFinite).max().orElse(0);
+    double best =
+        score().share() ? 1 : Arrays.stream(marks).filter(Double::isFinite).max().orElse(0);
     return IntStream.range(0, marks.length)
         .filter(i -> marks[i] < best)
         .boxed()

@@ -53,7 +53,8 @@ final class RewardFunction implements Judge {
       Path exchange = folder.resolve("answers.json");
       try (InputStream code = RewardFunction.class.getResourceAsStream(SCRIPT)) {
         Files.copy(Objects.requireNonNull(code), script);
-        Json.LINES.writeValue(exchange.toFile(), answers.stream().map(RewardFunction::row).toList());
+        Json.LINES.writeValue(
+            exchange.toFile(), answers.stream().map(RewardFunction::row).toList());
         call(List.of(python(), script.toString(), file.toString(), function, exchange.toString()));
         return Json.LINES
             .readTree(exchange.toFile())
@@ -87,7 +88,8 @@ final class RewardFunction implements Judge {
             new ConfigException(
                 "--score "
                     + name()
-                    + ": there is no Python (expected one in an active environment or on the PATH)"))
+                    + ": there is no Python (expected one in an active environment or on the"
+                    + " PATH)"))
         .path()
         .toString();
   }

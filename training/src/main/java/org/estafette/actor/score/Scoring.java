@@ -88,7 +88,8 @@ public final class Scoring {
           all.stream().anyMatch(ToolCalls::isExpected)
               ? "--score tool-call: the chat template does not write tool calls (expected one that"
                   + " does, which --chat-template can name)"
-              : "--score tool-call: no held-out chat calls a tool (expected tool_calls in an answer)");
+              : "--score tool-call: no held-out chat calls a tool (expected tool_calls in an"
+                  + " answer)");
     }
     if (expected.isEmpty()) {
       throw new ConfigException(
@@ -100,7 +101,8 @@ public final class Scoring {
       // Evenly spread, because files are often sorted by topic.
       List<Answer> usable = List.copyOf(expected);
       expected.clear();
-      LongStream.range(0, most).forEach(i -> expected.add(usable.get((int) (i * usable.size() / most))));
+      LongStream.range(0, most)
+          .forEach(i -> expected.add(usable.get((int) (i * usable.size() / most))));
     }
   }
 
@@ -163,7 +165,8 @@ public final class Scoring {
         notices.accept(
             String.format(
                 Locale.ROOT,
-                "caution   the score leaves out %,d of %,d expected answers, which have %s; the first is in %s",
+                "caution   the score leaves out %,d of %,d expected answers, which have %s; the"
+                    + " first is in %s",
                 left.size(),
                 all.size(),
                 lack,
@@ -217,7 +220,9 @@ public final class Scoring {
    */
   public static int context(int longest, int tokens) {
     return Math.clamp(
-        (long) longest + (tokens > 0 ? tokens : Math.max(LEAST_TOKENS, longest)), 1, Integer.MAX_VALUE);
+        (long) longest + (tokens > 0 ? tokens : Math.max(LEAST_TOKENS, longest)),
+        1,
+        Integer.MAX_VALUE);
   }
 
   /**
@@ -228,7 +233,8 @@ public final class Scoring {
    */
   public Marked of(@Nullable TextGenerator model, int tokens, IntConsumer progress) {
     if (model == null) {
-      throw new ConfigException("--score with a model that writes no text (expected a language model)");
+      throw new ConfigException(
+          "--score with a model that writes no text (expected a language model)");
     }
     List<Integer> order =
         IntStream.range(0, size())
@@ -245,7 +251,8 @@ public final class Scoring {
         Answer right = expected.get(group.get(i));
         int[] own = written.get(i);
         boolean ended = own.length < prompts.get(i).most();
-        answers.set(group.get(i), new Answer(right.question(), right.text(), decode(own), own, ended));
+        answers.set(
+            group.get(i), new Answer(right.question(), right.text(), decode(own), own, ended));
       }
     }
     return new Marked(answers, judge.marks(answers));

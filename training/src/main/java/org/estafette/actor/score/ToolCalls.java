@@ -94,12 +94,14 @@ final class ToolCalls implements Judge {
   }
 
   private static @Nullable Call call(JsonNode object) {
-    JsonNode arguments = object.has("arguments") ? object.get("arguments") : object.get("parameters");
+    JsonNode arguments =
+        object.has("arguments") ? object.get("arguments") : object.get("parameters");
     if (!object.path("name").isTextual() || arguments == null) {
       return null;
     }
     return new Call(
-        object.get("name").asText(), arguments.isTextual() ? valueOf(arguments.asText()) : arguments);
+        object.get("name").asText(),
+        arguments.isTextual() ? valueOf(arguments.asText()) : arguments);
   }
 
   private static Object valueOf(String text) {

@@ -115,6 +115,7 @@ final class ChosenQuestion {
     return lastWasCut
         && answered != null
         && generator != null
-        && generator.generate(answered, ENDLESS, Sampling.greedy(), stops, _ -> {}).length == ENDLESS;
+        && generator.generate(answered, ENDLESS, Sampling.greedy(), stops, _ -> {}).length
+            == ENDLESS;
   }
 }

@@ -99,7 +99,10 @@ final class FineTuneValidator implements Validator {
     ValidationPlan plan = plan(config);
     String data = batches.describe(plan.whole());
     if (last) {
-      return Metric.VALIDATING + " the final model on " + data + (task.isWanted() ? ", and scoring its answers" : "");
+      return Metric.VALIDATING
+          + " the final model on "
+          + data
+          + (task.isWanted() ? ", and scoring its answers" : "");
     }
     if (untrained.size() >= plan.whole()) {
       return "";
@@ -176,7 +179,8 @@ final class FineTuneValidator implements Validator {
         .withCore(ofCore);
   }
 
-  private @Nullable String sample(Scorer loaded, RunConfig config, ValidationPlan plan, boolean last) {
+  private @Nullable String sample(
+      Scorer loaded, RunConfig config, ValidationPlan plan, boolean last) {
     return samples.write(loaded, config.output().evaluation().sample(), plan.sampleTokens(), last);
   }
 
@@ -254,7 +258,8 @@ final class FineTuneValidator implements Validator {
 
   private void save() {
     HeldOutQuestion asked = firstSample == null ? null : samples.question(null);
-    new ValidationFile(untrained, firstSample, asked, timed ? time.sum() : null, task.saved()).write(file);
+    new ValidationFile(untrained, firstSample, asked, timed ? time.sum() : null, task.saved())
+        .write(file);
   }
 
   private Validation validation(Score score, @Nullable String sample, FineTuneResult result) {

@@ -57,7 +57,10 @@ final class ScratchValidator implements Validator {
     int count = Math.min(batches, scorer.batches());
     List<BatchScore> scores =
         scorer.extend(
-            List.of(), model, count, loaded -> text.set(samples.write(loaded, tokens, tokens, false)));
+            List.of(),
+            model,
+            count,
+            loaded -> text.set(samples.write(loaded, tokens, tokens, false)));
     return validation(BatchScore.mean(scores, count), text.get());
   }
 

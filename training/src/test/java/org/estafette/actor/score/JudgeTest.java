@@ -22,7 +22,9 @@ final class JudgeTest {
   /** Which of the texts are right, as in "110". */
   private static String marks(Judge judge, String expected, String... texts) {
     double[] marks = judge.marks(Stream.of(texts).map(text -> answer(expected, text)).toList());
-    return Arrays.stream(marks).mapToObj(m -> String.valueOf((int) m)).collect(Collectors.joining());
+    return Arrays.stream(marks)
+        .mapToObj(m -> String.valueOf((int) m))
+        .collect(Collectors.joining());
   }
 
   @Test
@@ -41,7 +43,8 @@ final class JudgeTest {
     Judge number = Comparison.number();
     assertThat(marks(number, "2 * 600\n#### 1200", "$1,200.00.", "1.2e3", "1200 or 5", "-1200", ""))
         .isEqualTo("11000");
-    assertThat(marks(number, "0.75", "3/4", "\\boxed{\\frac{6}{8}}", ".75", "1/4")).isEqualTo("1110");
+    assertThat(marks(number, "0.75", "3/4", "\\boxed{\\frac{6}{8}}", ".75", "1/4"))
+        .isEqualTo("1110");
     assertThat(marks(number, "-4", "x = −4", "3-4")).isEqualTo("10");
     assertThat(number.lack(answer("none", ""))).isEqualTo("no number");
   }
@@ -83,7 +86,8 @@ final class JudgeTest {
                 call + call,
                 "That is done."))
         .isEqualTo("110000");
-    assertThat(marks(calls, "No tool can.", "I like the tide.", call, "tide(a=1)")).isEqualTo("100");
+    assertThat(marks(calls, "No tool can.", "I like the tide.", call, "tide(a=1)"))
+        .isEqualTo("100");
     String a = "<parameter=a>\n1\n</parameter>";
     String b = "<parameter=b>\nx\n</parameter>";
     String xml = "<function=tide>%s</function>";
