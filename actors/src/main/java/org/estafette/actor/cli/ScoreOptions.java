@@ -129,7 +129,8 @@ final class ScoreOptions {
                 generator,
                 limit(),
                 done ->
-                    System.err.printf(Locale.ROOT, "answering %,d to go%n", scoring.size() - done));
+                    System.err.printf(
+                        Locale.ROOT, "answers   %,d left to write%n", scoring.size() - done));
         write(marked, out);
       }
       if (json) {

@@ -150,6 +150,27 @@ final class ScoreCommandsTest {
   }
 
   @Test
+  @Tag("nightly")
+  void aRunFromScratchShouldReadOtherChatsByTheNewestRules() throws Exception {
+    Path text = Files.writeString(dir.resolve("text.txt"), "Tom has a ball.\n".repeat(400));
+    Path chats =
+        Files.writeString(
+            dir.resolve("new.jsonl"), "{\"instruction\": \"a\", \"response\": \"b\"}");
+    String run = dir.resolve("scratch").toString();
+    output(
+        "--tokens 64 --context 32 --batch 1 --workers 1 --set evaluation.sample=0",
+        "simulate",
+        "--tokenizer",
+        MODEL,
+        "--data",
+        text.toString(),
+        "--out",
+        run);
+    assertThat(output("--json", "evaluate", run, "--data", chats.toString()))
+        .contains("counted_tokens");
+  }
+
+  @Test
   void aScoreThatCannotWorkShouldBeRefused() throws Exception {
     String data = chats("words.jsonl", "ball", "cat");
     assertThat(refusal("--score exat", evaluate(data))).contains("regex:PATTERN");

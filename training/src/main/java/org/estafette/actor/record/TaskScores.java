@@ -25,7 +25,13 @@ public record TaskScores(String name, @Nullable TaskScore before, @Nullable Task
         + Objects.toString(after, "not measured")
         + " after, by "
         + name
-        + (any == null ? "" : String.format(Locale.ROOT, " on %,d held-out answers", any.answers()))
+        + (any == null
+            ? ""
+            : String.format(
+                Locale.ROOT,
+                " on %,d held-out answer%s",
+                any.answers(),
+                any.answers() == 1 ? "" : "s"))
         + (after == null || after.unended() == 0
             ? ""
             : String.format(Locale.ROOT, ", of which %,d did not end", after.unended()));

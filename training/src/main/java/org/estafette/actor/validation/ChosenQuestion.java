@@ -34,12 +34,12 @@ final class ChosenQuestion {
   private final int[] expected;
   private final Set<Integer> stops;
 
-  /** The prompt and the expected answer; null if that has no end, because it was cut. */
+  /** The prompt and the expected answer; null if the context has cut that. */
   private final int @Nullable [] answered;
 
   private boolean lastWasCut;
 
-  private ChosenQuestion(Example example, Tokenizer tokenizer) {
+  private ChosenQuestion(Example example, Tokenizer tokenizer, int context) {
     int end = example.answerEnd();
     int start = example.answerStart();
     this.tokenizer = tokenizer;
@@ -51,7 +51,7 @@ final class ChosenQuestion {
       stop++;
     }
     this.expected = example.tokens(start, stop);
-    this.answered = stop < end ? example.tokens(0, stop) : null;
+    this.answered = stop < context ? example.tokens(0, stop) : null;
   }
 
   /**
@@ -60,7 +60,7 @@ final class ChosenQuestion {
    *
    * @return null if no example has a prompt
    */
-  static @Nullable ChosenQuestion of(Examples examples, Tokenizer tokenizer) {
+  static @Nullable ChosenQuestion of(Examples examples, Tokenizer tokenizer, int context) {
     List<Example> all = examples.validation();
     Example chosen = null;
     int shortest = Integer.MAX_VALUE;
@@ -72,7 +72,7 @@ final class ChosenQuestion {
         chosen = all.get(i);
       }
     }
-    return chosen == null ? null : new ChosenQuestion(chosen, tokenizer);
+    return chosen == null ? null : new ChosenQuestion(chosen, tokenizer, context);
   }
 
   /** The prompt of the chat's first answer. */

@@ -35,7 +35,7 @@ final class SampleWriter {
     this.time = time;
     this.question =
         !secret && data instanceof ExampleDataset packed
-            ? ChosenQuestion.of(packed.examples(), data.tokenizer())
+            ? ChosenQuestion.of(packed.examples(), data.tokenizer(), config.model().context())
             : null;
   }
 
