@@ -12,6 +12,7 @@ import samples
 from guides import Reader
 from launcher import ROOT, Estafette
 from machines import Network
+from model_servers import Ollama, ollama_server
 from pretrained import NAME, Pretrained
 from resident import Resident
 
@@ -47,6 +48,13 @@ def resident(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Resident]:
     jvm = Resident(tmp_path_factory.mktemp("resident"), f"{TWO_CORES} {KERNELS_ONLY}")
     yield jvm
     jvm.close()
+
+
+@pytest.fixture(scope="session")
+def ollama(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Ollama]:
+    """An Ollama of the tests' own. Only the long tests have it installed."""
+    with ollama_server(tmp_path_factory.mktemp("ollama")) as server:
+        yield server
 
 
 @pytest.fixture

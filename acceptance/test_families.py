@@ -78,9 +78,6 @@ def test_an_export_keeps_the_processor_and_all_that_has_no_adapter(
     changed = [key for key in stored if not torch.equal(stored[key], written[key])]
     assert changed == ["model.language_model.layers.1.self_attn.q_proj.weight"]
 
-    refusal = resident.run("checkpoint", "export", base, tmp_path / "out.gguf", status=4)
-    assert "convert_hf_to_gguf.py" in refusal.screen
-
 
 def test_an_adapter_of_experts_is_refused_with_the_way_out(
     resident: Resident, tmp_path: Path

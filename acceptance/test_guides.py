@@ -2,15 +2,19 @@
 
 from __future__ import annotations
 
+import json
 from pathlib import Path
 
 import pytest
 
 from guides import CHAT_GUIDE, Reader, difference
 from launcher import ROOT
+from model_servers import Ollama, llama_server
 
+TOOLS_GUIDE = ROOT / "docs/guides/teach-a-model-to-call-tools.md"
 #: test_real_model.py follows the chat guide.
-PAGES = [ROOT / "docs/getting-started.md", *sorted({*ROOT.glob("docs/guides/*.md")} - {CHAT_GUIDE})]
+PAGES = [ROOT / "docs/getting-started.md",
+         *sorted({*ROOT.glob("docs/guides/*.md")} - {CHAT_GUIDE, TOOLS_GUIDE})]
 #: Guides that only the long tests follow, because other tests in CI cover their features.
 NIGHTLY = {
     "add-a-machine", "divide-a-model", "fine-tune-a-model", "study-stale-updates",
@@ -25,6 +29,25 @@ NIGHTLY = {
 def test_a_guide_prints_what_it_shows(reader: Reader, page: Path) -> None:
     reader.follow(page.read_text())
     assert reader.commands, "a guide needs a console block"
+
+
+@pytest.mark.nightly
+def test_a_model_that_learned_to_call_tools_does_so_in_both_servers(
+    reader: Reader, ollama: Ollama, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("OLLAMA_HOST", ollama.address)
+    reader.follow(TOOLS_GUIDE.read_text())
+    request = json.loads((reader.checkout / "my/request.json").read_text())
+    with llama_server(reader.checkout / "my/calls.gguf") as llama_cpp:
+        for server in (llama_cpp, ollama):
+            answer = server.post("v1/chat/completions", **request)["choices"][0]["message"]
+            (call,) = answer["tool_calls"]
+            assert call["function"]["name"] == "get_weather"
+            assert json.loads(call["function"]["arguments"]) == {"city": "Vienna"}
+            result = {"role": "tool", "tool_call_id": call["id"], "content": "7 C"}
+            later = request | {"messages": [*request["messages"], answer, result]}
+            answer = server.post("v1/chat/completions", **later)["choices"][0]["message"]
+            assert answer["content"] == "It is 7 degrees in Vienna."
 
 
 @pytest.mark.parametrize(

@@ -1,6 +1,7 @@
 package org.estafette.actor.cli;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
@@ -17,14 +18,17 @@ import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.machine.ConfiguredThreads;
 import org.estafette.actor.model.BaseSettings;
+import org.estafette.actor.record.PlainText;
 import org.estafette.format.gguf.GgufModel;
 import org.estafette.format.gguf.GgufType;
+import org.estafette.format.gguf.NeedsConverterException;
 import org.estafette.format.hub.Hub;
 import org.estafette.format.hub.HubName;
 import org.estafette.format.model.BaseWeights;
 import org.estafette.format.model.GenerationConfig;
 import org.estafette.format.model.ModelArchitecture;
 import org.estafette.format.model.ModelFolder;
+import org.estafette.format.model.ModelTerms;
 import org.estafette.format.model.ProcessorFiles;
 import org.estafette.format.safetensors.Dtype;
 import org.estafette.format.safetensors.SafetensorsWriter;
@@ -85,6 +89,13 @@ final class ExportCommand implements Callable<Integer> {
   @Option(names = "--core", description = "Write only the core of the run's model.")
   boolean core;
 
+  @Option(
+      names = "--long-context",
+      description =
+          "For GGUF: keep the model's whole context, even where llama.cpp then computes it"
+              + " differently.")
+  boolean longContext;
+
   private final StoredCore stored = new StoredCore();
 
   /** Null unless the model has paths. */
@@ -98,6 +109,9 @@ final class ExportCommand implements Callable<Integer> {
       paths = found;
       if (target.toString().toLowerCase(Locale.ROOT).endsWith(".gguf")) {
         writeGguf();
+      } else if (longContext) {
+        throw new ConfigException(
+            "--long-context with the folder " + target + " (expected a file that ends in .gguf)");
       } else {
         writeFolder();
       }
@@ -105,10 +119,10 @@ final class ExportCommand implements Callable<Integer> {
     return ExitStatus.OK.code();
   }
 
+  /** The model, before its core is taken. */
   private ModelFolder open() throws IOException {
     if (paths == null) {
-      ModelFolder full = StoredModel.open(path, base.folder);
-      return core ? stored.of(full) : full;
+      return StoredModel.open(path, base.folder);
     }
     if (core) {
       throw StoredCore.none(path);
@@ -119,21 +133,69 @@ final class ExportCommand implements Callable<Integer> {
     return paths.open(chosen, base.folder);
   }
 
+  private ModelCard cardOf(ModelFolder full) throws IOException {
+    String part = core ? "the core" : paths != null ? "path " + chosen : "";
+    return new ModelCard(path, full, part, ExportCommand::caution);
+  }
+
+  private static void caution(String text) {
+    System.err.println("  caution   " + text);
+  }
+
   private void writeGguf() throws IOException {
     GgufType type = dtype == null ? GgufType.F16 : ggufType(dtype);
     GgufExport export = new GgufExport(target);
-    GgufModel model = GgufModel.of(open(), type);
-    model.cautions().forEach(caution -> System.err.println("  caution   " + caution));
-    Path modelfile = export.write(model);
-    if (!modelfile.endsWith(GgufExport.MODELFILE)) {
-      System.err.println(
-          "  caution   "
-              + target.resolveSibling(GgufExport.MODELFILE)
-              + " has other content and was left as it is");
+    ModelFolder full = open();
+    ModelFolder folder = core ? stored.of(full) : full;
+    GgufModel model;
+    try {
+      model = GgufModel.of(folder, type, longContext);
+    } catch (NeedsConverterException e) {
+      leaveToConverter(folder, cardOf(full), type, String.valueOf(e.getMessage()));
+      return;
+    }
+    model.cautions().forEach(ExportCommand::caution);
+    ModelCard card = cardOf(full);
+    Map<String, Path> beside = export.write(model, card.text(stem()), card.terms());
+    if (!target.resolveSibling(GgufExport.MODELFILE).equals(beside.get(GgufExport.MODELFILE))) {
+      caution(
+          target.resolveSibling(GgufExport.MODELFILE) + " has other content and was left as it is");
     }
     System.out.printf(
         Locale.ROOT, "  model     %s, %s, %,.1f MB%n", target, type, Files.size(target) / 1e6);
-    System.out.println("  ollama    " + modelfile);
+    beside.forEach((name, file) ->
+        System.out.println(
+            switch (name) {
+              case GgufExport.MODELFILE -> "  ollama    " + file;
+              case ModelTerms.CARD -> "  card      " + file;
+              default -> "  licence   " + file;
+            }));
+  }
+
+  /** The target without its ending. */
+  private Path stem() {
+    return Path.of(target.toString().replaceFirst("(?i)\\.gguf$", ""));
+  }
+
+  /** Writes the folder that llama.cpp's converter takes, and prints the commands for the rest. */
+  private void leaveToConverter(ModelFolder folder, ModelCard card, GgufType type, String reason)
+      throws IOException {
+    caution(
+        PlainText.line(reason, PlainText.REASON)
+            + ", so the export is a folder; for "
+            + target
+            + ", run the command below in a checkout of llama.cpp");
+    writeFolder(folder, card, stem(), originalDtype(folder));
+    // The converter has no q4_0.
+    boolean twice = type == GgufType.Q4_0;
+    String file = JoinLines.quoted(target.toAbsolutePath().toString());
+    String first = twice ? JoinLines.quoted(stem().toAbsolutePath() + "-f16.gguf") : file;
+    System.out.printf(
+        "  convert   python convert_hf_to_gguf.py %s --outtype %s --outfile %s%n",
+        JoinLines.quoted(stem().toAbsolutePath().toString()), twice ? GgufType.F16 : type, first);
+    if (twice) {
+      System.out.println("            llama-quantize " + first + " " + file + " q4_0");
+    }
   }
 
   private void writeFolder() throws IOException {
@@ -146,9 +208,15 @@ final class ExportCommand implements Callable<Integer> {
         return;
       }
     }
-    ModelFolder folder = open();
+    ModelFolder full = open();
+    ModelFolder folder = core ? stored.of(full) : full;
+    writeFolder(
+        folder, cardOf(full), target, dtype == null ? originalDtype(folder) : fullName(dtype));
+  }
+
+  private static void writeFolder(ModelFolder folder, ModelCard card, Path target, String type)
+      throws IOException {
     ModelArchitecture form = folder.form();
-    String type = dtype == null ? originalDtype(folder) : fullName(dtype);
     Dtype written = dtype(type); // Fail before reading the weights, which can take minutes.
     Map<String, Object> config = form.content(type);
     Map<String, byte[]> tokenizer = Map.of();
@@ -159,6 +227,8 @@ final class ExportCommand implements Callable<Integer> {
           "  caution   " + folder.path() + " has no tokenizer, so the export has none");
     }
     Map<String, byte[]> files = new TreeMap<>(GenerationConfig.complete(tokenizer, config));
+    files.put(ModelTerms.CARD, card.text(target).getBytes(StandardCharsets.UTF_8));
+    files.putAll(card.terms().files());
     if (form.isMultimodal()) {
       files.putAll(processorOf(folder));
     }

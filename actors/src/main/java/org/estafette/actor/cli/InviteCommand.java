@@ -19,6 +19,7 @@ import org.estafette.actor.cli.client.ManagementFile;
 import org.estafette.actor.cli.client.TextTable;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.invitation.GatewayAddress;
 import org.estafette.actor.invitation.Invitation;
 import org.estafette.actor.invitation.InvitationFile;
@@ -91,7 +92,8 @@ final class InviteCommand implements Callable<Integer> {
           "--out " + out + " (expected a new file, in a folder that exists and can be written)");
     }
     RunFolder folder = folder();
-    if (!ConfigReader.recorded(folder.config(), Map.of()).network().gateway().enabled()) {
+    RunConfig config = ConfigReader.recorded(folder.config(), Map.of());
+    if (!config.network().gateway().enabled()) {
       throw noGateway(folder);
     }
     Invitations invitations = invitations(folder);
@@ -114,6 +116,7 @@ final class InviteCommand implements Callable<Integer> {
       InvitationFile.write(out, made);
       System.out.println("  join      estafette node --join file:" + out);
     }
+    JoinLines.terms(config).forEach(System.out::println);
     return ExitStatus.OK.code();
   }
 

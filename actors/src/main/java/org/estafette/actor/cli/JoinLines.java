@@ -1,14 +1,18 @@
 package org.estafette.actor.cli;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.invitation.Invitation;
 import org.estafette.actor.invitation.InvitationFile;
 import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.session.GatewayPlan;
 import org.estafette.actor.session.InvitedRun;
+import org.estafette.format.hub.Hub;
+import org.estafette.format.hub.HubName;
 
 /** The lines that tell how other machines join a run. They are for the terminal, never a log. */
 final class JoinLines {
@@ -33,7 +37,7 @@ final class JoinLines {
   }
 
   /** For a run with a gateway, whose first node is at this address. */
-  static List<String> of(String address, InvitedRun run, RunFolder folder) {
+  static List<String> of(String address, InvitedRun run, RunFolder folder, RunConfig config) {
     List<String> lines = new ArrayList<>();
     lines.add(
         "  cluster   "
@@ -49,7 +53,22 @@ final class JoinLines {
       lines.add(of(invitation));
       lines.add(MORE + "keep it secret; it is also in " + InvitationFile.in(folder.path()));
     }
+    lines.addAll(terms(config));
     return lines;
+  }
+
+  /** Those who join get the model from the run, without accepting its terms on the Hub. */
+  static List<String> terms(RunConfig config) {
+    return Stream.of(config.model().init(), config.model().adapter())
+        .map(location -> HubName.of(Path.of(location)))
+        .filter(name -> name != null && Hub.isGated(name))
+        .map(name ->
+            "  caution   "
+                + name.repository()
+                + " is gated, and its terms apply to all who join, since they get a copy from this"
+                + " run; ask them to accept the terms on its page")
+        .distinct()
+        .toList();
   }
 
   static List<String> of(GatewayPlan plan) {
@@ -62,7 +81,8 @@ final class JoinLines {
     return JOIN + invitation.text();
   }
 
-  private static String quoted(String word) {
+  /** A word for a shell. */
+  static String quoted(String word) {
     return word.matches("[\\w@%+=:,./-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
   }
 }

@@ -102,7 +102,8 @@ final class LauncherProcess {
         workers.stopRestarting();
         servers.end();
       });
-      invited.ifPresent(run -> JoinLines.of(node.address(), run, folder).forEach(out::println));
+      invited.ifPresent(
+          run -> JoinLines.of(node.address(), run, folder, config).forEach(out::println));
       servers.start(standby);
       if (!nodesOnly) {
         workers.start(stages);

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.estafette.actor.checkpoint.CheckpointException;
 import org.estafette.actor.checkpoint.ModuleFiles;
@@ -57,16 +58,19 @@ final class StoredModel {
 
   /** Whether a path is in the folder of a run that began without a pretrained model. */
   static boolean isFromScratch(Path path) {
+    return runConfig(path).filter(StoredModel::beganFromScratch).isPresent();
+  }
+
+  /** The config.conf of the run in whose folder a path is. */
+  static Optional<Path> runConfig(Path path) {
     if (isExternal(path)) {
-      return false;
+      return Optional.empty();
     }
     // The deepest are RUN/checkpoints/epochs/epoch-N.
     return Stream.of("", "../", "../../", "../../../")
         .map(up -> path.toAbsolutePath().resolve(up + "config.conf").normalize())
         .filter(Files::isRegularFile)
-        .findFirst()
-        .filter(StoredModel::beganFromScratch)
-        .isPresent();
+        .findFirst();
   }
 
   private static boolean beganFromScratch(Path conf) {

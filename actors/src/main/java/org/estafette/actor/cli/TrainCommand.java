@@ -434,7 +434,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
         ProgressPrinter.addresses(
             display,
             invited
-                .map(i -> JoinLines.of(coordinator.address(), i, folder))
+                .map(i -> JoinLines.of(coordinator.address(), i, folder, config))
                 .orElseGet(() -> JoinLines.of(coordinator.address(), config)),
             coordinator.management());
         children.onLastFinished(() -> coordinator.stop(RunActor.FINISHED));

@@ -20,12 +20,14 @@ final class ByteLevelBpe {
   private static final String CONTRACTION = "(?i:'s|'t|'re|'ve|'m|'ll|'d)";
   private static final String LEAD = "[^\\r\\n\\p{L}\\p{N}]?";
   private static final String WORD = LEAD + "\\p{L}+";
+  private static final String MARKED_WORD = LEAD + "[\\p{L}\\p{M}]+";
   private static final String UPPER = "[\\p{Lu}\\p{Lt}\\p{Lm}\\p{Lo}\\p{M}]";
   private static final String LOWER = "[\\p{Ll}\\p{Lm}\\p{Lo}\\p{M}]";
   private static final String LOWER_WORD = LEAD + UPPER + "*" + LOWER + "+";
   private static final String UPPER_WORD = LEAD + UPPER + "+" + LOWER + "*";
   private static final String DIGITS = "\\p{N}{1,3}";
   private static final String SIGNS = " ?[^\\s\\p{L}\\p{N}]+[\\r\\n]*";
+  private static final String UNMARKED_SIGNS = " ?[^\\s\\p{L}\\p{M}\\p{N}]+[\\r\\n]*";
   private static final String SIGNS_AND_SLASHES = " ?[^\\s\\p{L}\\p{N}]+[\\r\\n/]*";
   private static final String SPACES = "\\s*[\\r\\n]+|\\s+(?!\\S)|\\s+";
 
@@ -36,6 +38,8 @@ final class ByteLevelBpe {
           new Rule("llama-bpe", true, either(CONTRACTION, WORD, DIGITS, SIGNS, SPACES)),
           new Rule("dbrx", false, either(CONTRACTION, WORD, DIGITS, SIGNS, SPACES)),
           new Rule("qwen2", false, either(CONTRACTION, WORD, DIGIT, SIGNS, SPACES)),
+          new Rule(
+              "qwen35", false, either(CONTRACTION, MARKED_WORD, DIGIT, UNMARKED_SIGNS, SPACES)),
           new Rule(
               "tekken", true, either(LOWER_WORD, UPPER_WORD, DIGIT, SIGNS_AND_SLASHES, SPACES)),
           new Rule(
@@ -89,9 +93,7 @@ final class ByteLevelBpe {
     }
     metadata.put("tokenizer.ggml.model", "gpt2");
     metadata.put("tokenizer.ggml.pre", rule(pipeline, vocabulary).name());
-    metadata.put(
-        "tokenizer.ggml.merges",
-        vocabulary.merges().stream().map(m -> m.left() + " " + m.right()).toArray(String[]::new));
+    vocabulary.describeMerges(metadata);
   }
 
   private static Rule rule(JsonNode pipeline, Vocabulary vocabulary) {
@@ -103,11 +105,13 @@ final class ByteLevelBpe {
     return RULES.stream()
         .filter(rule -> rule.patterns().equals(patterns) && rule.ignoresMerges() == ignoresMerges)
         .findFirst()
-        .orElseThrow(() ->
-            Steps.unknown(
-                "pre_tokenizer",
-                pipeline.path("pre_tokenizer") + " and ignore_merges=" + ignoresMerges,
-                "one of its rules " + RULES.stream().map(Rule::name).toList()));
+        .orElseThrow(ByteLevelBpe::unknownRule);
+  }
+
+  private static NeedsConverterException unknownRule() {
+    return new NeedsConverterException(
+        "its tokenizer splits words by a rule that is not among "
+            + RULES.stream().map(Rule::name).toList());
   }
 
   private static List<String> patterns(JsonNode pipeline) {
@@ -123,9 +127,10 @@ final class ByteLevelBpe {
       } else if (type.equals("Split") && keepsMatches(step)) {
         // Some files have the line ends themselves in place of their escapes.
         patterns.add(step.at("/pattern/Regex").asText().replace("\r", "\\r").replace("\n", "\\n"));
+      } else if (type.equals("ByteLevel")) {
+        throw Steps.unknown("pre_tokenizer", step, "no space before the text");
       } else {
-        throw Steps.unknown(
-            "pre_tokenizer", step, "only splits into words, and no space before the text");
+        throw unknownRule();
       }
     }
     return patterns;

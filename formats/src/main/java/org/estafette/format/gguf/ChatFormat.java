@@ -1,77 +1,96 @@
 package org.estafette.format.gguf;
 
+import java.time.LocalDate;
+import java.time.ZoneId;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Pattern;
-import org.estafette.algorithm.tokenizer.ChatMessage;
 import org.estafette.algorithm.tokenizer.Tokenizer;
+import org.estafette.format.gguf.SampleChat.Mode;
+import org.estafette.format.gguf.SampleChat.Part;
+import org.estafette.format.gguf.SampleChat.Place;
+import org.estafette.format.gguf.SampleChat.ToolList;
+import org.estafette.format.gguf.SampleChat.Written;
+import org.estafette.format.tokenizer.ChatTokenizer;
 
 /**
- * The fixed texts that a chat template puts around plain messages. They are found by rendering
- * conversations, so no template has to be known.
+ * The fixed texts that a chat template puts before the parts of a chat. They are found by rendering
+ * samples, so no template has to be known.
  *
- * @param system how a chat with a system message begins; empty if the template takes none
- * @param beforeQuestion how any other chat begins, with the default system message if there is one
- * @param beforeAnswer between a question and an earlier answer
- * @param afterAnswer between an answer and the next question
- * @param prompt after the last question
+ * @param texts has no entry for a place that the template rejects
+ * @param tools empty unless the template writes tools and their calls in JSON
  */
-record ChatFormat(
-    Optional<Around> system,
-    String beforeQuestion,
-    String beforeAnswer,
-    String afterAnswer,
-    String prompt) {
-  private static final String MARK = "Zq7MessageZq7";
+record ChatFormat(Map<Place, Written> texts, Optional<ToolList> tools) {
+  // The letters are those of SampleChat. In the needed chats, each place must get the same text.
+  private static final String NEEDED = "Q QAQ QAQAQ QTQ";
+  private static final String NEEDED_FOR_TOOLS = " QCR QCRAQ QAQCRCR QMR QMRAQ QNR QNRAQ";
 
-  /** The texts before a system message, and between it and the first question. */
-  record Around(String before, String after) {}
+  /** Ollama drops the first messages of a long chat, and lets a model continue a last answer. */
+  private static final String OTHERS = "AQ AQAQ QA QT QAQA QQ QAR QARAQ";
 
-  /** Empty if the tokenizer has no template, or its turns are not all written alike. */
-  static Optional<ChatFormat> of(Tokenizer tokenizer) {
-    List<String> turns = around(tokenizer, "user", "assistant", "user", "assistant", "user");
-    if (turns.isEmpty()
-        || !turns.subList(1, 3).equals(turns.subList(3, 5))
-        || !around(tokenizer, "user").equals(List.of(turns.getFirst(), turns.getLast()))) {
+  private static final String OTHERS_FOR_TOOLS =
+      " QDRR QDRRAQ QOR QCRA QCRQ QC QCQ CR CRAQ MR MRAQ NR R RAQ";
+
+  /** Empty if the tokenizer has no template, or none that can be read. */
+  static Optional<ChatTokenizer> template(Tokenizer tokenizer) {
+    try {
+      return Optional.of(new ChatTokenizer(tokenizer, "", LocalDate.now(ZoneId.systemDefault())))
+          .filter(template -> template.origin() == ChatTokenizer.Origin.MODEL);
+    } catch (IllegalArgumentException unreadable) {
       return Optional.empty();
     }
-    List<String> first = around(tokenizer, "system", "user");
-    List<String> later = around(tokenizer, "system", "user", "assistant", "user");
-    Optional<Around> system = Optional.empty();
-    if (!first.isEmpty()) {
-      if (!later.equals(
-          List.of(first.get(0), first.get(1), turns.get(1), turns.get(2), turns.getLast()))) {
-        return Optional.empty();
-      }
-      system = Optional.of(new Around(first.get(0), first.get(1)));
-    }
-    return Optional.of(
-        new ChatFormat(system, turns.getFirst(), turns.get(1), turns.get(2), turns.getLast()));
   }
 
-  /** The texts before, between and after messages; none unless each is written once, in order. */
-  private static List<String> around(Tokenizer tokenizer, String... roles) {
-    List<ChatMessage> messages = new ArrayList<>();
-    for (String role : roles) {
-      messages.add(new ChatMessage(role, MARK + messages.size()));
+  /** Empty if the template does not write all turns alike. */
+  static Optional<ChatFormat> of(ChatTokenizer template) {
+    return SampleChat.toolList(template)
+        .flatMap(tools -> of(template, Optional.of(tools)))
+        .or(() -> of(template, Optional.empty()));
+  }
+
+  private static Optional<ChatFormat> of(ChatTokenizer template, Optional<ToolList> tools) {
+    boolean system =
+        new SampleChat("Q", new Mode(true, false, false))
+            .text(template)
+            .contains(SampleChat.SYSTEM);
+    List<Mode> modes =
+        Mode.all().stream()
+            .filter(mode -> (system || !mode.system()) && (tools.isPresent() || !mode.tools()))
+            .toList();
+    Map<Place, Written> texts = new LinkedHashMap<>();
+    for (String chat : (NEEDED + (tools.isPresent() ? NEEDED_FOR_TOOLS : "")).split(" ")) {
+      List<Map.Entry<Place, Written>> found = read(template, chat, modes, tools);
+      found.forEach(text -> texts.putIfAbsent(text.getKey(), text.getValue()));
+      if (found.isEmpty() || !texts.entrySet().containsAll(found)) {
+        return Optional.empty();
+      }
     }
-    String rest;
-    try {
-      rest = tokenizer.chat(messages).orElse("");
-    } catch (IllegalArgumentException rejected) {
-      return List.of();
+    for (String chat : (OTHERS + (tools.isPresent() ? OTHERS_FOR_TOOLS : "")).split(" ")) {
+      read(template, chat, modes, tools)
+          .forEach(text -> texts.putIfAbsent(text.getKey(), text.getValue()));
     }
-    List<String> texts = new ArrayList<>();
-    for (ChatMessage message : messages) {
-      String[] parts = rest.split(Pattern.quote(message.content()), -1);
-      if (parts.length != 2) {
+    return Optional.of(new ChatFormat(texts, tools));
+  }
+
+  /** Nothing unless the template writes the chat in every mode. */
+  private static List<Map.Entry<Place, Written>> read(
+      ChatTokenizer template, String chat, List<Mode> modes, Optional<ToolList> tools) {
+    List<Map.Entry<Place, Written>> all = new ArrayList<>();
+    for (Mode mode : modes) {
+      List<Map.Entry<Place, Written>> found = new SampleChat(chat, mode).read(template, tools);
+      if (found.isEmpty()) {
         return List.of();
       }
-      texts.add(parts[0]);
-      rest = parts[1];
+      all.addAll(found);
     }
-    texts.add(rest);
-    return texts;
+    return all;
+  }
+
+  /** The text between two parts early in a chat without a system message; empty if unknown. */
+  String between(Part first, Part second) {
+    Written text = texts.get(new Place(second, first, false, false, new Mode(false, false, false)));
+    return text == null ? "" : text.before();
   }
 }

@@ -4,24 +4,32 @@ import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.estafette.format.gguf.GgufWriter.Rows;
 import org.estafette.format.gguf.GgufWriter.Tensor;
+import org.estafette.format.model.BaseWeights;
 import org.estafette.format.model.ModelFolder;
+import org.estafette.kernel.WeightFormat;
 import org.estafette.kernel.WeightQuantizer;
 import org.estafette.memory.Float32Vector;
+import org.estafette.memory.StoredMatrix;
 import org.estafette.memory.TensorSpec;
+import org.jspecify.annotations.Nullable;
 
 /** Gathers a model's metadata and tensors for a GGUF file, and chooses the type of each tensor. */
 final class Contents {
   static final String TABLE = "token_embd.weight";
   static final String OUTPUT = "output.weight";
   static final String POSITIONS = "position_embd.weight";
+  private static final String CONVOLUTION = ".ssm_conv1d.weight";
+  private static final String ROUTER = ".ffn_gate_inp.weight";
 
   private final Map<String, Object> metadata = new LinkedHashMap<>();
   private final List<Tensor> tensors = new ArrayList<>();
@@ -29,6 +37,9 @@ final class Contents {
   private final String architecture;
   private final GgufType type;
   private final boolean tied;
+
+  /** Tensors that are read row by row from their files, by their names in the model. */
+  private final Map<String, StoredMatrix> mapped = new HashMap<>();
 
   /** Holds one tensor at a time. */
   private Float32Vector loaded = Float32Vector.allocate(0);
@@ -49,6 +60,21 @@ final class Contents {
     metadata.put("general.quantization_version", 2);
   }
 
+  /**
+   * Spares the loading of tensors without an adapter, one of which may have billions of weights.
+   */
+  void mapUnchanged() throws IOException {
+    BaseWeights weights = BaseWeights.merged(folder, folder.form().layout(), Set.of());
+    for (WeightFormat format :
+        List.of(WeightFormat.FLOAT32, WeightFormat.FLOAT16, WeightFormat.BFLOAT16)) {
+      mapped.putAll(weights.copiedIn(format));
+    }
+  }
+
+  String architecture() {
+    return architecture;
+  }
+
   /** Sets a key of the architecture. */
   void put(String key, Object value) {
     metadata.put(architecture + "." + key, value);
@@ -56,7 +82,32 @@ final class Contents {
 
   /** Adds a tensor of the model, with a change to its rows. */
   void add(String name, TensorSpec spec, UnaryOperator<Rows> change) {
-    add(name, spec, spec.shape(), () -> change.apply(rows(load(spec))));
+    // A convolution has one input for each output.
+    List<Integer> shape =
+        name.endsWith(CONVOLUTION)
+            ? List.of(spec.shape().getFirst(), spec.shape().getLast())
+            : spec.shape();
+    add(name, spec, shape, () -> change.apply(rows(spec)));
+  }
+
+  /** Adds matrices of one shape as one tensor. */
+  void addStacked(String name, List<TensorSpec> matrices) {
+    List<Integer> each = matrices.getFirst().shape();
+    int height = each.getFirst();
+    matrices.forEach(this::reserve);
+    Rows inTurn =
+        new Rows() {
+          private @Nullable Rows current;
+
+          @Override
+          public void read(int row, float[] into) throws IOException {
+            if (current == null || row % height == 0) {
+              current = rows(matrices.get(row / height));
+            }
+            current.read(row % height, into);
+          }
+        };
+    add(name, matrices.getFirst(), List.of(matrices.size(), height, each.getLast()), () -> inTurn);
   }
 
   /** Adds a matrix that the model stores as inputs × outputs. */
@@ -71,12 +122,19 @@ final class Contents {
   }
 
   private void add(String name, TensorSpec spec, List<Integer> shape, GgufWriter.Source source) {
-    largest = Math.max(largest, spec.size());
+    reserve(spec);
     tensors.add(new Tensor(name, shape, typeOf(name, shape), source));
   }
 
+  private void reserve(TensorSpec spec) {
+    largest = Math.max(largest, mapped.containsKey(spec.name()) ? 0 : spec.size());
+  }
+
   private GgufType typeOf(String name, List<Integer> shape) {
-    if (shape.size() == 1 || name.equals(POSITIONS)) {
+    if (shape.size() == 1
+        || name.equals(POSITIONS)
+        || name.endsWith(CONVOLUTION)
+        || name.endsWith(ROUTER)) {
       return GgufType.F32;
     }
     if (!type.fits(shape.getLast())) {
@@ -93,6 +151,19 @@ final class Contents {
     }
     folder.readTensor(spec, loaded);
     return loaded.segment();
+  }
+
+  private Rows rows(TensorSpec spec) throws IOException {
+    StoredMatrix matrix = mapped.get(spec.name());
+    if (matrix == null) {
+      return rows(load(spec));
+    }
+    Float32Vector one = Float32Vector.allocate(matrix.columns());
+    Rows widened = rows(one.segment());
+    return (row, into) -> {
+      matrix.rows(row, 1).widenInto(one);
+      widened.read(0, into);
+    };
   }
 
   private static Rows rows(MemorySegment values) {

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.estafette.algorithm.model.GptConfig;
 import org.estafette.algorithm.model.llama.LlamaConfig;
 import org.estafette.algorithm.tokenizer.Tokenizer;
@@ -13,6 +14,7 @@ import org.estafette.format.ModelFileException;
 import org.estafette.format.model.GenerationConfig;
 import org.estafette.format.model.ModelArchitecture;
 import org.estafette.format.model.ModelFolder;
+import org.estafette.format.model.ModelTerms;
 import org.estafette.format.safetensors.SafetensorsWriter.Sink;
 
 /**
@@ -23,17 +25,31 @@ public final class GgufModel {
   private final List<String> cautions = new ArrayList<>();
   private final Contents contents;
   private final GgufTokenizer tokenizer;
+  private final Sampling sampling;
+  private final Modelfile modelfile;
 
-  private GgufModel(ModelFolder folder, GgufType type) throws IOException {
-    ModelArchitecture form = folder.form();
-    this.contents =
-        switch (form.config()) {
-          case GptConfig gpt -> Gpt2Conversion.of(folder, gpt, type);
-          case LlamaConfig llama -> LlamaConversion.of(folder, llama, type, cautions::add);
-          default -> throw new IllegalArgumentException("llama.cpp has no " + form.config());
-        };
+  private GgufModel(ModelFolder folder, GgufType type, boolean longContext) throws IOException {
+    this.contents = convert(folder, type, longContext, cautions::add);
     contents.reportUnquantized(cautions::add);
-    this.tokenizer = new GgufTokenizer(tokenizer(folder), form.vocabulary(), cautions::add);
+    Tokenizer own = tokenizer(folder);
+    this.tokenizer =
+        new GgufTokenizer(own, folder.form().vocabulary(), contents.architecture(), cautions::add);
+    this.sampling = new Sampling(own);
+    this.modelfile = new Modelfile(tokenizer, sampling, contents.architecture(), cautions::add);
+  }
+
+  private static Contents convert(
+      ModelFolder folder, GgufType type, boolean longContext, Consumer<String> cautions)
+      throws IOException {
+    ModelArchitecture form = folder.form();
+    if (form.whyNotBuiltIn().isPresent()) {
+      return ListedConversion.of(folder, type, cautions);
+    }
+    return switch (form.config()) {
+      case GptConfig gpt -> Gpt2Conversion.of(folder, gpt, type);
+      case LlamaConfig llama -> LlamaConversion.of(folder, llama, type, longContext, cautions);
+      default -> throw new IllegalArgumentException("llama.cpp has no " + form.config());
+    };
   }
 
   /** With the stop tokens of config.json, unless a generation_config.json has replaced them. */
@@ -47,20 +63,18 @@ public final class GgufModel {
    * Checks a model without reading its weights.
    *
    * @param type of the matrices
+   * @param longContext whether the file gets the model's whole context, even where llama.cpp then
+   *     computes something else
+   * @throws NeedsConverterException if only llama.cpp's converter may know the model
    * @throws ModelFileException if llama.cpp could not load the model, would compute something else,
    *     or would find other tokens in ordinary text
    */
-  public static GgufModel of(ModelFolder folder, GgufType type) throws IOException {
-    String reason = folder.form().whyNotBuiltIn().orElse(null);
-    if (reason != null) {
-      throw new ModelFileException(
-          folder.path()
-              + " cannot become a GGUF file here: "
-              + reason
-              + "; export it as a folder, and give that to llama.cpp's convert_hf_to_gguf.py");
-    }
+  public static GgufModel of(ModelFolder folder, GgufType type, boolean longContext)
+      throws IOException {
     try {
-      return new GgufModel(folder, type);
+      return new GgufModel(folder, type, longContext);
+    } catch (NeedsConverterException e) {
+      throw e;
     } catch (IllegalArgumentException e) {
       throw new ModelFileException(
           folder.path()
@@ -82,17 +96,32 @@ public final class GgufModel {
    * @param file the name of the GGUF file beside it
    * @throws ModelFileException if a Modelfile cannot hold that name
    */
-  public String modelfile(String file) throws ModelFileException {
-    return Modelfile.text(file, tokenizer);
+  public String modelfile(String file, ModelTerms terms) throws ModelFileException {
+    return modelfile.text(file, terms);
   }
 
   /**
    * Writes the file.
    *
+   * @param name by which programs show the model
    * @throws ModelFileException if a tensor is missing, or has a number that the type cannot store
    */
-  public void writeTo(Sink sink) throws IOException {
+  public void writeTo(Sink sink, String name, ModelTerms terms) throws IOException {
     Map<String, Object> metadata = new LinkedHashMap<>(contents.metadata());
+    // llama.cpp splits text in another way for models with these names.
+    metadata.put("general.name", name.replaceAll("(?i)(phi(?=-?3)|modern(?=-bert))-?", "$1 "));
+    terms
+        .fields()
+        .forEach((field, value) -> {
+          if (field.equals("base_model")) {
+            metadata.put("general.base_model.count", 1);
+            metadata.put("general.base_model.0.organization", value.replaceFirst("/.*", ""));
+            metadata.put("general.base_model.0.name", value.replaceFirst(".*/", ""));
+          } else {
+            metadata.put("general." + field.replace('_', '.'), value);
+          }
+        });
+    sampling.describe(metadata);
     metadata.putAll(tokenizer.metadata());
     GgufWriter.write(metadata, contents.tensors(), sink);
   }

@@ -12,7 +12,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.estafette.algorithm.tokenizer.Tokenizer;
+import org.estafette.format.gguf.SampleChat.Part;
 import org.estafette.format.gguf.Vocabulary.Kind;
+import org.estafette.format.tokenizer.ChatTokenizer;
 import org.estafette.format.tokenizer.TokenizerDefinition;
 
 /** A tokenizer in the metadata of a GGUF file, with its chat template and stop tokens. */
@@ -28,19 +30,32 @@ final class GgufTokenizer {
 
   private static final Set<String> UNSTRIPPED = Set.of("<unk>", "<s>", "<|endoftext|>");
 
+  /** Gemma 4's marks of thoughts and calls, which llama.cpp must print for its parser to see. */
+  private static final List<String> GEMMA_MARKS =
+      List.of(
+          "<|channel>",
+          "<channel|>",
+          "<|tool_call>",
+          "<tool_call|>",
+          "<|tool_response>",
+          "<tool_response|>",
+          "<|\"|>");
+
   private final Map<String, Object> metadata = new LinkedHashMap<>();
   private final TokenizerDefinition definition;
   private final Vocabulary vocabulary;
+  private final Optional<ChatTokenizer> template;
   private final Optional<ChatFormat> chat;
   private final List<Integer> stops;
   private final Consumer<String> cautions;
 
   /**
    * @param rows of the model's token table
+   * @param architecture the model's, in llama.cpp
    * @param cautions is told of unusual texts for which llama.cpp finds other tokens
    * @throws IllegalArgumentException if it would do so for ordinary text
    */
-  GgufTokenizer(Tokenizer tokenizer, int rows, Consumer<String> cautions) {
+  GgufTokenizer(Tokenizer tokenizer, int rows, String architecture, Consumer<String> cautions) {
     this.cautions = cautions;
     this.definition = TokenizerDefinition.of(tokenizer);
     JsonNode pipeline = definition.pipeline();
@@ -51,13 +66,32 @@ final class GgufTokenizer {
     } else {
       SentencePieceBpe.describe(pipeline, vocabulary, metadata, cautions);
     }
+    if (architecture.equals("gemma4")) {
+      describeGemma4(tokenizer);
+    }
     vocabulary.describe(metadata);
-    this.chat = ChatFormat.of(tokenizer);
+    this.template = ChatFormat.template(tokenizer);
+    this.chat = template.flatMap(ChatFormat::of);
     this.stops = stops(tokenizer);
     describeStops();
     describeBeginning(tokenizer.beginning());
     describeMatching();
     describeTemplate();
+  }
+
+  /** Both programs have a tokenizer of its own for this family, which goes by the merges. */
+  private void describeGemma4(Tokenizer tokenizer) {
+    if (Boolean.FALSE.equals(metadata.get("tokenizer.ggml.add_space_prefix"))) {
+      metadata.put("tokenizer.ggml.model", "gemma4");
+      vocabulary.describeMerges(metadata);
+      if (tokenizer.beginning().length == 0
+          && !String.valueOf(definition.chatTemplate()).contains("bos_token")) {
+        cautions.accept("llama.cpp puts the BOS token before every text of a Gemma 4");
+      }
+    }
+    for (String mark : GEMMA_MARKS) {
+      vocabulary.id(mark).ifPresent(id -> vocabulary.set(id, mark, Kind.USER_DEFINED));
+    }
   }
 
   private static void checkPlainBpe(JsonNode model) {
@@ -76,7 +110,7 @@ final class GgufTokenizer {
     Set<Integer> all = new LinkedHashSet<>();
     tokenizer.end().ifPresent(all::add);
     chat.ifPresent(format -> {
-      int[] next = tokenizer.encode(format.afterAnswer().strip());
+      int[] next = tokenizer.encode(format.between(Part.ANSWER, Part.QUESTION).strip());
       if (next.length > 0 && tokenizer.stops().contains(next[0])) {
         all.add(next[0]);
       }
@@ -115,7 +149,8 @@ final class GgufTokenizer {
     role("pad_token").ifPresent(id -> putId("padding", id));
     metadata.put("tokenizer.ggml.add_bos_token", beginning.length > 0);
     metadata.put("tokenizer.ggml.add_eos_token", false);
-    if (chat.isPresent() && !chat.get().beforeQuestion().startsWith(beginning())) {
+    if (chat.isPresent()
+        && !chat.get().between(Part.START, Part.QUESTION).startsWith(beginning())) {
       cautions.accept(
           "llama.cpp puts the BOS token before a chat too, although the chat template has none");
     }
@@ -178,6 +213,15 @@ final class GgufTokenizer {
 
   Map<String, Object> metadata() {
     return metadata;
+  }
+
+  boolean hasTemplate() {
+    return definition.chatTemplate() != null;
+  }
+
+  /** Empty if there is no chat template, or it cannot be read. */
+  Optional<ChatTokenizer> template() {
+    return template;
   }
 
   /** Empty if there is no chat template, or it has no such simple form. */

@@ -7,6 +7,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.DoubleUnaryOperator;
+import java.util.function.IntUnaryOperator;
 import org.estafette.format.ModelFileException;
 import org.estafette.format.safetensors.SafetensorsWriter.Sink;
 
@@ -35,7 +37,33 @@ final class GgufWriter {
   /** The values of a tensor. */
   @FunctionalInterface
   interface Rows {
-    void read(int row, float[] into);
+    void read(int row, float[] into) throws IOException;
+
+    /** The same in another order, in which each row is read from the one given for it. */
+    default Rows reordered(IntUnaryOperator source) {
+      return (row, into) -> read(source.applyAsInt(row), into);
+    }
+
+    /** As {@link #reordered}, for the columns. */
+    default Rows withColumns(IntUnaryOperator source) {
+      return (row, into) -> {
+        float[] stored = new float[into.length];
+        read(row, stored);
+        for (int i = 0; i < into.length; i++) {
+          into[i] = stored[source.applyAsInt(i)];
+        }
+      };
+    }
+
+    /** The same with a change to every number. */
+    default Rows map(DoubleUnaryOperator change) {
+      return (row, into) -> {
+        read(row, into);
+        for (int i = 0; i < into.length; i++) {
+          into[i] = (float) change.applyAsDouble(into[i]);
+        }
+      };
+    }
   }
 
   /** Loads a tensor when its turn has come. */
@@ -46,11 +74,11 @@ final class GgufWriter {
   }
 
   /**
-   * @param shape the length of a vector, or the rows and columns of a matrix
+   * @param shape ends with the length of a row
    */
   record Tensor(String name, List<Integer> shape, GgufType type, Source source) {
     int rows() {
-      return shape.size() == 1 ? 1 : shape.getFirst();
+      return shape.stream().limit(shape.size() - 1L).reduce(1, Math::multiplyExact);
     }
 
     int columns() {
@@ -60,7 +88,7 @@ final class GgufWriter {
 
   /**
    * @param metadata each value is an Integer, a Double (stored as float32), a Boolean, a String, or
-   *     an array of int, float or String
+   *     an array of int, float, boolean or String
    * @throws ModelFileException if a tensor has a number that its type cannot store
    */
   static void write(Map<String, Object> metadata, List<Tensor> tensors, Sink sink)
@@ -113,6 +141,12 @@ final class GgufWriter {
         array(FLOAT32, numbers.length);
         for (float x : numbers) {
           room(4).putFloat(x);
+        }
+      }
+      case boolean[] flags -> {
+        array(BOOL, flags.length);
+        for (boolean flag : flags) {
+          room(1).put((byte) (flag ? 1 : 0));
         }
       }
       case String[] texts -> {

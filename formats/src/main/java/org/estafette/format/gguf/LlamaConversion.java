@@ -1,10 +1,7 @@
 package org.estafette.format.gguf;
 
-import static java.util.Map.entry;
-
 import java.util.Collections;
 import java.util.Locale;
-import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -30,16 +27,21 @@ final class LlamaConversion {
   }
 
   /**
+   * @param longContext whether the file gets the model's whole context in any case
    * @throws IllegalArgumentException if llama.cpp would not load it, or compute something else
    */
   static Contents of(
-      ModelFolder folder, LlamaConfig config, GgufType type, Consumer<String> cautions) {
+      ModelFolder folder,
+      LlamaConfig config,
+      GgufType type,
+      boolean longContext,
+      Consumer<String> cautions) {
     GgufArchitecture target = folder.form().gguf();
     Contents out = new Contents(folder, target.name(), type, config.tied());
     LlamaConversion conversion = new LlamaConversion(config, target, out);
     conversion.check();
     conversion.putSizes();
-    conversion.putContext(folder.form().positions(), cautions);
+    conversion.putContext(folder.form().positions(), longContext, cautions);
     new PositionMetadata(config, target, out).describe();
     conversion.addTensors();
     return out;
@@ -81,15 +83,18 @@ final class LlamaConversion {
   }
 
   /** The context ends where llama.cpp would begin to compute something else. */
-  private void putContext(int positions, Consumer<String> cautions) {
+  private void putContext(int positions, boolean longContext, Consumer<String> cautions) {
     int window = target.has(Trait.WINDOWS) ? LlamaConfig.ALL : Collections.min(config.windows());
     int context = Math.min(positions, Math.min(window, config.shortTexts()));
-    out.put("context_length", context);
+    out.put("context_length", longContext ? positions : context);
     if (context < positions) {
       cautions.accept(
           String.format(
               Locale.ROOT,
-              "the file has a context of %,d tokens in place of %,d, since llama.cpp %s",
+              longContext
+                  ? "with a context above %1$,d tokens, llama.cpp %3$s"
+                  : "the file has a context of %,d tokens in place of %,d, since llama.cpp %s;"
+                      + " --long-context keeps the whole",
               context,
               positions,
               context == window
@@ -99,7 +104,7 @@ final class LlamaConversion {
   }
 
   private void addTensors() {
-    TensorNames names = names();
+    TensorNames names = TensorNames.llama(config.variant().norms() == Norms.BEFORE);
     for (TensorSpec tensor : config.layout().tensors()) {
       String name = names.of(tensor.name());
       out.add(name, tensor, change(name));
@@ -109,61 +114,18 @@ final class LlamaConversion {
     }
   }
 
-  private TensorNames names() {
-    boolean onlyBefore = config.variant().norms() == Norms.BEFORE;
-    return new TensorNames(
-        "model.layers.",
-        Map.ofEntries(
-            entry("model.embed_tokens", "token_embd"),
-            entry("input_layernorm", "attn_norm"),
-            entry("self_attn.q_proj", "attn_q"),
-            entry("self_attn.k_proj", "attn_k"),
-            entry("self_attn.v_proj", "attn_v"),
-            entry("self_attn.qkv_proj", "attn_qkv"),
-            entry("self_attn.q_norm", "attn_q_norm"),
-            entry("self_attn.k_norm", "attn_k_norm"),
-            entry("self_attn.o_proj", "attn_output"),
-            entry("post_attention_layernorm", onlyBefore ? "ffn_norm" : "post_attention_norm"),
-            entry("pre_feedforward_layernorm", "ffn_norm"),
-            entry("mlp.gate_proj", "ffn_gate"),
-            entry("mlp.up_proj", "ffn_up"),
-            entry("mlp.gate_up_proj", "ffn_up"),
-            entry("mlp.down_proj", "ffn_down"),
-            entry("post_feedforward_layernorm", "post_ffw_norm"),
-            entry("model.norm", "output_norm"),
-            entry("lm_head", "output")));
-  }
-
   private UnaryOperator<Rows> change(String name) {
     if (name.endsWith("_norm.weight")) {
       double factor = name.endsWith(".attn_q_norm.weight") ? target.queryFactor() : 1;
-      return rows -> norm(rows, config.variant().zeroCentered() ? 1 : 0, factor);
+      float offset = config.variant().zeroCentered() ? 1 : 0;
+      return rows -> rows.map(x -> ((float) x + offset) * factor);
     }
     if (target.has(Trait.ADJACENT_PAIRS) && name.matches(".*\\.attn_[qk]\\.\\w+")) {
       return name.endsWith(".bias")
-          ? this::pairedBias
-          : rows -> (row, into) -> rows.read(unpaired(row), into);
+          ? rows -> rows.withColumns(this::unpaired)
+          : rows -> rows.reordered(this::unpaired);
     }
     return UnaryOperator.identity();
-  }
-
-  private static Rows norm(Rows rows, int offset, double factor) {
-    return (row, into) -> {
-      rows.read(row, into);
-      for (int i = 0; i < into.length; i++) {
-        into[i] = (float) ((into[i] + offset) * factor);
-      }
-    };
-  }
-
-  private Rows pairedBias(Rows rows) {
-    return (row, into) -> {
-      float[] bias = new float[into.length];
-      rows.read(row, bias);
-      for (int i = 0; i < into.length; i++) {
-        into[i] = bias[unpaired(i)];
-      }
-    };
   }
 
   /** Element 2j + s of a head in llama.cpp is element j of our half s. */

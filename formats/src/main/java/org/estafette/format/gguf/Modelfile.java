@@ -1,76 +1,135 @@
 package org.estafette.format.gguf;
 
-import java.util.Locale;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.estafette.format.ModelFileException;
+import org.estafette.format.gguf.SampleChat.Mode;
+import org.estafette.format.model.ModelTerms;
+import org.estafette.format.tokenizer.ChatTokenizer;
 
-/** Writes the file from which {@code ollama create} makes a model. */
+/** The file from which {@code ollama create} makes a model. */
 final class Modelfile {
   /** What a Modelfile has no escape for. */
   private static final Pattern UNQUOTABLE = Pattern.compile("[\"\\p{Cc}]");
 
-  /** What would end the Modelfile's quotes, begin an action of the template, or be lost. */
-  private static final Pattern ACTIVE = Pattern.compile("[\"{\\p{Cc}&&[^\\n\\t]]");
+  private static final String GEMMA4 = "gemma4";
+  private static final String QUOTES = "\"\"\"";
+  private static final List<List<String>> THINKING =
+      List.of(List.of("<think>", "</think>"), List.of("[THINK]", "[/THINK]"));
 
-  private Modelfile() {}
+  private final StringBuilder settings = new StringBuilder();
+  private final GgufTokenizer tokenizer;
+  private final Consumer<String> cautions;
+
+  /**
+   * @param architecture the model's, in llama.cpp
+   * @param cautions is told what will not work in Ollama
+   */
+  Modelfile(
+      GgufTokenizer tokenizer, Sampling sampling, String architecture, Consumer<String> cautions) {
+    this.tokenizer = tokenizer;
+    this.cautions = cautions;
+    if (tokenizer.hasTemplate()) {
+      describeChats(architecture);
+    }
+    sampling.forOllama().forEach((name, value) -> line("PARAMETER " + name + " " + value));
+    for (String stop : tokenizer.stopTexts()) {
+      if (!UNQUOTABLE.matcher(stop).find()) {
+        line("PARAMETER stop \"" + stop + '"');
+      }
+    }
+  }
+
+  private void line(String text) {
+    settings.append(text).append('\n');
+  }
+
+  /** Ollama 0.24 does not run Jinja, and later releases prefer a template of their own kind. */
+  private void describeChats(String architecture) {
+    Optional<ChatTokenizer> template = tokenizer.template();
+    String builtIn = template.flatMap(Modelfile::builtIn).orElse(null);
+    if (builtIn != null) {
+      useBuiltIn(builtIn, template.orElseThrow());
+      return;
+    }
+    if (architecture.equals(GEMMA4)) {
+      cautions.accept(
+          "Ollama writes the chats of every Gemma 4 in Google's form, which is not that of this"
+              + " model's template; use llama-server");
+      return;
+    }
+    ChatFormat format = tokenizer.chat().orElse(null);
+    if (format == null) {
+      cautions.accept(
+          "chats will not work in Ollama 0.24, which joins their messages without a template: the"
+              + " model's does not write all turns alike, so the Modelfile has no copy of it; add a"
+              + " TEMPLATE, or use llama-server");
+      return;
+    }
+    String source = template.orElseThrow().source();
+    if (format.tools().isEmpty() && source.matches("(?s).*\\b(tools|tool_calls)\\b.*")) {
+      cautions.accept(
+          "Ollama 0.24 will refuse requests with tools, since the chat template does not write"
+              + " tools and their calls as plain JSON; llama-server runs the template itself");
+    }
+    List<String> thinking =
+        THINKING.stream()
+            .filter(tags -> tags.stream().anyMatch(source::contains))
+            .findFirst()
+            .orElse(List.of());
+    line(
+        "TEMPLATE "
+            + QUOTES
+            + new GoTemplate(format, tokenizer.beginning()).text(thinking)
+            + QUOTES);
+  }
+
+  /** Ollama reads calls that are not JSON only with the code that it has for some families. */
+  private static Optional<String> builtIn(ChatTokenizer template) {
+    String source = template.source();
+    if (source.contains("<|tool_call>call:")) {
+      return Optional.of(GEMMA4);
+    }
+    return Stream.of("<|im_start|>", "<function=").allMatch(source::contains)
+        ? Optional.of(source.contains("<think>") ? "qwen3.5" : "qwen3-coder")
+        : Optional.empty();
+  }
+
+  private void useBuiltIn(String name, ChatTokenizer template) {
+    line("TEMPLATE {{ .Prompt }}\nRENDERER " + name + "\nPARSER " + name);
+    String usual = new SampleChat("Q", new Mode(false, false, false)).text(template);
+    boolean brief =
+        template.source().contains("enable_thinking")
+            && usual.equals(new SampleChat("Q", new Mode(false, false, true)).text(template));
+    cautions.accept(
+        "Ollama writes chats with its own code for "
+            + name
+            + ", and not with the model's template"
+            + (brief
+                ? "; unlike the template it turns thinking on, so send \"think\": false"
+                : ""));
+  }
 
   /**
    * @param model the name of the GGUF file beside it
    * @throws ModelFileException if a Modelfile cannot hold that name
    */
-  static String text(String model, GgufTokenizer tokenizer) throws ModelFileException {
+  String text(String model, ModelTerms terms) throws ModelFileException {
     if (UNQUOTABLE.matcher(model).find()) {
       throw new ModelFileException(
           "a Modelfile cannot name " + model + " (expected a name without quotes or line ends)");
     }
-    StringBuilder text = new StringBuilder();
     String path = "./" + model;
-    text.append("FROM ").append(model.contains(" ") ? '"' + path + '"' : path).append('\n');
-    tokenizer
-        .chat()
-        .map(chat -> template(chat, tokenizer.beginning()))
-        .ifPresent(template -> text.append("TEMPLATE \"\"\"").append(template).append("\"\"\"\n"));
-    for (String stop : tokenizer.stopTexts()) {
-      if (!UNQUOTABLE.matcher(stop).find()) {
-        text.append("PARAMETER stop \"").append(stop).append("\"\n");
-      }
+    StringBuilder text = new StringBuilder("FROM ");
+    text.append(model.contains(" ") ? '"' + path + '"' : path).append('\n').append(settings);
+    for (byte[] file : terms.files().values()) {
+      String licence = new String(file, StandardCharsets.UTF_8).replace(QUOTES, "'''");
+      text.append("LICENSE " + QUOTES + "\n").append(licence).append("\n" + QUOTES + "\n");
     }
     return text.toString();
-  }
-
-  /**
-   * The chat template in Go's language, since older releases of Ollama only guess at one in Jinja.
-   *
-   * @param bos what Ollama itself puts before a prompt
-   */
-  private static String template(ChatFormat chat, String bos) {
-    String plain = literal(without(bos, chat.beforeQuestion()));
-    String withSystem =
-        chat.system()
-            .map(s -> literal(without(bos, s.before())) + "{{ .System }}" + literal(s.after()))
-            .orElse(plain + "{{ .System }}\n\n");
-    return "{{ if .System }}"
-        + withSystem
-        + "{{ else }}"
-        + plain
-        + "{{ end }}{{ range .Messages }}{{ if eq .Role \"user\" }}{{ .Content }}"
-        + "{{ else if eq .Role \"assistant\" }}"
-        + literal(chat.beforeAnswer())
-        + "{{ .Content }}"
-        + literal(chat.afterAnswer())
-        + "{{ end }}{{ end }}"
-        + literal(chat.prompt());
-  }
-
-  private static String without(String prefix, String text) {
-    return text.startsWith(prefix) ? text.substring(prefix.length()) : text;
-  }
-
-  /** A part of a template that prints this text. */
-  private static String literal(String text) {
-    return ACTIVE
-        .matcher(text)
-        .replaceAll(
-            c -> String.format(Locale.ROOT, "{{ \"\\\\u%04x\" }}", (int) c.group().charAt(0)));
   }
 }

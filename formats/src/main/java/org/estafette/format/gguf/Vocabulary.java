@@ -120,6 +120,12 @@ final class Vocabulary {
     return merges;
   }
 
+  void describeMerges(Map<String, Object> metadata) {
+    metadata.put(
+        "tokenizer.ggml.merges",
+        merges.stream().map(m -> m.left() + " " + m.right()).toArray(String[]::new));
+  }
+
   /**
    * @throws IllegalArgumentException if llama.cpp, which reads C strings, would cut a token short
    */

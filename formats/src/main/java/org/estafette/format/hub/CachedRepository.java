@@ -87,6 +87,18 @@ final class CachedRepository {
     note(absence(commit, file), "");
   }
 
+  /** Remembers whether a listing says that the model is gated, and returns it. */
+  HubApi.Listing noted(HubApi.Listing listing) throws IOException {
+    if (listing.gated() && !isGated()) {
+      note(folder.resolve(".gated"), "");
+    }
+    return listing;
+  }
+
+  boolean isGated() {
+    return Files.exists(folder.resolve(".gated"));
+  }
+
   private Path absence(String commit, String file) {
     return folder.resolve(".no_exist").resolve(commit).resolve(file);
   }

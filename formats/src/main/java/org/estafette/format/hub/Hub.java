@@ -81,6 +81,11 @@ public final class Hub {
     return commit == null ? null : cache.snapshot(commit);
   }
 
+  /** Whether the Hub has ever said that users of a model must accept its terms. It is not asked. */
+  public static boolean isGated(HubName name) {
+    return new CachedRepository(HubSettings.ofProcess().cache(), name).isGated();
+  }
+
   /**
    * The file that the cache has under a SHA-256, for any model; null if it has none. Only large
    * files are kept under that digest.
@@ -128,13 +133,13 @@ public final class Hub {
   private Snapshot online(HubName name, CachedRepository cache, Selection selection, HubApi api)
       throws IOException {
     boolean patient = cache.commit(name) == null;
-    Listing listing = name.isPinned() ? null : api.list(name, patient);
+    Listing listing = name.isPinned() ? null : cache.noted(api.list(name, patient));
     HubName pinned = listing == null ? name : name.at(listing.commit());
     Snapshot.Source source =
         new Snapshot.Source() {
           @Override
           public Set<String> files() throws IOException {
-            return (listing == null ? api.list(pinned, patient) : listing).files();
+            return (listing == null ? cache.noted(api.list(pinned, patient)) : listing).files();
           }
 
           @Override

@@ -28,8 +28,8 @@ final class HubApi implements AutoCloseable {
   /** Made at the first request, since a model in the cache needs none. */
   private @Nullable HubHttp http;
 
-  /** A revision's commit, and the names of its files. */
-  record Listing(String commit, Set<String> files) {}
+  /** A revision's commit, the names of its files, and whether users must accept terms. */
+  record Listing(String commit, Set<String> files, boolean gated) {}
 
   HubApi(HubSettings settings, Consumer<String> notices) {
     this.settings = settings;
@@ -80,7 +80,7 @@ final class HubApi implements AutoCloseable {
     }
     Set<String> files = new HashSet<>();
     json.path("siblings").forEach(file -> files.add(file.path("rfilename").asText()));
-    return new Listing(commit, files);
+    return new Listing(commit, files, !json.path("gated").asText("false").equals("false"));
   }
 
   /** Asks for the hash and size of a file. */

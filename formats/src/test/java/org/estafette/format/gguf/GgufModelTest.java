@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.estafette.format.ModelFileException;
 import org.estafette.format.model.ModelFolder;
+import org.estafette.format.model.ModelTerms;
 import org.estafette.format.tokenizer.BpeTrainer;
 import org.estafette.format.tokenizer.WordCounts;
 import org.estafette.memory.Float32Vector;
@@ -16,7 +17,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Refusals, cautions, types and the Modelfile. {@link LlamaCppTest} checks what is computed. */
+/**
+ * Refusals, cautions, types and the Modelfile. {@link LlamaCppTest} checks what is computed, and
+ * acceptance/test_gguf.py what Ollama does.
+ */
 final class GgufModelTest {
   @TempDir Path dir = Path.of("");
 
@@ -108,24 +112,57 @@ final class GgufModelTest {
         .containsEntry("output_norm.weight", GgufType.F32.tensorCode());
   }
 
+  private String modelfile() throws IOException {
+    return open().modelfile("a.gguf", ModelTerms.of(dir));
+  }
+
+  private static String template(String name) throws IOException {
+    String root = System.getProperty("estafette.root");
+    return Files.readString(Path.of(root, "formats/src/test/resources/chats", name + ".jinja"));
+  }
+
   @Test
   void theModelfileShouldRepeatTheTemplateAndTheStopTokens() throws IOException {
     chatModel(Samples.CHATML);
     assertThat(open().cautions()).isEmpty();
-    assertThat(open().modelfile("my model.gguf"))
-        .startsWith("FROM \"./my model.gguf\"\nTEMPLATE \"\"\"{{ if .System }}<|im_start|>system\n")
-        .contains("{{ .System }}<|im_end|>\n<|im_start|>user\n{{ else }}<|im_start|>user\n")
-        .contains("{{ end }}<|im_end|>\n<|im_start|>assistant\n\"\"\"\n")
-        .contains("PARAMETER stop \"<|im_end|>\"\n");
-    assertThatThrownBy(() -> open().modelfile("a\nSYSTEM b.gguf"))
+    assertThat(open().modelfile("my model.gguf", ModelTerms.NONE))
+        .startsWith("FROM \"./my model.gguf\"\nTEMPLATE \"\"\"")
+        .contains(
+            "{{ if $.System }}<|im_start|>system\n{{ $.System }}<|im_end|>\n{{ else }}{{ end }}")
+        .contains("{{ if eq $at \"start\" }}<|im_start|>assistant\n{{ .Content }}")
+        .contains("<|im_end|>\n<|im_start|>tool\n{{ .Content }}")
+        .contains("{{- if ne $at \"answer\" }}", "PARAMETER stop \"<|im_end|>\"\n")
+        .doesNotContain(".Tool", ".Thinking");
+    assertThatThrownBy(() -> open().modelfile("a\nSYSTEM b.gguf", ModelTerms.NONE))
         .hasMessageContaining("without quotes or line ends");
   }
 
   @Test
+  void theModelfileShouldHaveToolsAndThinking() throws IOException {
+    chatModel(template("qwen3"));
+    assertThat(open().cautions()).isEmpty();
+    assertThat(modelfile())
+        .contains("<tools>\n{{ range $n, $tool := $.Tools }}", "{{ if .ToolCalls }}<tool_call>{{")
+        .contains("{{ range .Messages }}<think>{{ .Thinking }}</think>{{ end }}")
+        .contains("(not $.Think) }}<|im_end|>\n<|im_start|>assistant\n<think>\n\n</think>\n\n{{");
+  }
+
+  @Test
+  void aSystemMessageInTheLastQuestionShouldStayThere() throws IOException {
+    chatModel(
+        "{% for m in messages if m.role != 'system' %}{% if m.role == 'user' %}[INST]"
+            + "{% if loop.last and messages[0].role == 'system' %}{{ messages[0].content }}: "
+            + "{% endif %}{{ m.content }}[/INST]{% else %}{{ m.content }}<|im_end|>{% endif %}"
+            + "{% endfor %}");
+    assertThat(modelfile())
+        .contains("{{ if $last }}{{ if $.System }}<|im_end|>[INST]{{ $.System }}: ");
+  }
+
+  @Test
   void aTemplatesTextShouldStayTextInTheModelfile() throws IOException {
-    String template = "{{ '\"\"\"\\nSYSTEM {' }}{{ '{ .Prompt ' }}" + Samples.CHATML;
+    String template = "{{ '\"\"\"\\nSYSTEM {' }}{{ '{ .Prompt \\n' }}" + Samples.CHATML;
     chatModel(template);
-    String text = open().modelfile("a.gguf");
+    String text = modelfile();
     assertThat(text.split("\"\"\"", -1)).hasSize(3);
     assertThat(text)
         .contains(
@@ -138,10 +175,53 @@ final class GgufModelTest {
   }
 
   @Test
-  void aTemplateWhoseTurnsDifferShouldBeLeftOutOfTheModelfile() throws IOException {
+  void whatWillNotWorkInOllamaShouldBeSaid() throws IOException {
     chatModel("{% for m in messages %}{{ loop.index }}. {{ m.content }}<|im_end|>{% endfor %}");
-    assertThat(open().modelfile("a.gguf"))
-        .startsWith("FROM ./a.gguf\nPARAMETER stop ")
-        .contains("<|im_end|>");
+    assertThat(modelfile()).doesNotContain("TEMPLATE").contains("PARAMETER stop \"<|im_end|>\"");
+    assertThat(open().cautions())
+        .singleElement()
+        .asString()
+        .contains("chats will not work in Ollama");
+    chatModel("{% for tool in tools or [] %}{{ tool.function.name }}{% endfor %}" + Samples.CHATML);
+    assertThat(modelfile()).contains("TEMPLATE");
+    assertThat(open().cautions()).singleElement().asString().contains("refuse requests with tools");
+  }
+
+  @Test
+  void samplingAndTheLicenceShouldReachBothFiles() throws IOException {
+    chatModel(Samples.CHATML);
+    Samples.set(dir.resolve("generation_config.json"), "'temperature': 0.6, 'top_k': 20");
+    Files.writeString(
+        dir.resolve("README.md"),
+        "---\r\n"
+            + "license: other\r\n"
+            + "license_name: 'mine'\r\n"
+            + "base_model: /home/me/base\r\n"
+            + "---\r\n"
+            + "license: mit");
+    Files.writeString(dir.resolve("LICENSE.txt"), "Share \"\"\"alike\"");
+    assertThat(GgufFile.read(Samples.export(dir, GgufType.F16)).metadata())
+        .containsEntry("general.sampling.temp", 0.6f)
+        .containsEntry("general.sampling.top_k", 20)
+        .containsEntry("general.license", "other")
+        .containsEntry("general.license.name", "mine")
+        .containsEntry("general.name", "my-phi 3")
+        .doesNotContainKeys("general.sampling.top_p", "general.base_model.count");
+    assertThat(modelfile())
+        .contains("PARAMETER temperature 0.6\nPARAMETER top_k 20\nPARAMETER repeat_penalty 1\n")
+        .endsWith("LICENSE \"\"\"\nShare '''alike\"\n\"\"\"\n");
+    Samples.set(dir.resolve("generation_config.json"), "'do_sample': false");
+    assertThat(modelfile()).contains("PARAMETER temperature 0\n");
+  }
+
+  @Test
+  void anUnknownRuleForWordsShouldBeLeftToTheConverter() throws IOException {
+    chatModel(Samples.CHATML);
+    Samples.set(
+        dir.resolve("tokenizer.json"),
+        "'pre_tokenizer': {'type': 'Sequence', 'pretokenizers': [{'type': 'Punctuation',"
+            + " 'behavior': 'Contiguous'}, {'type': 'ByteLevel', 'add_prefix_space': false,"
+            + " 'trim_offsets': true}]}");
+    assertThatThrownBy(this::open).isInstanceOf(NeedsConverterException.class);
   }
 }

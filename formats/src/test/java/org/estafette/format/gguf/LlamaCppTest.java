@@ -38,7 +38,7 @@ class LlamaCppTest {
           "Once upon a time, there was a little girl.",
           "I'M sure it's 1234567.89, WE'LL see: camelCaseWord/path/\n/x",
           "two  spaces,                     many\tand\ttabs \n\n\r\n  indented   ",
-          "naïve Āboliņš 日本語 Привет 😀👩‍👩‍👧 ½ ٣٤ \u00a0\u2581\u0001 a\0b",
+          "naïve Āboliņš 日本語 Привет 😀👩‍👩‍👧 ½ ٣٤ हिन्दी \u00a0\u2581\u0001 a\0b",
           "def f(x):\n    return {'a': x**2}  # <b>&amp;</b>");
 
   private static final String YARN =
@@ -121,7 +121,7 @@ class LlamaCppTest {
     }
   }
 
-  /** As in SmolLM2, Llama 3, OLMo 2, Qwen, Mistral Nemo and Phi-4-mini. */
+  /** As in SmolLM2, Llama 3, OLMo 2, Qwen2, Qwen3.5, Mistral Nemo and Phi-4-mini. */
   @ParameterizedTest
   @CsvSource(
       delimiter = ';',
@@ -132,6 +132,7 @@ class LlamaCppTest {
           true; (?i:'s|'t|'re|'ve|'m|'ll|'d)|[^\\r\\n\\p{L}\\p{N}]?\\p{L}+|\\p{N}{1,3}| ?[^\\s\\p{L}\\p{N}]+[\\r\\n]*|\\s*[\\r\\n]+|\\s+(?!\\S)|\\s+
           false; (?i:'s|'t|'re|'ve|'m|'ll|'d)|[^\\r\\n\\p{L}\\p{N}]?\\p{L}+|\\p{N}{1,3}| ?[^\\s\\p{L}\\p{N}]+[\\r\\n]*|\\s*[\\r\\n]+|\\s+(?!\\S)|\\s+
           false; (?i:'s|'t|'re|'ve|'m|'ll|'d)|[^\\r\\n\\p{L}\\p{N}]?\\p{L}+|\\p{N}| ?[^\\s\\p{L}\\p{N}]+[\\r\\n]*|\\s*[\\r\\n]+|\\s+(?!\\S)|\\s+
+          false; (?i:'s|'t|'re|'ve|'m|'ll|'d)|[^\\r\\n\\p{L}\\p{N}]?[\\p{L}\\p{M}]+|\\p{N}| ?[^\\s\\p{L}\\p{M}\\p{N}]+[\\r\\n]*|\\s*[\\r\\n]+|\\s+(?!\\S)|\\s+
           true; [^\\r\\n\\p{L}\\p{N}]?[\\p{Lu}\\p{Lt}\\p{Lm}\\p{Lo}\\p{M}]*[\\p{Ll}\\p{Lm}\\p{Lo}\\p{M}]+|[^\\r\\n\\p{L}\\p{N}]?[\\p{Lu}\\p{Lt}\\p{Lm}\\p{Lo}\\p{M}]+[\\p{Ll}\\p{Lm}\\p{Lo}\\p{M}]*|\\p{N}| ?[^\\s\\p{L}\\p{N}]+[\\r\\n/]*|\\s*[\\r\\n]+|\\s+(?!\\S)|\\s+
           false; [^\\r\\n\\p{L}\\p{N}]?[\\p{Lu}\\p{Lt}\\p{Lm}\\p{Lo}\\p{M}]*[\\p{Ll}\\p{Lm}\\p{Lo}\\p{M}]+(?i:'s|'t|'re|'ve|'m|'ll|'d)?|[^\\r\\n\\p{L}\\p{N}]?[\\p{Lu}\\p{Lt}\\p{Lm}\\p{Lo}\\p{M}]+[\\p{Ll}\\p{Lm}\\p{Lo}\\p{M}]*(?i:'s|'t|'re|'ve|'m|'ll|'d)?|\\p{N}{1,3}| ?[^\\s\\p{L}\\p{N}]+[\\r\\n/]*|\\s*[\\r\\n]+|\\s+(?!\\S)|\\s+
           """)

@@ -14,6 +14,7 @@ import org.estafette.algorithm.model.llama.LlamaConfig;
 import org.estafette.algorithm.tokenizer.ByteTokenizer;
 import org.estafette.format.model.ModelArchitecture;
 import org.estafette.format.model.ModelFolder;
+import org.estafette.format.model.ModelTerms;
 import org.estafette.format.model.TinyFolders;
 import org.estafette.format.model.Transformers;
 import org.estafette.format.safetensors.SafetensorsWriter;
@@ -106,14 +107,14 @@ final class Samples {
   }
 
   static GgufModel open(Path folder, GgufType type) throws IOException {
-    return GgufModel.of(ModelFolder.open(folder), type);
+    return GgufModel.of(ModelFolder.open(folder), type, false);
   }
 
   /** Writes a GGUF file into the model's folder. */
   static Path export(Path folder, GgufType type) throws IOException {
     Path file = folder.resolve(type + ".gguf");
     try (FileChannel out = create(file)) {
-      open(folder, type).writeTo(out::write);
+      open(folder, type).writeTo(out::write, "my-phi-3", ModelTerms.of(folder));
     }
     return file;
   }

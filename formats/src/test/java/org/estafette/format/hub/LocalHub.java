@@ -46,7 +46,7 @@ public final class LocalHub implements AutoCloseable {
 
   final List<Request> requests = new CopyOnWriteArrayList<>();
   final Queue<Fault> faults = new ConcurrentLinkedQueue<>();
-  final Set<String> gated = ConcurrentHashMap.newKeySet();
+  public final Set<String> gated = ConcurrentHashMap.newKeySet();
 
   /** Headers that replace the true ones in what is said about weights. */
   final Map<String, String> lies = new ConcurrentHashMap<>();
@@ -152,7 +152,15 @@ public final class LocalHub implements AutoCloseable {
     } else if (listing) {
       var siblings = files.get(commit).keySet().stream().map(f -> Map.of("rfilename", f)).toList();
       byte[] json =
-          new ObjectMapper().writeValueAsBytes(Map.of("sha", commit, "siblings", siblings));
+          new ObjectMapper()
+              .writeValueAsBytes(
+                  Map.of(
+                      "sha",
+                      commit,
+                      "siblings",
+                      siblings,
+                      "gated",
+                      gated.contains(repository) ? "manual" : false));
       x.sendResponseHeaders(200, json.length);
       x.getResponseBody().write(json);
       x.close();

@@ -17,6 +17,7 @@ import org.estafette.device.Device;
 import org.estafette.device.Devices;
 import org.estafette.format.gguf.GgufModel;
 import org.estafette.format.gguf.GgufType;
+import org.estafette.format.gguf.NeedsConverterException;
 import org.estafette.kernel.WeightFormat;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
@@ -147,8 +148,9 @@ final class ListedModelTest {
           .hasMessageContainingAll("lacks the family mistral3", "--engine torch");
     }
     assertThatThrownBy(form::config).isInstanceOf(IllegalArgumentException.class);
-    assertThatThrownBy(() -> GgufModel.of(ModelFolder.open(base), GgufType.F16))
-        .hasMessageContainingAll("lacks the family mistral3", "convert_hf_to_gguf.py");
+    assertThatThrownBy(() -> GgufModel.of(ModelFolder.open(base), GgufType.F16, false))
+        .isInstanceOf(NeedsConverterException.class)
+        .hasMessageContaining("mistral3");
   }
 
   @ParameterizedTest

@@ -8,8 +8,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.estafette.actor.config.ConfigReader;
 import org.estafette.algorithm.tokenizer.Tokenizer;
 import org.estafette.format.gguf.GgufFile;
+import org.estafette.format.hub.LocalHub;
 import org.estafette.format.model.TinyFolders;
 import org.estafette.format.tokenizer.BpeTrainer;
 import org.estafette.format.tokenizer.TokenizerFolder;
@@ -117,8 +119,12 @@ final class ExportCommandTest {
     assertThat(best.metadata()).containsEntry("tokenizer.ggml.eos_token_id", 2);
     assertThat(dir.resolve("out/run/best/Modelfile"))
         .content()
-        .contains("{{ else }}User:\n{{ end }}", "{{ .Content }}</s>\n\nUser:\n")
-        .endsWith("\n\nAssistant:\n\"\"\"\nPARAMETER stop \"</s>\"\n");
+        .contains("User:\n", "</s>\n\nUser:\n{{ .Content }}", "\n\nAssistant:\n{{ end }}")
+        .endsWith("PARAMETER stop \"</s>\"\n");
+    assertThat(dir.resolve("out/run/best/model.README.md"))
+        .content()
+        .contains("from `base`", "Data: `chats.jsonl`", "Validation loss before", "loss was lowest")
+        .doesNotContain(dir.toString(), "Tom", "ball");
   }
 
   @Test
@@ -162,6 +168,63 @@ final class ExportCommandTest {
         .contains("Modelfile has other content", "q8_0 needs rows of a multiple of 32");
     assertThat(dir.resolve("Modelfile")).content().startsWith("FROM ./a.gguf\n");
     assertThat(dir.resolve("b.Modelfile")).content().startsWith("FROM ./b.gguf\n");
+  }
+
+  @Test
+  void anExportShouldHaveACardAndTheLicenceOfItsBase() throws IOException {
+    Path base = TinyFolders.model(dir.resolve("base"), "");
+    Files.writeString(base.resolve("README.md"), "---\nlicense: gemma\n---\n# Tiny");
+    Files.writeString(base.resolve("LICENSE"), "Be kind.");
+    try (LocalHub hub = new LocalHub(true)) {
+      hub.use(dir.resolve("home"));
+      String commit = hub.publish("org/tiny", "main", base);
+      hub.gated.add("org/tiny");
+      run(START + ON_TEXT + LORA.replace("@/base", "org/tiny"));
+      assertThat(hub.downloads()).doesNotContain("README.md", "LICENSE");
+      assertThat(JoinLines.terms(ConfigReader.recorded(dir.resolve("run/config.conf"), Map.of())))
+          .singleElement()
+          .asString()
+          .contains("org/tiny is gated, and its terms apply to all who join");
+
+      hub.set("HF_HUB_OFFLINE", "1");
+      assertThat(run("checkpoint export @/run @/offline").err()).contains("no licence of org/tiny");
+      hub.set("HF_HUB_OFFLINE", "0");
+      assertThat(run("checkpoint export @/run @/merged").err()).doesNotContain("licence");
+      assertThat(dir.resolve("merged/LICENSE")).hasContent("Be kind.");
+      assertThat(dir.resolve("merged/README.md"))
+          .content()
+          .startsWith("---\nlicense: \"gemma\"\nbase_model: \"org/tiny\"\n")
+          .contains(
+              "`org/tiny@" + commit, "`text.txt`", "rank 2", "rate of 0.003", "Validation loss: ")
+          .doesNotContain(dir.toString(), "robot");
+
+      hub.set("HF_HUB_OFFLINE", "1");
+      assertThat(export("run").metadata())
+          .containsEntry("general.license", "gemma")
+          .containsEntry("general.base_model.0.name", "tiny");
+      assertThat(dir.resolve("out/run/model.LICENSE")).hasContent("Be kind.");
+    }
+  }
+
+  @Test
+  void anotherFamilyShouldBecomeAFolderForTheConverter() throws IOException {
+    TinyFolders.mixture(dir.resolve("base"));
+    assertThat(run("checkpoint export @/base @/my$1.gguf --dtype q4_0").out())
+        .contains("convert_hf_to_gguf.py '" + dir.resolve("my$1") + "' --outtype f16", "q4_0\n");
+    assertThat(dir.resolve("my$1/model.safetensors")).exists();
+    assertThat(dir.resolve("my$1.gguf")).doesNotExist();
+  }
+
+  @Test
+  void theWholeContextShouldBeKeptOnRequest() throws IOException {
+    TinyFolders.model(
+        dir.resolve("base"),
+        "'model_type': 'mistral', 'sliding_window': 8, 'max_position_embeddings': 64");
+    assertThat(run("checkpoint export @/base @/a.gguf --long-context").err())
+        .contains("with a context above 8 tokens, llama.cpp has no sliding window");
+    assertThat(GgufFile.read(dir.resolve("a.gguf")).metadata())
+        .containsEntry("llama.context_length", 64);
+    assertThat(refusal("checkpoint export @/base @/a --long-context")).contains("ends in .gguf");
   }
 
   @Test

@@ -6,9 +6,12 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import org.estafette.format.gguf.GgufModel;
+import org.estafette.format.model.ModelTerms;
 
-/** Puts a GGUF file and its Modelfile on the disk, each atomically. It replaces no file. */
+/** Puts a GGUF file and the texts beside it on the disk, each atomically. It replaces no file. */
 public final class GgufExport {
   /** The name under which Ollama looks for a Modelfile. */
   public static final String MODELFILE = "Modelfile";
@@ -28,13 +31,18 @@ public final class GgufExport {
   }
 
   /**
-   * Writes both files.
+   * Writes the model, and beside it its Modelfile, its card and the files of its licence.
    *
-   * @return the Modelfile, which is named after the model if another one is there
+   * @return where each of these is, by its usual name
    */
-  public Path write(GgufModel model) throws IOException {
+  public Map<String, Path> write(GgufModel model, String card, ModelTerms terms)
+      throws IOException {
     String name = target.getFileName().toString();
-    byte[] text = model.modelfile(name).getBytes(StandardCharsets.UTF_8);
+    String stem = name.replaceFirst("\\.[^.]*$", "");
+    Map<String, byte[]> texts = new LinkedHashMap<>();
+    texts.put(MODELFILE, model.modelfile(name, terms).getBytes(StandardCharsets.UTF_8));
+    texts.put(ModelTerms.CARD, card.getBytes(StandardCharsets.UTF_8));
+    texts.putAll(terms.files());
     Path folder = target.toAbsolutePath().resolveSibling(".");
     if (!Files.isDirectory(folder)) {
       Files.createDirectories(folder.normalize());
@@ -44,28 +52,37 @@ public final class GgufExport {
     disk.deleteFolder(temporary);
     disk.makeFolder(temporary);
     try {
-      disk.write(temporary.resolve(name), model::writeTo);
-      disk.write(temporary.resolve(MODELFILE), text);
-      Path modelfile = placeFor(text, name);
+      disk.write(temporary.resolve(name), sink -> model.writeTo(sink, stem, terms));
+      Map<String, Path> places = new LinkedHashMap<>();
+      for (Map.Entry<String, byte[]> text : texts.entrySet()) {
+        disk.write(temporary.resolve(text.getKey()), text.getValue());
+        places.put(text.getKey(), placeFor(text.getKey(), text.getValue(), stem));
+      }
       disk.rename(temporary.resolve(name), target);
-      if (!Files.exists(modelfile)) {
-        disk.rename(temporary.resolve(MODELFILE), modelfile);
+      for (Map.Entry<String, Path> place : places.entrySet()) {
+        if (!Files.exists(place.getValue())) {
+          disk.rename(temporary.resolve(place.getKey()), place.getValue());
+        }
       }
       disk.forceFolder(folder);
-      return modelfile;
+      return places;
     } finally {
       disk.deleteFolder(temporary);
     }
   }
 
-  /** The first name that is free, or already has this text. */
-  private Path placeFor(byte[] text, String model) throws IOException {
-    String stem = model.replaceFirst("\\.[^.]*$", "");
-    Path file = target.resolveSibling(MODELFILE);
-    for (int n = 1; Files.exists(file, LinkOption.NOFOLLOW_LINKS) && !holds(file, text); n++) {
-      file = target.resolveSibling(stem + (n == 1 ? "" : "-" + n) + "." + MODELFILE);
+  /**
+   * The first name that is free, or already has this text. Only a Modelfile may go without the
+   * model's name: a README or a LICENSE would seem to be that of the whole folder.
+   */
+  private Path placeFor(String usual, byte[] text, String stem) throws IOException {
+    for (int n = usual.equals(MODELFILE) ? 0 : 1; ; n++) {
+      Path file =
+          target.resolveSibling(n == 0 ? usual : stem + (n == 1 ? "." : "-" + n + ".") + usual);
+      if (!Files.exists(file, LinkOption.NOFOLLOW_LINKS) || holds(file, text)) {
+        return file;
+      }
     }
-    return file;
   }
 
   private static boolean holds(Path file, byte[] text) throws IOException {

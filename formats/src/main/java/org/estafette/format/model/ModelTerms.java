@@ -1,0 +1,96 @@
+package org.estafette.format.model;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.estafette.format.hub.Hub;
+import org.estafette.format.hub.HubName;
+
+/**
+ * What a model's folder says about its licence and origin. Training reads none of these files, so
+ * they are fetched only when they are asked for.
+ *
+ * @param fields those of its card that a model made from it inherits, such as {@code license}; no
+ *     value needs escaping in YAML or Markdown
+ * @param files its licences, notices and policies, by name
+ */
+public record ModelTerms(Map<String, String> fields, Map<String, byte[]> files) {
+  /** Those of a model that was trained from scratch. */
+  public static final ModelTerms NONE = new ModelTerms(Map.of(), Map.of());
+
+  /** The name of a model's card. */
+  public static final String CARD = "README.md";
+
+  private static final List<String> FILES =
+      List.of(
+          "LICENSE",
+          "LICENSE.txt",
+          "LICENSE.md",
+          "LICENCE",
+          "LICENSE-MODEL",
+          "MODEL_LICENSE",
+          "NOTICE",
+          "NOTICE.txt",
+          "NOTICE.md",
+          "USE_POLICY.md");
+
+  private static final Pattern HEAD = Pattern.compile("(?s)\\A\\s*---\\R(.*?)\\R---");
+  private static final Pattern FIELD =
+      Pattern.compile(
+          "(?m)^(license|license_name|license_link|base_model):\\s*(?:- )?[\"']?"
+              + "(\\w[\\w.+/:%#?=&~-]{0,299}(?<!:))[\"']?[ \\t]*$");
+
+  /**
+   * Reads a folder, or a name on the Hub. Without the Hub, it takes what the cache has.
+   *
+   * @throws IOException if the Hub refuses, or the cache lacks the model and the Hub is out of
+   *     reach
+   */
+  public static ModelTerms of(Path location) throws IOException {
+    HubName name = HubName.of(location);
+    Path folder = location;
+    if (name != null) {
+      Hub.Selection files =
+          snapshot -> {
+            snapshot.fetchPresent(List.of(CARD));
+            snapshot.fetchPresent(FILES);
+          };
+      folder = Hub.ofEnvironment().fetch(name, files).folder();
+    }
+    Map<String, String> fields = fieldsOf(folder.resolve(CARD));
+    if (name != null) {
+      fields.put("base_model", name.repository());
+    }
+    Map<String, byte[]> files = new LinkedHashMap<>();
+    for (String file : FILES) {
+      if (Files.isRegularFile(folder.resolve(file))) {
+        files.put(file, Files.readAllBytes(folder.resolve(file)));
+      }
+    }
+    return new ModelTerms(fields, files);
+  }
+
+  private static Map<String, String> fieldsOf(Path card) throws IOException {
+    Map<String, String> fields = new LinkedHashMap<>();
+    if (Files.isRegularFile(card)) {
+      Matcher head = HEAD.matcher(new String(Files.readAllBytes(card), StandardCharsets.UTF_8));
+      Matcher field = FIELD.matcher(head.find() ? head.group(1) : "");
+      field.results().forEach(found -> fields.put(found.group(1), found.group(2)));
+    }
+    // PEFT writes the path of a folder there.
+    fields.computeIfPresent(
+        "base_model", (_, base) -> base.matches("[\\w.-]+/[\\w.-]+") ? base : null);
+    return fields;
+  }
+
+  /** Whether there is a licence, by name or as a file. */
+  public boolean hasLicence() {
+    return fields.containsKey("license") || !files.isEmpty();
+  }
+}
