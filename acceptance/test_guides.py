@@ -35,6 +35,7 @@ def test_a_guide_prints_what_it_shows(reader: Reader, page: Path) -> None:
 def test_a_model_that_learned_to_call_tools_does_so_in_both_servers(
     reader: Reader, ollama: Ollama, monkeypatch: pytest.MonkeyPatch
 ) -> None:
+    monkeypatch.delenv("ESTAFETTE_OPTS")  # The optimising compiler pays here.
     monkeypatch.setenv("OLLAMA_HOST", ollama.address)
     reader.follow(TOOLS_GUIDE.read_text())
     request = json.loads((reader.checkout / "my/request.json").read_text())

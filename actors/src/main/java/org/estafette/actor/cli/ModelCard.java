@@ -18,6 +18,7 @@ import org.estafette.actor.record.FineTuneResult;
 import org.estafette.actor.record.PlainText;
 import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.record.Summary;
+import org.estafette.actor.record.TaskScores;
 import org.estafette.format.hub.HubName;
 import org.estafette.format.model.ModelFolder;
 import org.estafette.format.model.ModelTerms;
@@ -141,6 +142,12 @@ final class ModelCard {
     add(results, "Validation loss: %.3f nats", loss);
     if (result != null) {
       add(results, "Measured on: %s", result.measuredOn());
+    }
+    TaskScores scores = result == null ? null : result.score();
+    if (scores != null && isCheckpoint(run, summary.checkpoint())) {
+      // A function's name has a path, and a pattern may quote the data.
+      String name = scores.name().matches("[a-z-]+") ? scores.name() : "a score of its own";
+      add(results, "Score: %s", new TaskScores(name, scores.before(), scores.after()));
     }
   }
 

@@ -8,7 +8,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.model.BaseSettings;
 import org.estafette.actor.plan.EngineKind;
 import org.estafette.actor.plan.Privacy;
 import org.estafette.actor.plan.SharedModelKind;
@@ -21,7 +20,6 @@ import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.record.Summary;
 import org.estafette.actor.record.WorkerDoubt;
 import org.estafette.actor.record.WorkerLosses;
-import org.estafette.format.model.ModelArchitecture;
 import org.estafette.format.model.ModelFolder;
 import org.jspecify.annotations.Nullable;
 
@@ -147,12 +145,6 @@ final class SummaryPrinter {
     return config.epochs().off() ? "" : ", so a part of the data was left out";
   }
 
-  private static boolean hasGguf(RunConfig config) {
-    String architecture = BaseSettings.architecture(config);
-    return architecture.isEmpty()
-        || ModelArchitecture.parse(architecture).whyNotBuiltIn().isEmpty();
-  }
-
   private static void nextCommands(PrintStream out, RunConfig config, Path model, boolean chat) {
     String path = quoted(model.toString());
     if (chat) {
@@ -162,7 +154,7 @@ final class SummaryPrinter {
               + command()
               + " checkpoint export "
               + path
-              + (hasGguf(config) ? " my-model.gguf --dtype q8_0" : " my-model")
+              + " my-model.gguf --dtype q8_0"
               + (SharedModelKind.of(config) == SharedModelKind.MODULES ? " --path 0" : ""));
     } else {
       out.println(

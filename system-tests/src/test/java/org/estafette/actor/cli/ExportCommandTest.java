@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
-import org.estafette.actor.config.ConfigReader;
 import org.estafette.algorithm.tokenizer.Tokenizer;
 import org.estafette.format.gguf.GgufFile;
 import org.estafette.format.hub.LocalHub;
@@ -179,12 +178,12 @@ final class ExportCommandTest {
       hub.use(dir.resolve("home"));
       String commit = hub.publish("org/tiny", "main", base);
       hub.gated.add("org/tiny");
-      run(START + ON_TEXT + LORA.replace("@/base", "org/tiny"));
+      String invite = " --invite --port 0 --set gateway.bind-host=127.0.0.1 --set management.port=0";
+      String train = (START + ON_TEXT + LORA + invite).replace("simulate", "train");
+      String terms = "org/tiny is gated, and its terms apply to all who join";
+      assertThat(run(train.replace("@/base", "org/tiny")).out()).contains(terms);
+      assertThat(run("invite --run @/run").out()).contains(terms);
       assertThat(hub.downloads()).doesNotContain("README.md", "LICENSE");
-      assertThat(JoinLines.terms(ConfigReader.recorded(dir.resolve("run/config.conf"), Map.of())))
-          .singleElement()
-          .asString()
-          .contains("org/tiny is gated, and its terms apply to all who join");
 
       hub.set("HF_HUB_OFFLINE", "1");
       assertThat(run("checkpoint export @/run @/offline").err()).contains("no licence of org/tiny");
@@ -219,7 +218,7 @@ final class ExportCommandTest {
   void theWholeContextShouldBeKeptOnRequest() throws IOException {
     TinyFolders.model(
         dir.resolve("base"),
-        "'model_type': 'mistral', 'sliding_window': 8, 'max_position_embeddings': 64");
+        "'model_type': 'mistral', 'num_key_value_heads': 2, 'sliding_window': 8, 'max_position_embeddings': 64");
     assertThat(run("checkpoint export @/base @/a.gguf --long-context").err())
         .contains("with a context above 8 tokens, llama.cpp has no sliding window");
     assertThat(GgufFile.read(dir.resolve("a.gguf")).metadata())
