@@ -18,9 +18,11 @@ from launcher import ROOT
 from model_servers import Ollama, llama_server
 from resident import Resident
 from samples import stories
+from test_families import adapted
 
 NIGHTLY = pytest.mark.nightly
 TEXT = "Once upon a time, there  was a naïve girl.\n\nShe saw 12 कि birds"
+ADAPTED = r"model(\.language_model)?\.layers\.[01]\..*\.(q_proj|in_proj_qkv|out_proj)"
 
 #: A tiny model, and changes to its text model.
 VARIANTS: dict[str, tuple[str, dict[str, Any]]] = {
@@ -99,8 +101,9 @@ def test_llama_cpp_has_the_tokens_and_log_probabilities_of_transformers(
     resident: Resident, tmp_path: Path, variant: str
 ) -> None:
     base = saved(tmp_path / "base", variant)
-    resident.run("checkpoint", "export", base, tmp_path / "model.gguf")
-    model, tokenizer = tiny_models.load(base), transformers.AutoTokenizer.from_pretrained(base)
+    model = adapted(base, tmp_path / "adapter", target_modules=ADAPTED)
+    resident.run("checkpoint", "export", tmp_path / "adapter", tmp_path / "model.gguf")
+    tokenizer = transformers.AutoTokenizer.from_pretrained(base)
     tokens = tokenizer.encode(TEXT)
     assert len(tokens) > 3 * tiny_models.WINDOW
     with llama_server(tmp_path / "model.gguf") as server:
@@ -116,6 +119,19 @@ def test_llama_cpp_has_the_tokens_and_log_probabilities_of_transformers(
             torch.testing.assert_close(
                 torch.tensor([one["logprob"] for one in theirs]), log_probabilities(model, text),
                 atol=0.02, rtol=0)
+
+
+@NIGHTLY
+@pytest.mark.parametrize("variant", ["qwen3_5", "gemma4-experts", "qwen3_moe"])
+def test_llama_cpp_computes_a_quantized_file(
+    resident: Resident, tmp_path: Path, variant: str
+) -> None:
+    base = saved(tmp_path / "base", variant)
+    resident.run("checkpoint", "export", base, tmp_path / "model.gguf", "--dtype", "q8_0")
+    letter = transformers.AutoTokenizer.from_pretrained(base).convert_tokens_to_ids("a")
+    with llama_server(tmp_path / "model.gguf") as server:
+        answer = server.post("completion", prompt=TEXT, n_predict=2, logit_bias=[[letter, 1000]])
+    assert answer["content"] == "aa"
 
 
 @NIGHTLY
@@ -196,7 +212,8 @@ MISTRAL = """{{- bos_token }}
   {%- if m.role == 'user' %}
     {%- if tools and m == last %}[AVAILABLE_TOOLS] {{ tools | tojson }}[/AVAILABLE_TOOLS]{% endif %}
     {{- '[INST] ' }}
-    {%- if loop.last and messages[0].role == 'system' %}{{ messages[0].content + '\n\n' }}{% endif %}
+    {%- if loop.last and messages[0].role == 'system' %}{{ messages[0].content + '\n\n' }}
+    {%- endif %}
     {{- m.content + '[/INST]' }}
   {%- elif m.tool_calls %}[TOOL_CALLS] [
     {%- for call in m.tool_calls %}
