@@ -95,14 +95,19 @@ def log_probabilities(model: Any, tokens: list[int]) -> torch.Tensor:
         return torch.log_softmax(model(input_ids=torch.tensor([tokens])).logits[0, -1], 0)
 
 
+@pytest.mark.parametrize(("dtype", "tolerance"), [
+    ("f16", 0.02), pytest.param("f32", 0.01, marks=NIGHTLY)])
 @pytest.mark.parametrize("variant", [
     pytest.param(variant, marks=[NIGHTLY] if "-" in variant else []) for variant in VARIANTS])
 def test_llama_cpp_has_the_tokens_and_log_probabilities_of_transformers(
-    resident: Resident, tmp_path: Path, variant: str
+    resident: Resident, tmp_path: Path, variant: str, dtype: str, tolerance: float
 ) -> None:
+    """Adapters are merged in f32, since f16 holds the base's weights exactly, but not their sum."""
     base = saved(tmp_path / "base", variant)
-    model = adapted(base, tmp_path / "adapter", target_modules=ADAPTED)
-    resident.run("checkpoint", "export", tmp_path / "adapter", tmp_path / "model.gguf")
+    source = tmp_path / "adapter" if dtype == "f32" else base
+    model = (adapted(base, source, target_modules=ADAPTED) if dtype == "f32"
+             else tiny_models.load(base))
+    resident.run("checkpoint", "export", source, tmp_path / "model.gguf", "--dtype", dtype)
     tokenizer = transformers.AutoTokenizer.from_pretrained(base)
     tokens = tokenizer.encode(TEXT)
     assert len(tokens) > 3 * tiny_models.WINDOW
@@ -118,7 +123,7 @@ def test_llama_cpp_has_the_tokens_and_log_probabilities_of_transformers(
                 answer["completion_probabilities"][0]["top_logprobs"], key=lambda one: one["id"])
             torch.testing.assert_close(
                 torch.tensor([one["logprob"] for one in theirs]), log_probabilities(model, text),
-                atol=0.02, rtol=0)
+                atol=tolerance, rtol=0)
 
 
 @NIGHTLY

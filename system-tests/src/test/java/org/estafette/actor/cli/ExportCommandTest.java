@@ -178,7 +178,8 @@ final class ExportCommandTest {
       hub.use(dir.resolve("home"));
       String commit = hub.publish("org/tiny", "main", base);
       hub.gated.add("org/tiny");
-      String invite = " --invite --port 0 --set gateway.bind-host=127.0.0.1 --set management.port=0";
+      String invite =
+          " --invite --port 0 --set gateway.bind-host=127.0.0.1 --set management.port=0";
       String train = (START + ON_TEXT + LORA + invite).replace("simulate", "train");
       String terms = "org/tiny is gated, and its terms apply to all who join";
       assertThat(run(train.replace("@/base", "org/tiny")).out()).contains(terms);
@@ -218,7 +219,8 @@ final class ExportCommandTest {
   void theWholeContextShouldBeKeptOnRequest() throws IOException {
     TinyFolders.model(
         dir.resolve("base"),
-        "'model_type': 'mistral', 'num_key_value_heads': 2, 'sliding_window': 8, 'max_position_embeddings': 64");
+        "'model_type': 'mistral', 'num_key_value_heads': 2, 'sliding_window': 8,"
+            + " 'max_position_embeddings': 64");
     assertThat(run("checkpoint export @/base @/a.gguf --long-context").err())
         .contains("with a context above 8 tokens, llama.cpp has no sliding window");
     assertThat(GgufFile.read(dir.resolve("a.gguf")).metadata())
