@@ -27,7 +27,11 @@ public record TaskScores(String name, @Nullable TaskScore before, @Nullable Task
         + name
         + (any == null
             ? ""
-            : String.format(Locale.ROOT, " on %,d held-out answers", any.answers()))
+            : String.format(
+                Locale.ROOT,
+                " on %,d held-out answer%s",
+                any.answers(),
+                any.answers() == 1 ? "" : "s"))
         + (after == null || after.unended() == 0
             ? ""
             : String.format(Locale.ROOT, ", of which %,d did not end", after.unended()));
