@@ -250,7 +250,7 @@ def qwen3(tmp_path_factory: pytest.TempPathFactory) -> Path:
 @pytest.mark.parametrize(("name", "abilities", "unlike"), [
     ("smollm2", "", ""),
     ("gemma3", "", "cut"),
-    ("phi3", "", "prefill"),
+    ("phi3", "", ""),
     ("mistral", "", "cut"),
     ("mistral_tools", "tools", ""),
     ("llama3_2", "tools", "calls"),
@@ -258,6 +258,7 @@ def qwen3(tmp_path_factory: pytest.TempPathFactory) -> Path:
     ("qwen3", "tools thinking", ""),
     ("deepseek_r1_distill", "thinking", ""),
     # Ollama has code of its own for these.
+    ("qwen3_coder", "tools", "prefill cut tools call later calls"),
     ("qwen3_5_think", "tools thinking", "prefill cut tools call later calls"),
     ("gemma4", "tools thinking", "prefill cut tools call later calls"),
 ])
