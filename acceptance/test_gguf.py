@@ -253,6 +253,7 @@ def qwen3(tmp_path_factory: pytest.TempPathFactory) -> Path:
     ("phi3", "", ""),
     ("mistral", "", "cut"),
     ("mistral_tools", "tools", ""),
+    ("mistral_medium_3_5", "tools thinking", "cut"),
     ("llama3_2", "tools", "calls"),
     ("qwen2_5", "tools", ""),
     ("qwen3", "tools thinking", ""),

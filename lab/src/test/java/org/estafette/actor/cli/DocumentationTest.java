@@ -94,6 +94,7 @@ final class DocumentationTest {
         List.of(
             "dev/gpu-check",
             "dev/gpu/run",
+            "dev/peers",
             "dev/release",
             "bench/src/main/java/org/estafette/bench/finetune/FinetuneBench.java")) {
       Pattern.compile("(?<![\\w-])--[a-z][a-z-]*")
@@ -274,7 +275,9 @@ final class DocumentationTest {
       for (Markdown.Block block : page.blocks()) {
         assertThat(block.language())
             .as(block.toString())
-            .isIn("", "console", "hocon", "java", "json", "yaml", "message", "python", "nginx");
+            .isIn(
+                "", "console", "hocon", "java", "json", "yaml", "message", "python", "nginx",
+                "jinja");
       }
     }
   }
