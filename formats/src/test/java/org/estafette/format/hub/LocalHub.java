@@ -54,7 +54,7 @@ public final class LocalHub implements AutoCloseable {
 
   final List<Request> requests = new CopyOnWriteArrayList<>();
   final Queue<Fault> faults = new ConcurrentLinkedQueue<>();
-  final Set<String> gated = ConcurrentHashMap.newKeySet();
+  public final Set<String> gated = ConcurrentHashMap.newKeySet();
 
   /** Models that have become private. */
   final Set<String> hidden = ConcurrentHashMap.newKeySet();
@@ -183,7 +183,15 @@ public final class LocalHub implements AutoCloseable {
     } else if (listing) {
       var siblings = files.get(commit).keySet().stream().map(f -> Map.of("rfilename", f)).toList();
       byte[] json =
-          new ObjectMapper().writeValueAsBytes(Map.of("sha", commit, "siblings", siblings));
+          new ObjectMapper()
+              .writeValueAsBytes(
+                  Map.of(
+                      "sha",
+                      commit,
+                      "siblings",
+                      siblings,
+                      "gated",
+                      gated.contains(repository) ? "manual" : false));
       x.sendResponseHeaders(200, json.length);
       x.getResponseBody().write(json);
       x.close();
