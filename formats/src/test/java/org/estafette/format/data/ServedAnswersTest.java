@@ -78,7 +78,8 @@ class ServedAnswersTest extends ChatFolder {
         "{% for m in messages %}{{ m.role + ':' }}{% if m.role == 'assistant' %}"
             + "({{ m.reasoning_content }}){% endif %}{{ m.content + eos_token }}{% endfor %}"
             + "{% if add_generation_prompt %}assistant:{% endif %}";
-    assertThat(marked(inline, TEMPLATE, withPlace)).containsExactly("user:Q</s>assistant:[(hm)A</s>]");
+    assertThat(marked(inline, TEMPLATE, withPlace))
+        .containsExactly("user:Q</s>assistant:[(hm)A</s>]");
     assertThat(formerly(inline, opening)).containsExactly("user:Q</s>assistant:[\n\nA</s>]");
     marked(field, TEMPLATE, template("smollm2.jinja"));
     assertThat(data.notices).contains("caution   the chat template leaves out \"reasoning\"");
@@ -119,7 +120,8 @@ class ServedAnswersTest extends ChatFolder {
         .containsExactly(
             "user:Q</s>assistant:<think>[hm</think>f</s>]tool:r</s>assistant:<think>[</think>A</s>]");
     String closing = template.replace("<think>{% endif %}", "<think></think>{% endif %}");
-    assertThat(marked(json("b.jsonl", ONE.replace("'A'", "'A','reasoning':'hm'")), TEMPLATE, closing))
+    assertThat(
+            marked(json("b.jsonl", ONE.replace("'A'", "'A','reasoning':'hm'")), TEMPLATE, closing))
         .singleElement()
         .asString()
         .containsOnlyOnce("</think>");
