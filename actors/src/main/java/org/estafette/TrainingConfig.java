@@ -132,10 +132,7 @@ public final class TrainingConfig {
   OpenedRun open() throws IOException {
     if (resumed == null) {
       Map<String, String> all = withBase(ConfigReader.read(file, settings), settings);
-      boolean contextGiven =
-          ChatSettings.setsContext(settings)
-              || (file != null && ConfigReader.sets(file, ChatSettings.CONTEXT));
-      all.putAll(ChatSettings.of(ConfigReader.read(file, all), contextGiven, false));
+      all.putAll(ChatSettings.of(ConfigReader.read(file, all), this::sets, false));
       return OpenedRun.fresh(
           ConfigReader.read(file, all),
           folder,

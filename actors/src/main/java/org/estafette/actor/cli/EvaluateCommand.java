@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.IntConsumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.estafette.actor.checkpoint.StoredCheckpoint;
 import org.estafette.actor.config.ConfigException;
@@ -160,8 +161,13 @@ final class EvaluateCommand implements Callable<Integer> {
     if (EngineKind.of(config) == EngineKind.SCRIPT) {
       return evaluateScriptsModel(checkpoint.folder());
     }
-    String trained = ConfigReader.recorded(conf, Map.of()).data().path();
-    boolean other = !config.data().path().equals(trained);
+    List<String> trained = ConfigReader.recorded(conf, Map.of()).data().paths();
+    boolean other = !config.data().paths().equals(trained);
+    if (other && config.data().paths().stream().anyMatch(trained::contains)) {
+      System.err.println(
+          "  caution   the run has trained on some of this data, which is measured in full; leave"
+              + " out --data to measure only what the run held out");
+    }
     if (data != null && !other) {
       System.err.println(
           String.join(" with ", data)
@@ -439,7 +445,9 @@ final class EvaluateCommand implements Callable<Integer> {
    */
   private RunConfig withChats(RunConfig config) throws IOException {
     boolean contextGiven = ChatSettings.setsContext(given) || config.model().init().isEmpty();
-    RunConfig read = with(config, ChatSettings.of(config, contextGiven, true));
+    Predicate<String> chosen =
+        key -> key.equals(ChatSettings.CONTEXT) ? contextGiven : config.typed(key);
+    RunConfig read = with(config, ChatSettings.of(config, chosen, true));
     return contextGiven || !score.isGiven()
         ? read
         : with(read, ChatSettings.forAnswers(read, score::context));

@@ -191,8 +191,11 @@ final class ExportCommand implements Callable<Integer> {
     String file = JoinLines.quoted(target.toAbsolutePath().toString());
     String first = twice ? JoinLines.quoted(stem().toAbsolutePath() + "-f16.gguf") : file;
     System.out.printf(
+        Locale.ROOT,
         "  convert   python convert_hf_to_gguf.py %s --outtype %s --outfile %s%n",
-        JoinLines.quoted(stem().toAbsolutePath().toString()), twice ? GgufType.F16 : type, first);
+        JoinLines.quoted(stem().toAbsolutePath().toString()),
+        twice ? GgufType.F16 : type,
+        first);
     if (twice) {
       System.out.println("            llama-quantize " + first + " " + file + " q4_0");
     }

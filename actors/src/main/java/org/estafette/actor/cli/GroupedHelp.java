@@ -29,7 +29,9 @@ final class GroupedHelp {
           group("Fine-tuning", "--model --data --lora --rank --lr --batch --context --epochs"),
           group("The run", "--out --resume --tokens --seed --set --dry-run"),
           group(
-              "Data and loss", "--validation --fields --chat-template --tokenizer --loss --score"),
+              "Data and loss",
+              "--validation --fields --chat-template --skip-bad-records --tokenizer --loss"
+                  + " --score"),
           group("More machines", "--invite --host --port --nodes-only --keys --join --regions"),
           group(
               "Workers and devices",

@@ -19,6 +19,7 @@ import org.estafette.actor.record.PlainText;
 import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.record.Summary;
 import org.estafette.actor.record.TaskScores;
+import org.estafette.format.data.DataSetName;
 import org.estafette.format.hub.HubName;
 import org.estafette.format.model.ModelFolder;
 import org.estafette.format.model.ModelTerms;
@@ -74,7 +75,9 @@ final class ModelCard {
       }
       base = below.location();
     }
-    this.terms = base.isEmpty() ? ModelTerms.NONE : termsOf(Path.of(base), cautions);
+    ModelTerms found = base.isEmpty() ? ModelTerms.NONE : termsOf(Path.of(base), cautions);
+    // The card in a folder names the base of that model, and not the model itself.
+    this.terms = unchanged || HubName.of(Path.of(base)) != null ? found : found.withoutBase();
   }
 
   private static ModelTerms termsOf(Path base, Consumer<String> cautions) {
@@ -84,6 +87,8 @@ final class ModelCard {
       ModelTerms terms = ModelTerms.of(base);
       if (name != null && !terms.hasLicence()) {
         cautions.accept("found no licence of " + name.repository() + advice);
+      } else if (name == null && !Files.exists(base)) {
+        cautions.accept("cannot read the base model's licence, since its folder is gone" + advice);
       }
       return terms;
     } catch (IOException e) {
@@ -98,7 +103,7 @@ final class ModelCard {
       add(
           training,
           "Data: %s",
-          run.data().paths().stream().map(ModelCard::fileName).collect(Collectors.joining(", ")));
+          run.data().paths().stream().map(ModelCard::dataName).collect(Collectors.joining(", ")));
     }
     add(
         training,
@@ -162,6 +167,10 @@ final class ModelCard {
 
   private static String number(double value) {
     return BigDecimal.valueOf(value).stripTrailingZeros().toPlainString();
+  }
+
+  private static String dataName(String location) {
+    return DataSetName.of(location) == null ? fileName(location) : code(location);
   }
 
   private static String fileName(String location) {

@@ -7,6 +7,7 @@ import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Locale;
@@ -122,15 +123,16 @@ final class ScoreOptions {
     try {
       Path answers = file != null ? file : Files.createTempFile("estafette-answers-", ".jsonl");
       checkReplaceable(answers);
-      Marked marked;
+      // A wrong path shows at once, but earlier answers stay until there are new ones.
+      Files.write(answers, new byte[0], StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+      Marked marked =
+          scoring.of(
+              generator,
+              limit(),
+              done ->
+                  System.err.printf(
+                      Locale.ROOT, "answers   %,d left to write%n", scoring.size() - done));
       try (Writer out = Files.newBufferedWriter(answers)) {
-        marked =
-            scoring.of(
-                generator,
-                limit(),
-                done ->
-                    System.err.printf(
-                        Locale.ROOT, "answers   %,d left to write%n", scoring.size() - done));
         write(marked, out);
       }
       if (json) {

@@ -535,7 +535,7 @@ final class TrainingOptions {
   }
 
   private RunConfig withChats(RunConfig config) throws IOException {
-    Map<String, String> settings = ChatSettings.of(config, userSets(ChatSettings.CONTEXT), false);
+    Map<String, String> settings = ChatSettings.of(config, this::userSets, false);
     derived.putAll(settings);
     return settings.isEmpty() ? config : read(null);
   }

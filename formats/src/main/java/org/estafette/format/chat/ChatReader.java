@@ -320,6 +320,9 @@ public final class ChatReader {
               + " as plain text"
               + (chosen ? "" : "; --fields prompt makes chats of such records"));
     }
+    if (names.formerRules()) {
+      lines.add("note      the chats are read as by earlier releases (data.chat-rules = 1)");
+    }
     if (untemplated && tokenizer.origin() == ChatTokenizer.Origin.MODEL) {
       lines.add("caution   the model has a chat template, and these records are not put into it");
     }

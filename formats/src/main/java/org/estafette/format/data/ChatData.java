@@ -276,10 +276,13 @@ public final class ChatData implements AutoCloseable {
   public List<List<Question>> questions(
       List<Example> heldOut, boolean everyAnswer, boolean allFields)
       throws UnreadableDataException {
-    TextSources.Part part = request.measuring() ? parts.getFirst() : parts.getLast();
-    ChatFiles files = new ChatFiles(part.corpus(), names);
+    List<ChatFiles> all =
+        parts.stream()
+            .filter(part -> request.measuring() || part.validation() > 0)
+            .map(part -> new ChatFiles(part.corpus(), names))
+            .toList();
     Set<String> fields = names.wanted();
-    if (allFields) {
+    for (ChatFiles files : allFields ? all : List.<ChatFiles>of()) {
       files.read(record -> {
         fields.addAll(record.fields());
         return true;
@@ -294,16 +297,18 @@ public final class ChatData implements AutoCloseable {
         };
     List<List<Question>> questions = new ArrayList<>();
     List<RawRecord> batch = new ArrayList<>();
-    files.read(
-        fields,
-        record -> {
-          batch.add(record);
-          if (batch.size() == BATCH) {
-            questions.addAll(reader.questions(batch, wanted, everyAnswer));
-            batch.clear();
-          }
-          return true;
-        });
+    for (ChatFiles files : all) {
+      files.read(
+          fields,
+          record -> {
+            batch.add(record);
+            if (batch.size() == BATCH) {
+              questions.addAll(reader.questions(batch, wanted, everyAnswer));
+              batch.clear();
+            }
+            return true;
+          });
+    }
     questions.addAll(reader.questions(batch, wanted, everyAnswer));
     return questions;
   }

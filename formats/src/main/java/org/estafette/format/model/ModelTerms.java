@@ -89,6 +89,13 @@ public record ModelTerms(Map<String, String> fields, Map<String, byte[]> files) 
     return fields;
   }
 
+  /** The same without the name of a base model. */
+  public ModelTerms withoutBase() {
+    Map<String, String> others = new LinkedHashMap<>(fields);
+    others.remove("base_model");
+    return new ModelTerms(others, files);
+  }
+
   /** Whether there is a licence, by name or as a file. */
   public boolean hasLicence() {
     return fields.containsKey("license") || !files.isEmpty();

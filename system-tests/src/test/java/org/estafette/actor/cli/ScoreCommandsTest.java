@@ -102,6 +102,15 @@ final class ScoreCommandsTest {
   }
 
   @Test
+  void theChatsOfSeveralPathsShouldAllBeScored() throws Exception {
+    String[] evaluate = {
+      "evaluate", MODEL, "--data", chats("a.jsonl", "hat"), "--data", chats("b.jsonl", "cat", "rat")
+    };
+    assertThat(JSON.readTree(output("--score exact --tokens 1 --json", evaluate)).get("answers"))
+        .hasToString("3");
+  }
+
+  @Test
   void aModelThatDoesNotEndItsAnswerShouldGetAWarning() throws Exception {
     assertThat(fineTune(dir.resolve("endless"), "--epochs 1 --lr 1e-7"))
         .contains("  warning   The model does not end its held-out answer");

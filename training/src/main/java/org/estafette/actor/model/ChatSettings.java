@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.IntUnaryOperator;
+import java.util.function.Predicate;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.DataSection;
 import org.estafette.actor.config.MethodKind;
@@ -44,14 +45,14 @@ public final class ChatSettings {
    * The newest rules, the date for the chat template, and a context that is long enough; none for
    * other data.
    *
-   * @param contextGiven whether the user has chosen the context
+   * @param given whether the user has chosen the value of a key
    * @param measuring whether the data is only evaluated, so that all examples should fit
    */
-  public static Map<String, String> of(RunConfig config, boolean contextGiven, boolean measuring)
+  public static Map<String, String> of(RunConfig config, Predicate<String> given, boolean measuring)
       throws IOException {
     Map<String, String> settings = new LinkedHashMap<>();
     Map<String, String> rules =
-        hasText(config) && !config.typed(RULES)
+        hasText(config) && !given.test(RULES)
             ? Map.of(RULES, String.valueOf(ChatData.NEWEST_RULES))
             : Map.of();
     RunConfig newest = rules.isEmpty() ? config : ConfigReader.with(config, rules);
@@ -65,7 +66,7 @@ public final class ChatSettings {
           .ifPresent(
               date -> settings.put("data.chat-date", ConfigUtil.quoteString(date.toString())));
       int most = Math.min(MAX_CONTEXT, positions(config));
-      if (!contextGiven && most > config.model().context()) {
+      if (!given.test(CONTEXT) && most > config.model().context()) {
         int needed = chats.lengths().length(measuring ? 1 : SHARE_THAT_FITS);
         if (needed > config.model().context()) {
           int rounded = Math.ceilDiv(needed, CONTEXT_STEP) * CONTEXT_STEP;

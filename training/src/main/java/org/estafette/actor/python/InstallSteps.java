@@ -45,8 +45,10 @@ record InstallSteps(Path folder, Map<String, String> environment) {
       ProcessHandle.of(Long.parseLong(noted.split(" ", -1)[0]))
           .filter(process -> identity(process).equals(noted) || worksHere(process))
           .ifPresent(orphan -> {
-            orphan.descendants().forEach(ProcessHandle::destroyForcibly);
+            // The parent first, or it would go on when its children have died.
+            List<ProcessHandle> children = orphan.descendants().toList();
             orphan.destroyForcibly();
+            children.forEach(ProcessHandle::destroyForcibly);
             var _ = orphan.onExit().completeOnTimeout(orphan, 2, TimeUnit.SECONDS).join();
           });
     }

@@ -29,6 +29,7 @@ import org.estafette.algorithm.model.TextGenerator.Prompt;
 import org.estafette.algorithm.tokenizer.ChatTurns;
 import org.estafette.algorithm.tokenizer.Tokenizer;
 import org.estafette.format.chat.Question;
+import org.estafette.format.chat.VisibleText;
 import org.estafette.format.data.ChatData;
 import org.jspecify.annotations.Nullable;
 
@@ -170,7 +171,7 @@ public final class Scoring {
                 left.size(),
                 all.size(),
                 lack,
-                left.getFirst().question().place())));
+                VisibleText.of(left.getFirst().question().place()))));
   }
 
   private Answer asExpected(Question question) {
