@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -46,6 +47,11 @@ public final class Network {
     this.os = platform.os();
     this.root = root;
     this.outputOf = outputOf;
+  }
+
+  /** The proxy for HTTPS in the system's settings; Linux has none. */
+  public Optional<SystemProxy> proxy() {
+    return SystemProxy.of(os, outputOf);
   }
 
   /** The types of Java's key stores that hold the authorities which the system trusts. */

@@ -22,6 +22,7 @@ import javax.net.ssl.SSLHandshakeException;
 import org.estafette.format.ModelFileException;
 import org.estafette.format.download.PartialFile;
 import org.estafette.format.download.Retries;
+import org.estafette.platform.Platform;
 import org.jspecify.annotations.Nullable;
 
 /** Sends requests, and follows redirects itself so that only the Hub gets the token. */
@@ -91,7 +92,8 @@ final class HubHttp implements AutoCloseable {
   HubHttp(HubSettings settings, URI endpoint, String authorization) throws IOException {
     this.endpoint = endpoint;
     this.authorization = authorization;
-    this.proxies = new Proxies(settings);
+    this.proxies =
+        new Proxies(Platform.current().network().proxy().map(settings::with).orElse(settings));
     allowProxyPassword(settings);
     this.tls = Certificates.context(settings);
   }

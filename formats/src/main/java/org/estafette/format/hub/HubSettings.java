@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.MatchResult;
@@ -14,6 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.estafette.format.ModelFileException;
 import org.estafette.platform.Platform;
+import org.estafette.platform.SystemProxy;
 import org.jspecify.annotations.Nullable;
 
 /** The environment variables of huggingface_hub, with its defaults. */
@@ -45,6 +47,16 @@ final class HubSettings {
       }
     }
     return "";
+  }
+
+  /** As in Python, the system's proxy counts unless a variable names one. */
+  HubSettings with(SystemProxy proxy) {
+    if (!get("https_proxy", "HTTPS_PROXY", "all_proxy", "ALL_PROXY").isEmpty()) {
+      return this;
+    }
+    String exceptions = get("no_proxy", "NO_PROXY") + "," + String.join(",", proxy.exceptions());
+    Map<String, String> more = Map.of("https_proxy", proxy.address(), "no_proxy", exceptions);
+    return new HubSettings(name -> more.containsKey(name) ? more.get(name) : variables.apply(name));
   }
 
   boolean isOn(String... names) {

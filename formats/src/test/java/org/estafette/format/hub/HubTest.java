@@ -20,6 +20,7 @@ import org.estafette.format.ModelFileException;
 import org.estafette.format.hub.LocalHub.Fault;
 import org.estafette.platform.Flock;
 import org.estafette.platform.Platform;
+import org.estafette.platform.SystemProxy;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -378,6 +379,17 @@ final class HubTest {
     for (String host : List.of("11.0.0.0", "172.32.0.0", "[fc00::1]", "[a00::]", "10.hub.test")) {
       assertThat(proxies.of(URI.create("https://" + host))).as(host).isNotNull();
     }
+  }
+
+  @Test
+  void theSystemsProxyShouldCountUnlessAVariableNamesOne() throws IOException {
+    SystemProxy system = new SystemProxy("system.test:1", List.of("*.inner.test", "169.254/16"));
+    URI hub = URI.create("https://hub.test");
+    Proxies proxies = new Proxies(settings().with(system));
+    assertThat(proxies.of(hub)).hasToString("http://system.test:1");
+    assertThat(proxies.of(URI.create("https://a.inner.test"))).isNull();
+    variables.put("HTTPS_PROXY", "proxy.test:2");
+    assertThat(new Proxies(settings().with(system)).of(hub)).hasToString("http://proxy.test:2");
   }
 
   @Test
