@@ -17,8 +17,9 @@ import org.estafette.platform.Platform;
  * linker, and the parts of JavaCPP's oneDNN that only JavaCPP reads.
  *
  * @param level of compression, for the jars that change
+ * @param forNd4j whether the jars go into the companion, and not into the release
  */
-record PackLibraries(Platform platform, int level) {
+record PackLibraries(Platform platform, int level, boolean forNd4j) {
   private static final Pattern SHARED = Pattern.compile(".*\\.(so|dll|dylib|jnilib|exe)(\\.\\d+)*");
 
   void copy(List<Path> jars, Path folder) throws IOException {
@@ -49,7 +50,31 @@ record PackLibraries(Platform platform, int level) {
     }
   }
 
+  /** Where the release holds OpenBLAS, it leaves out the large bindings that only ND4J calls. */
+  void addOpenBlasBindings(List<Path> jars, Path folder) throws IOException {
+    for (Path jar : jars) {
+      try (ZipFile zip = new ZipFile(jar.toFile())) {
+        List<? extends ZipEntry> bindings =
+            zip.stream().filter(entry -> isOpenBlasBinding(entry.getName())).toList();
+        if (!bindings.isEmpty()) {
+          try (ZipOutputStream out = create(folder.resolve("jni-" + jar.getFileName()))) {
+            for (ZipEntry entry : bindings) {
+              add(zip, entry, entry.getName(), out);
+            }
+          }
+        }
+      }
+    }
+  }
+
+  private static boolean isOpenBlasBinding(String entry) {
+    return entry.startsWith("org/bytedeco/openblas/") && entry.contains("/libjniopenblas");
+  }
+
   private boolean needed(String entry) {
+    if (!forNd4j && isOpenBlasBinding(entry)) {
+      return false;
+    }
     boolean shared = SHARED.matcher(entry).matches();
     if (entry.startsWith("org/bytedeco/dnnl/")) {
       return shared && !entry.contains("jnidnnl");

@@ -107,9 +107,10 @@ final class Release {
     }
 
     Path more = work.resolve("nd4j-for-" + stem);
-    PackLibraries libraries = new PackLibraries(platform, level);
+    PackLibraries libraries = new PackLibraries(platform, level, true);
     libraries.copy(jars.nd4j(), more.resolve("lib/nd4j"));
     libraries.addOpenMpForNd4j(jars.base(), more.resolve("lib/nd4j"));
+    libraries.addOpenBlasBindings(jars.base(), more.resolve("lib/nd4j"));
     // It may be passed on alone, and must not overwrite files of the release when it is unpacked.
     copyFromCheckout(LEGAL, more.resolve("lib/nd4j/legal"));
     Map<String, Binary> both = new TreeMap<>(binaries);
@@ -134,7 +135,7 @@ final class Release {
 
   private void assemble(Platform platform, List<Path> jars, Path tree) throws IOException {
     Path lib = tree.resolve("lib");
-    new PackLibraries(platform, level).copy(jars, lib);
+    new PackLibraries(platform, level, false).copy(jars, lib);
     Files.writeString(
         lib.resolve("classpath"), lines(jars.stream().map(Path::getFileName).toList()));
     Files.writeString(lib.resolve("version"), version + "\n");
