@@ -24,8 +24,11 @@ final class ChatRenderer {
   private final boolean readsParts;
   private final boolean readsThinking;
 
-  /** Whether the template copies the arguments of a call, so that they must be JSON already. */
-  private final boolean copiesArguments;
+  /** Whether the template writes arguments that are a text as they are, without quotes. */
+  private final boolean copiesText;
+
+  /** Whether it cannot write other arguments as JSON. */
+  private final boolean needsText;
 
   ChatRenderer(ChatTokenizer tokenizer, boolean formerRules) {
     this.tokenizer = tokenizer;
@@ -42,9 +45,8 @@ final class ChatRenderer {
         attempt(new Chat(List.of(plain.getFirst(), reasoned), Map.of()), false)
             .contains(PLACEHOLDER);
     String ofObject = withCall(Map.of("k", "v"));
-    this.copiesArguments =
-        (ofObject.isEmpty() || ofObject.contains("{'k'"))
-            && withCall("{\"k\": 1}").contains("{\"k");
+    this.copiesText = withCall("{\"k\": 1}").contains("{\"k");
+    this.needsText = copiesText && (ofObject.isEmpty() || ofObject.contains("{'k'"));
   }
 
   private String withCall(Object arguments) {
@@ -130,13 +132,16 @@ final class ChatRenderer {
         arguments instanceof String text && text.isBlank()
             ? Map.of()
             : JsonValues.unpacked(arguments);
+    if (parsed instanceof String && copiesText) {
+      return parsed; // Such as code for an interpreter.
+    }
     if (parsed == null || parsed instanceof String) {
       throw new IllegalArgumentException(
           "a tool call has "
               + JsonValues.described(arguments)
               + " as arguments (expected an object in JSON)");
     }
-    return copiesArguments ? JsonValues.dumped(parsed) : parsed;
+    return needsText ? JsonValues.dumped(parsed) : parsed;
   }
 
   private static Turn withCalls(Turn turn, UnaryOperator<Object> arguments) {

@@ -178,7 +178,9 @@ enum ChatShape {
       return TurnParser.parse(record, field, messages == null ? value : messages);
     }
     String input = field.equals("input") ? "" : record.text("input");
-    if (input.isBlank() && "instruction".equalsIgnoreCase(record.name(field))) {
+    if (input.isBlank()
+        && "instruction".equalsIgnoreCase(record.name(field))
+        && record.peek("context") instanceof String) {
       input = record.text("context"); // As in Dolly.
     }
     return List.of(

@@ -27,7 +27,7 @@ final class Marks {
           "step_loss_mask");
 
   /** Torchtune's, which says the opposite. */
-  private static final String MASKED = "masked";
+  static final String MASKED = "masked";
 
   private Marks() {}
 

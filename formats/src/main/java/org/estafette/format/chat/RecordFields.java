@@ -25,11 +25,18 @@ final class RecordFields {
   /** The record's name for a field; null if it has no value for it. */
   @Nullable String name(String usual) {
     for (String name : names.candidates(usual)) {
-      if (record.values().containsKey(name)) {
+      if (record.values().containsKey(name) && !isLookalike(usual, name)) {
         return name;
       }
     }
     return null;
+  }
+
+  /** Whether a field only shares its name with a list of Gemini or OpenAI. */
+  private boolean isLookalike(String usual, String name) {
+    return (usual.equals("messages") || usual.equals("tools"))
+        && !name.equals(names.of(usual))
+        && !(unpacked(record.values().get(name)) instanceof List);
   }
 
   boolean has(String usual) {

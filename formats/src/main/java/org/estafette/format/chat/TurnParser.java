@@ -94,7 +94,13 @@ final class TurnParser {
     } else if (!fields.containsKey("tool_calls")) {
       throw new IllegalArgumentException("has no content (expected a text, or tool_calls)");
     }
-    boolean learned = Marks.take(fields, names.formerRules()) && role.equals(Chat.ASSISTANT);
+    boolean answer = role.equals(Chat.ASSISTANT);
+    boolean learned = Marks.take(fields, names.formerRules() || !answer) && answer;
+    if (!names.formerRules()) {
+      // Only answers are learned, so the marks of other messages may say anything.
+      fields.keySet().removeAll(Marks.NAMES);
+      fields.remove(Marks.MASKED);
+    }
     if (!learned || names.formerRules() || !(content instanceof List<?> parts)) {
       return new Turn(fields, learned, List.of());
     }

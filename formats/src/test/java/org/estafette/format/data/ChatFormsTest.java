@@ -103,6 +103,23 @@ class ChatFormsTest extends ChatFolder {
   }
 
   @Test
+  void whatTheFirstRulesReadRightlyShouldStillBeRead() throws IOException {
+    Path file =
+        json(
+            "a.jsonl",
+            ONE.replace("'Q'", "'Q','loss_weight':0.5")
+                + """
+                {'prompt':'Q','completion':'A','contents':'a text','functions':'none'}
+                {'instruction':'Q','output':'A','context':[1,2]}
+                """);
+    assertThat(marked(file)).hasSize(3).isEqualTo(marked(file, "chat-rules", "1"));
+    String call = "'','tool_calls':[{'function':{'name':'python','arguments':'print(1)'}}]";
+    Path code = json("b.jsonl", ONE.replace("'A'", call));
+    assertThat(marked(code, "chat-template", template("qwen3.jinja")).getFirst())
+        .contains("\"arguments\": print(1)");
+  }
+
+  @Test
   void allBadRecordsShouldBeListedOrLeftOutAndCounted() throws IOException {
     String cutInAText = ONE.substring(0, 25) + "\n";
     String unclosed = ONE.substring(0, ONE.length() - 3) + "\n";
