@@ -60,6 +60,7 @@
     <logback.version>1.6.6</logback.version>
     <micrometer.version>1.17.2</micrometer.version>
     <bouncycastle.version>1.87</bouncycastle.version>
+    <jmdns.version>3.6.5</jmdns.version>
     <selenium.version>4.36.0</selenium.version>
     <swagger.parser.version>2.1.34</swagger.parser.version>
     <json.schema.version>1.5.9</json.schema.version>
@@ -310,6 +311,11 @@
         <version>${micrometer.version}</version>
       </dependency>
       <dependency>
+        <groupId>org.jmdns</groupId>
+        <artifactId>jmdns</artifactId>
+        <version>${jmdns.version}</version>
+      </dependency>
+      <dependency>
         <groupId>org.bouncycastle</groupId>
         <artifactId>bcpkix-jdk18on</artifactId>
         <version>${bouncycastle.version}</version>
@@ -531,6 +537,8 @@
               <!-- A missing folder a/b is also a name on the Hub, which no test may reach. -->
               <HF_HUB_OFFLINE>1</HF_HUB_OFFLINE>
               <ESTAFETTE_CACHE>${project.build.directory}/cache</ESTAFETTE_CACHE>
+              <!-- The developer's own machine may be paired. -->
+              <XDG_CONFIG_HOME>${project.build.directory}/config</XDG_CONFIG_HOME>
             </environmentVariables>
             <systemPropertyVariables>
               <estafette.root>${estafette.root}</estafette.root>

@@ -8,7 +8,10 @@ A page is followed from top to bottom, in an empty folder that looks like a chec
 - "…" stands for any part of a line, or alone for any number of lines. Numbers may differ, but
   those of `simulate`, which is repeatable, only by what another processor or JDK changes.
 - After `<!-- test: background -->`, the command keeps running once it has printed what is shown.
-  A later `console` block without a command shows what it has printed when it ends.
+  A later `console` block without a command shows what it has printed when it ends, and after
+  `<!-- test: interrupt -->` it is ended with Ctrl+C first.
+- A prompt such as "laptop$ " names the machine. An "est1…" in a command stands for the invitation
+  that was printed last.
 """
 
 from __future__ import annotations
@@ -21,6 +24,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from launcher import LAUNCHER, ROOT, Command
+from machines import Machine
 
 CHAT_GUIDE = ROOT / "docs/guides/fine-tune-a-chat-model.md"
 #: What the guides use of a checkout, besides the launcher.
@@ -38,12 +42,14 @@ class Call:
 
     command: str
     shown: list[str]
+    machine: str = ""
 
 
 def calls(block: str) -> Iterator[Call]:
-    for part in filter(None, re.split(r"^(?=\$ )", block.replace("\\\n", ""), flags=re.MULTILINE)):
+    for part in filter(None, re.split(r"(?m)^(?=\w*\$ )", block.replace("\\\n", ""))):
         lines = part.splitlines()
-        yield Call(lines[0][2:], lines[1:]) if part.startswith("$ ") else Call("", lines)
+        typed = re.fullmatch(r"(\w*)\$ (.*)", lines[0])
+        yield Call(typed[2], lines[1:], typed[1]) if typed else Call("", lines)
 
 
 def same_line(shown: str, printed: str, exact: bool) -> bool:
@@ -77,6 +83,12 @@ def difference(shown: list[str], output: str, exact: bool = False) -> str | None
     return None if len(printed) in positions else f"not shown: {printed[max(positions)]}"
 
 
+def _furnish(folder: Path) -> None:
+    (folder / "estafette").symlink_to(LAUNCHER)
+    for name in CHECKOUT:
+        (folder / name).symlink_to(ROOT / name)
+
+
 class Reader:
     """Does what a page says, in a folder of its own."""
 
@@ -84,11 +96,16 @@ class Reader:
         self._logs = folder
         self.checkout = folder / "estafette"
         self.checkout.mkdir()
-        (self.checkout / "estafette").symlink_to(LAUNCHER)
-        for name in CHECKOUT:
-            (self.checkout / name).symlink_to(ROOT / name)
+        _furnish(self.checkout)
+        self._machines: dict[str, Machine] = {}
         self.commands: list[Command] = []
         self._background: list[Command] = []
+
+    def sit_at(self, *machines: Machine) -> None:
+        """Gives each machine a checkout, for the commands whose prompt has its name."""
+        for machine in machines:
+            _furnish(machine.folder)
+            self._machines[machine.name] = machine
 
     def follow(self, page: str) -> None:
         for before, language, text in BLOCK.findall(page):
@@ -99,6 +116,10 @@ class Reader:
             elif before == "<!-- test: background -->":
                 (call,) = calls(text)
                 self._leave_running(call)
+            elif before == "<!-- test: interrupt -->":
+                (call,) = calls(text)
+                self._background[-1].signal(signal.SIGINT)
+                self._finish(call, None)
             elif language == "console":
                 for call in calls(text):
                     self._finish(call)
@@ -106,9 +127,14 @@ class Reader:
 
     def _start(self, call: Call) -> Command:
         # One pipe for both streams keeps their lines in the order in which a terminal shows them.
-        arguments = ["bash", "-c", f"exec 2>&1; {call.command}"]
+        printed = re.findall(r"\best1\w{80,}", "".join(c.stdout for c in self.commands))
+        typed = call.command.replace("est1…", printed[-1]) if printed else call.command
+        arguments = ["bash", "-c", f"exec 2>&1; {typed}"]
         log = self._logs / f"command-{len(self.commands)}"
-        self.commands.append(Command(arguments, self.checkout, log))
+        self.commands.append(
+            self._machines[call.machine].start_program(*arguments) if call.machine
+            else Command(arguments, self.checkout, log)
+        )
         return self.commands[-1]
 
     def _leave_running(self, call: Call) -> None:
@@ -116,8 +142,8 @@ class Reader:
         command.until(lambda: not difference([*call.shown, "…"], command.stdout), "its first lines")
         self._background.append(command)
 
-    def _finish(self, call: Call) -> None:
-        command = (self._start(call) if call.command else self._background.pop()).wait()
+    def _finish(self, call: Call, status: int | None = 0) -> None:
+        command = (self._start(call) if call.command else self._background.pop()).wait(status)
         wrong = difference(call.shown, command.stdout, "./estafette simulate " in call.command)
         assert not wrong, f"{wrong}\n{command}"
 

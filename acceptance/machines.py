@@ -268,5 +268,6 @@ def _environment(home: Path, models: bool) -> list[str]:
     shared = [f"HF_HUB_CACHE={os.environ.get('HF_HUB_CACHE') or hub}", "HF_HUB_OFFLINE=1"]
     return [
         *(f"--unset={name}" for name in os.environ if name.startswith("HF_")),
+        "--unset=XDG_CONFIG_HOME", f"PATH={home / 'bin'}:{os.environ['PATH']}",
         f"HOME={home}", f"XDG_CACHE_HOME={home / '.cache'}", *(shared if models else []),
     ]

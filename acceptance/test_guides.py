@@ -12,9 +12,10 @@ from launcher import ROOT
 from model_servers import Ollama, llama_server
 
 TOOLS_GUIDE = ROOT / "docs/guides/teach-a-model-to-call-tools.md"
-#: test_real_model.py follows the chat guide.
+#: test_real_model.py follows the chat guide, and test_pairing.py those that need two machines.
+ELSEWHERE = {CHAT_GUIDE.stem, TOOLS_GUIDE.stem, "keep-machines-waiting", "train-with-a-friend"}
 PAGES = [ROOT / "docs/getting-started.md",
-         *sorted({*ROOT.glob("docs/guides/*.md")} - {CHAT_GUIDE, TOOLS_GUIDE})]
+         *sorted(page for page in ROOT.glob("docs/guides/*.md") if page.stem not in ELSEWHERE)]
 #: Guides that only the long tests follow, because other tests in CI cover their features.
 NIGHTLY = {
     "add-a-machine", "divide-a-model", "fine-tune-a-model", "study-stale-updates",

@@ -42,6 +42,10 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.jmdns</groupId>
+      <artifactId>jmdns</artifactId>
+    </dependency>
     <!-- Akka's distributed data would keep durable keys in LMDB; there are none. -->
     <dependency>
       <groupId>com.typesafe.akka</groupId>

@@ -43,7 +43,9 @@ jobs:
         part: ${{ fromJSON(needs.parts.outputs.names) }}
     steps:
       - name: Install the tools
-        run: apt-get -qq update && apt-get -qq install -y bzip2 curl faketime g++ git maven procps python3-venv unzip
+        run: >-
+          apt-get -qq update && apt-get -qq install -y bzip2 curl faketime g++ git maven openssh-server procps
+          python3-venv unzip wireguard-go wireguard-tools
       - uses: actions/checkout@v5
         with:
           fetch-depth: 0 # The part mixed-releases builds earlier commits.

@@ -18,6 +18,8 @@
     </encoder>
   </appender>
   <logger name="org.nd4j" level="WARN"/>
+  <!-- It reports every odd packet of any device in the network. -->
+  <logger name="javax.jmdns" level="OFF"/>
   <!-- It would announce decisions that Estafette takes in its place. -->
   <logger name="akka.cluster.sbr" level="WARN"/>
   <root level="INFO">

@@ -30,6 +30,7 @@ import org.estafette.actor.server.RunResult;
 import org.estafette.actor.session.InvitedRun;
 import org.estafette.actor.session.JvmFlags;
 import org.estafette.actor.session.OpenedRun;
+import org.estafette.actor.session.PairedRun;
 import org.estafette.actor.session.RecordedRun;
 import org.estafette.actor.session.Resumption;
 import org.estafette.algorithm.data.ReadProgress;
@@ -75,6 +76,7 @@ public final class Training implements AutoCloseable {
           "this JVM lacks some of the flags that make training fast; see docs/library.md");
     }
     OpenedRun run = config.open();
+    PairedRun.check(run.config()).ifPresent(config::report);
     RunParts parts;
     try (FittedInputs fitted =
         run.fit(placement(config, run.config()), ReadProgress.NONE, config::report)) {

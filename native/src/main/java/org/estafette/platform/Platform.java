@@ -113,6 +113,11 @@ public record Platform(Os os, Cpu cpu) {
     return new PlatformProcesses(this);
   }
 
+  /** Keeps this machine awake until the result is closed. */
+  public SleepInhibitor keepAwake() {
+    return new SleepInhibitor(this, SystemLibrary.OWN, System.getenv());
+  }
+
   /** What differs for a user's training script. */
   public Scripts scripts() {
     return new Scripts(this);

@@ -154,7 +154,11 @@ final class DoctorCommand implements Callable<Integer> {
     hub("adapter", config.model().adapter(), HubModel::inspect);
     hub("tokenizer", BaseSettings.tokenizer(config), HubTokenizer::fetch);
     files();
-    if (target != null) {
+    ReachDiagnostics reach = new ReachDiagnostics(DoctorCommand::print);
+    if (target == null) {
+      reach.ofMachine();
+    } else {
+      Optional.ofNullable(target.invitation()).ifPresent(reach::towards);
       int port = ports.size() == 1 ? ports.getFirst() : 0;
       int workers = Objects.requireNonNullElse(machine.workers, 0);
       new JoinDiagnostics(host, port, workers, route.mode, this::report)

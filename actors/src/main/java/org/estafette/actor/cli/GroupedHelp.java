@@ -32,7 +32,9 @@ final class GroupedHelp {
               "Data and loss",
               "--validation --fields --chat-template --skip-bad-records --tokenizer --loss"
                   + " --score"),
-          group("More machines", "--invite --host --port --nodes-only --keys --join --regions"),
+          group(
+              "More machines",
+              "--machines --invite --host --port --nodes-only --keys --join --regions"),
           group(
               "Workers and devices",
               "--engine --device --workers --threads --processes --standby --faults"),

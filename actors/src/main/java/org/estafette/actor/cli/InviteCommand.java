@@ -29,6 +29,7 @@ import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.session.GatewayPlan;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
@@ -78,19 +79,12 @@ final class InviteCommand implements Callable<Integer> {
               + " of the run.")
   List<String> hosts = new ArrayList<>();
 
-  @Option(
-      names = "--out",
-      paramLabel = "FILE",
-      description = "Write it to a new file, for its owner only, instead of printing it.")
-  @Nullable Path out;
+  @Mixin InvitationOutput out = new InvitationOutput();
 
   @Override
   public Integer call() throws IOException {
     Instant expiry = expires == null ? null : Instant.now().plus(duration(expires));
-    if (out != null && (Files.exists(out) || !Files.isWritable(parent(out)))) {
-      throw new ConfigException(
-          "--out " + out + " (expected a new file, in a folder that exists and can be written)");
-    }
+    out.check();
     RunFolder folder = folder();
     RunConfig config = ConfigReader.recorded(folder.config(), Map.of());
     if (!config.network().gateway().enabled()) {
@@ -110,12 +104,7 @@ final class InviteCommand implements Callable<Integer> {
         "  gateway   "
             + String.join(", ", addresses.stream().map(GatewayAddress::toString).toList())
             + (hosts.isEmpty() ? "" : ", which must lead to port " + invitations.port()));
-    if (out == null) {
-      System.out.println(JoinLines.of(made));
-    } else {
-      InvitationFile.write(out, made);
-      System.out.println("  join      estafette node --join file:" + out);
-    }
+    out.deliver(made);
     JoinLines.terms(config).forEach(System.out::println);
     return ExitStatus.OK.code();
   }
@@ -196,7 +185,7 @@ final class InviteCommand implements Callable<Integer> {
 
   /** The run of a command that makes no invitation. */
   private RunFolder folderOf(String command) throws IOException {
-    if (!label.isEmpty() || expires != null || !hosts.isEmpty() || out != null) {
+    if (!label.isEmpty() || expires != null || !hosts.isEmpty() || out.file != null) {
       throw new ConfigException(
           "--label, --expires, --host or --out with `invite "
               + command
@@ -238,10 +227,6 @@ final class InviteCommand implements Callable<Integer> {
             + "`");
   }
 
-  private static Path parent(Path file) {
-    return file.toAbsolutePath().resolveSibling("");
-  }
-
   private static Duration duration(String text) {
     Matcher m = DURATION.matcher(text);
     double seconds =
@@ -253,7 +238,7 @@ final class InviteCommand implements Callable<Integer> {
     return Duration.ofSeconds((long) seconds);
   }
 
-  private static String time(@Nullable Instant time) {
+  static String time(@Nullable Instant time) {
     return time == null
         ? "never"
         : DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm", Locale.ROOT)

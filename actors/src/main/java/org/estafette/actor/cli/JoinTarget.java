@@ -22,8 +22,7 @@ record JoinTarget(String where, @Nullable Invitation invitation) {
    */
   static JoinTarget of(
       @Nullable String option, Map<String, String> settings, Map<String, String> environment) {
-    String given =
-        option != null ? option : ConfigReader.read(null, settings).network().cluster().join();
+    String given = given(option, settings);
     Invitation invitation = GivenInvitation.find(given, environment).orElse(null);
     if (invitation != null) {
       settings.keySet().removeIf(key -> ConfigReader.currentName(key).equals("cluster.join"));
@@ -34,8 +33,20 @@ record JoinTarget(String where, @Nullable Invitation invitation) {
           "no cluster to join (expected --join with an invitation or HOST:PORT, the setting"
               + " cluster.join, or "
               + GivenInvitation.VARIABLE
-              + ")");
+              + "), and this machine is not paired (`estafette machines invite` on the"
+              + " coordinator)");
     }
     return new JoinTarget(given, null);
+  }
+
+  /** Whether any of them names a run. */
+  static boolean isGiven(
+      @Nullable String option, Map<String, String> settings, Map<String, String> environment) {
+    return !given(option, settings).isEmpty()
+        || !environment.getOrDefault(GivenInvitation.VARIABLE, "").isBlank();
+  }
+
+  private static String given(@Nullable String option, Map<String, String> settings) {
+    return option != null ? option : ConfigReader.read(null, settings).network().cluster().join();
   }
 }

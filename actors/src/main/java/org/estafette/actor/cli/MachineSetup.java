@@ -80,7 +80,7 @@ final class MachineSetup {
 
     options.digestLater = true;
     this.run = FolderChoice.open(options, this::choose);
-    if (options.resume && run.config().network().gateway().enabled() && beganAlone(run.config())) {
+    if (options.resume && run.config().network().gateway().open() && beganAlone(run.config())) {
       options.set = Stream.concat(typed.stream(), REOPENED.stream()).toList();
       this.run = FolderChoice.open(options);
     }
@@ -143,7 +143,7 @@ final class MachineSetup {
       set.add("workers.await-nodes=" + (sites + (!local ? 0 : processes ? workers : 1)));
     }
     if (hasWorkers && workers == 1 && leavesExchangeOpen(first)) {
-      if (first.network().gateway().enabled()) {
+      if (first.network().gateway().open()) {
         set.add(WHILE_ALONE);
       } else if (allUnset(first, "cluster.host", "cluster.join")) {
         set.addAll(ALONE);
@@ -211,7 +211,7 @@ final class MachineSetup {
   /** Whoever has asked for workers here, or lets nobody join, is told what they lack instead. */
   private boolean leavesTrainingToNodes(ReadProgress progress, Consumer<String> notices) {
     RunConfig config = run.config();
-    boolean joinable = config.network().gateway().enabled() || config.listensForNodes();
+    boolean joinable = config.network().gateway().open() || config.listensForNodes();
     if (!local || !joinable || asksForWorkers()) {
       return false;
     }

@@ -46,7 +46,11 @@ public final class Main {
           new HelpGroup<>(
               "Add machines",
               List.of(
-                  NodeCommand.class, HostCommand.class, InviteCommand.class, KeysCommand.class)),
+                  NodeCommand.class,
+                  HostCommand.class,
+                  MachinesCommand.class,
+                  InviteCommand.class,
+                  KeysCommand.class)),
           new HelpGroup<>(
               "Watch and steer a run",
               List.of(

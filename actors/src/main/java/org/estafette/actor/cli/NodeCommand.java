@@ -9,6 +9,7 @@ import java.security.SecureRandom;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import org.estafette.actor.cli.progress.NodeDisplay;
 import org.estafette.actor.cluster.LocalFacts;
@@ -19,13 +20,19 @@ import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.CoreSection;
 import org.estafette.actor.config.Processors;
+import org.estafette.actor.discovery.JoinException;
+import org.estafette.actor.invitation.Invitation;
+import org.estafette.actor.invitation.Pairing;
 import org.estafette.actor.process.ProcessShare;
 import org.estafette.actor.process.Processes;
 import org.estafette.actor.worker.WorkerListener;
+import org.estafette.platform.Platform;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** {@code estafette node}: joins a cluster with workers on this machine. */
 @Command(
@@ -33,6 +40,7 @@ import picocli.CommandLine.Option;
     description = {
       "Joins a running cluster with workers on this machine. The run's configuration comes from the"
           + " cluster.",
+      "Without --join, a paired machine waits for the runs of its coordinator.",
       "After --: your own training program, started once per worker."
     },
     preprocessor = TrainingProgram.AfterDashes.class,
@@ -41,6 +49,8 @@ import picocli.CommandLine.Option;
       "",
       "Examples:",
       "  estafette node --join file:invitation.txt",
+      "  estafette node --join est1... --stay --threads 4 --memory 6GB",
+      "  estafette node --service",
       "  estafette node --join 192.168.1.10:25520",
       "  estafette node --join 192.168.1.10:25520 --workers 2 --data /data/book.txt",
       "  estafette node --join 192.168.1.10:25520 --keys keys-b",
@@ -74,8 +84,19 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
       names = "--stay",
       description =
           "When a run is over, wait and join the next one; also wait indefinitely for the first"
-              + " one, and for one that is lost.")
+              + " one, and for one that is lost. With a line from `machines invite`, this pairs the"
+              + " machine.")
   boolean stay;
+
+  @Option(
+      names = "--service",
+      arity = "0..1",
+      fallbackValue = "auto",
+      paramLabel = "KIND",
+      description =
+          "Only print a unit that keeps this paired machine waiting: for systemd or launchd."
+              + " Default: for this system.")
+  ServiceUnit.@Nullable Manager service;
 
   @Option(
       names = "--host",
@@ -132,6 +153,12 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
   @Option(names = "--parent", hidden = true)
   @Nullable Long parent;
 
+  /** The {@link WaitingNode} that has started this node for one run. */
+  @Option(names = "--waiting-parent", hidden = true)
+  @Nullable Long waitingParent;
+
+  @Spec @Nullable CommandSpec spec;
+
   @Option(
       names = "--set",
       paramLabel = "key=value",
@@ -154,6 +181,13 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
     if (parent != null) {
       overrides.put("cluster.rejoin-within", "0s"); // Its launcher replaces it.
     }
+    if (waitingParent != null) {
+      exitWithParent(waitingParent);
+      WaitingNode.forgetNamesSoon();
+      // It holds its model through a short break. After that, its parent waits for less.
+      overrides.putIfAbsent("cluster.rejoin-within", "30s");
+      overrides.putIfAbsent("cluster.timeout", "5s");
+    }
     if (program.given()) {
       overrides.putIfAbsent("stages.count", "1"); // A program holds its whole model.
     }
@@ -171,7 +205,21 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
     if (keys != null) {
       overrides.put("security.keys", TrainingOptions.absolute(keys));
     }
+    if (!JoinTarget.isGiven(join, overrides, System.getenv()) && Files.exists(Pairing.file())) {
+      return asPaired(null);
+    }
     JoinTarget target = JoinTarget.of(join, overrides, System.getenv());
+    Invitation invitation = target.invitation();
+    if (invitation != null
+        && invitation.isPairing()
+        && (stay || service != null || standby != null)) {
+      return asPaired(invitation);
+    }
+    if (service != null) {
+      throw new ConfigException(
+          "--service for a node that is not paired (expected --join with a line from `estafette"
+              + " machines invite`, or no --join on a paired machine)");
+    }
     String where = target.where();
     if (standby != null) {
       if (route.mode == RouteRequest.Mode.TLS) {
@@ -179,8 +227,7 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
             "--standby with --route tls (expected the direct route: a standby is a member of the"
                 + " cluster)");
       }
-      return StandbyLoop.run(
-          standby, target.invitation() == null ? where : null, host, port, overrides);
+      return StandbyLoop.run(standby, invitation == null ? where : null, host, port, overrides);
     }
     if (parent == null) {
       overrides.putIfAbsent(CoreSection.WEAK.name(), "[]"); // The run's are the coordinator's own.
@@ -197,7 +244,7 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
               .training(
                   program.given() ? run -> processes(name, log, run, overrides) : run -> null,
                   listener);
-      plan = plan.routed(new RouteRequest(route.mode, target.invitation()));
+      plan = plan.routed(new RouteRequest(route.mode, invitation));
       plan = modules ? plan.forModules() : plan;
       System.out.println("  joining   " + where + " as " + name);
       if (log != null) {
@@ -205,6 +252,34 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
       }
       return takePart(plan);
     }
+  }
+
+  /**
+   * @param line null if the machine is paired already
+   */
+  private int asPaired(@Nullable Invitation line) throws IOException, InterruptedException {
+    if (standby != null || region.given() || route.mode == RouteRequest.Mode.DIRECT) {
+      throw new ConfigException(
+          (standby != null ? "--standby" : region.given() ? "a region" : "--route direct")
+              + " on a paired machine (expected none: it is a guest, and never a member of the"
+              + " cluster); join with the run's address or its own invitation");
+    }
+    List<String> typed = TypedOptions.except(Set.of("--join", "--stay", "--service"), spec);
+    typed.removeIf(option -> option.matches("--set=(estafette\\.)?cluster\\.join=.*"));
+    PairedNode paired = new PairedNode(line, typed, program.command);
+    if (service != null) {
+      System.out.print(paired.service().text(service, Platform.current()));
+      return ExitStatus.OK.code();
+    }
+    String name = key != null ? key : defaultName();
+    Path log = logTo(name);
+    if (log != null) {
+      System.out.println("  log       " + log);
+    }
+    WaitingNode.forgetNamesSoon();
+    String nowhere = String.valueOf(ProcessBuilder.Redirect.DISCARD.file());
+    return paired.await(
+        key == null ? name : null, Path.of(System.getProperty("estafette.log", nowhere)));
   }
 
   /**
@@ -253,7 +328,10 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
   }
 
   private int takePart(WorkerRole.Plan plan) throws InterruptedException {
-    try (RejoinLoop node = stay ? new RejoinLoop(plan) : RejoinLoop.forOneRun(plan)) {
+    try (RejoinLoop node =
+        stay
+            ? new RejoinLoop(plan)
+            : waitingParent != null ? RejoinLoop.once(plan) : RejoinLoop.forOneRun(plan)) {
       Runnable leave =
           () -> {
             plan.notices().accept(modules ? LEAVING_MODULES : LEAVING);
@@ -261,12 +339,20 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
           };
       if (modules && parent != null) {
         InterruptHandler.onTermination(leave); // After Ctrl+C, the last checkpoint needs it.
+      } else if (waitingParent != null) {
+        InterruptHandler.onTermination(leave); // Its parent passes Ctrl+C on.
       } else {
         InterruptHandler.onFirst(leave);
       }
       node.run();
       plan.notices().accept(node.left() ? "  left the run" : "  the run is over");
       return node.left() ? ExitStatus.INTERRUPTED.code() : ExitStatus.OK.code();
+    } catch (JoinException e) {
+      if (waitingParent == null || e.isPermanent()) {
+        throw e;
+      }
+      plan.notices().accept("  lost      " + e.getMessage());
+      return WaitingNode.LOST.code();
     }
   }
 

@@ -55,6 +55,8 @@ final class ProgressPrinter {
       display.message("  " + e.text());
     } else if (metric instanceof Metric.RunEvent e && e.text().startsWith(Metric.MODULES)) {
       display.message("  modules   " + e.text().substring(Metric.MODULES.length()));
+    } else if (metric instanceof Metric.RunEvent e && e.text().startsWith(Metric.GATEWAY)) {
+      display.message("  gateway   " + e.text().substring(Metric.GATEWAY.length()));
     }
   }
 

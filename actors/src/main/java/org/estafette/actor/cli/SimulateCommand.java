@@ -60,7 +60,7 @@ final class SimulateCommand implements Callable<Integer> {
                 new ReadProgressPrinter(out, options.plain), line -> out.println("  " + line));
         RunParts parts = RunBuilder.build(inputs)) {
       ConfiguredMailbox.check(parts.config());
-      if (parts.config().network().gateway().enabled()) {
+      if (parts.config().network().gateway().open()) {
         out.println("  caution   no effect in this run: gateway.* (needs `estafette train`)");
       }
       if (parts.exchange() instanceof PathExchange paths && paths.servers() > 0) {

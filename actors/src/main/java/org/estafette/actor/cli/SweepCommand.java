@@ -8,7 +8,6 @@ import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -26,7 +25,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
@@ -92,6 +90,9 @@ final class SweepCommand implements Callable<Integer>, TrainingProgram.Owner {
   @Option(names = "--processes", description = "With --real: one JVM per worker.")
   boolean processes;
 
+  @Option(names = "--machines", description = "With --real: the paired machines join each trial.")
+  boolean machines;
+
   @Option(
       names = "--metric",
       paramLabel = "M",
@@ -147,8 +148,10 @@ final class SweepCommand implements Callable<Integer>, TrainingProgram.Owner {
           "a sweep without --range (expected at least one, such as --range"
               + " inner.rate=log:1e-4..0.1)");
     }
-    if (processes && !real) {
-      throw new ConfigException("--processes in virtual time (expected --real as well)");
+    if ((processes || machines) && !real) {
+      throw new ConfigException(
+          (processes ? "--processes" : "--machines")
+              + " in virtual time (expected --real as well)");
     }
     if (options.conf != null && Files.exists(options.conf) && !Files.isRegularFile(options.conf)) {
       throw new ConfigException(options.conf + " (expected a configuration in a regular file)");
@@ -204,18 +207,10 @@ final class SweepCommand implements Callable<Integer>, TrainingProgram.Owner {
 
   /** The options for the trials, as they were typed. */
   private List<String> arguments() {
-    List<String> arguments = new ArrayList<>();
-    for (OptionSpec option :
-        Objects.requireNonNull(spec).commandLine().getParseResult().matchedOptionsSet()) {
-      String name = option.longestName();
-      if (OWN.contains(name)) {
-        continue;
-      }
-      if (option.arity().max() == 0) {
-        arguments.add(name);
-      } else {
-        option.originalStringValues().forEach(value -> arguments.add(name + "=" + value));
-      }
+    List<String> arguments = TypedOptions.except(OWN, spec);
+    if (machines && !options.userSets("gateway.await-machines")) {
+      // Or a short trial would be over before they have come, and trials would not compare.
+      arguments.add("--set=gateway.await-machines=10m");
     }
     return arguments;
   }

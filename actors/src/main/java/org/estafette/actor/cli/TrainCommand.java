@@ -36,6 +36,7 @@ import org.estafette.actor.server.RunResult;
 import org.estafette.actor.session.GatewayPlan;
 import org.estafette.actor.session.InvitedRun;
 import org.estafette.actor.session.OpenedRun;
+import org.estafette.actor.session.PairedRun;
 import org.estafette.actor.session.RecordedRun;
 import org.estafette.actor.session.Resumption;
 import org.estafette.cache.UserCache;
@@ -64,6 +65,7 @@ import picocli.CommandLine.Option;
       "  estafette train conf/shakespeare.conf --set outer.rate=0.5",
       "  estafette train --processes --workers 4     one JVM per worker",
       "  estafette train --invite                    other machines can join",
+      "  estafette train --machines                  the paired machines join",
       "  estafette train --invite --stages 2         two machines share the layers",
       "  estafette train --resume                    continue the newest run",
       "  estafette train --workers 2 -- python3 train.py    PyTorch",
@@ -84,6 +86,11 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
       names = "--invite",
       description = "Print an invitation, which is all that another machine needs to join.")
   boolean invite;
+
+  @Option(
+      names = "--machines",
+      description = "Let the machines join that `estafette machines invite` has paired.")
+  boolean machines;
 
   @Option(
       names = "--port",
@@ -170,6 +177,9 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
     if (invite) {
       set.add("gateway.enabled=true");
     }
+    if (machines) {
+      set.add("gateway.machines=true");
+    }
     if (port != null) {
       set.add(section + ".port=" + port);
     }
@@ -218,6 +228,12 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
       }
       options.defaults = TrainingProgram.settings();
     }
+    if (machines && !invite && (host != null || port != null)) {
+      throw new ConfigException(
+          (host != null ? "--host" : "--port")
+              + " with --machines (expected it after `estafette machines invite`, as their line"
+              + " says where they dial); the cluster's own are cluster.host and cluster.port");
+    }
     PrintStream out = options.json ? System.err : System.out;
     if (!dryRun) {
       EngineOffer.enable(out, options.plain, true);
@@ -253,6 +269,10 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
     }
     Optional<GatewayPlan> gateway =
         InvitedRun.plan(config, existing != null ? existing.path() : run.out());
+    PairedRun.check(config).ifPresent(who -> out.println("  machines  " + who));
+    if (config.network().gateway().machines() && gateway.isEmpty()) {
+      JoinLines.terms(config).forEach(out::println);
+    }
     SettingNotes.of(options, config).forEach(out::println);
     if (dryRun) {
       return explain(setup, gateway.map(JoinLines::of).orElse(List.of()), out);

@@ -40,6 +40,12 @@ final class WorkerOptions {
   @Nullable Integer threads;
 
   @Option(
+      names = "--memory",
+      paramLabel = "SIZE",
+      description = "Main memory that it may plan with, such as 6GB. Default: what is available.")
+  @Nullable String memory;
+
+  @Option(
       names = "--data",
       paramLabel = "PATH",
       description =
@@ -107,6 +113,9 @@ final class WorkerOptions {
     }
     if (device != null) {
       overrides.put("device", TrainingOptions.quoted(device));
+    }
+    if (memory != null) {
+      overrides.put("compute.memory", memory);
     }
     if (threads != null) {
       overrides.put("compute.threads", threads.toString());

@@ -292,7 +292,7 @@ public final class Coordinator extends Role implements AutoCloseable {
 
   /** Or may come to have some. */
   private boolean othersHaveLayers() {
-    return plan.parts().config().network().gateway().enabled()
+    return plan.parts().config().network().gateway().open()
         || server.hosts.all().stream().anyMatch(host -> !host.key().startsWith("local-"));
   }
 

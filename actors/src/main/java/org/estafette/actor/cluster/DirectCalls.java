@@ -91,6 +91,12 @@ final class DirectCalls {
         (caller, request) -> write(calls.join(caller, read(request, Join.class))));
   }
 
+  /** Answers {@link #OFFER} for paired machines, which so never get a key of the cluster. */
+  static byte[] onlyGuests(Caller caller, byte[] request) throws IOException {
+    String seen = caller.address().getHostAddress();
+    return write(new Offer(seen, "paired machines always take this route", null, null, 0));
+  }
+
   private Offer offer(Caller caller) {
     String seen = caller.address().getHostAddress();
     String refusal = refusal(caller.address());

@@ -8,25 +8,39 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.receptionist.Receptionist;
 import akka.cluster.typed.Cluster;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import org.estafette.actor.config.ClusterSection;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.control.EventLog;
 import org.estafette.actor.discovery.PortInUseException;
 import org.estafette.actor.files.FileSource;
 import org.estafette.actor.gateway.Gateway;
+import org.estafette.actor.gateway.Greeting;
+import org.estafette.actor.host.HostInfo;
 import org.estafette.actor.host.Hosts;
 import org.estafette.actor.https.HttpsPort;
 import org.estafette.actor.https.PortLimits;
 import org.estafette.actor.https.Services;
 import org.estafette.actor.invitation.GatewayAddress;
 import org.estafette.actor.invitation.Invitation;
+import org.estafette.actor.invitation.InvitationFile;
 import org.estafette.actor.invitation.Invitations;
+import org.estafette.actor.invitation.MachineAddresses;
+import org.estafette.actor.invitation.PairedMachines;
+import org.estafette.actor.protocol.ProtocolVersions;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.record.Metric;
@@ -37,13 +51,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The role of offering the run to invited nodes, at the node that has the run's actor. The port,
- * the certificate and the invitations come from the run's folder, so a server that takes over opens
- * the same gateway.
+ * The role of offering the run to invited nodes and paired machines, at the node that has the run's
+ * actor. Each kind has a port, whose number, certificate and invitations come from a folder: the
+ * run's, or the user's. So a server that takes over opens the same gateway.
  */
 final class GatewayRole extends Role {
   private static final Duration BIND_INTERVAL = Duration.ofMillis(500);
   private static final Duration STANDBY_INTERVAL = Duration.ofSeconds(2);
+  private static final Duration WATCH_INTERVAL = Duration.ofSeconds(1);
+  private static final int CHECKS_PER_SAVE = 10;
   private static final Logger LOG = LoggerFactory.getLogger(GatewayRole.class);
 
   private final RunConfig config;
@@ -55,14 +71,18 @@ final class GatewayRole extends Role {
   private final CompletableFuture<ActorRef<ServerMessage>> server = new CompletableFuture<>();
   private final CompletableFuture<Integer> bound = new CompletableFuture<>();
 
+  private final List<Invitations> admitting = new CopyOnWriteArrayList<>();
+  private volatile boolean machinesJoined;
+
   // Guarded by this role.
-  private @Nullable Invitations invitations;
   private @Nullable Invitation forMembers;
   private @Nullable Gateway gateway;
   private @Nullable HttpsPort port;
+  private final Deque<Runnable> closers = new ArrayDeque<>();
+  private @Nullable Invitations invitations;
   private boolean closed;
 
-  private record Serving(ActorSystem<?> system, RunDescription run) {}
+  private record Serving(ActorSystem<?> system, RunDescription run, EventLog log) {}
 
   /**
    * @param result of the run; it fails if the gateway cannot be opened
@@ -93,9 +113,12 @@ final class GatewayRole extends Role {
   void serve(ActorContext<?> guardian, RunDescription run, Path folder, EventLog log) {
     ActorRef<Receptionist.Listing> finder = guardian.spawn(serverFinder(), "gateway");
     guardian.getSystem().receptionist().tell(Receptionist.subscribe(ServerMessage.KEY, finder));
-    serving.complete(new Serving(guardian.getSystem(), run));
+    serving.complete(new Serving(guardian.getSystem(), run, log));
+    if (config.network().gateway().machines()) {
+      Thread.ofPlatform().name("estafette-machines").daemon().start(this::serveMachines);
+    }
     if (config.network().gateway().enabled()) {
-      Thread.ofPlatform().name("estafette-gateway").daemon().start(() -> openFor(folder, log));
+      Thread.ofPlatform().name("estafette-gateway").daemon().start(() -> serveInvited(folder));
     } else {
       // An earlier run with the same --keys may have certified nodes that were invited only to it.
       InvitedPeers.of(guardian.getSystem().classicSystem()).admitOnly(_ -> false);
@@ -112,29 +135,116 @@ final class GatewayRole extends Role {
     });
   }
 
-  /** Waits for the port: a server that was replaced while it was frozen may still hold it. */
-  private void openFor(Path folder, EventLog log) {
+  private void serveInvited(Path folder) {
     try {
       Invitations stored = Invitations.open(Invitations.folderOf(folder));
-      for (boolean reported = false; !result.isDone(); reported = true) {
-        try {
-          open(stored, config.network().gateway().bindHost(), stored.port());
-          return;
-        } catch (PortInUseException e) {
-          if (!reported) {
-            LOG.warn("the gateway waits for its port: {}", e.getMessage());
-            log.event(
-                Metric.RunKind.NOTE,
-                "invited nodes cannot join while port " + stored.port() + " is in use");
-          }
-          Thread.sleep(BIND_INTERVAL);
-        }
+      whenFree(
+          stored.port(), () -> open(stored, config.network().gateway().bindHost(), stored.port()));
+      try (AddressWatch addresses = watch(stored, InvitationFile.in(folder), bound.getNow(0))) {
+        repeat(addresses::check);
       }
     } catch (IOException | RuntimeException | InterruptedException e) {
       LOG.error("the gateway cannot be opened", e);
       bound.completeExceptionally(e);
-      log.event(Metric.RunKind.NOTE, "invited nodes cannot join: " + e.getMessage());
+      event("invited nodes cannot join: " + e.getMessage());
     }
+  }
+
+  private void serveMachines() {
+    try {
+      PairedMachines paired =
+          PairedMachines.in(PairedMachines.folder())
+              .orElseThrow(() -> new IOException("they are not paired with this machine"));
+      Serving here = serving.resultNow();
+      MachineRoll roll =
+          new MachineRoll(paired, here.run().run(), InstantSource.system(), this::note);
+      whenFree(paired.port(), () -> open(paired, roll));
+      long deadline = System.nanoTime() + config.network().gateway().awaitMachines().toNanos();
+      AtomicInteger checks = new AtomicInteger();
+      try (AddressWatch addresses = watch(paired.invitations(), null, paired.port())) {
+        repeat(() -> {
+          update(roll);
+          if (!machinesJoined && (roll.complete() || System.nanoTime() - deadline > 0)) {
+            stopAwaitingMachines();
+          }
+          addresses.check();
+          if (checks.incrementAndGet() % CHECKS_PER_SAVE == 0) {
+            roll.save();
+          }
+        });
+      }
+    } catch (IOException | RuntimeException | InterruptedException e) {
+      LOG.warn("the port for paired machines cannot be opened", e);
+      note("paired machines cannot join: " + e.getMessage());
+      stopAwaitingMachines();
+    }
+  }
+
+  private void stopAwaitingMachines() {
+    machinesJoined = true;
+    var _ = server.thenAccept(actor -> actor.tell(new ServerMessage.MachinesJoined()));
+  }
+
+  private synchronized void update(MachineRoll roll) {
+    if (gateway != null) {
+      roll.update(
+          gateway.invitations(),
+          serving.resultNow().log().live().workers(),
+          hosts.all().stream().map(HostInfo::key).toList());
+    }
+  }
+
+  /** Waits for the port: a server that was replaced while it was frozen may still hold it. */
+  private void whenFree(int number, Runnable open) throws InterruptedException {
+    for (boolean reported = false; !result.isDone(); reported = true) {
+      try {
+        open.run();
+        return;
+      } catch (PortInUseException e) {
+        if (!reported) {
+          LOG.warn("the gateway waits for its port: {}", e.getMessage());
+          event("invited nodes cannot join while port " + number + " is in use");
+        }
+        Thread.sleep(BIND_INTERVAL);
+      }
+    }
+  }
+
+  private interface Check {
+    void run() throws IOException;
+  }
+
+  /** Until the run ends. A full disk must not close the port. */
+  private void repeat(Check check) throws InterruptedException {
+    boolean reported = false;
+    while (!result.isDone() && !isClosed()) {
+      try {
+        check.run();
+      } catch (IOException | UncheckedIOException e) {
+        if (!reported) {
+          note("what it knows of addresses and machines is not saved: " + e.getMessage());
+        }
+        reported = true;
+      }
+      Thread.sleep(WATCH_INTERVAL);
+    }
+  }
+
+  private synchronized boolean isClosed() {
+    return closed;
+  }
+
+  private AddressWatch watch(Invitations of, @Nullable Path file, int number) throws IOException {
+    InetAddress bind = InetAddress.getByName(config.network().gateway().bindHost());
+    return new AddressWatch(
+        of,
+        file,
+        number,
+        () ->
+            MachineAddresses.find().stream()
+                .filter(address -> bind.isAnyLocalAddress() || address.equals(bind))
+                .toList(),
+        this::note);
   }
 
   private synchronized void open(Invitations admitted, String host, int number) {
@@ -142,17 +252,62 @@ final class GatewayRole extends Role {
       return;
     }
     Serving here = serving.resultNow();
-    Gateway guests =
-        new Gateway(
-            here.system(), here.run(), tensors, server, hosts::tell, admitted::valid, Gateway.TICK);
-    Map<String, Services.Call> calls = new HashMap<>(DirectCalls.of(config, here.run()));
-    calls.put(Gateway.DESCRIBE, (caller, request) -> guests.describe());
-    Services services = new Services(calls, files, guests::accept);
-    port = HttpsPort.start(here.system(), host, number, admitted, PortLimits.DEFAULT, services);
-    gateway = guests;
+    HttpsPort opened = listen(admitted, host, number, DirectCalls.of(config, here.run()));
+    port = opened;
     invitations = admitted;
     RevokedMembers.remove(here.system(), admitted::valid);
-    bound.complete(port.port());
+    bound.complete(opened.port());
+  }
+
+  private synchronized void open(PairedMachines paired, MachineRoll roll) {
+    if (closed) {
+      return;
+    }
+    listen(
+        paired.invitations(),
+        config.network().gateway().bindHost(),
+        paired.port(),
+        Map.of(
+            DirectCalls.OFFER,
+            DirectCalls::onlyGuests,
+            Greeting.CALL,
+            (caller, request) -> roll.greet(caller.invitation(), Greeting.read(request)).bytes()));
+    // Before the port is closed, which lets the next run write.
+    closers.addFirst(() -> {
+      try {
+        roll.save();
+      } catch (IOException e) {
+        LOG.warn("what was seen of the paired machines is not saved: {}", e.toString());
+      }
+    });
+  }
+
+  private HttpsPort listen(
+      Invitations admitted, String host, int number, Map<String, Services.Call> own) {
+    Gateway guests = gateway();
+    Map<String, Services.Call> calls = new HashMap<>(own);
+    ProtocolVersions versions = serving.resultNow().run().versions();
+    boolean paired = own.containsKey(Greeting.CALL);
+    calls.put(
+        Gateway.DESCRIBE, new ReleaseCheck(guests, admitted, paired, config, versions, this::note));
+    Services services = new Services(calls, files, guests::accept);
+    ActorSystem<?> system = serving.resultNow().system();
+    HttpsPort opened =
+        HttpsPort.start(system, host, number, admitted, PortLimits.DEFAULT, services);
+    admitting.add(admitted);
+    closers.addLast(opened::close);
+    return opened;
+  }
+
+  /** One for both ports. */
+  private Gateway gateway() {
+    if (gateway != null) {
+      return gateway;
+    }
+    Serving here = serving.resultNow();
+    Predicate<String> valid = id -> admitting.stream().anyMatch(from -> from.valid(id));
+    Gateway guests =
+        new Gateway(here.system(), here.run(), tensors, server, hosts::tell, valid, Gateway.TICK);
     here.system()
         .scheduler()
         .scheduleWithFixedDelay(
@@ -160,6 +315,17 @@ final class GatewayRole extends Role {
             STANDBY_INTERVAL,
             () -> guests.standbys(standbys(here.system())),
             here.system().executionContext());
+    gateway = guests;
+    return guests;
+  }
+
+  /** For the coordinator's screen. */
+  private void note(String text) {
+    event(Metric.GATEWAY + text);
+  }
+
+  private void event(String text) {
+    serving.resultNow().log().event(Metric.RunKind.NOTE, text);
   }
 
   /** The other machines at which a server may take over. */
@@ -216,8 +382,7 @@ final class GatewayRole extends Role {
         gateway.close();
       }
     }
-    if (port != null) {
-      port.close();
-    }
+    closers.forEach(Runnable::run);
+    closers.clear();
   }
 }

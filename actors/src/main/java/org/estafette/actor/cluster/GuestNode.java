@@ -23,6 +23,8 @@ import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.server.RunResult;
 import org.estafette.actor.transport.TensorPort;
 import org.estafette.actor.wire.UpdateCodec;
+import org.estafette.platform.Platform;
+import org.estafette.platform.SleepInhibitor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +39,7 @@ final class GuestNode implements JoinedNode {
   private final ActorSystem<Runnable> system;
   private final GuestLink link;
   private final Thread loader;
+  private final SleepInhibitor awake;
   private final CompletableFuture<ActorContext<Runnable>> guardian = new CompletableFuture<>();
   private final CompletableFuture<RunResult> result = new CompletableFuture<>();
   private volatile @Nullable NodeResources resources;
@@ -76,6 +79,7 @@ final class GuestNode implements JoinedNode {
           }
         });
     linked.complete(link);
+    this.awake = Platform.current().keepAwake();
   }
 
   /**
@@ -213,6 +217,7 @@ final class GuestNode implements JoinedNode {
   @Override
   public void close() {
     result.complete(new RunResult("this node has left", null, ""));
+    awake.close();
     loader.interrupt();
     link.close();
     NodeActorSystem.end(system);

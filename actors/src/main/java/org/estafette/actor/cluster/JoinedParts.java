@@ -1,6 +1,7 @@
 package org.estafette.actor.cluster;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -114,17 +115,23 @@ final class JoinedParts {
 
   private static RunConfig config(
       RunDescription run, WorkerRole.Plan plan, Consumer<String> notices) {
-    RunConfig config =
-        ConfigReader.parse(
-            run.config(),
-            plan.overrides(),
-            key ->
-                notices.accept(
-                    "  note      the coordinator's release "
-                        + run.release()
-                        + " has a key that this release does not know and ignores: "
-                        + key),
-            cautions(notices));
+    List<String> unknown = new ArrayList<>();
+    RunConfig config;
+    try {
+      config = ConfigReader.parse(run.config(), plan.overrides(), unknown::add, cautions(notices));
+    } catch (ConfigException e) {
+      throw unknown.isEmpty() && !run.versions().isNamedLater()
+          ? e
+          : new ConfigException(
+              e.getMessage() + "; the coordinator's release is newer, so upgrade this node", e);
+    } finally {
+      unknown.forEach(key ->
+          notices.accept(
+              "  note      the coordinator's release "
+                  + run.release()
+                  + " has a key that this release does not know and ignores: "
+                  + key));
+    }
     if (TableSettings.apply(config) && config.typed("data.path")) {
       config =
           ConfigReader.parse(run.config(), TableSettings.forOtherFile(plan.overrides()), _ -> {});

@@ -20,6 +20,7 @@ import org.estafette.actor.discovery.LookupException;
 import org.estafette.actor.discovery.PortInUseException;
 import org.estafette.actor.discovery.PortProbe;
 import org.estafette.actor.files.Backoff;
+import org.estafette.actor.invitation.Invitation;
 import org.estafette.actor.server.RunActor;
 import org.estafette.channel.ChannelException;
 import org.estafette.device.DeviceLostException;
@@ -36,6 +37,7 @@ public final class RejoinLoop implements AutoCloseable {
   private final WorkerRole.Plan plan;
   private final RunConfig own;
   private final boolean stays;
+  private final boolean once;
   private final boolean invited;
   private final boolean hostWasOwn;
   private final CountDownLatch leaveRequested = new CountDownLatch(1);
@@ -67,13 +69,14 @@ public final class RejoinLoop implements AutoCloseable {
 
   /** A loop that stays: it joins one run after the other, and waits for each without a limit. */
   public RejoinLoop(WorkerRole.Plan plan) {
-    this(withoutTimeout(plan), true);
+    this(withoutTimeout(plan), true, false);
   }
 
-  private RejoinLoop(WorkerRole.Plan plan, boolean stays) {
+  private RejoinLoop(WorkerRole.Plan plan, boolean stays, boolean once) {
     this.plan = plan.keeping(JoinedRun.repeatedly(stays));
     this.own = ConfigReader.read(null, plan.overrides());
     this.stays = stays;
+    this.once = once;
     this.invited = plan.access().route().invitation() != null;
     this.hostWasOwn =
         !plan.access().host().equals("auto") && LocalAddress.isOwn(plan.access().host());
@@ -81,7 +84,15 @@ public final class RejoinLoop implements AutoCloseable {
 
   /** A loop that ends with its first run, or has lost it for {@code cluster.rejoin-within}. */
   public static RejoinLoop forOneRun(WorkerRole.Plan plan) {
-    return new RejoinLoop(plan, false);
+    return new RejoinLoop(plan, false, false);
+  }
+
+  /**
+   * A loop for a node that is started again by another process. A guest dials again by itself for
+   * {@code cluster.rejoin-within}, but the loop ends with whatever else has ended the node.
+   */
+  public static RejoinLoop once(WorkerRole.Plan plan) {
+    return new RejoinLoop(plan, false, true);
   }
 
   private static WorkerRole.Plan withoutTimeout(WorkerRole.Plan plan) {
@@ -116,6 +127,9 @@ public final class RejoinLoop implements AutoCloseable {
           return;
         }
         joined.lost();
+        if (last.failure() == null && !last.interrupted()) {
+          joined.close(); // The run is over, and the next may be days away.
+        }
         // A guest has counted the time in which it dialed by itself.
         if (!wasLost || loss == null) {
           loss = last;
@@ -154,7 +168,7 @@ public final class RejoinLoop implements AutoCloseable {
   }
 
   private boolean rejoins() {
-    return stays || !own.network().cluster().rejoinWithin().isZero();
+    return stays || (!once && !own.network().cluster().rejoinWithin().isZero());
   }
 
   private boolean overdue() {
@@ -184,6 +198,11 @@ public final class RejoinLoop implements AutoCloseable {
 
   private String describe(Ending ending) {
     RuntimeException failure = ending.failure();
+    Invitation invitation = plan.access().route().invitation();
+    if (stays && failure == null && invitation != null && !invitation.isPairing()) {
+      return "  the run is over; waiting for a resume, as this invitation is for no other run"
+          + " (`estafette machines invite` makes one for all)";
+    }
     if (stays) {
       return failure == null
           ? "  the run is over; waiting for the next"

@@ -223,7 +223,11 @@ final class RouteChoice implements AutoCloseable {
     if (dialer == null || !Objects.equals(invitation, dialed)) {
       hangUp();
       dialed = invitation;
-      dialer = HttpsDialer.of(invitation);
+      // With --route tls, a node promises to listen on no port.
+      dialer =
+          plan.access().route().mode() == RouteRequest.Mode.TLS
+              ? HttpsDialer.of(invitation)
+              : HttpsDialer.searching(invitation);
     }
     return dialer;
   }

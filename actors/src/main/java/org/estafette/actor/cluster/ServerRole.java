@@ -47,6 +47,8 @@ import org.estafette.actor.transport.TensorPort;
 import org.estafette.actor.worker.TrainingThreads;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.channel.ChannelException;
+import org.estafette.platform.Platform;
+import org.estafette.platform.SleepInhibitor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,6 +67,7 @@ final class ServerRole extends Role {
   final CompletableFuture<RunResult> result = new CompletableFuture<>();
 
   private final long run;
+  private final SleepInhibitor awake;
   private final Chains chains = new Chains();
   private final TrainingThreads drivers = new TrainingThreads();
   private final Object salvaging = new Object();
@@ -112,6 +115,7 @@ final class ServerRole extends Role {
                     new ChannelException("the tensor channel ended: " + why, null)));
     this.hosts = new Hosts(port);
     this.gateway = new GatewayRole(config, port, hosts, files, result);
+    this.awake = Platform.current().keepAwake();
   }
 
   @Override
@@ -266,6 +270,7 @@ final class ServerRole extends Role {
 
   @Override
   void release() {
+    awake.close();
     NodeWorkers.end(drivers);
     files.close();
     // A large checkpoint takes longer than the node waits for its actors.

@@ -25,6 +25,8 @@ import org.estafette.actor.process.Processes;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.server.RunResult;
 import org.estafette.actor.worker.WorkerListener;
+import org.estafette.platform.Platform;
+import org.estafette.platform.SleepInhibitor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +45,7 @@ public final class WorkerRole extends Role {
   private final CompletableFuture<ActorRef<NodeMessage>> actor = new CompletableFuture<>();
   private volatile @Nullable CompletableFuture<NodeResources> opening;
   private volatile @Nullable TensorWatch watch;
+  private volatile @Nullable SleepInhibitor awake;
 
   /**
    * How a node joins.
@@ -293,6 +296,10 @@ public final class WorkerRole extends Role {
 
   @Override
   void release() {
+    SleepInhibitor held = awake;
+    if (held != null) {
+      held.close();
+    }
     CompletableFuture<NodeResources> o = opening;
     // Wait for resources that are still being opened, or they would leak.
     NodeResources open = o == null ? null : o.exceptionally(failure -> null).join();
@@ -311,6 +318,7 @@ public final class WorkerRole extends Role {
    */
   void opening(ActorSystem<?> system, RunDescription run, CompletableFuture<NodeResources> parts) {
     opening = parts;
+    awake = Platform.current().keepAwake();
     var _ =
         parts.thenAccept(open -> watch = TensorWatch.start(system, run, open, plan, this::failed));
   }

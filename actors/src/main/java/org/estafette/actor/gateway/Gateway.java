@@ -7,9 +7,11 @@ import akka.actor.typed.Props;
 import java.io.IOException;
 import java.net.ProtocolException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -25,6 +27,7 @@ import java.util.regex.Pattern;
 import org.estafette.actor.https.Caller;
 import org.estafette.actor.https.MessageSocket;
 import org.estafette.actor.protocol.HostMessage;
+import org.estafette.actor.protocol.ProtocolVersions;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
@@ -110,6 +113,13 @@ public final class Gateway implements AutoCloseable {
   /** Answers {@link #DESCRIBE}. */
   public byte[] describe() {
     return ControlCodec.toCbor(run);
+  }
+
+  /** The release that has called {@link #DESCRIBE}; earlier ones do not tell. */
+  public static Optional<ProtocolVersions> versionsIn(byte[] request) throws IOException {
+    return request.length == 0
+        ? Optional.empty()
+        : Optional.of(ControlCodec.fromCbor(request, ProtocolVersions.class));
   }
 
   /** Takes over a new socket, without blocking. */
@@ -217,6 +227,18 @@ public final class Gateway implements AutoCloseable {
   /** Guests that are connected. */
   public int guests() {
     return sessions.size();
+  }
+
+  /** The id of each guest's invitation, by its key. */
+  public Map<String, String> invitations() {
+    Map<String, String> all = new HashMap<>();
+    sessions.forEach((node, session) -> all.put(node, session.invitation()));
+    return all;
+  }
+
+  /** Whether a guest may give this key to one of its workers or hosts. */
+  public static boolean isKeyOf(String node, String key) {
+    return key.startsWith(node) && key.substring(node.length()).matches("(-[0-9]{1,3})?");
   }
 
   /** Tells the guests that the run is over, and waits a moment for them to hear it. */

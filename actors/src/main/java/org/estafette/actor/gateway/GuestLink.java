@@ -15,6 +15,7 @@ import org.estafette.actor.files.Backoff;
 import org.estafette.actor.https.Dialer;
 import org.estafette.actor.https.MessageSocket;
 import org.estafette.actor.https.NotAdmittedException;
+import org.estafette.actor.protocol.ProtocolVersions;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
@@ -22,6 +23,7 @@ import org.estafette.actor.record.PlainText;
 import org.estafette.actor.transport.Frame;
 import org.estafette.actor.transport.TensorPort;
 import org.estafette.actor.transport.Tunnel;
+import org.estafette.actor.wire.UpdateCodec;
 import org.estafette.channel.SendOutcome;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -81,9 +83,10 @@ public final class GuestLink implements Tunnel, AutoCloseable {
     thread.start();
   }
 
-  /** Asks a gateway for its run. */
+  /** Asks a gateway for its run, and tells it this release, which earlier ones ignore. */
   public static RunDescription describe(Dialer dialer) throws IOException {
-    return ControlCodec.fromCbor(dialer.call(Gateway.DESCRIBE, new byte[0]), RunDescription.class);
+    byte[] own = ControlCodec.toCbor(ProtocolVersions.own(UpdateCodec.VERSION));
+    return ControlCodec.fromCbor(dialer.call(Gateway.DESCRIBE, own), RunDescription.class);
   }
 
   /** Where the frames from the gateway go. Call this before a worker starts. */

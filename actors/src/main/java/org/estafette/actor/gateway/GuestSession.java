@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.estafette.actor.https.MessageSocket;
 import org.estafette.actor.protocol.HostMessage;
@@ -104,6 +103,10 @@ final class GuestSession implements SocketLink.Side {
     link.start("guest-" + node);
   }
 
+  String invitation() {
+    return invitation;
+  }
+
   SocketLink link() {
     return link;
   }
@@ -186,7 +189,7 @@ final class GuestSession implements SocketLink.Side {
   }
 
   private void checkKey(String key, String whose) throws ProtocolException {
-    if (!key.matches(Pattern.quote(node) + "(-[0-9]{1,3})?")) {
+    if (!Gateway.isKeyOf(node, key)) {
       throw new ProtocolException("a " + whose + "'s key is not that of its node");
     }
   }

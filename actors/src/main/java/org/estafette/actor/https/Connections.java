@@ -61,7 +61,8 @@ final class Connections {
     // Invited nodes may share a router or a proxy with a stranger, and must get back in.
     if (failed != null
         && failed.isEmpty(clock.getAsLong())
-        && !invitedOrigins.containsKey(origin)) {
+        && !invitedOrigins.containsKey(origin)
+        && !(limits.tunnels() && address.isLoopbackAddress())) {
       refusals.add(address, "too many of its attempts have failed");
       return null;
     }

@@ -27,6 +27,7 @@ final class DialException extends IOException {
     NOT_INVITED,
     OTHER_CERTIFICATE,
     TIMEOUT,
+    REFUSED,
     OTHER
   }
 
@@ -113,16 +114,18 @@ final class DialException extends IOException {
           "no route to it; check this machine's network, and that the other one is on"
               + Platform.current().network().noRouteAdvice());
     } else if (has(e, ConnectException.class)) {
-      return other(
-          "connection refused; check that the run is active, and was started with --invite");
+      return new DialException(
+          Kind.REFUSED,
+          "connection refused; check that the run is active, and was started with --invite or"
+              + " --machines");
     } else if (lower.contains("407")) {
       return other(proxyPassword());
     } else if (has(e, SSLException.class)) {
       return other(
           "no TLS connection ("
               + said
-              + "); another program may have this port, or the gateway is"
-              + " refusing this address after too many failed attempts");
+              + "); a tunnel may lead to no run, another program may have this port, or the"
+              + " gateway is refusing this address after too many failed attempts");
     }
     return other("the connection failed (" + said + ")");
   }

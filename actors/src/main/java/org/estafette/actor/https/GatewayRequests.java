@@ -102,7 +102,7 @@ final class GatewayRequests implements AutoCloseable {
               new String(in.readNBytes(MAX_REASON_BYTES), StandardCharsets.UTF_8));
       throw response.statusCode() == Route.NO_SUCH_FILE
           ? new FileNotFoundException(reason)
-          : new IOException(reason);
+          : new RefusedCallException(reason);
     }
   }
 

@@ -3,8 +3,10 @@ package org.estafette.actor.https;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -18,11 +20,13 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.estafette.actor.config.GatewaySection;
+import org.estafette.actor.discovery.MulticastDns;
 import org.estafette.actor.files.FileManifest;
 import org.estafette.actor.files.FileSource;
 import org.estafette.actor.https.DialException.Kind;
 import org.estafette.actor.invitation.GatewayAddress;
 import org.estafette.actor.invitation.Invitation;
+import org.estafette.actor.invitation.MachineAddresses;
 import org.estafette.format.hub.NetworkSettings;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -34,6 +38,9 @@ public final class HttpsDialer implements Dialer {
 
   private static final int MAX_STANDBYS = 16;
   private static final byte[] NOTHING = {};
+
+  /** How long the first answer by mDNS may take. */
+  private static final Duration FIRST_ANSWER = Duration.ofSeconds(2);
 
   /** For how long an address that has answered is used without asking the others. */
   private static final long TRUST_MILLIS = 2000;
@@ -58,9 +65,11 @@ public final class HttpsDialer implements Dialer {
   private final Timeouts timeouts;
   private final GatewayRequests exchanges;
   private final SequencedSet<GatewayAddress> standbys = new LinkedHashSet<>();
+  private @Nullable MulticastDns nearby;
+  private volatile List<GatewayAddress> found = List.of();
   private volatile @Nullable GatewayAddress answered;
   // By the wall clock, which goes on during sleep.
-  private volatile long answeredAt;
+  private volatile long answerTime;
   private volatile int extraThirds;
 
   HttpsDialer(Invitation invitation, NetworkSettings network, Timeouts timeouts) {
@@ -72,6 +81,19 @@ public final class HttpsDialer implements Dialer {
   /** Connects only when it is used. Closing it ends its sockets and downloads. */
   public static HttpsDialer of(Invitation invitation) {
     return new HttpsDialer(invitation, NetworkSettings.ofProcess(), Timeouts.DEFAULT);
+  }
+
+  /**
+   * As {@link #of}. If the gateway has a private address and stops answering, this one also looks
+   * for it by mDNS, for which it listens on a UDP port. The certificate decides there as anywhere.
+   */
+  public static HttpsDialer searching(Invitation invitation) {
+    HttpsDialer dialer = of(invitation);
+    if (invitation.addresses().stream()
+        .anyMatch(a -> a.ip() instanceof InetAddress ip && ip.isSiteLocalAddress())) {
+      dialer.nearby = new MulticastDns(invitation.serviceName());
+    }
+    return dialer;
   }
 
   @Override
@@ -136,10 +158,17 @@ public final class HttpsDialer implements Dialer {
     List<GatewayAddress> all = addresses();
     Map<GatewayAddress, DialException> failures = new HashMap<>();
     Duration connect = timeouts.connect().multipliedBy(3 + extraThirds).dividedBy(3);
-    GatewayAddress address = Math.abs(now() - answeredAt) < TRUST_MILLIS ? answered : null;
+    GatewayAddress address = Math.abs(now() - answerTime) < TRUST_MILLIS ? answered : null;
+    boolean searched = false;
     while (true) {
       if (address == null) {
         address = choose(all, failures, connect);
+      }
+      if (address == null && !searched) {
+        searched = true;
+        search();
+        all = addresses();
+        continue;
       }
       if (address == null) {
         throw failure(all, failures);
@@ -148,7 +177,7 @@ public final class HttpsDialer implements Dialer {
         long began = System.nanoTime();
         T result = request.at(address, connect);
         answered = address;
-        answeredAt = now();
+        answerTime = now();
         // A join takes several requests, and a busy gateway needs the longer time for each.
         if (System.nanoTime() - began < timeouts.connect().toNanos() / 2) {
           extraThirds = 0;
@@ -156,9 +185,25 @@ public final class HttpsDialer implements Dialer {
         return result;
       } catch (DialException e) {
         failures.put(address, e);
-        answeredAt = 0;
+        answerTime = 0;
         address = null;
       }
+    }
+  }
+
+  private void search() throws IOException {
+    MulticastDns names = nearby;
+    if (names == null) {
+      return;
+    }
+    try {
+      boolean begun = names.search(MachineAddresses.find());
+      found =
+          names.found(begun ? FIRST_ANSWER : Duration.ZERO).stream()
+              .map(at -> GatewayAddress.of(at.getAddress().getHostAddress(), at.getPort()))
+              .toList();
+    } catch (InterruptedException e) {
+      throw Waits.interrupted();
     }
   }
 
@@ -215,7 +260,10 @@ public final class HttpsDialer implements Dialer {
   private IOException failure(
       List<GatewayAddress> all, Map<GatewayAddress, DialException> failures) {
     List<Kind> kinds = failures.values().stream().map(DialException::kind).toList();
-    if (kinds.contains(Kind.TIMEOUT)) {
+    DialException usual = failures.get(answeredAt());
+    // A waiting machine would find its next run later, only because another address is dead.
+    boolean idle = invitation.isPairing() && usual != null && usual.kind() == Kind.REFUSED;
+    if (kinds.contains(Kind.TIMEOUT) && !idle) {
       extraThirds = Math.min(3, extraThirds + 1);
     }
     if (kinds.contains(Kind.NOT_INVITED)) {
@@ -224,7 +272,10 @@ public final class HttpsDialer implements Dialer {
     }
     String message = "the gateway cannot be reached " + each(all, failures);
     // A laptop that has moved to another network may meet a stranger at the same private address.
-    return answered == null && kinds.stream().allMatch(kind -> kind == Kind.OTHER_CERTIFICATE)
+    // A paired machine may do so before its first run.
+    return answered == null
+            && !invitation.isPairing()
+            && kinds.stream().allMatch(kind -> kind == Kind.OTHER_CERTIFICATE)
         ? new NotAdmittedException(message)
         : new IOException(message);
   }
@@ -246,13 +297,21 @@ public final class HttpsDialer implements Dialer {
   }
 
   private synchronized List<GatewayAddress> addresses() {
-    return Stream.concat(invitation.addresses().stream(), standbys.stream()).distinct().toList();
+    return Stream.of(invitation.dialable(), standbys, found)
+        .flatMap(Collection::stream)
+        .distinct()
+        .toList();
   }
 
   @Override
   public String address() {
+    return answeredAt().toString();
+  }
+
+  /** The address that answered last, or else the first one. */
+  public GatewayAddress answeredAt() {
     GatewayAddress last = answered;
-    return (last == null ? invitation.addresses().getFirst() : last).toString();
+    return last == null ? invitation.addresses().getFirst() : last;
   }
 
   @Override
@@ -276,5 +335,8 @@ public final class HttpsDialer implements Dialer {
   @Override
   public void close() {
     exchanges.close();
+    if (nearby != null) {
+      nearby.close();
+    }
   }
 }

@@ -13,6 +13,7 @@ import java.time.Duration;
  * @param patience how long a connection may wait
  * @param idle how long an admitted connection may move no byte
  * @param failures connections from one address that send something, but no valid invitation
+ * @param tunnels whether loopback is exempt from that, as everybody behind a tunnel comes from it
  * @param requests requests with one invitation
  */
 public record PortLimits(
@@ -23,6 +24,7 @@ public record PortLimits(
     Duration patience,
     Duration idle,
     Rate failures,
+    boolean tunnels,
     Rate requests) {
   public static final PortLimits DEFAULT =
       new PortLimits(
@@ -33,6 +35,7 @@ public record PortLimits(
           Duration.ofSeconds(10),
           Duration.ofSeconds(60),
           new Rate(10, 200),
+          true,
           new Rate(200, 4000));
 
   /** The longest body of a call. */
@@ -48,7 +51,7 @@ public record PortLimits(
   PortLimits within(long heap) {
     int fit = Math.clamp(heap / HEAP_PER_WAITING, 1, waiting);
     return new PortLimits(
-        admitted, downloads, fit, waitingPerAddress, patience, idle, failures, requests);
+        admitted, downloads, fit, waitingPerAddress, patience, idle, failures, tunnels, requests);
   }
 
   /** A sustained rate, and how many may come at once. */

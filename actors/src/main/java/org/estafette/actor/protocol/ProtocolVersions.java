@@ -1,5 +1,6 @@
 package org.estafette.actor.protocol;
 
+import java.lang.module.ModuleDescriptor;
 import java.util.Objects;
 
 /**
@@ -70,7 +71,24 @@ public record ProtocolVersions(String release, int newest, int oldest, int wire)
         + name()
         + " ("
         + ours
-        + "); install compatible releases on this node and the coordinator";
+        + "); upgrade Estafette on "
+        + (isOlderThan(cluster) ? "this node" : "the coordinator");
+  }
+
+  /** For a release that is {@linkplain #refusal refused} by the other. */
+  public boolean isOlderThan(ProtocolVersions other) {
+    return wire != other.wire ? wire < other.wire : newest < other.oldest;
+  }
+
+  /** Whether the name of this release says that it is later than the one that is running. */
+  public boolean isNamedLater() {
+    try {
+      return ModuleDescriptor.Version.parse(release)
+              .compareTo(ModuleDescriptor.Version.parse(RELEASE))
+          > 0;
+    } catch (IllegalArgumentException e) {
+      return false;
+    }
   }
 
   private String name() {

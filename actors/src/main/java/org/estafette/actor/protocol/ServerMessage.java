@@ -113,6 +113,9 @@ public sealed interface ServerMessage {
     }
   }
 
+  /** The run need not wait for further paired machines. */
+  record MachinesJoined() implements ServerMessage {}
+
   /** It is time to ping the workers. */
   record PingDue() implements ServerMessage {}
 

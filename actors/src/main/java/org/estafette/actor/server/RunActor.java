@@ -245,7 +245,11 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     validations.startWithUntrained(
         scoring == null ? CompletableFuture.completedFuture(true) : scoring.begun());
     model.start();
-    this.gate = new StartGate(pauses, setup.config().workers().awaitNodes());
+    this.gate =
+        new StartGate(
+            pauses,
+            setup.config().workers().awaitNodes(),
+            setup.config().network().gateway().awaitsMachines());
     checkpoints.startInterval();
     setup.faults().serving(context.getSelf()::tell);
     runDueWork();
@@ -309,6 +313,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
       case ServerMessage.Gone m -> gone(m.worker(), m.incarnation(), null);
       case ServerMessage.Deregister m -> deregister(m);
       case ServerMessage.NodeFailed m -> nodes.on(m);
+      case ServerMessage.MachinesJoined m -> gate.machinesJoined(workers.all());
       case ServerMessage.PingDue m -> {
         links.pingAll(model::whyUnused);
         model.tick();

@@ -9,19 +9,27 @@ import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.protocol.ServerMessage;
 
 /**
- * Keeps a run paused until {@code workers.await-nodes} nodes have joined. A short run would
- * otherwise be over before a site has added its data. As any pause, a command can end it.
+ * Keeps a run paused until {@code workers.await-nodes} nodes have joined, and with {@code
+ * gateway.await-machines} the paired machines too. A short run would otherwise be over before a
+ * site has added its data. As any pause, a command can end it.
  */
 final class StartGate {
   private final PauseController pauses;
   private final int nodes;
   private final String name;
+  private boolean awaitsNodes;
+  private boolean awaitsMachines;
 
-  StartGate(PauseController pauses, int nodes) {
+  StartGate(PauseController pauses, int nodes, boolean machines) {
     this.pauses = pauses;
     this.nodes = nodes;
-    this.name = "the wait for " + nodes + " nodes (workers.await-nodes)";
-    if (nodes > 1) {
+    this.awaitsNodes = nodes > 1;
+    this.awaitsMachines = machines;
+    this.name =
+        awaitsNodes
+            ? "the wait for " + nodes + " nodes (workers.await-nodes)"
+            : "the wait for the paired machines (gateway.await-machines)";
+    if (awaitsNodes || awaitsMachines) {
       pauses.pause(new ServerMessage.Pause(name, new CompletableFuture<>()), List.of());
     }
   }
@@ -32,7 +40,19 @@ final class StartGate {
    * @param node tells the nodes of the workers apart
    */
   void joined(Collection<RegisteredWorker> workers, Function<RegisteredWorker, ?> node) {
-    if (pauses.pausedBy(name) && workers.stream().map(node).distinct().count() >= nodes) {
+    if (awaitsNodes && workers.stream().map(node).distinct().count() >= nodes) {
+      awaitsNodes = false;
+      open(workers);
+    }
+  }
+
+  void machinesJoined(Collection<RegisteredWorker> workers) {
+    awaitsMachines = false;
+    open(workers);
+  }
+
+  private void open(Collection<RegisteredWorker> workers) {
+    if (!awaitsNodes && !awaitsMachines && pauses.pausedBy(name)) {
       pauses.resume(new ServerMessage.Resume("the last node", new CompletableFuture<>()), workers);
     }
   }

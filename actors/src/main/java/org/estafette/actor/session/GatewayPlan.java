@@ -51,13 +51,7 @@ public record GatewayPlan(
               + " its nodes would not accept those that a run makes for itself)");
     }
     List<String> notes = new ArrayList<>();
-    InetAddress bind =
-        own(gateway.bindHost())
-            .orElseThrow(() ->
-                new ConfigException(
-                    "estafette.gateway.bind-host = "
-                        + gateway.bindHost()
-                        + " (expected an address of this machine, or 0.0.0.0 for all)"));
+    InetAddress bind = bindAddress(gateway);
     List<InetAddress> listening = bind.isAnyLocalAddress() ? found : List.of(bind);
     int port = port(gateway, bind, formerPort, notes);
     List<GatewayAddress> named = parse(gateway.hosts(), port);
@@ -98,6 +92,15 @@ public record GatewayPlan(
               + ")");
     }
     return hosts.stream().map(host -> GatewayAddress.parse(host, port)).distinct().toList();
+  }
+
+  static InetAddress bindAddress(GatewaySection gateway) {
+    return own(gateway.bindHost())
+        .orElseThrow(() ->
+            new ConfigException(
+                "estafette.gateway.bind-host = "
+                    + gateway.bindHost()
+                    + " (expected an address of this machine, or 0.0.0.0 for all)"));
   }
 
   /** The addresses in words. */
@@ -196,7 +199,7 @@ public record GatewayPlan(
   }
 
   /** Binds a port and releases it. Returns its number, or -1 if it is in use. */
-  private static int tryPort(InetAddress bind, int port) {
+  static int tryPort(InetAddress bind, int port) {
     try (ServerSocket socket = new ServerSocket()) {
       socket.bind(new InetSocketAddress(bind, port));
       return socket.getLocalPort();

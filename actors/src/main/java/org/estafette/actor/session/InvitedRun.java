@@ -18,6 +18,7 @@ import org.estafette.actor.invitation.Invitation;
 import org.estafette.actor.invitation.InvitationFile;
 import org.estafette.actor.invitation.Invitations;
 import org.estafette.actor.invitation.MachineAddresses;
+import org.estafette.actor.invitation.PairedMachines;
 import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.security.KeyFolderGenerator;
 import org.estafette.format.data.DataSetName;
@@ -62,10 +63,12 @@ public record InvitedRun(RunConfig config, GatewayPlan plan, @Nullable Invitatio
       return Optional.empty();
     }
     Invitations invitations = Invitations.open(Invitations.folderOf(folder.path()));
-    Invitation invitation = announce(folder, invitations, plan.port(), plan.addresses());
+    Path file = InvitationFile.in(folder.path());
+    Invitation invitation =
+        InvitationFile.announce(file, invitations, plan.port(), plan.addresses());
     if (invitation == null && (invitations.all().isEmpty() || config.typed("gateway.enabled"))) {
       invitation = invitations.issue(plan.addresses(), null, "");
-      InvitationFile.write(InvitationFile.in(folder.path()), invitation);
+      InvitationFile.write(file, invitation);
     }
     if (needsKeys(config, plan.clusterHost()) && !Files.exists(keys(folder))) {
       KeyFolderGenerator.createForCluster(keys(folder));
@@ -116,30 +119,16 @@ public record InvitedRun(RunConfig config, GatewayPlan plan, @Nullable Invitatio
         Stream.concat(Stream.of(here), invitations.addresses().stream())
             .limit(Invitation.MAX_ADDRESSES)
             .toList();
-    return Optional.ofNullable(announce(folder, invitations, invitations.port(), all));
-  }
-
-  /** Returns the invitation of {@code invitation.txt} with these addresses, if it is valid. */
-  private static @Nullable Invitation announce(
-      RunFolder folder, Invitations invitations, int port, List<GatewayAddress> addresses)
-      throws IOException {
-    invitations.announce(port, addresses);
-    Path file = InvitationFile.in(folder.path());
-    Invitation kept =
-        InvitationFile.read(file)
-            .filter(found -> invitations.admit(found.secret()).isPresent())
-            .map(found -> found.at(addresses))
-            .orElse(null);
-    if (kept != null) {
-      InvitationFile.write(file, kept);
-    }
-    return kept;
+    return Optional.ofNullable(
+        InvitationFile.announce(
+            InvitationFile.in(folder.path()), invitations, invitations.port(), all));
   }
 
   /** Invited nodes fetch the files of the data, of which only {@code run.folder} is left out. */
-  private static void checkOutsideData(RunConfig config, Path folder) throws IOException {
-    Path run = real(folder);
+  static void checkOutsideData(RunConfig config, Path folder) throws IOException {
+    Path secrets = real(folder);
     Path runs = real(Path.of(config.output().runFolder()));
+    boolean paired = folder.equals(PairedMachines.folder());
     List<String> values = new ArrayList<>(config.data().paths());
     values.add(config.source().getString("estafette.data.validation"));
     for (String value : values) {
@@ -147,10 +136,12 @@ public record InvitedRun(RunConfig config, GatewayPlan plan, @Nullable Invitatio
         continue;
       }
       Path data = real(Path.of(value));
-      boolean leftOut = run.startsWith(runs) && runs.startsWith(data) && !runs.equals(data);
-      if (run.startsWith(data) && !leftOut) {
+      boolean leftOut = secrets.startsWith(runs) && runs.startsWith(data) && !runs.equals(data);
+      if (secrets.startsWith(data) && !leftOut) {
         throw new ConfigException(
-            "--invite with the run's folder "
+            (paired
+                    ? "--machines with the paired machines' folder "
+                    : "--invite with the run's folder ")
                 + folder
                 + " inside its data "
                 + value

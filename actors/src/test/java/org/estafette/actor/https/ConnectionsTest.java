@@ -67,6 +67,12 @@ class ConnectionsTest {
   }
 
   @Test
+  void aStrangerInATunnelShouldNotLockOutThoseWhoComeLater() {
+    fail("127.0.0.1", 2 * LIMITS.failures().burst());
+    assertThat(open("127.0.0.1")).isNotNull();
+  }
+
+  @Test
   void aStrangerShouldNotLockOutTheInvitedNodesThatShareItsAddress() {
     connections.admit(open("192.0.2.1"), "one", false);
     fail("192.0.2.1", 10 * LIMITS.failures().burst());

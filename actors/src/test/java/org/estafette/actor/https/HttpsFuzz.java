@@ -64,6 +64,7 @@ public final class HttpsFuzz {
                 PortLimits.DEFAULT.patience(),
                 PortLimits.DEFAULT.idle(),
                 new PortLimits.Rate(1e9, 9),
+                false,
                 new PortLimits.Rate(1e9, 9)),
             System::nanoTime,
             new Refusals(System::nanoTime, _ -> {}));

@@ -94,6 +94,7 @@ final class TestPort implements AutoCloseable, FileSource {
         patience,
         idle,
         usual.failures(),
+        usual.tunnels(),
         usual.requests());
   }
 

@@ -25,7 +25,10 @@ final class ProtocolVersionsTest {
     if (together) {
       assertThat(refusal).isEmpty();
     } else {
-      assertThat(refusal).contains("1.4.0", "2.7.1", "install");
+      assertThat(refusal).contains("1.4.0", "2.7.1");
+      boolean older = wire < w || newest < n;
+      assertThat(refusal)
+          .endsWith("upgrade Estafette on " + (older ? "this node" : "the coordinator"));
     }
   }
 }

@@ -101,7 +101,8 @@ class PortLimitsTest {
   @Test
   void silentAndSlowConnectionsShouldNotLockOutAnInvitedNode() throws IOException {
     List<Socket> strangers = new ArrayList<>();
-    try (TestPort port = new TestPort(system, new PortLimits(9, 9, 4, 4, LONG, LONG, ANY, ANY));
+    try (TestPort port =
+            new TestPort(system, new PortLimits(9, 9, 4, 4, LONG, LONG, ANY, false, ANY));
         Dialer dialer = port.dialer()) {
       for (int i = 0; i < 20; i++) {
         strangers.add(port.tcp());
@@ -122,7 +123,7 @@ class PortLimitsTest {
 
   @Test
   void anAddressThatFailsTooOftenShouldGetNoMoreHandshakes() throws IOException {
-    var limits = new PortLimits(9, 9, 9, 9, LONG, LONG, new Rate(0, 2), ANY);
+    var limits = new PortLimits(9, 9, 9, 9, LONG, LONG, new Rate(0, 2), false, ANY);
     try (TestPort port = new TestPort(system, limits)) {
       assertThat(port.ask("GET / HTTP/1.1\r\n\r\n")).isNotEmpty();
       assertThat(port.ask("GET / HTTP/1.1\r\n\r\n")).isNotEmpty();
@@ -155,7 +156,8 @@ class PortLimitsTest {
 
   @Test
   void aFullPortShouldSaySoAndGiveAPlaceThatBecomesFree() throws Exception {
-    try (TestPort port = new TestPort(system, new PortLimits(2, 1, 9, 9, LONG, LONG, ANY, ANY));
+    try (TestPort port =
+            new TestPort(system, new PortLimits(2, 1, 9, 9, LONG, LONG, ANY, false, ANY));
         Dialer dialer = port.dialer();
         InputStream _ = dialer.files().open(TestPort.ENDLESS, 0)) {
       assertThatThrownBy(() -> dialer.files().open(TestPort.FILE, 0))

@@ -320,6 +320,10 @@ public final class ConfigReader {
       }
     }
     sent = NodeSettings.withoutMachine(sent);
+    if (config.network().gateway().machines()) {
+      // Nodes plan by whether others can join, and earlier releases know only this key for it.
+      sent = sent.withValue(ROOT + ".gateway.enabled", ConfigValueFactory.fromAnyRef(true));
+    }
     return render(RenamedKeys.ALL.forOlderReleases(Tuning.isolateChoices(sent)));
   }
 

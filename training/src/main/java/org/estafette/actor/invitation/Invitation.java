@@ -1,10 +1,12 @@
 package org.estafette.actor.invitation;
 
+import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateEncodingException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -19,6 +21,9 @@ import org.estafette.platform.Sha256;
 public final class Invitation {
   /** The most addresses that an invitation holds. */
   public static final int MAX_ADDRESSES = 6;
+
+  /** With the {@link #serviceName} before it, the address that marks a pairing. */
+  static final String PAIRING_DOMAIN = ".local";
 
   static final int SECRET_BYTES = 16;
   static final int FINGERPRINT_BYTES = 32;
@@ -79,6 +84,29 @@ public final class Invitation {
     return addresses;
   }
 
+  /** The {@link #addresses} without the mark of a pairing. */
+  public List<GatewayAddress> dialable() {
+    return isPairing() ? addresses.subList(0, addresses.size() - 1) : addresses;
+  }
+
+  /**
+   * Whether it is for {@linkplain PairedMachines paired machines}, and not for one run. The mark is
+   * a last address, so that earlier releases can read such an invitation too.
+   */
+  public boolean isPairing() {
+    return addresses.size() > 1
+        && addresses.getLast().host().equals(serviceName() + PAIRING_DOMAIN);
+  }
+
+  /** The name under which the gateway is announced by mDNS. It is no secret. */
+  public String serviceName() {
+    return serviceName(fingerprint);
+  }
+
+  static String serviceName(byte[] fingerprint) {
+    return "estafette-" + HexFormat.of().formatHex(fingerprint, 0, ID_BYTES);
+  }
+
   /** The SHA-256 of the gateway's certificate. */
   public byte[] fingerprint() {
     return fingerprint.clone();
@@ -100,12 +128,33 @@ public final class Invitation {
 
   /** Names the invitation without revealing it: 8 hexadecimal digits, which may be logged. */
   public String id() {
-    return idOf(hash(secret()));
+    return idOf(hash());
+  }
+
+  /** What a gateway keeps of the secret. */
+  public String hash() {
+    return hash(secret());
   }
 
   /** The same invitation for other addresses of its gateway. */
   public Invitation at(List<GatewayAddress> others) {
     return new Invitation(others, fingerprint, secret);
+  }
+
+  /** The same with this address first. If that is one too many, another IP address goes. */
+  Invitation preferring(GatewayAddress first) {
+    List<GatewayAddress> all = new ArrayList<>(addresses);
+    all.remove(first);
+    if (all.size() == MAX_ADDRESSES) {
+      // Those that were found come first, and the private ones are the ones that change.
+      all.remove(
+          all.stream()
+              .filter(a -> a.ip() instanceof InetAddress ip && ip.isSiteLocalAddress())
+              .findFirst()
+              .orElse(all.getFirst()));
+    }
+    all.addFirst(first);
+    return at(all);
   }
 
   /** The secret is random and long, so its hash needs neither salt nor stretching. */

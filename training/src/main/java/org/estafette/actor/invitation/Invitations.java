@@ -98,6 +98,16 @@ public final class Invitations {
     return current().addresses();
   }
 
+  /** Whether the gateway has lost an address that earlier invitations may hold. */
+  public boolean moved() {
+    return current().moved();
+  }
+
+  /** As {@link Invitation#serviceName}. */
+  public String serviceName() {
+    return Invitation.serviceName(certificate.fingerprint());
+  }
+
   /** The id of the valid invitation that has this secret. Cheap. */
   public Optional<String> admit(String secret) {
     String hash = Invitation.hash(secret);
@@ -138,19 +148,20 @@ public final class Invitations {
     while (true) {
       Invitation invitation = Invitation.random(addresses, certificate.fingerprint());
       invitation.text(); // Refuses addresses that are too long.
-      Issued issued =
-          new Issued(
-              Invitation.hash(invitation.secret()),
-              label,
-              clock.instant().truncatedTo(ChronoUnit.SECONDS),
-              expiry,
-              false);
-      // Ids are short, so two can be the same.
-      Register changed = change(r -> r.issued().containsKey(issued.id()) ? r : r.with(issued));
-      if (issued.equals(changed.issued().get(issued.id()))) {
+      if (add(new Issued(invitation.hash(), label, now(), expiry, false, ""))) {
         return invitation;
       }
     }
+  }
+
+  /** Returns false if another has its id; ids are short, so two can be the same. */
+  boolean add(Issued issued) {
+    Register changed = change(r -> r.issued().containsKey(issued.id()) ? r : r.with(issued));
+    return issued.equals(changed.issued().get(issued.id()));
+  }
+
+  Instant now() {
+    return clock.instant().truncatedTo(ChronoUnit.SECONDS);
   }
 
   /** Revokes an invitation for good. Returns false if there is none with this id. */
@@ -166,7 +177,7 @@ public final class Invitations {
 
   /** Records where the gateway listens, and where nodes dial it. */
   public void announce(int port, List<GatewayAddress> addresses) {
-    change(r -> new Register(port, List.copyOf(addresses), r.issued()));
+    change(r -> r.at(port, addresses));
   }
 
   private Register change(UnaryOperator<Register> how) {

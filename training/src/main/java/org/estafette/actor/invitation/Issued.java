@@ -9,9 +9,15 @@ import org.jspecify.annotations.Nullable;
  * @param hash the SHA-256 of its secret, in hexadecimal digits
  * @param label whom it is for; may be empty
  * @param expires null for never
+ * @param line for a paired machine, the id of the line that it came with; otherwise empty
  */
 public record Issued(
-    String hash, String label, Instant made, @Nullable Instant expires, boolean revoked) {
+    String hash,
+    String label,
+    Instant made,
+    @Nullable Instant expires,
+    boolean revoked,
+    String line) {
   /** As {@link Invitation#id}. */
   public String id() {
     return Invitation.idOf(hash);
@@ -22,7 +28,12 @@ public record Issued(
     return !revoked && (expires == null || now.isBefore(expires));
   }
 
+  /** Whether it is the own secret of a {@linkplain PairedMachines paired machine}. */
+  public boolean isMachine() {
+    return !line.isEmpty();
+  }
+
   Issued asRevoked() {
-    return new Issued(hash, label, made, expires, true);
+    return new Issued(hash, label, made, expires, true, line);
   }
 }

@@ -1,8 +1,10 @@
 package org.estafette.actor.invitation;
 
 import java.io.UncheckedIOException;
+import java.math.BigInteger;
 import java.net.Inet6Address;
 import java.net.InetAddress;
+import java.net.InterfaceAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.net.UnknownHostException;
@@ -14,18 +16,49 @@ import java.util.List;
 import java.util.Set;
 import org.estafette.platform.Network;
 import org.estafette.platform.Platform;
+import org.jspecify.annotations.Nullable;
 
 /** Finds the addresses at which other machines may reach this one. It sends nothing. */
 public final class MachineAddresses {
   private static final Network NETWORK = Platform.current().network();
 
-  /** An address with the name of its interface. */
-  record Found(String device, InetAddress address) {}
+  /** The last answer of {@link #find}, and what it was chosen from. */
+  private record Choice(List<Found> all, Set<String> shortLived, List<InetAddress> chosen) {}
+
+  private static volatile @Nullable Choice last;
+
+  /**
+   * An address with the name of its interface.
+   *
+   * @param prefix the bits that all addresses of its network share
+   */
+  record Found(String device, InetAddress address, int prefix) {
+    boolean covers(InetAddress other) {
+      int bits = 8 * address.getAddress().length;
+      return other.getClass() == address.getClass()
+          && new BigInteger(1, address.getAddress())
+                  .xor(new BigInteger(1, other.getAddress()))
+                  .bitLength()
+              <= bits - prefix;
+    }
+  }
 
   private MachineAddresses() {}
 
   /** The plausible ones, that of the default route first; empty without a network. */
   public static List<InetAddress> find() {
+    List<Found> all = all();
+    Set<String> shortLived = NETWORK.shortLivedAddresses();
+    Choice choice = last;
+    // This is asked every few seconds, and some systems tell the route only through a program.
+    if (choice == null || !choice.all().equals(all) || !choice.shortLived().equals(shortLived)) {
+      choice = new Choice(all, shortLived, choose(all, NETWORK.defaultInterface(), shortLived));
+      last = choice;
+    }
+    return choice.chosen();
+  }
+
+  static List<Found> all() {
     List<Found> all = new ArrayList<>();
     try {
       for (NetworkInterface device :
@@ -33,15 +66,19 @@ public final class MachineAddresses {
               .sorted(Comparator.comparingInt(NetworkInterface::getIndex))
               .toList()) {
         if (device.isUp()) {
-          device
-              .inetAddresses()
-              .forEach(a -> all.add(new Found(NETWORK.name(device), unscoped(a))));
+          for (InterfaceAddress one : device.getInterfaceAddresses()) {
+            all.add(
+                new Found(
+                    NETWORK.name(device),
+                    unscoped(one.getAddress()),
+                    one.getNetworkPrefixLength()));
+          }
         }
       }
     } catch (SocketException e) {
       return List.of(); // The JDK's way to say that there is no interface.
     }
-    return choose(all, NETWORK.defaultInterface(), NETWORK.shortLivedAddresses());
+    return all;
   }
 
   /**
@@ -66,13 +103,17 @@ public final class MachineAddresses {
 
   /** Whether the internet does not route to an address: that of a home, an office or a VPN. */
   public static boolean isPrivate(InetAddress address) {
-    byte[] b = address.getAddress();
     return address.isLoopbackAddress()
         || address.isLinkLocalAddress()
         || address.isSiteLocalAddress()
-        || (address instanceof Inet6Address
-            ? (b[0] & 0xFE) == 0xFC
-            : b[0] == 100 && (b[1] & 0xC0) == 64); // 100.64.0.0/10, as in Tailscale
+        || isShared(address)
+        || (address instanceof Inet6Address && (address.getAddress()[0] & 0xFE) == 0xFC);
+  }
+
+  /** Whether it is in 100.64.0.0/10, as those of Tailscale are. */
+  static boolean isShared(InetAddress address) {
+    byte[] b = address.getAddress();
+    return b.length == 4 && b[0] == 100 && (b[1] & 0xC0) == 64;
   }
 
   private static boolean isIp6(Found found) {

@@ -19,21 +19,28 @@ import org.estafette.actor.config.ConfigException;
  *
  * @param port where the gateway listens; 0 if that is not settled
  * @param addresses what new invitations hold, unless they are given others
+ * @param moved whether these have ever changed, so that some invitations may hold dead ones
  * @param issued by id, the oldest first
  */
-record Register(int port, List<GatewayAddress> addresses, Map<String, Issued> issued) {
-  static final Register EMPTY = new Register(0, List.of(), Map.of());
+record Register(
+    int port, List<GatewayAddress> addresses, boolean moved, Map<String, Issued> issued) {
+  static final Register EMPTY = new Register(0, List.of(), false, Map.of());
 
   private static final JsonMapper JSON = new JsonMapper();
 
   Register with(Issued one) {
     Map<String, Issued> all = new LinkedHashMap<>(issued);
     all.put(one.id(), one);
-    return new Register(port, addresses, Collections.unmodifiableMap(all));
+    return new Register(port, addresses, moved, Collections.unmodifiableMap(all));
+  }
+
+  Register at(int newPort, List<GatewayAddress> others) {
+    return new Register(
+        newPort, List.copyOf(others), moved || !others.containsAll(addresses), issued);
   }
 
   String json() {
-    ObjectNode root = JSON.createObjectNode().put("port", port);
+    ObjectNode root = JSON.createObjectNode().put("port", port).put("moved", moved);
     ArrayNode places = root.putArray("addresses");
     addresses.forEach(address -> places.add(address.toString()));
     ArrayNode all = root.putArray("invitations");
@@ -43,7 +50,8 @@ record Register(int port, List<GatewayAddress> addresses, Map<String, Issued> is
           .put("label", one.label())
           .put("made", one.made().toString())
           .put("expires", one.expires() == null ? null : one.expires().toString())
-          .put("revoked", one.revoked());
+          .put("revoked", one.revoked())
+          .put("line", one.line());
     }
     return root.toPrettyString() + "\n";
   }
@@ -66,13 +74,18 @@ record Register(int port, List<GatewayAddress> addresses, Map<String, Issued> is
                 one.required("label").asText(),
                 Instant.parse(one.required("made").asText()),
                 one.hasNonNull("expires") ? Instant.parse(one.get("expires").asText()) : null,
-                one.required("revoked").asBoolean(true));
+                one.required("revoked").asBoolean(true),
+                one.path("line").asText());
         if (!issued.hash().matches("[0-9a-f]{64}")) {
           throw new IOException("a sha256 does not have 64 hexadecimal digits");
         }
         all.put(issued.id(), issued);
       }
-      return new Register(port, List.copyOf(addresses), Collections.unmodifiableMap(all));
+      return new Register(
+          port,
+          List.copyOf(addresses),
+          root.path("moved").asBoolean(),
+          Collections.unmodifiableMap(all));
     } catch (IllegalArgumentException | DateTimeException | ConfigException e) {
       throw new IOException(e.getMessage(), e);
     }

@@ -37,7 +37,8 @@ final class RegisterFile {
         throw new IOException(
             file
                 + " is damaged (expected the JSON that `estafette invite` writes); delete it, which"
-                + " revokes all invitations, and resume the run with --invite",
+                + " revokes all invitations, and resume the run with --invite or pair the machines"
+                + " again",
             e);
       }
       seen = content;

@@ -94,7 +94,7 @@ public final class RunPlan {
 
   /** Whether the run has a gateway for invited nodes. */
   public boolean invites() {
-    return config.network().gateway().enabled() || facts.has(Circumstance.INVITATION);
+    return config.network().gateway().open() || facts.has(Circumstance.INVITATION);
   }
 
   /** Whether the run listens for other machines. */

@@ -127,7 +127,9 @@ public final class UnusedKeys {
               "simulation.stages.", "--stages with a number", c -> c.features().stages().fixed()),
           new Rule("gateway.host", "--invite", c -> c.network().gateway().enabled()),
           new Rule("gateway.port", "--invite", c -> c.network().gateway().enabled()),
-          new Rule("gateway.bind-host", "--invite", c -> c.network().gateway().enabled()),
+          new Rule(
+              "gateway.bind-host", "--invite or --machines", c -> c.network().gateway().open()),
+          new Rule("gateway.await-machines", "--machines", c -> c.network().gateway().machines()),
           new Rule("gateway.direct", "--invite", c -> c.network().gateway().enabled()),
           new Rule("strategy-options", "a custom strategy", c -> c.ownStrategy().named()),
           new Rule(

@@ -24,6 +24,9 @@ public sealed interface Metric {
   /** How the notes on module servers begin. */
   String MODULES = "modules: ";
 
+  /** How the notes on the gateway and its nodes begin. */
+  String GATEWAY = "gateway: ";
+
   /** The first word of the notes that announce a long validation. */
   String VALIDATING = "validating";
 

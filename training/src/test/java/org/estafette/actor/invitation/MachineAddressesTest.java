@@ -24,7 +24,7 @@ final class MachineAddressesTest {
                 "vmnet1 172.17.0.1",
                 "tailscale0 100.100.1.2")
             .map(line -> line.split(" "))
-            .map(f -> new MachineAddresses.Found(f[0], InetAddress.ofLiteral(f[1])))
+            .map(f -> new MachineAddresses.Found(f[0], InetAddress.ofLiteral(f[1]), 24))
             .toList();
     Set<String> temporary = Set.of("20010db80000000000000000000000aa");
     assertThat(MachineAddresses.choose(laptop, "wlan0", temporary))

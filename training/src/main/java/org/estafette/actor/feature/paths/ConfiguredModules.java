@@ -29,7 +29,7 @@ public final class ConfiguredModules {
     boolean alone =
         config.network().cluster().host().equals("127.0.0.1")
             && config.network().cluster().join().isEmpty()
-            && !config.network().gateway().enabled();
+            && !config.network().gateway().open();
     return alone ? config.features().paths().servers() : 0;
   }
 

@@ -39,7 +39,7 @@ public final class RegionPlacement {
     if (!regions.enabled() || !regions.local().isEmpty()) {
       return regions.local();
     }
-    return config.network().gateway().enabled() || config.listensForNodes()
+    return config.network().gateway().open() || config.listensForNodes()
         ? regions.names().subList(0, 1)
         : regions.names();
   }

@@ -1,0 +1,326 @@
+"""Machines are paired once, and then join every run, wherever the coordinator is."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import re
+import shutil
+import signal
+import ssl
+import subprocess
+import time
+from pathlib import Path
+
+import pytest
+
+import homes
+import impostor
+import samples
+from guides import Reader
+from joining import join_line
+from launcher import ROOT, Command, settings
+from machines import Machine, Network
+from pretrained import Pretrained
+from runs import RunFolder
+
+INTERRUPTED = 130
+CANNOT_JOIN = 8
+ENDLESS = ["--tokens", 10**8]
+SHORT = ["--tokens", 640]
+SMALL = settings({
+    "model.batch": 1, "model.context": 32, "evaluation.every": 1, "evaluation.batches": 1,
+    "evaluation.sample": 0, "local-steps.count": 5, "management.port": 0,
+})
+
+
+class Desktop:
+    """A coordinator. Only nodes train, so a run that ends shows that they came."""
+
+    def __init__(self, machine: Machine, pretrained: Pretrained = Pretrained(real=False)) -> None:
+        self.machine = machine
+        self.base = pretrained.on(machine)
+        self.runs = 0
+
+    def invite(self, *options: object) -> list[str]:
+        return join_line(self.machine.run("machines", "invite", *options))
+
+    def train(self, *options: object, seed: int | None = None) -> Command:
+        """Each run has other data, unless the seed is the same."""
+        self.runs += 1
+        self.run = RunFolder(self.machine.folder / f"run-{self.runs}")
+        self.text = samples.write_text(
+            self.machine.folder / f"text-{self.runs}.txt", seed=self.runs if seed is None else seed
+        )
+        self.command = self.machine.start(
+            "train", "--model", self.base, "--data", self.text, "--lora", "--nodes-only",
+            "--workers", 1, "--out", self.run.path, *SMALL, *options,
+        )
+        return self.command
+
+    def until_pushed(self, *machines: Machine) -> float:
+        """Waits until each of them has joined from now on and pushed; returns the seconds."""
+        since, began = len(self.run.metrics()) if self.runs else 0, time.monotonic()
+
+        def pushed() -> bool:
+            hosts = {
+                m["worker"]: m["machine"]["host"] for m in self.run.metrics() if "machine" in m
+            }
+            seen = {hosts.get(push["worker"]) for push in self.run.pushes(since)}
+            return seen >= {machine.name for machine in machines}
+
+        self.command.until(pushed, "all have pushed")
+        return time.monotonic() - began
+
+    def stop(self) -> None:
+        self.command.signal(signal.SIGINT)
+        self.command.wait(INTERRUPTED)
+
+
+def pair(machine: Machine, line: list[str], *options: object) -> Command:
+    node = machine.start(*line, *options)
+    node.until(lambda: "waiting " in node.screen, "it waits")
+    return node
+
+
+def children(node: Command) -> list[str]:
+    found = subprocess.run(["pgrep", "-P", str(node.process.pid)], stdout=subprocess.PIPE, text=True)
+    return found.stdout.split()
+
+
+def until_idle(node: Command) -> None:
+    node.until(lambda: re.search(r"waiting +for the next run\n$", node.stdout), "it waits again")
+    assert not children(node), "a run's memory is that of its process"
+
+
+def stored(machine: Machine) -> dict[str, str]:
+    return dict(json.loads((machine.home / ".config/estafette/pairing.json").read_text()))
+
+
+@pytest.mark.parametrize("runs", [2, pytest.param(3, marks=pytest.mark.nightly)])
+def test_waiting_machines_join_each_run_until_they_are_removed(
+    network: Network, pretrained: Pretrained, runs: int
+) -> None:
+    desktop = Desktop(network.add("desktop", models=pretrained.real), pretrained)
+    laptop, mini = network.add("laptop", behind_router=True), network.add("mini")
+    line = desktop.invite()
+    nodes = [pair(laptop, line, "--workers", 1),
+             pair(mini, line, "--threads", 1, "--memory", "3GB")]
+    for _ in range(runs - 1):
+        desktop.train(*SHORT, "--machines", "--set", "workers.await-nodes=2").wait()
+        for node in nodes:
+            until_idle(node)
+    assert stored(laptop)["invitation"] != stored(mini)["invitation"]
+    assert "line" not in stored(laptop)
+
+    # A reboot, after which nothing but the command is needed.
+    mini.signal(signal.SIGKILL)
+    rebooted = pair(mini, ["node"])
+    desktop.train(*ENDLESS, "--machines")
+    desktop.until_pushed(laptop, mini)
+    assert "1 worker with 1 thread" in rebooted.screen
+    for screen in nodes[0].screen, nodes[1].screen + rebooted.screen:
+        assert (screen.count("fetched   the model"), screen.count("fetched   the data")) == (1, runs)
+
+    desktop.machine.run("machines", "remove", "laptop")
+    assert "has removed this machine" in nodes[0].wait(CANNOT_JOIN).screen
+    shutil.rmtree(laptop.home / ".config")
+    received, _ = laptop.traffic()
+    assert "has removed this machine" in laptop.run(*line, status=CANNOT_JOIN).screen
+    assert laptop.traffic()[0] - received < 20_000
+    desktop.until_pushed(mini)
+    rebooted.signal(signal.SIGINT)
+    assert "left the run" in rebooted.wait(INTERRUPTED).screen
+    desktop.stop()
+    (row,) = desktop.machine.run("machines").stdout.splitlines()[1:]
+    assert re.fullmatch(r" +mini +1 core.* \d{4}-\d\d-\d\d \d\d:\d\d +\S.* tokens/s +\w{8}", row)
+
+
+@pytest.mark.nightly
+def test_only_a_run_that_is_asked_to_listens_and_invitations_work_beside(network: Network) -> None:
+    desktop = Desktop(network.add("desktop"))
+    laptop, guest = network.add("laptop"), network.add("guest")
+    node = pair(laptop, desktop.invite())
+    guest.start(*join_line(desktop.train(*ENDLESS, "--invite")))
+    desktop.until_pushed(guest)
+    assert "no run is found" in laptop.run("doctor").screen
+    assert "joined" not in node.screen
+    desktop.stop()
+    desktop.command = desktop.machine.start(
+        "train", "--resume", "--machines", "--nodes-only", "--out", desktop.run.path
+    )
+    desktop.until_pushed(laptop, guest)
+    assert "admits this machine" in laptop.run("doctor").screen
+
+
+@pytest.mark.nightly
+def test_machines_find_a_coordinator_that_has_a_new_address(network: Network) -> None:
+    desktop = Desktop(network.add("desktop"))
+    machines = [network.add("laptop"), network.add("mini")]
+    line = desktop.invite()
+    nodes = [pair(machine, line) for machine in machines]
+    desktop.train(*ENDLESS, "--machines")
+    desktop.until_pushed(*machines)
+    desktop.machine.change_address()
+    time.sleep(1)  # For the pushes that were under way.
+    print(f"during a run: back after {1 + desktop.until_pushed(*machines):.1f} s")
+    assert "no longer at 10.77.0.1, but at 10.77.0.51" in desktop.command.screen
+    assert not any("waiting   for this run" in node.screen for node in nodes), "they reloaded"
+    desktop.stop()
+
+    desktop.machine.change_address()
+    desktop.train(*ENDLESS, "--machines")
+    print(f"between runs: back {desktop.until_pushed(*machines):.1f} s after `train` was typed")
+    assert "no longer at 10.77.0.51, but at 10.77.0.101" in desktop.command.screen
+
+    # The coordinator's machine is rebooted.
+    desktop.machine.signal(signal.SIGKILL)
+    desktop.train(*ENDLESS, "--machines")
+    print(f"after a crash: back {desktop.until_pushed(*machines):.1f} s after `train` was typed")
+
+
+@pytest.mark.nightly
+def test_a_name_leads_to_the_coordinator_where_mdns_does_not(network: Network) -> None:
+    desktop = Desktop(network.add("desktop"))
+    laptop = network.add("laptop", behind_router=True)
+    pair(laptop, desktop.invite())
+    desktop.machine.change_address()
+    homes.shell(laptop, f"echo {desktop.machine.address} desktop >>/etc/hosts")
+    desktop.train(*SHORT, "--machines").wait()
+
+
+@pytest.mark.nightly
+@pytest.mark.parametrize("direct", ["never", "private"])
+def test_an_invited_node_finds_a_run_that_has_a_new_address(network: Network, direct: str) -> None:
+    desktop, laptop = Desktop(network.add("desktop")), network.add("laptop")
+    train = desktop.train(*ENDLESS, "--invite", "--set", f"gateway.direct={direct}")
+    laptop.start(*join_line(train))
+    desktop.until_pushed(laptop)
+    desktop.machine.change_address()
+    time.sleep(1)
+    print(f"gateway.direct={direct}: back after {1 + desktop.until_pushed(laptop):.1f} s")
+    assert "no longer at 10.77.0.1, but at 10.77.0.51" in train.screen
+    assert "10.77.0.51:" in desktop.machine.run("invite", "--run", desktop.run.path).screen
+
+
+@pytest.mark.nightly
+def test_an_impostor_that_answers_by_mdns_learns_nothing(network: Network) -> None:
+    desktop = Desktop(network.add("desktop"))
+    laptop, other = network.add("laptop"), network.add("other")
+    node = pair(laptop, desktop.invite())
+    desktop.machine.change_address()
+    certificate = (desktop.machine.home / ".config/estafette/machines/tls.crt").read_text()
+    name = "estafette-" + hashlib.sha256(ssl.PEM_cert_to_DER_cert(certificate)).hexdigest()[:8]
+    other.run("machines", "invite")
+    own = other.home / ".config/estafette/machines"
+    fake = other.start_program(
+        "python3", impostor.__file__, name, other.address, homes.PORT,
+        own / "tls.crt", own / "tls.key",
+    )
+    fake.until(lambda: fake.stdout.count(f"refused by {laptop.address}") >= 2, "it is dialed")
+    desktop.train(*SHORT, "--machines").wait()
+    assert "paired    as laptop" in node.screen
+    assert "heard" not in fake.stdout
+
+
+@pytest.mark.nightly
+def test_two_homes_train_through_an_ssh_tunnel_that_breaks(network: Network) -> None:
+    desktop = Desktop(network.add("desktop", behind_router=True))
+    friends = [network.add(name, behind_router=True) for name in ("anna", "bo")]
+    vps = network.add("vps")
+    homes.serve_ssh(vps, desktop.machine, *friends)
+    packets = vps.folder / "packets"
+    homes.capture(vps, packets)
+    homes.open_tunnel(desktop.machine)
+    line = desktop.invite("--host", homes.NAME)
+    for friend in friends:
+        pair(friend, line, "--workers", 1)
+    whole = ["--epochs", 0.2, "--machines", "--set", "workers.await-nodes=2"]
+    desktop.train(*whole, seed=0).wait()
+    tokens = desktop.run.summary()["tokens"]
+
+    train = desktop.train(*whole, seed=0)
+    desktop.until_pushed(*friends)
+    desktop.machine.cut()
+    train.until(lambda: len(re.findall(r"\) (left|lost)", train.screen)) == 2, "both are lost")
+    desktop.machine.mend()
+    train.wait()
+    assert "rejoined" in train.screen
+    assert desktop.run.summary()["tokens"] == tokens
+
+    seen = packets.read_bytes()
+    weights = (samples.STORIES / "model.safetensors").read_bytes()
+    assert b"SSH-2.0" in seen and len(seen) > 2 * len(weights)
+    for plain in b"Bearer", b"/v1/", desktop.text.read_bytes()[:24], weights[-5000:][:24]:
+        assert plain not in seen
+
+
+@pytest.mark.nightly
+def test_two_homes_train_through_wireguard(network: Network) -> None:
+    desktop = Desktop(network.add("desktop", behind_router=True))
+    anna = network.add("anna", behind_router=True)
+    assert "another home needs a VPN" in desktop.machine.run("doctor").screen
+    homes.join_by_wireguard(network.add("vps"), desktop.machine, anna)
+    assert "10.99.0.1 is in a VPN (wg0)" in desktop.machine.run("doctor").screen
+    pair(anna, desktop.invite())
+    desktop.train(*SHORT, "--machines").wait()
+    explained = anna.run("doctor").screen
+    assert "10.99.0.1:25444 is in this machine's VPN (wg0)" in explained
+    assert "192.168.1.2:25444 is private, in another network" in explained
+
+
+@pytest.mark.nightly
+def test_every_trial_of_a_sweep_has_the_machines(network: Network) -> None:
+    desktop, laptop = Desktop(network.add("desktop")), network.add("laptop")
+    node = pair(laptop, desktop.invite())
+    desktop.machine.run(
+        "sweep", "--real", "--machines", "--range", "inner.rate=log:1e-4..1e-3", "--trials", 3,
+        "--model", desktop.base, "--data", samples.write_text(desktop.machine.folder / "text.txt"),
+        "--lora", "--workers", 1, "--tokens", 6400, "--out", "sweep", *SMALL,
+    )
+    until_idle(node)
+    assert len(re.findall(r"trained +[1-9]", node.screen)) == 3, node
+
+
+@pytest.mark.nightly
+def test_a_node_after_twenty_runs_is_as_after_the_first(network: Network) -> None:
+    desktop, laptop = Desktop(network.add("desktop")), network.add("laptop")
+    node = pair(laptop, desktop.invite())
+    process = Path(f"/proc/{node.process.pid}")
+
+    def held() -> tuple[int, int]:
+        """Kilobytes and open files; the least of a few moments, as it dials now and then."""
+        moments = []
+        for _ in range(10):
+            kilobytes = int((process / "status").read_text().split("VmRSS:")[1].split()[0])
+            moments.append((kilobytes, len(list((process / "fd").iterdir()))))
+            time.sleep(0.3)
+        return min(m[0] for m in moments), min(m[1] for m in moments)
+
+    after, delays = [], []
+    for number in range(20):
+        train = desktop.train(*SHORT, "--machines")
+        join_line(train)
+        listens = time.monotonic()
+        train.until(lambda: ") joined" in train.screen, "the node has joined")
+        delays.append(time.monotonic() - listens)
+        train.wait()
+        until_idle(node)
+        after += [held()] if number in (0, 19) else []
+    print(f"kB and files: {after}; joined after {min(delays):.1f} to {max(delays):.1f} s")
+    assert after[1][0] <= 1.1 * after[0][0]
+    assert after[1][1] <= after[0][1]
+
+
+@pytest.mark.nightly
+def test_the_guide_on_waiting_machines(network: Network, reader: Reader) -> None:
+    reader.sit_at(network.add("desktop"), network.add("laptop"))
+    reader.follow((ROOT / "docs/guides/keep-machines-waiting.md").read_text())
+
+
+@pytest.mark.nightly
+def test_the_guide_on_a_friend(network: Network, reader: Reader) -> None:
+    you, friend = (network.add(name, behind_router=True) for name in ("you", "friend"))
+    homes.serve_ssh(network.add("vps"), you, friend)
+    reader.sit_at(you, friend)
+    reader.follow((ROOT / "docs/guides/train-with-a-friend.md").read_text())

@@ -1,0 +1,214 @@
+package org.estafette.actor.cli;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import org.estafette.actor.cli.client.TextTable;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.invitation.GatewayAddress;
+import org.estafette.actor.invitation.Invitation;
+import org.estafette.actor.invitation.Issued;
+import org.estafette.actor.invitation.MachineAddresses;
+import org.estafette.actor.invitation.PairedMachines;
+import org.estafette.actor.record.NumberFormats;
+import org.estafette.actor.record.PlainText;
+import org.estafette.actor.session.GatewayPlan;
+import org.estafette.platform.Platform;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code estafette machines}: pairs machines with this one, and lists and removes them. */
+@Command(
+    name = "machines",
+    description =
+        "Lists the machines that join every run with --machines, or pairs or removes one.",
+    mixinStandardHelpOptions = true,
+    subcommands = {MachinesCommand.Invite.class, MachinesCommand.Remove.class},
+    footer = {
+      "",
+      "Examples:",
+      "  estafette machines invite",
+      "  estafette machines",
+      "  estafette machines remove laptop",
+    })
+final class MachinesCommand implements Callable<Integer> {
+  @Override
+  public Integer call() throws IOException {
+    PairedMachines paired = PairedMachines.in(PairedMachines.folder()).orElse(null);
+    if (paired == null || (paired.machines().isEmpty() && paired.lines().isEmpty())) {
+      System.out.println("no machine is paired; `estafette machines invite` prints a line for one");
+      return ExitStatus.OK.code();
+    }
+    Map<String, PairedMachines.Seen> seen = paired.seen();
+    List<List<String>> rows = new ArrayList<>();
+    rows.add(List.of("name", "device", "last seen", "last speed", "line"));
+    for (Issued machine : paired.machines()) {
+      rows.add(row(machine.label(), seen.get(machine.id()), machine.line()));
+    }
+    // An earlier release, or a node without --stay, keeps no secret of its own.
+    paired.lines().stream()
+        .filter(line -> seen.containsKey(line.id()))
+        .forEach(line -> rows.add(row("(not paired)", seen.get(line.id()), line.id())));
+    if (rows.size() == 1) {
+      System.out.println("  no machine has come yet; each pairs itself at its first run");
+    } else {
+      TextTable.aligned(rows, rows.getFirst().size()).forEach(r -> System.out.println("  " + r));
+    }
+    for (Issued line : paired.lines()) {
+      System.out.println(
+          "  line "
+              + line.id()
+              + " of "
+              + InviteCommand.time(line.made())
+              + " can pair further machines; `estafette machines remove "
+              + line.id()
+              + "` ends that");
+    }
+    return ExitStatus.OK.code();
+  }
+
+  private static List<String> row(String name, PairedMachines.@Nullable Seen seen, String line) {
+    if (seen == null) {
+      return List.of(name, "–", "–", "–", line);
+    }
+    Double speed = seen.tokensPerSecond();
+    return List.of(
+        name,
+        seen.device() == null ? "–" : PlainText.line(seen.device(), PlainText.NAME),
+        InviteCommand.time(Instant.ofEpochSecond(seen.at())),
+        speed == null ? "–" : NumberFormats.count(speed) + " tokens/s",
+        line);
+  }
+
+  /** {@code machines invite}. */
+  @Command(
+      name = "invite",
+      description = "Prints the line with which other machines pair with this one.",
+      mixinStandardHelpOptions = true,
+      footer = {
+        "",
+        "Examples:",
+        "  estafette machines invite",
+        "  estafette machines invite --host vps.example.org    the far end of ssh -R",
+      })
+  static final class Invite implements Callable<Integer> {
+    /** The line's last address marks it as one for pairing. */
+    private static final int MAX_HOSTS = Invitation.MAX_ADDRESSES - 1;
+
+    @Option(
+        names = "--host",
+        paramLabel = "H",
+        split = ",",
+        description =
+            "Address to dial: HOST, HOST:PORT or the https:// URL of a reverse proxy. Default: this"
+                + " machine's addresses and name.")
+    List<String> hosts = new ArrayList<>();
+
+    @Option(
+        names = "--port",
+        paramLabel = "N",
+        description =
+            "Port at which runs listen for all paired machines from now on. Default: as before, at"
+                + " first "
+                + PairedMachines.DEFAULT_PORT
+                + ".")
+    @Nullable Integer port;
+
+    @Mixin InvitationOutput out = new InvitationOutput();
+
+    @Override
+    public Integer call() throws IOException {
+      out.check();
+      if (port != null && (port < 1 || port > 0xFFFF)) {
+        throw new ConfigException("--port " + port + " (expected 1 … 65535)");
+      }
+      if (hosts.size() > MAX_HOSTS) {
+        throw new ConfigException(
+            hosts.size() + " addresses in --host (expected at most " + MAX_HOSTS + ")");
+      }
+      PairedMachines paired = PairedMachines.open(PairedMachines.folder());
+      int former = paired.invitations().port();
+      int number = port != null ? port : paired.port();
+      List<GatewayAddress> own =
+          MachineAddresses.find().stream()
+              .map(address -> GatewayAddress.of(address.getHostAddress(), number))
+              .toList();
+      List<GatewayAddress> addresses =
+          hosts.isEmpty() ? withName(own, number) : GatewayPlan.parse(hosts, number);
+      paired.invitations().announce(number, own);
+      Invitation line = paired.invite(addresses);
+      System.out.println(
+          "  gateway   "
+              + addresses.stream().map(GatewayAddress::toString).collect(Collectors.joining(", "))
+              + (hosts.isEmpty() ? "" : ", which must lead to port " + number + " here"));
+      if (former != 0 && former != number) {
+        System.out.println("  caution   earlier lines name port " + former + ", which is not used");
+      }
+      out.deliver(line);
+      System.out.println(
+          "            run that once on each machine; they then join every `train --machines`");
+      System.out.println(
+          "            keep it secret: it works until `estafette machines remove "
+              + line.id()
+              + "`");
+      return ExitStatus.OK.code();
+    }
+
+    /** Many routers resolve the names of their machines, whatever address they have given them. */
+    private static List<GatewayAddress> withName(List<GatewayAddress> own, int port) {
+      List<GatewayAddress> all = new ArrayList<>(own.stream().limit(MAX_HOSTS - 1).toList());
+      if (all.isEmpty()) {
+        all.add(GatewayAddress.of("127.0.0.1", port));
+      }
+      try {
+        Platform.current()
+            .machine()
+            .name()
+            .filter(name -> !name.startsWith("localhost"))
+            .ifPresent(name -> all.add(GatewayAddress.of(name, port)));
+      } catch (IllegalArgumentException e) {
+        // No resolver would know such a name.
+      }
+      return all;
+    }
+  }
+
+  /** {@code machines remove}. */
+  @Command(
+      name = "remove",
+      description = "Removes a machine, also from an active run, or a line.",
+      mixinStandardHelpOptions = true,
+      footer = {"", "Example:", "  estafette machines remove laptop"})
+  static final class Remove implements Callable<Integer> {
+    @Parameters(paramLabel = "WHICH", description = "A machine's name, or a line's id or text.")
+    String which = "";
+
+    @Override
+    public Integer call() throws IOException {
+      String name = Invitation.looksLike(which) ? Invitation.parse(which).id() : which;
+      List<Issued> removed =
+          PairedMachines.in(PairedMachines.folder()).map(p -> p.remove(name)).orElse(List.of());
+      if (removed.isEmpty()) {
+        throw new ConfigException(
+            "no machine or line is called "
+                + name
+                + " (expected a name or an id that `estafette machines` shows)");
+      }
+      for (Issued one : removed) {
+        System.out.println(
+            "  removed   "
+                + (one.isMachine()
+                    ? one.label()
+                    : "line " + one.id() + "; the other machines that it has paired stay"));
+      }
+      return ExitStatus.OK.code();
+    }
+  }
+}

@@ -1,0 +1,38 @@
+package org.estafette.actor.gateway;
+
+import java.io.IOException;
+import org.estafette.actor.https.Dialer;
+
+/**
+ * How a waiting machine asks whether there is a run. Every release must be able to read this and
+ * its answer: fields may be added, but never changed or removed.
+ *
+ * @param name of the machine
+ * @param hash of the secret that it wants to pair; empty if it is paired
+ * @param skipped the number of a run that it will not join again; 0 for none
+ */
+public record Greeting(String name, String hash, long skipped) {
+  /** The call, which only the port for paired machines has. */
+  public static final String CALL = "greet";
+
+  /**
+   * @param run its number
+   * @param name under which the coordinator lists the machine
+   */
+  public record Answer(long run, String name) {
+    /** For the gateway. */
+    public byte[] bytes() {
+      return ControlCodec.toCbor(this);
+    }
+  }
+
+  /** At the machine. */
+  public Answer send(Dialer dialer) throws IOException {
+    return ControlCodec.fromCbor(dialer.call(CALL, ControlCodec.toCbor(this)), Answer.class);
+  }
+
+  /** At the gateway. */
+  public static Greeting read(byte[] request) throws IOException {
+    return ControlCodec.fromCbor(request, Greeting.class);
+  }
+}

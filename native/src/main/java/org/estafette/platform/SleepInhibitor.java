@@ -1,0 +1,96 @@
+package org.estafette.platform;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps an idle machine from falling asleep, until it is closed or the process ends. The screen may
+ * still turn off, and closing a laptop's lid still puts it to sleep. Where the system offers no
+ * such thing or refuses it, nothing happens.
+ */
+public final class SleepInhibitor implements AutoCloseable {
+  // For SetThreadExecutionState.
+  private static final int CONTINUOUS = 0x80000000;
+  private static final int SYSTEM_REQUIRED = 0x1;
+
+  private final CountDownLatch closed = new CountDownLatch(1);
+  private @Nullable Process holder;
+
+  SleepInhibitor(Platform platform, SystemCalls calls, Map<String, String> environment) {
+    Runnable hold =
+        platform.os() == Platform.Os.WINDOWS
+            ? () -> holdInThisThread(calls)
+            : () -> holdWithOneOf(commands(platform.os(), platform.tools(environment)));
+    Thread.ofPlatform().name("estafette-awake").daemon().start(hold);
+  }
+
+  /**
+   * Programs that hold a lock while they run {@code cat}. That ends with its input, and so with
+   * this process, even if it is killed.
+   */
+  private static List<List<String>> commands(Platform.Os os, Tools tools) {
+    if (os == Platform.Os.MACOS) {
+      return tools.find("caffeinate").stream()
+          .map(program -> List.of(program.toString(), "-i", "cat"))
+          .toList();
+    }
+    // Desktops suspend in spite of a lock on "idle", but a remote login may take no other.
+    return tools.find("systemd-inhibit").stream()
+        .flatMap(program ->
+            Stream.of("--what=sleep:idle", "--what=idle")
+                .map(what ->
+                    List.of(program.toString(), what, "--who=Estafette", "--why=Training", "cat")))
+        .toList();
+  }
+
+  private void holdWithOneOf(List<List<String>> commands) {
+    try {
+      for (List<String> command : commands) {
+        Process started = start(command);
+        if (started == null || started.waitFor() == 0) {
+          return;
+        }
+      }
+    } catch (IOException | InterruptedException e) {
+      // Training goes on without it.
+    }
+  }
+
+  private synchronized @Nullable Process start(List<String> command) throws IOException {
+    if (closed.getCount() == 0) {
+      return null;
+    }
+    holder =
+        new ProcessBuilder(command)
+            .redirectErrorStream(true)
+            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+            .start();
+    return holder;
+  }
+
+  private void holdInThisThread(SystemCalls calls) {
+    calls.call("SetThreadExecutionState", CONTINUOUS | SYSTEM_REQUIRED);
+    try {
+      closed.await();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    calls.call("SetThreadExecutionState", CONTINUOUS);
+  }
+
+  @Override
+  public synchronized void close() {
+    closed.countDown();
+    try {
+      if (holder != null) {
+        holder.getOutputStream().close();
+      }
+    } catch (IOException e) {
+      // It has ended already.
+    }
+  }
+}
