@@ -1,7 +1,6 @@
 package org.estafette.actor.cli;
 
 import java.io.IOException;
-import java.util.Objects;
 import org.estafette.actor.gateway.GuestLink;
 import org.estafette.actor.https.Dialer;
 import org.estafette.actor.https.HttpsDialer;
@@ -34,8 +33,7 @@ record ReachDiagnostics(Printer printer) {
       return;
     }
     towards(pairing.own());
-    try (Dialer dialer =
-        HttpsDialer.searching(Objects.requireNonNullElse(pairing.line(), pairing.own()))) {
+    try (Dialer dialer = HttpsDialer.searching(pairing.shown())) {
       String run = PlainText.line(GuestLink.describe(dialer).title(), PlainText.NAME);
       printer.print("ok", "pairing", run + " admits this machine at " + dialer.address());
     } catch (IOException e) {

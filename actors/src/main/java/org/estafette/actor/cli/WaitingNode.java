@@ -117,7 +117,7 @@ final class WaitingNode {
     try {
       while (leaving.getCount() > 0) {
         boolean pairs = pairing.line() != null;
-        try (HttpsDialer dialer = HttpsDialer.searching(pairs ? pairing.line() : pairing.own())) {
+        try (HttpsDialer dialer = HttpsDialer.searching(pairing.shown())) {
           Greeting greeting =
               new Greeting(LocalFacts.hostName(), pairs ? pairing.own().hash() : "", skipped);
           Greeting.Answer answer = await(dialer, greeting);

@@ -90,11 +90,12 @@ public final class MulticastDns implements AutoCloseable {
         addresses.stream()
             .filter(a -> !closed && a instanceof Inet4Address && a.isSiteLocalAddress())
             .toList();
-    for (InetAddress gone : List.copyOf(open.keySet())) {
-      if (!local.contains(gone)) {
-        inBackground(open.remove(gone)::close); // It says goodbye, which takes seconds.
+    open.forEach((address, responder) -> {
+      if (!local.contains(address)) {
+        inBackground(responder::close); // It says goodbye, which takes seconds.
       }
-    }
+    });
+    open.keySet().retainAll(local);
     List<JmDNS> added = new ArrayList<>();
     for (InetAddress address : local) {
       try {

@@ -46,6 +46,11 @@ public record Pairing(
         former == null ? Map.of() : former.limits);
   }
 
+  /** What this machine shows the coordinator now. */
+  public Invitation shown() {
+    return line != null ? line : own;
+  }
+
   /** A copy in which these limits replace those of the same name. */
   public Pairing limited(Map<String, String> given) {
     Map<String, String> all = new TreeMap<>(limits);
