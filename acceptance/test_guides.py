@@ -19,7 +19,8 @@ PAGES = [ROOT / "docs/getting-started.md",
 #: Guides that only the long tests follow, because other tests in CI cover their features.
 NIGHTLY = {
     "add-a-machine", "divide-a-model", "fine-tune-a-model", "study-stale-updates",
-    "train-on-your-gpu", "train-on-your-text", "train-over-a-slow-link", "train-with-pytorch",
+    "train-a-mixture-of-paths", "train-on-tables", "train-on-your-gpu", "train-on-your-text",
+    "train-over-a-slow-link", "train-with-pytorch",
 }
 
 

@@ -138,6 +138,7 @@ def test_accelerate_trains_two_epochs_without_a_server(
     assert loss_of(trained) < 1
 
 
+@pytest.mark.nightly
 def test_lightning_trains_two_epochs_with_overlapping_rounds(
     estafette: Estafette, tmp_path: Path, base: Path
 ) -> None:

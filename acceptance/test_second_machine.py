@@ -122,6 +122,7 @@ def test_doctor_fails_where_a_node_would_lack_the_data(network: Network) -> None
     assert "--data" in run.doctor(b, CHECK_FAILED)
 
 
+@pytest.mark.nightly
 @pytest.mark.scalar_kernels
 def test_a_node_behind_a_router_joins_and_both_screens_say_so(network: Network) -> None:
     a, b = network.add("a"), network.add("laptop", behind_router=True)
