@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import hashlib
 import json
+import os
 import re
 import shutil
 import signal
@@ -84,8 +85,8 @@ def pair(machine: Machine, line: list[str], *options: object) -> Command:
 
 
 def children(node: Command) -> list[str]:
-    found = subprocess.run(["pgrep", "-P", str(node.process.pid)], stdout=subprocess.PIPE, text=True)
-    return found.stdout.split()
+    pgrep = ["pgrep", "-P", str(node.process.pid)]
+    return subprocess.run(pgrep, stdout=subprocess.PIPE, text=True).stdout.split()
 
 
 def until_idle(node: Command) -> None:
@@ -120,7 +121,8 @@ def test_waiting_machines_join_each_run_until_they_are_removed(
     desktop.until_pushed(laptop, mini)
     assert "1 worker with 1 thread" in rebooted.screen
     for screen in nodes[0].screen, nodes[1].screen + rebooted.screen:
-        assert (screen.count("fetched   the model"), screen.count("fetched   the data")) == (1, runs)
+        assert screen.count("fetched   the model") == 1
+        assert screen.count("fetched   the data") == runs
 
     desktop.machine.run("machines", "remove", "laptop")
     assert "has removed this machine" in nodes[0].wait(CANNOT_JOIN).screen
@@ -151,6 +153,32 @@ def test_only_a_run_that_is_asked_to_listens_and_invitations_work_beside(network
     )
     desktop.until_pushed(laptop, guest)
     assert "admits this machine" in laptop.run("doctor").screen
+
+
+@pytest.mark.nightly
+def test_a_waiting_machine_follows_its_owner_and_outlives_its_nodes(network: Network) -> None:
+    desktop, laptop = Desktop(network.add("desktop")), network.add("laptop")
+    node = pair(laptop, desktop.invite(), "--memory", "10MB")
+    train = desktop.train(*ENDLESS, "--machines")
+    until_idle(node)
+    train.until(lambda: "failed to join: laptop" in train.screen, "it says why")
+    desktop.stop()
+
+    unit = laptop.run(*desktop.invite(), "--memory", "3GB", "--service").stdout
+    (laptop.folder / "estafette.service").write_text(unit)
+    assert "est1" not in unit
+    if shutil.which("systemd-analyze"):
+        verify = laptop.start_program("systemd-analyze", "verify", "./estafette.service")
+        assert verify.wait().screen == ""
+    desktop.train(*ENDLESS, "--machines")
+    desktop.until_pushed(laptop)
+    os.kill(int(*children(node)), signal.SIGKILL)
+    node.until(lambda: node.screen.count("joined    run") > 2, "it is back")
+    assert "laptop-2" not in desktop.machine.run("machines").stdout
+    desktop.stop()
+    until_idle(node)
+    (laptop.home / ".config/estafette/pairing.json").unlink()
+    assert "the pairing has ended" in node.wait(CANNOT_JOIN).screen
 
 
 @pytest.mark.nightly

@@ -156,7 +156,11 @@ final class DoctorCommand implements Callable<Integer> {
     files();
     ReachDiagnostics reach = new ReachDiagnostics(DoctorCommand::print);
     if (target == null) {
-      reach.ofMachine();
+      try {
+        reach.ofMachine();
+      } catch (IOException | ConfigException e) {
+        report(false, "pairing", String.valueOf(e.getMessage()));
+      }
     } else {
       Optional.ofNullable(target.invitation()).ifPresent(reach::towards);
       int port = ports.size() == 1 ? ports.getFirst() : 0;

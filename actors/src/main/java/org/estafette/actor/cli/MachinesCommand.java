@@ -193,9 +193,9 @@ final class MachinesCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
       String name = Invitation.looksLike(which) ? Invitation.parse(which).id() : which;
-      List<Issued> removed =
-          PairedMachines.in(PairedMachines.folder()).map(p -> p.remove(name)).orElse(List.of());
-      if (removed.isEmpty()) {
+      PairedMachines paired = PairedMachines.in(PairedMachines.folder()).orElse(null);
+      List<Issued> removed = paired == null ? List.of() : paired.remove(name);
+      if (paired == null || removed.isEmpty()) {
         throw new ConfigException(
             "no machine or line is called "
                 + name
@@ -206,8 +206,13 @@ final class MachinesCommand implements Callable<Integer> {
             "  removed   "
                 + (one.isMachine()
                     ? one.label()
-                    : "line " + one.id() + "; the other machines that it has paired stay"));
+                    : "line "
+                        + one.id()
+                        + "; a machine that has it but is not listed needs a new one"));
       }
+      List<String> left = paired.machines().stream().map(Issued::label).toList();
+      System.out.println(
+          "  paired    " + (left.isEmpty() ? "no machine" : String.join(", ", left)));
       return ExitStatus.OK.code();
     }
   }

@@ -1,9 +1,11 @@
 package org.estafette.actor.cli;
 
+import java.io.File;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +13,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.estafette.actor.cluster.LocalFacts;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.WholeNumber;
@@ -18,6 +21,9 @@ import org.estafette.actor.invitation.GatewayAddress;
 import org.estafette.actor.invitation.Invitation;
 import org.estafette.actor.invitation.Pairing;
 import org.estafette.actor.machine.ConfiguredThreads;
+import org.estafette.cache.UserCache;
+import org.estafette.platform.Flock;
+import org.estafette.platform.Platform;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
@@ -55,28 +61,24 @@ final class PairedNode {
         (line == null ? Objects.requireNonNull(former) : Pairing.with(line, former))
             .limited(limits);
     this.program = program.isEmpty() ? program : concat(List.of("--"), program);
-    checkLimits();
+    check(pairing.limits());
     if (!pairing.equals(former)) {
       pairing.write(file);
     }
-    if (former != null && !Arrays.equals(former.own().fingerprint(), pairing.own().fingerprint())) {
+    if (former != null && !former.isWith(pairing.own())) {
       System.err.println("  note      this replaces the pairing with " + where(former));
     }
   }
 
-  /** The file may have been edited, and a wrong value would show only at the next run. */
-  private void checkLimits() throws IOException {
+  /** The file may have been edited. */
+  private void check(Map<String, String> limits) throws IOException {
     try {
-      if (!LIMITS.containsAll(pairing.limits().keySet())) {
+      if (!LIMITS.containsAll(limits.keySet())) {
         throw new ConfigException(
-            "unknown limits "
-                + pairing.limits().keySet()
-                + " (expected "
-                + new TreeSet<>(LIMITS)
-                + ")");
+            "unknown limits " + limits.keySet() + " (expected " + new TreeSet<>(LIMITS) + ")");
       }
       NodeCommand node = new NodeCommand();
-      new CommandLine(node).parseArgs(limits().toArray(String[]::new));
+      new CommandLine(node).parseArgs(words(limits).toArray(String[]::new));
       Map<String, String> settings = new HashMap<>();
       node.machine.addTo(settings);
       ConfigReader.read(null, settings);
@@ -85,8 +87,12 @@ final class PairedNode {
     }
   }
 
-  private List<String> limits() {
-    return pairing.limits().entrySet().stream().map(e -> e.getKey() + "=" + e.getValue()).toList();
+  /** A module server has no workers that they could limit. */
+  private List<String> words(Map<String, String> limits) {
+    return limits.entrySet().stream()
+        .filter(e -> !options.contains("--modules") || e.getKey().equals("--route"))
+        .map(e -> e.getKey() + "=" + e.getValue())
+        .toList();
   }
 
   private static GatewayAddress where(Pairing pairing) {
@@ -104,35 +110,64 @@ final class PairedNode {
    * @param key for its nodes; null if the options have one
    */
   int await(@Nullable String key, Path log) throws IOException, InterruptedException {
-    List<String> command = ChildJvm.command(log, Main.class);
-    command.addAll(command.size() - 1, cores()); // The last flag wins.
-    command.addAll(List.of("node", "--waiting-parent=" + ProcessHandle.current().pid()));
-    if (key != null) {
-      command.add("--key=" + key);
-    }
-    command.addAll(concat(concat(limits(), options), program));
-    WaitingNode node =
-        new WaitingNode(
-            pairing, file, new ProcessBuilder(command).inheritIO(), System.out::println);
+    Path jar = Path.of(System.getProperty("java.class.path").split(File.pathSeparator, 2)[0]);
+    long installed = jar.toFile().lastModified();
+    WaitingNode.Nodes nodes =
+        limits -> {
+          if (jar.toFile().lastModified() != installed) {
+            throw new RunFailedException(
+                "Estafette was replaced while this node was waiting; start the node again");
+          }
+          return new ProcessBuilder(command(key, log, limits)).inheritIO();
+        };
+    WaitingNode node = new WaitingNode(file, nodes, System.out::println);
     InterruptHandler.onFirst(node::leave);
     System.out.println("  pairing   " + file + "; from now on, `estafette node` is enough");
-    if (!pairing.limits().isEmpty()) {
-      System.out.println("  limits    " + String.join(" ", limits()).replace('=', ' '));
+    if (!words(pairing.limits()).isEmpty()) {
+      System.out.println(
+          "  limits    " + String.join(" ", words(pairing.limits())).replace('=', ' '));
     }
-    node.run();
+    try (Flock alone = tryLock()) {
+      if (alone == null) {
+        System.out.println(
+            "  caution   another node is waiting on this machine, and has these limits from its"
+                + " next run on; both will join, unless you end one");
+      }
+      node.run();
+    }
     System.out.println("  stopped waiting");
     return ExitStatus.INTERRUPTED.code();
   }
 
+  /** One for each machine, because several may share a home. */
+  private @Nullable Flock tryLock() throws IOException {
+    Path lock = file.resolveSibling(UserCache.key(List.of(LocalFacts.hostName())) + ".lock");
+    Files.write(lock, new byte[0], StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+    return Platform.current().files().tryLock(lock);
+  }
+
+  private List<String> command(@Nullable String key, Path log, Map<String, String> limits)
+      throws IOException {
+    if (!limits.equals(pairing.limits())) {
+      check(limits);
+    }
+    List<String> command = ChildJvm.command(log, Main.class);
+    command.addAll(command.size() - 1, cores(limits)); // The last flag wins.
+    command.addAll(List.of("node", "--waiting-parent=" + ProcessHandle.current().pid()));
+    if (key != null) {
+      command.add("--key=" + key);
+    }
+    return concat(concat(command, words(limits)), concat(options, program));
+  }
+
   /** {@code --threads} is for each worker, and a node that saw all cores would start more. */
-  private List<String> cores() {
-    String threads = pairing.limits().get("--threads");
+  private static List<String> cores(Map<String, String> limits) {
+    String threads = limits.get("--threads");
     if (threads == null) {
       return List.of();
     }
     long all =
-        WholeNumber.parse(threads)
-            * WholeNumber.parse(pairing.limits().getOrDefault("--workers", "1"));
+        WholeNumber.parse(threads) * WholeNumber.parse(limits.getOrDefault("--workers", "1"));
     return all < ConfiguredThreads.processors()
         ? List.of("-XX:ActiveProcessorCount=" + all)
         : List.of();

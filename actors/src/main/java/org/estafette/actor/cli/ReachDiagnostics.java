@@ -3,7 +3,6 @@ package org.estafette.actor.cli;
 import java.io.IOException;
 import org.estafette.actor.gateway.GuestLink;
 import org.estafette.actor.https.Dialer;
-import org.estafette.actor.https.HttpsDialer;
 import org.estafette.actor.invitation.Invitation;
 import org.estafette.actor.invitation.PairedMachines;
 import org.estafette.actor.invitation.Pairing;
@@ -33,7 +32,7 @@ record ReachDiagnostics(Printer printer) {
       return;
     }
     towards(pairing.own());
-    try (Dialer dialer = HttpsDialer.searching(pairing.shown())) {
+    try (Dialer dialer = WaitingNode.dialer(pairing)) {
       String run = PlainText.line(GuestLink.describe(dialer).title(), PlainText.NAME);
       printer.print("ok", "pairing", run + " admits this machine at " + dialer.address());
     } catch (IOException e) {

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Supervisor {
   private static final long MAX_BACKOFF_SECONDS = 30;
-  static final Duration STABLE_AFTER = Duration.ofMinutes(1);
+  private static final Duration STABLE_AFTER = Duration.ofMinutes(1);
 
   private final Map<String, Process> running = new HashMap<>();
   private final Map<Process, Double> killed = new HashMap<>();

@@ -8,6 +8,7 @@ import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -15,6 +16,7 @@ import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.plan.Privacy;
+import org.estafette.actor.session.PairedRun;
 import org.estafette.actor.sweep.Budget;
 import org.estafette.actor.sweep.Goal;
 import org.estafette.actor.sweep.KeyRange;
@@ -158,6 +160,10 @@ final class SweepCommand implements Callable<Integer>, TrainingProgram.Owner {
     }
     options.openModel();
     RunConfig config = options.read(null);
+    if (machines) {
+      PairedRun.check(ConfigReader.with(config, Map.of("gateway.machines", "true")))
+          .ifPresent(who -> out.println("  machines  " + who));
+    }
     SweepPlan plan =
         new SweepPlan(
             Path.of("").toAbsolutePath().toString(),

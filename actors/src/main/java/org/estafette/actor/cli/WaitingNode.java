@@ -4,19 +4,18 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.Security;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.estafette.actor.cluster.LocalFacts;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.gateway.Greeting;
-import org.estafette.actor.https.Dialer;
 import org.estafette.actor.https.HttpsDialer;
 import org.estafette.actor.https.NotAdmittedException;
 import org.estafette.actor.https.RefusedCallException;
-import org.estafette.actor.invitation.GatewayAddress;
 import org.estafette.actor.invitation.GivenInvitation;
+import org.estafette.actor.invitation.Invitation;
 import org.estafette.actor.invitation.Pairing;
 import org.estafette.actor.record.PlainText;
 import org.estafette.platform.Platform;
@@ -36,26 +35,46 @@ final class WaitingNode {
   private static final Logger LOG = LoggerFactory.getLogger(WaitingNode.class);
   private static final Duration INTERVAL = Duration.ofSeconds(2);
   private static final int MAX_CRASHES = 3;
+  private static final Duration STABLE = Duration.ofMinutes(10);
+
+  /**
+   * So many nodes that give up at once, though the run answers, show a cause such as a full disk.
+   */
+  private static final int MAX_QUICK_LOSSES = 5;
+
+  private static final Duration QUICK = Duration.ofSeconds(20);
 
   private final Path file;
-  private final ProcessBuilder node;
+  private final Nodes nodes;
   private final Consumer<String> screen;
   private final CountDownLatch leaving = new CountDownLatch(1);
-  private Pairing pairing;
 
   // Guarded by this object.
   private @Nullable Thread asking;
   private @Nullable Process child;
 
+  /** Says how a node is started. */
+  interface Nodes {
+    /** The node finds its invitation in the environment. */
+    ProcessBuilder within(Map<String, String> limits) throws IOException;
+  }
+
+  private record Found(long run, Pairing pairing) {}
+
   /**
-   * @param file in which the pairing is kept
-   * @param node starts a node, which finds its invitation in the environment
+   * @param file has the pairing. It is read again and again, so that its owner can change it.
    */
-  WaitingNode(Pairing pairing, Path file, ProcessBuilder node, Consumer<String> screen) {
-    this.pairing = pairing;
+  WaitingNode(Path file, Nodes nodes, Consumer<String> screen) {
     this.file = file;
-    this.node = node;
+    this.nodes = nodes;
     this.screen = screen;
+  }
+
+  /** With {@code --route tls}, a machine listens on no port. */
+  static HttpsDialer dialer(Pairing pairing) {
+    return "tls".equalsIgnoreCase(pairing.limits().get("--route"))
+        ? HttpsDialer.of(pairing.shown())
+        : HttpsDialer.searching(pairing.shown());
   }
 
   /** By default, Java would go on dialing a name's former address for half a minute. */
@@ -74,28 +93,25 @@ final class WaitingNode {
     int losses = 0;
     int crashes = 0;
     screen.accept(
-        "  waiting   for a run with --machines at " + pairing.own().addresses().getFirst());
-    for (long run; (run = next(skipped)) != 0; last = run) {
-      if (run != last) {
-        losses = 0;
-        crashes = 0;
-      }
+        "  waiting   for a run with --machines at " + stored().own().addresses().getFirst());
+    for (Found found; (found = next(skipped)) != null; last = found.run()) {
       long began = System.nanoTime();
-      int status = takePart();
-      if (System.nanoTime() - began > Supervisor.STABLE_AFTER.toNanos()) {
-        losses = 0;
-      }
+      int status = takePart(found.pairing());
+      long took = System.nanoTime() - began;
+      boolean anew = found.run() != last;
+      losses = anew || took > QUICK.toNanos() ? 0 : losses;
+      crashes = anew || took > STABLE.toNanos() ? 0 : crashes;
       // Ctrl+C may have ended a node that was just starting before it has reached this process.
       if (leaving.await(100, TimeUnit.MILLISECONDS)) {
         return;
       }
-      if (status == LOST.code()) {
+      if (status == LOST.code() && ++losses < MAX_QUICK_LOSSES) {
         screen.accept("  waiting   for this run or the next");
-        leaving.await(Supervisor.backoffSeconds(++losses, 2), TimeUnit.SECONDS);
+        leaving.await(Supervisor.backoffSeconds(losses, 2), TimeUnit.SECONDS);
       } else if (isCrash(status) && ++crashes < MAX_CRASHES) {
         screen.accept("  lost      the node has ended with status " + status + "; joining again");
       } else {
-        skipped = run;
+        skipped = found.run();
         screen.accept("  waiting   for the next run");
       }
     }
@@ -106,97 +122,119 @@ final class WaitingNode {
     return status != ExitStatus.OK.code()
         && status != ExitStatus.INTERRUPTED.code()
         && status != ExitStatus.JOIN.code()
+        && status != LOST.code()
         && !ExitStatus.isPermanent(status);
   }
 
-  /** The number of the next run; 0 if this machine is leaving. */
-  private long next(long skipped) throws IOException {
+  private Pairing stored() throws IOException {
+    return Pairing.read(file)
+        .orElseThrow(() -> JoinException.permanent("the pairing has ended: " + file + " is gone"));
+  }
+
+  /** Null if this machine is leaving. */
+  private @Nullable Found next(long skipped) throws IOException {
     synchronized (this) {
       asking = Thread.currentThread();
     }
     try {
-      while (leaving.getCount() > 0) {
-        boolean pairs = pairing.line() != null;
-        try (HttpsDialer dialer = HttpsDialer.searching(pairing.shown())) {
-          Greeting greeting =
-              new Greeting(LocalFacts.hostName(), pairs ? pairing.own().hash() : "", skipped);
-          Greeting.Answer answer = await(dialer, greeting);
-          confirm(dialer.answeredAt());
-          if (pairs) {
-            screen.accept("  paired    as " + PlainText.line(answer.name(), PlainText.NAME));
-          }
-          return answer.run();
+      Found found = null;
+      while (found == null && leaving.getCount() > 0) {
+        Pairing pairing = stored();
+        try {
+          found = await(pairing, pairing, skipped);
         } catch (NotAdmittedException e) {
-          if (!pairs) {
-            throw JoinException.permanent(
-                "the coordinator has removed this machine or its line (expected one that"
-                    + " `estafette machines` lists there); ask for a new line, or delete "
-                    + file);
-          }
-          // The coordinator may have registered the secret, and its answer was lost.
-          pairing = pairing.confirmedAt(pairing.own().addresses().getFirst());
+          found = withoutLine(pairing, skipped);
         }
       }
+      return found;
     } catch (InterruptedException e) {
-      // Only leave() does that.
+      return null; // Only leave() does that.
+    } catch (IOException e) {
+      if (leaving.getCount() == 0) {
+        return null; // It has interrupted the reading of the file.
+      }
+      throw e;
     } finally {
       synchronized (this) {
         asking = null;
         boolean _ = Thread.interrupted();
       }
     }
-    return 0;
   }
 
-  private Greeting.Answer await(Dialer dialer, Greeting greeting)
-      throws NotAdmittedException, InterruptedException {
-    String told = "";
-    while (true) {
-      long next = System.nanoTime() + INTERVAL.toNanos();
-      try {
-        Greeting.Answer answer = greeting.send(dialer);
-        if (answer.run() != greeting.skipped()) {
-          return answer;
-        }
-      } catch (NotAdmittedException e) {
-        throw e;
-      } catch (IOException e) {
-        String why = String.valueOf(e.getMessage());
-        if (!why.equals(told) && e instanceof RefusedCallException) {
-          screen.accept("  refused   " + why);
-        } else if (told.isEmpty()) {
-          LOG.info("no run: {}", why);
-        }
-        told = why;
-      }
-      if (leaving.await(next - System.nanoTime(), TimeUnit.NANOSECONDS)) {
-        throw new InterruptedException();
-      }
+  /** The coordinator may have registered the secret while its answer was lost. */
+  private @Nullable Found withoutLine(Pairing pairing, long skipped)
+      throws IOException, InterruptedException {
+    try {
+      return await(pairing, pairing.confirmedAt(pairing.own().addresses().getFirst()), skipped);
+    } catch (NotAdmittedException e) {
+      throw JoinException.permanent(
+          "the coordinator has removed this machine or its line (expected one that `estafette"
+              + " machines` lists there); ask for a new line, or delete "
+              + file);
     }
   }
 
-  /** The owner may have changed the file meanwhile, or paired the machine with somebody else. */
-  private void confirm(GatewayAddress address) {
-    pairing = pairing.confirmedAt(address);
-    try {
-      Pairing stored = Pairing.read(file).orElse(null);
-      if (stored != null
-          && stored.own().id().equals(pairing.own().id())
-          && !stored.equals(stored.confirmedAt(address))) {
-        stored.confirmedAt(address).write(file);
+  /** Asks until there is a run; null if the file no longer has what was read from it. */
+  private @Nullable Found await(Pairing read, Pairing as, long skipped)
+      throws IOException, InterruptedException {
+    Invitation replaces = as.replaces();
+    Greeting greeting =
+        new Greeting(
+            LocalFacts.hostName(),
+            as.line() == null ? "" : as.own().hash(),
+            replaces == null ? "" : replaces.secret(),
+            skipped);
+    String told = "";
+    try (HttpsDialer dialer = dialer(as)) {
+      while (read.equals(stored())) {
+        long next = System.nanoTime() + INTERVAL.toNanos();
+        try {
+          Greeting.Answer answer = greeting.send(dialer);
+          if (answer.run() != skipped) {
+            if (as.line() != null) {
+              screen.accept("  paired    as " + PlainText.line(answer.name(), PlainText.NAME));
+            }
+            return new Found(answer.run(), keep(read, read.confirmedAt(dialer.answeredAt())));
+          }
+        } catch (NotAdmittedException e) {
+          throw e;
+        } catch (IOException e) {
+          String why = String.valueOf(e.getMessage());
+          if (!why.equals(told) && e instanceof RefusedCallException) {
+            screen.accept("  refused   " + why);
+          } else if (told.isEmpty()) {
+            LOG.info("no run: {}", why);
+          }
+          told = why;
+        }
+        if (leaving.await(next - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+          throw new InterruptedException();
+        }
       }
-    } catch (IOException | ConfigException e) {
+    }
+    return null;
+  }
+
+  private Pairing keep(Pairing read, Pairing confirmed) {
+    try {
+      if (!confirmed.equals(read) && read.equals(stored())) {
+        confirmed.write(file);
+      }
+    } catch (IOException e) {
       LOG.warn("the coordinator's address is not kept: {}", e.getMessage());
     }
+    return confirmed;
   }
 
-  private int takePart() throws IOException, InterruptedException {
+  private int takePart(Pairing pairing) throws IOException, InterruptedException {
+    ProcessBuilder node = nodes.within(pairing.limits());
+    node.environment().put(GivenInvitation.VARIABLE, pairing.own().text());
     Process started;
     synchronized (this) {
       if (leaving.getCount() == 0) {
         return ExitStatus.INTERRUPTED.code();
       }
-      node.environment().put(GivenInvitation.VARIABLE, pairing.own().text());
       started = Platform.current().processes().startStoppable(node);
       child = started;
     }

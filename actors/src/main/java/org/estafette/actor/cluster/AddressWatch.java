@@ -14,6 +14,7 @@ import org.estafette.actor.invitation.GatewayAddress;
 import org.estafette.actor.invitation.Invitation;
 import org.estafette.actor.invitation.InvitationFile;
 import org.estafette.actor.invitation.Invitations;
+import org.estafette.actor.invitation.MachineAddresses;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,7 +64,8 @@ final class AddressWatch implements AutoCloseable {
     List<InetAddress> now = machine.get();
     // Between two addresses a machine has none for a moment.
     if (!now.isEmpty() && !now.equals(known)) {
-      List<GatewayAddress> gone = without(known, now);
+      // With gateway.bind-host, it has addresses at which the gateway does not listen.
+      List<GatewayAddress> gone = without(known, MachineAddresses.find());
       known = now;
       boolean renewed = renew(gone);
       if (!gone.isEmpty()) {
@@ -79,7 +81,7 @@ final class AddressWatch implements AutoCloseable {
   private boolean renew(List<GatewayAddress> gone) throws IOException {
     List<GatewayAddress> current = without(known, List.of());
     if (invitationFile == null) {
-      invitations.announce(port, current);
+      invitations.announce(invitations.port(), current); // The user may have chosen another.
       return false;
     }
     List<GatewayAddress> held = invitations.addresses();

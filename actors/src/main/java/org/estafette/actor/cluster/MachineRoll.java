@@ -62,7 +62,7 @@ final class MachineRoll {
                 .filter(one -> one.id().equals(shown))
                 .findFirst()
                 .orElseThrow(() -> new IOException("this machine has not been paired"))
-            : machines.pair(shown, greeting.hash(), greeting.name());
+            : machines.pair(shown, greeting.hash(), greeting.former(), greeting.name());
     if (!before.contains(machine)) {
       notes.accept(machine.label() + " is paired now, by line " + machine.line());
     }

@@ -9,9 +9,10 @@ import org.estafette.actor.https.Dialer;
  *
  * @param name of the machine
  * @param hash of the secret that it wants to pair; empty if it is paired
+ * @param former the secret that it gives up with that; empty for none
  * @param skipped the number of a run that it will not join again; 0 for none
  */
-public record Greeting(String name, String hash, long skipped) {
+public record Greeting(String name, String hash, String former, long skipped) {
   /** The call, which only the port for paired machines has. */
   public static final String CALL = "greet";
 

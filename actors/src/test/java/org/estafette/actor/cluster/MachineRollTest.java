@@ -32,7 +32,7 @@ final class MachineRollTest {
     line = machines.invite(List.of(GatewayAddress.of("127.0.0.1", 9)));
     laptop = Pairing.with(line, null).own();
     roll = new MachineRoll(machines, RUN, () -> now, _ -> {});
-    assertThat(roll.greet(line.id(), new Greeting("laptop", laptop.hash(), 0)))
+    assertThat(roll.greet(line.id(), new Greeting("laptop", laptop.hash(), "", 0)))
         .isEqualTo(new Greeting.Answer(RUN, "laptop"));
   }
 
@@ -51,7 +51,7 @@ final class MachineRollTest {
 
   @Test
   void shouldGiveOthersTimeToAskButNotWaitForOneThatSkipsTheRun() throws IOException {
-    roll.greet(laptop.id(), new Greeting("laptop", "", RUN));
+    roll.greet(laptop.id(), new Greeting("laptop", "", "", RUN));
     assertThat(completeAfter(3)).isFalse();
     assertThat(completeAfter(5)).isTrue();
   }
@@ -65,7 +65,7 @@ final class MachineRollTest {
 
   @Test
   void aLineAloneShouldNotPassForAMachine() {
-    assertThatThrownBy(() -> roll.greet(line.id(), new Greeting("laptop", "", 0)))
+    assertThatThrownBy(() -> roll.greet(line.id(), new Greeting("laptop", "", "", 0)))
         .hasMessageContaining("not been paired");
   }
 }

@@ -118,7 +118,7 @@ final class ModuleProcessesTest {
   }
 
   private void assertInterruptSaves(Process train, long after) throws Exception {
-    List<ProcessHandle> children = train.descendants().toList();
+    List<ProcessHandle> children = Programs.working(train.descendants());
     train.destroy();
     assertThat(train.waitFor(100, TimeUnit.SECONDS)).as(programs.output("train")).isTrue();
     assertThat(train.exitValue())

@@ -121,7 +121,7 @@ final class ProcessesTest {
     Duration timeout = Duration.ofSeconds(60);
     await().atMost(timeout).until(() -> pushes("worker-0") > 0 && pushes("worker-1") > 0);
     Set<Path> shared = Programs.shared(p);
-    List<ProcessHandle> children = p.descendants().toList();
+    List<ProcessHandle> children = Programs.working(p.descendants());
     assertThat(children).hasSize(2);
     assertThat(process(p, 0).destroyForcibly()).isTrue();
     await().atMost(timeout).until(this::bothPushedAfterARestart);
@@ -155,7 +155,7 @@ final class ProcessesTest {
     Duration timeout = Duration.ofMinutes(4); // Stages measure their speed before they train.
     await().atMost(timeout).until(() -> pushes("worker-0") > 0);
     Set<Path> shared = Programs.shared(p);
-    List<ProcessHandle> children = p.descendants().toList();
+    List<ProcessHandle> children = Programs.working(p.descendants());
     assertThat(children).hasSize(2);
     assertThat(process(p, 1).destroyForcibly()).isTrue();
     await().atMost(timeout).until(() -> output().contains("worker-0 restarted"));

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Runs the launcher in child processes, and kills those left at the end of the test.
@@ -98,5 +99,12 @@ final class Programs implements AutoCloseable {
       }
     }
     return signal;
+  }
+
+  /** Leaves out those that only keep the machine awake. */
+  public static List<ProcessHandle> working(Stream<ProcessHandle> processes) {
+    return processes
+        .filter(p -> !p.info().command().orElse("").matches(".*/(systemd-inhibit|caffeinate|cat)"))
+        .toList();
   }
 }

@@ -291,12 +291,12 @@ final class TrainingProgramTest {
             "evaluation.every=0.00001");
     Duration timeout = Duration.ofSeconds(60);
     await().atMost(timeout).until(() -> programs.output("train").contains("validation 0"));
-    ProcessHandle killed = train.children().findFirst().orElseThrow();
+    ProcessHandle killed = Programs.working(train.children()).getFirst();
     assertThat(killed.destroyForcibly()).isTrue();
     await().atMost(timeout).until(() -> programs.output("train").contains("restarted"));
     assertThat(programs.output("train"))
         .contains("(pid " + killed.pid() + ") was killed (signal 9");
-    List<ProcessHandle> children = train.children().toList();
+    List<ProcessHandle> children = Programs.working(train.children());
     assertThat(children).hasSize(2).doesNotContain(killed);
     new ProcessBuilder("kill", Programs.interrupt(), Long.toString(train.pid())).start().waitFor();
     assertThat(status("train", train)).isEqualTo(ExitStatus.INTERRUPTED.code());

@@ -74,7 +74,7 @@ class HttpsPortTest {
   @Test
   void aRefusalShouldArriveAsOneLineOfTextAndAFailureShouldRevealNothing() {
     assertThatThrownBy(() -> dialer.call("refuse", bytes("né\u001b[2J\nin")))
-        .isExactlyInstanceOf(IOException.class)
+        .isExactlyInstanceOf(RefusedCallException.class)
         .hasMessage("né\\u001b[2J\\nin");
     assertThatThrownBy(() -> dialer.call("fail", new byte[0]))
         .hasMessage("the gateway has failed; its log says why");

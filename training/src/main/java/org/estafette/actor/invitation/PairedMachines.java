@@ -125,16 +125,23 @@ public final class PairedMachines {
    *
    * @param line the id of what it has shown
    * @param hash of its own secret
+   * @param former its secret of an earlier pairing, which this one ends; may be empty
    * @param wanted its name, which gets a number if another machine has it
    * @throws IOException if it is refused; the message is for that machine
    */
-  public synchronized Issued pair(String line, String hash, String wanted) throws IOException {
+  public synchronized Issued pair(String line, String hash, String former, String wanted)
+      throws IOException {
     if (lines().stream().noneMatch(one -> one.id().equals(line))) {
       throw new IOException("only a line from `estafette machines invite` pairs a machine");
     }
     if (!hash.matches("[0-9a-f]{64}")) {
       throw new IOException("the request lacks the SHA-256 of the machine's secret");
     }
+    // Otherwise it would get a second name, and stay when the first is removed.
+    String replaced = Invitation.hash(former);
+    machines().stream()
+        .filter(one -> one.hash().equals(replaced))
+        .forEach(one -> invitations.revoke(one.id()));
     List<Issued> paired = machines();
     Optional<Issued> known = paired.stream().filter(one -> one.hash().equals(hash)).findFirst();
     if (known.isPresent()) {

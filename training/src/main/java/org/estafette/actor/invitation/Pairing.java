@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -19,11 +20,16 @@ import org.jspecify.annotations.Nullable;
  *
  * @param own with this machine's secret, which it has made itself
  * @param line the one that it was given; null once the coordinator has registered its secret
+ * @param replaces its former secret for the same coordinator, until that has revoked it
  * @param lineId by which that line is recognised if it is given again
  * @param limits the options by which its owner limits it, with their values
  */
 public record Pairing(
-    Invitation own, @Nullable Invitation line, String lineId, Map<String, String> limits) {
+    Invitation own,
+    @Nullable Invitation line,
+    @Nullable Invitation replaces,
+    String lineId,
+    Map<String, String> limits) {
   private static final JsonMapper JSON = new JsonMapper();
 
   /** Where this user's is kept. */
@@ -39,11 +45,21 @@ public record Pairing(
     if (former != null && former.lineId.equals(line.id())) {
       return former;
     }
+    Invitation replaces = null;
+    if (former != null && former.isWith(line)) {
+      replaces = former.line == null ? former.own : former.replaces;
+    }
     return new Pairing(
         Invitation.random(line.addresses(), line.fingerprint()),
         line,
+        replaces,
         line.id(),
         former == null ? Map.of() : former.limits);
+  }
+
+  /** Whether that invitation is of the same coordinator. */
+  public boolean isWith(Invitation other) {
+    return Arrays.equals(own.fingerprint(), other.fingerprint());
   }
 
   /** What this machine shows the coordinator now. */
@@ -55,12 +71,12 @@ public record Pairing(
   public Pairing limited(Map<String, String> given) {
     Map<String, String> all = new TreeMap<>(limits);
     all.putAll(given);
-    return new Pairing(own, line, lineId, all);
+    return new Pairing(own, line, replaces, lineId, all);
   }
 
   /** A copy after the coordinator has admitted this machine at that address. */
   public Pairing confirmedAt(GatewayAddress address) {
-    return new Pairing(own.preferring(address), null, lineId, limits);
+    return new Pairing(own.preferring(address), null, null, lineId, limits);
   }
 
   /**
@@ -80,7 +96,8 @@ public record Pairing(
       return Optional.of(
           new Pairing(
               Invitation.parse(root.required("invitation").asText()),
-              root.hasNonNull("line") ? Invitation.parse(root.get("line").asText()) : null,
+              optional(root, "line"),
+              optional(root, "replaces"),
               root.required("lineId").asText(),
               limits));
     } catch (IOException | IllegalArgumentException | ConfigException e) {
@@ -91,11 +108,18 @@ public record Pairing(
     }
   }
 
+  private static @Nullable Invitation optional(JsonNode root, String name) {
+    return root.hasNonNull(name) ? Invitation.parse(root.get(name).asText()) : null;
+  }
+
   /** Writes or replaces the file. */
   public void write(Path file) throws IOException {
     ObjectNode root = JSON.createObjectNode().put("invitation", own.text()).put("lineId", lineId);
     if (line != null) {
       root.put("line", line.text());
+    }
+    if (replaces != null) {
+      root.put("replaces", replaces.text());
     }
     limits.forEach(root.putObject("limits")::put);
     try {

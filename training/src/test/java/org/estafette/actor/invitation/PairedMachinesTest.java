@@ -29,7 +29,7 @@ final class PairedMachinesTest {
 
   private Invitation pair(String name) throws IOException {
     Invitation own = Pairing.with(line, null).own();
-    desktop.pair(line.id(), own.hash(), name);
+    desktop.pair(line.id(), own.hash(), "", name);
     return own;
   }
 
@@ -62,11 +62,11 @@ final class PairedMachinesTest {
   @Test
   void aMachineShouldNeitherPairOthersNorComeBackWithItsOldSecret() throws IOException {
     Invitation laptop = pair("laptop");
-    assertThatThrownBy(() -> desktop.pair(laptop.id(), "a".repeat(64), "twin"))
+    assertThatThrownBy(() -> desktop.pair(laptop.id(), "a".repeat(64), "", "twin"))
         .hasMessageContaining("only a line");
     desktop.remove("laptop");
     line = desktop.invite(List.of(HOME));
-    assertThatThrownBy(() -> desktop.pair(line.id(), laptop.hash(), "laptop"))
+    assertThatThrownBy(() -> desktop.pair(line.id(), laptop.hash(), "", "laptop"))
         .hasMessageContaining("cannot be used");
     assertThat(admits(laptop)).isFalse();
   }
@@ -74,13 +74,28 @@ final class PairedMachinesTest {
   @Test
   void pairingShouldBeRepeatableAndGiveEachMachineAPlainNameOfItsOwn() throws IOException {
     Invitation first = pair("laptop");
-    desktop.pair(line.id(), first.hash(), "laptop");
+    desktop.pair(line.id(), first.hash(), "", "laptop");
     for (String name : List.of("laptop", "--all\u001b[2J x", "", line.id())) {
       pair(name);
     }
     assertThat(desktop.machines())
         .extracting(Issued::label)
         .containsExactly("laptop", "laptop-2", "all-2J-x", "machine", "machine-2");
+  }
+
+  @Test
+  void pairingAgainShouldReplaceTheMachineButTellNoOtherCoordinatorItsSecret() throws IOException {
+    Pairing first = Pairing.with(line, null).confirmedAt(HOME);
+    desktop.pair(line.id(), first.own().hash(), "", "laptop");
+    Invitation later = desktop.invite(List.of(HOME));
+    Pairing second = Pairing.with(later, first);
+    assertThat(second.replaces()).isEqualTo(first.own());
+    desktop.pair(later.id(), second.own().hash(), first.own().secret(), "laptop");
+    assertThat(desktop.machines()).extracting(Issued::label).containsExactly("laptop");
+    assertThat(admits(first.own())).isFalse();
+
+    Invitation foreign = PairedMachines.open(dir.resolve("other")).invite(List.of(HOME));
+    assertThat(Pairing.with(foreign, first).replaces()).isNull();
   }
 
   @Test
