@@ -325,6 +325,10 @@ def test_a_node_after_twenty_runs_is_as_after_the_first(network: Network) -> Non
             time.sleep(0.3)
         return min(m[0] for m in moments), min(m[1] for m in moments)
 
+    def processor_seconds() -> float:
+        user, system = (process / "stat").read_text().rpartition(")")[2].split()[11:13]
+        return (int(user) + int(system)) / os.sysconf("SC_CLK_TCK")
+
     after, delays = [], []
     for number in range(20):
         train = desktop.train(*SHORT, "--machines")
@@ -335,7 +339,10 @@ def test_a_node_after_twenty_runs_is_as_after_the_first(network: Network) -> Non
         train.wait()
         until_idle(node)
         after += [held()] if number in (0, 19) else []
-    print(f"kB and files: {after}; joined after {min(delays):.1f} to {max(delays):.1f} s")
+    before = processor_seconds()
+    time.sleep(60)
+    print(f"kB and files: {after}; joined after {min(delays):.1f} to {max(delays):.1f} s;"
+          f" a minute of waiting takes {processor_seconds() - before:.2f} s of a core")
     assert after[1][0] <= 1.1 * after[0][0]
     assert after[1][1] <= after[0][1]
 
