@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.https.Caller;
+import org.estafette.actor.https.Dialer;
 import org.estafette.actor.https.Services;
 import org.estafette.actor.invitation.MachineAddresses;
 import org.estafette.actor.invitation.NodeKeys;
@@ -89,6 +90,11 @@ final class DirectCalls {
         (caller, request) -> write(calls.offer(caller)),
         JOIN,
         (caller, request) -> write(calls.join(caller, read(request, Join.class))));
+  }
+
+  /** At the node: calls {@link #OFFER}. Only earlier releases send an empty request. */
+  static byte[] askForOffer(Dialer gateway) throws IOException {
+    return gateway.call(OFFER, new byte[] {1});
   }
 
   /** Answers {@link #OFFER} for paired machines, which so never get a key of the cluster. */

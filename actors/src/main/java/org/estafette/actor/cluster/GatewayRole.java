@@ -288,8 +288,9 @@ final class GatewayRole extends Role {
     Map<String, Services.Call> calls = new HashMap<>(own);
     ProtocolVersions versions = serving.resultNow().run().versions();
     boolean paired = own.containsKey(Greeting.CALL);
-    calls.put(
-        Gateway.DESCRIBE, new ReleaseCheck(guests, admitted, paired, config, versions, this::note));
+    ReleaseCheck release = new ReleaseCheck(guests, admitted, paired, config, versions, this::note);
+    calls.put(Gateway.DESCRIBE, release);
+    calls.computeIfPresent(DirectCalls.OFFER, (_, offer) -> release.before(offer));
     Services services = new Services(calls, files, guests::accept);
     ActorSystem<?> system = serving.resultNow().system();
     HttpsPort opened =

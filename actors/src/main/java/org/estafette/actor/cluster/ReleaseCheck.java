@@ -50,14 +50,6 @@ final class ReleaseCheck implements Services.Call {
   @Override
   public byte[] answer(Caller caller, byte[] request) throws IOException {
     ProtocolVersions node = Gateway.versionsIn(request).orElse(null);
-    if (node == null && trainsRows) {
-      // It would ignore the key, and fail later with words about shapes.
-      tell(
-          caller,
-          "cannot join, as its release trains no rows of tokens" + UPGRADE + "that machine");
-      throw new IOException(
-          "this run trains rows of tokens, which this release cannot" + UPGRADE + "this node");
-    }
     if (node == null && paired) {
       tell(
           caller,
@@ -74,6 +66,23 @@ final class ReleaseCheck implements Services.Call {
               + (node.isOlderThan(own) ? "that machine" : "this machine"));
     }
     return gateway.describe();
+  }
+
+  /**
+   * Guards a node's first call, because an earlier release shows a refusal only there. It would
+   * ignore the key for rows of tokens, and fail later with words about shapes.
+   */
+  Services.Call before(Services.Call offer) {
+    return (caller, request) -> {
+      if (request.length == 0 && trainsRows) {
+        tell(
+            caller,
+            "cannot join, as its release trains no rows of tokens" + UPGRADE + "that machine");
+        throw new IOException(
+            "this run trains rows of tokens, which this release cannot" + UPGRADE + "this node");
+      }
+      return offer.answer(caller, request);
+    };
   }
 
   /** Once for each invitation, as a node asks again and again. */

@@ -152,7 +152,7 @@ final class RouteChoice implements AutoCloseable {
   private Way invited(Dialer gateway, RunConfig own) throws IOException {
     RouteRequest.Mode mode = plan.access().route().mode();
     if (mode == RouteRequest.Mode.TLS) {
-      gateway.call(DirectCalls.OFFER, new byte[0]); // Only to see that it answers.
+      DirectCalls.askForOffer(gateway); // Only to see that it answers.
       return new AsGuest(gateway, MemberRoute.FORCED);
     }
     return switch (DirectTrial.run(gateway, plan, own)) {
@@ -195,7 +195,7 @@ final class RouteChoice implements AutoCloseable {
       Dialer gateway = dial(invitation);
       if (own == null) {
         try {
-          gateway.call(DirectCalls.OFFER, new byte[0]);
+          DirectCalls.askForOffer(gateway);
         } catch (IOException e) {
           LoggerFactory.getLogger(RouteChoice.class).info("no gateway: {}", e.getMessage());
           throw MemberRoute.noRoute(
