@@ -16,12 +16,13 @@ import java.util.stream.Stream;
  * A page of the documentation in parts that can be checked. A comment right before a fenced block
  * says how: {@code <!-- test: run -->}, {@code parse}, {@code live} (against an active run), or
  * {@code skip because …}; without one, commands are run and all else is parsed. Blocks of the
- * language {@code console}, and their mark {@code background}, are left to acceptance/guides.py.
+ * language {@code console}, and their marks {@code background} and {@code interrupt}, are left to
+ * acceptance/guides.py.
  */
 record Markdown(
     Path file, List<Block> blocks, List<String> codes, List<String> links, Set<String> anchors) {
   private static final Pattern MARK =
-      Pattern.compile("<!-- test: (run|parse|live|background|skip because \\S.+) -->");
+      Pattern.compile("<!-- test: (run|parse|live|background|interrupt|skip because \\S.+) -->");
   private static final Pattern CODE = Pattern.compile("`([^`\n]+)`");
   private static final Pattern LINK = Pattern.compile("\\[[^\\]\n]*]\\(([^)\\s]+)\\)");
 
