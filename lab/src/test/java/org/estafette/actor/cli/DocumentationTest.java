@@ -33,10 +33,10 @@ final class DocumentationTest {
   /** Files that a run or a user has, and not the repository. */
   private static final Pattern ELSEWHERE =
       Pattern.compile(
-          "(runs|logs|\\.\\./shared|checkpoints|target|my|my/.*|/dev/shm|keys|ca|gateway|corrupt-version-…|\\.writing-)(/.*)?"
+          "(runs|logs|\\.\\./shared|checkpoints|target|my|my/.*|/dev/shm|keys|ca|gateway|machines|corrupt-version-…|\\.writing-)(/.*)?"
               + "|(config\\.conf|metrics\\.jsonl|summary\\.json|report\\.html|tables\\.md|figures\\.html"
               + "|(best|base)\\.conf|(results|sweep)\\.json|trials(\\.jsonl|/.*)"
-              + "|privacy\\.jsonl?|validation\\.json|(train|validation|test)\\.jsonl"
+              + "|pairing\\.json|privacy\\.jsonl?|validation\\.json|(train|validation|test)\\.jsonl"
               + "|verdict\\.(md|json)|src\\.zip|lib/src\\.zip|data_batch_1\\.bin|test_batch\\.bin"
               + "|org/example|([a-z-]+\\.)+options|hs_err_pid|adapter_names\\.json|config\\.json|management\\.json|estafette\\.classpath)");
 
