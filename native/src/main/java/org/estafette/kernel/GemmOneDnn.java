@@ -6,6 +6,7 @@ import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import java.util.Locale;
 import org.estafette.platform.Platform;
@@ -16,6 +17,21 @@ final class GemmOneDnn implements Gemm {
 
   /** Products with at most this inner dimension stay on the stack and save two system calls. */
   private static final int SIGNAL_SAFE = 64;
+
+  // In elements.
+  private static final int CACHE_LINE = 16;
+  private static final int CONFLICTING = 256;
+
+  /** A copy pays only if the product reads each of its elements so often. */
+  private static final int MIN_REUSE = 16;
+
+  /** Fewer rows do not displace each other. */
+  private static final int MIN_COPIED_ROWS = 32;
+
+  /** Rows that are copied at a time, which bounds the copies of a tile to 1 MB. */
+  private static final int COPIED_ROWS = 256;
+
+  private static final ThreadLocal<Scratch> COPIES = ThreadLocal.withInitial(Scratch::new);
 
   private GemmOneDnn() {}
 
@@ -50,16 +66,19 @@ final class GemmOneDnn implements Gemm {
       long c,
       int ldc) {
     OneDnn.ensureOneThread();
-    int block = innerBlock(transA, transB, n, k);
-    if (block >= k) {
-      call(transA, transB, m, n, k, alpha, a, lda, b, ldb, beta, c, ldc);
-      return;
-    }
-    long aStride = 4L * (transA ? lda : 1);
-    long bStride = 4L * (transB ? 1 : ldb);
-    for (int l = 0; l < k; l += block) {
+    boolean reused = Math.min(m, n) >= MIN_REUSE && k >= MIN_COPIED_ROWS;
+    // The distances between the rows of the copies; 0 for an operand that is read in place.
+    int strideOfA = reused && transA ? strideOfCopy(lda, m) : 0;
+    int strideOfB = reused && !transB ? strideOfCopy(ldb, n) : 0;
+    int copied = strideOfA + strideOfB;
+    int block = copied > 0 ? even(k, COPIED_ROWS) : innerBlock(transA, transB, n, k);
+    long copyOfA = copied > 0 ? COPIES.get().reserve(4L * block * copied) : 0;
+    long copyOfB = copyOfA + 4L * block * strideOfA;
+    int l = 0;
+    do {
       int size = Math.min(block, k - l);
-      float keep = l == 0 ? beta : 1f;
+      long left = a + 4L * l * (transA ? lda : 1);
+      long right = b + 4L * l * (transB ? 1 : ldb);
       call(
           transA,
           transB,
@@ -67,14 +86,36 @@ final class GemmOneDnn implements Gemm {
           n,
           size,
           alpha,
-          a + l * aStride,
-          lda,
-          b + l * bStride,
-          ldb,
-          keep,
+          strideOfA > 0 ? copy(left, lda, size, m, copyOfA, strideOfA) : left,
+          strideOfA > 0 ? strideOfA : lda,
+          strideOfB > 0 ? copy(right, ldb, size, n, copyOfB, strideOfB) : right,
+          strideOfB > 0 ? strideOfB : ldb,
+          l == 0 ? beta : 1f,
           c,
           ldc);
+      l += size;
+    } while (l < k);
+  }
+
+  /**
+   * oneDNN does not pack the operands of a product as small as a tile. If their rows are a multiple
+   * of 1 KiB apart, as in most models, a column falls into a few sets of the cache, and the product
+   * takes up to twice as long. Such an operand is copied to rows of an odd number of cache lines.
+   *
+   * @return the elements from one row of the copy to the next; 0 if none is needed
+   */
+  private static int strideOfCopy(int stride, int columns) {
+    return stride % CONFLICTING == 0 && columns <= Tiles.MAX_ROWS
+        ? (Math.ceilDiv(columns, CACHE_LINE) | 1) * CACHE_LINE
+        : 0;
+  }
+
+  private static long copy(long from, int stride, int rows, int columns, long to, int toStride) {
+    for (long r = 0; r < rows; r++) {
+      MemorySegment.copy(
+          RawMemory.ALL, from + 4 * r * stride, RawMemory.ALL, to + 4 * r * toStride, 4L * columns);
     }
+    return to;
   }
 
   /**
@@ -85,26 +126,19 @@ final class GemmOneDnn implements Gemm {
    *
    * <ul>
    *   <li>weight gradients (AᵀB): blocks of 128 to 256 rows;
-   *   <li>rows of B that are a multiple of 2 KiB apart and therefore map to the same cache sets:
-   *       blocks below 200;
    *   <li>ABᵀ with a long inner dimension and few columns: two halves.
    * </ul>
    */
-  static int innerBlock(boolean transA, boolean transB, int n, int k) {
+  private static int innerBlock(boolean transA, boolean transB, int n, int k) {
     if (transA && !transB) {
       return k < 256 ? k : Math.clamp((k + 1) / 2, 128, 256);
     }
-    if (!transA && !transB) {
-      boolean sameCacheSets = n >= 1024 && n % 512 == 0;
-      return sameCacheSets ? even(k, 192) : k;
-    }
-    return !transA && n <= 512 && k >= 512 ? (k + 1) / 2 : k;
+    return !transA && transB && n <= 512 && k >= 512 ? (k + 1) / 2 : k;
   }
 
   /** Splits {@code k} into equal blocks of at most {@code max}; returns their size. */
   private static int even(int k, int max) {
-    int blocks = Math.max(1, (k + max - 1) / max);
-    return (k + blocks - 1) / blocks;
+    return Math.ceilDiv(k, Math.ceilDiv(k, max));
   }
 
   private static void call(

@@ -91,7 +91,9 @@ class GemmTest {
   @ParameterizedTest
   @MethodSource("available")
   void shouldMatchTheReferenceWhenTheInnerDimensionIsSplit(Gemm gemm) {
-    int[][] sizes = {{5, 1024, 385}, {3, 7, 513}, {6, 33, 257}, {2, 512, 1025}, {4, 1536, 384}};
+    int[][] sizes = {
+      {5, 1024, 385}, {3, 7, 513}, {6, 33, 257}, {2, 512, 1025}, {4, 1536, 384}, {17, 40, 300}
+    };
     long seed = 20261121;
     Random random = new Random(seed);
     try (Arena arena = Arena.ofConfined()) {
@@ -100,16 +102,17 @@ class GemmTest {
         int n = size[1];
         int k = size[2];
         // Large enough for either layout.
-        long a = Numbers.random(arena, random, (m + 1) * (k + 1));
-        long b = Numbers.random(arena, random, (n + 2) * (k + 2));
-        float[] left = Numbers.read(a, (m + 1) * (k + 1));
-        float[] right = Numbers.read(b, (n + 2) * (k + 2));
-        for (int form = 0; form < 8; form++) {
+        long a = Numbers.random(arena, random, (m + 256) * (k + 256));
+        long b = Numbers.random(arena, random, (n + 256) * (k + 256));
+        float[] left = Numbers.read(a, (m + 256) * (k + 256));
+        float[] right = Numbers.read(b, (n + 256) * (k + 256));
+        for (int form = 0; form < 32; form++) {
           boolean ta = (form & 1) != 0;
           boolean tb = (form & 2) != 0;
           float beta = (form & 4) != 0 ? 1f : 0f;
-          int lda = (ta ? m : k) + 1;
-          int ldb = (tb ? k : n) + 2;
+          // Rows that are a multiple of 1 KiB apart may be copied first.
+          int lda = (form & 8) != 0 ? Math.ceilDiv(ta ? m : k, 256) * 256 : (ta ? m : k) + 1;
+          int ldb = (form & 16) != 0 ? Math.ceilDiv(tb ? k : n, 256) * 256 : (tb ? k : n) + 2;
           long c = Numbers.random(arena, random, m * n);
           float[] before = Numbers.read(c, m * n);
           gemm.sgemm(ta, tb, m, n, k, 1f, a, lda, b, ldb, beta, c, n);
