@@ -2,21 +2,16 @@ package org.estafette.bench.engine;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
+import org.estafette.bench.finetune.Bfloat16Units;
 import org.estafette.bench.finetune.ChatRows;
 import org.estafette.bench.finetune.Row;
 import org.estafette.bench.finetune.Workspace;
 
 /** One epoch of LoRA on chats, by TRL and by the PyTorch engine, from start to exit. */
 final class TimedRows {
-  private static final Pattern BFLOAT16 = Pattern.compile("\\b(avx512_bf16|amx_bf16|bf16)\\b");
-
   private final Workspace workspace;
   private final ChatRows chats;
   private boolean proved;
@@ -28,7 +23,7 @@ final class TimedRows {
 
   Map<String, Row> rows() throws IOException {
     Map<String, Row> rows = new LinkedHashMap<>();
-    for (String mode : modes(Files.readString(Path.of("/proc/cpuinfo")))) {
+    for (String mode : Bfloat16Units.modesOfTrl(Bfloat16Units.cpuinfo())) {
       rows.put("trl-" + mode, row -> chats.peer(row, mode));
     }
     rows.put("chats", row -> ours(row));
@@ -41,15 +36,6 @@ final class TimedRows {
             chats.ours(
                 row, Engines.with("java", workspace.python(), chats.command(row, "train", "1"))));
     return rows;
-  }
-
-  /** Those of TRL that may be its best: emulated bfloat16 is many times slower than float32. */
-  static List<String> modes(String cpuinfo) {
-    List<String> modes = new ArrayList<>(List.of("float32", "unpadded-float32", "packed-float32"));
-    if (BFLOAT16.matcher(cpuinfo).find()) {
-      modes.addAll(List.of("autocast", "bfloat16", "packed"));
-    }
-    return modes;
   }
 
   private ObjectNode ours(String row, String... settings) throws IOException, InterruptedException {

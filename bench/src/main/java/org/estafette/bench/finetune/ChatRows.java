@@ -19,9 +19,9 @@ public final class ChatRows {
     this.workspace = workspace;
   }
 
-  Map<String, Row> rows() {
+  Map<String, Row> rows() throws IOException {
     Map<String, Row> rows = new LinkedHashMap<>();
-    for (String mode : List.of("float32", "autocast", "bfloat16", "packed")) {
+    for (String mode : Bfloat16Units.modesOfTrl(Bfloat16Units.cpuinfo())) {
       rows.put("trl-" + mode, row -> peer(row, mode));
     }
     rows.put("chats", row -> ours(row, "train"));

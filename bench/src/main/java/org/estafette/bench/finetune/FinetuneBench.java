@@ -10,7 +10,8 @@ import org.estafette.bench.Benchmarks;
  * cores. docs/benchmarks.md describes the rows.
  *
  * <pre>
- * dev/bench finetune --data FOLDER [--rows lora,qwen3-4b,…] [--steps N] [--chats N] [--out FILE]
+ * dev/bench finetune --data FOLDER [--rows lora,qwen3-4b,…] [--steps N] [--chats N]
+ *     [--repeats N] [--out FILE]
  * </pre>
  *
  * <p>The folder has train.jsonl, validation.jsonl and perhaps test.jsonl, with {@code messages}.
@@ -20,7 +21,8 @@ public final class FinetuneBench {
 
   /** Runs the benchmark. */
   public static void main(String[] args) throws IOException, InterruptedException {
-    Map<String, String> options = Workspace.options("finetune", 6);
+    Map<String, String> options = Workspace.options("finetune", 24);
+    options.put("--repeats", "3");
     Benchmarks.parse(args, options);
     Workspace workspace = new Workspace(options);
     ChatRows chats = new ChatRows(workspace);

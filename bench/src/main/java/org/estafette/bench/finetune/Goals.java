@@ -36,9 +36,9 @@ final class Goals {
               1.85));
     }
     goals.addAll(steps("lora", results.fastest("peft"), 1.45, 0.6));
-    goals.addAll(steps("lora-float32", "peft-float32", 1.45, 0.6));
-    goals.addAll(steps("all", results.fastest("transformers"), 1.3, 1.25));
-    goals.addAll(steps("all-float32", "transformers-float32", 1.3, 1.25));
+    goals.addAll(steps("lora-float32", inFloat32("peft"), 1.45, 0.6));
+    goals.addAll(steps("all", results.fastest("transformers"), 1.3, 1.1));
+    goals.addAll(steps("all-float32", inFloat32("transformers"), 1.3, 1.1));
     goals.addAll(coordinator());
     goals.addAll(largeModel("qwen3-4b"));
     goals.addAll(largeModel("qwen3-4b-recompute"));
@@ -51,18 +51,22 @@ final class Goals {
         atMost(
             "chats: loss on q4_0 against bfloat16",
             results.ratio(OWN_LOSS, "chats-q4_0", "chats"),
-            1.05));
+            1.03));
     goals.add(
         atLeast(
             "generate: speed against llama.cpp",
             results.ratio(RATE, "generate", "llama.cpp"),
-            0.8));
+            0.9));
     goals.addAll(chats(results.fastest("trl")));
     for (String row : results.with(ESTIMATE)) {
       double share = results.get(row, ESTIMATE) / results.get(row, PEAK);
       goals.add(new Goal(row + ": estimate against peak", share, 1, 1.1));
     }
     return goals;
+  }
+
+  private String inFloat32(String peer) {
+    return results.fastest(peer, StepRows.FLOAT32_MODES::contains);
   }
 
   private List<Goal> steps(String row, String peer, double speed, double memory) {

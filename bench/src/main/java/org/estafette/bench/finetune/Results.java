@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 import org.estafette.bench.Benchmarks;
 import org.estafette.bench.Machine;
@@ -29,6 +30,9 @@ public final class Results {
   public static final String LOSS = "loss";
 
   public static final String NOTE = "note";
+
+  /** The speed of each repeat, or else its time. */
+  static final String REPEATS = "repeats";
 
   private final Path file;
   private final Map<String, Object> report;
@@ -64,6 +68,22 @@ public final class Results {
     System.out.println(row + ": " + figures);
     rows.set(row, figures.put("commit", commit));
     save();
+  }
+
+  /** The figures of the middle one of a row's repeats, with the {@link #REPEATS} of all. */
+  static ObjectNode median(List<ObjectNode> repeats) {
+    ToDoubleFunction<ObjectNode> figure =
+        one -> one.path(one.has(RATE) ? RATE : SECONDS).asDouble();
+    ObjectNode middle =
+        repeats.stream()
+            .sorted(Comparator.comparingDouble(figure))
+            .toList()
+            .get(repeats.size() / 2)
+            .deepCopy();
+    if (repeats.size() > 1) {
+      repeats.stream().mapToDouble(figure).forEach(middle.putArray(REPEATS)::add);
+    }
+    return middle;
   }
 
   /** Adds figures to those that a row has. */
@@ -111,10 +131,15 @@ public final class Results {
 
   /** The fastest of a peer's rows: by tokens per second if they have these, or else by time. */
   public String fastest(String peer) {
+    return fastest(peer, _ -> true);
+  }
+
+  /** The same among some of its modes. */
+  String fastest(String peer, Predicate<String> mode) {
     ToDoubleFunction<String> speed =
         row -> Double.isNaN(get(row, RATE)) ? 1 / get(row, SECONDS) : get(row, RATE);
     return with(SECONDS).stream()
-        .filter(row -> row.startsWith(peer + "-"))
+        .filter(row -> row.startsWith(peer + "-") && mode.test(row.substring(peer.length() + 1)))
         .max(Comparator.comparingDouble(speed))
         .orElse(peer);
   }

@@ -1,8 +1,10 @@
 package org.estafette.bench.finetune;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -36,13 +38,20 @@ public final class Rows {
       workspace.prepare();
     }
     List<String> failed = new ArrayList<>();
-    for (String name : selected) {
-      try {
-        results.put(name, Objects.requireNonNull(rows.get(name)).measure(name));
-      } catch (IOException e) {
-        System.out.println(name + " failed: " + e.getMessage());
-        results.remove(name);
-        failed.add(name);
+    Map<String, List<ObjectNode>> measured = new HashMap<>();
+    // All rows in turn, so that a machine that slows down for a while affects them alike.
+    for (int repeat = 1; repeat <= workspace.repeats(); repeat++) {
+      workspace.begin(repeat);
+      for (String name : selected.stream().filter(row -> !failed.contains(row)).toList()) {
+        try {
+          List<ObjectNode> own = measured.computeIfAbsent(name, _ -> new ArrayList<>());
+          own.add(Objects.requireNonNull(rows.get(name)).measure(name));
+          results.put(name, Results.median(own));
+        } catch (IOException e) {
+          System.out.println(name + " failed: " + e.getMessage());
+          results.remove(name);
+          failed.add(name);
+        }
       }
     }
     try {

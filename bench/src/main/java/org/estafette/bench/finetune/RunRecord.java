@@ -64,22 +64,4 @@ public record RunRecord(Path folder, Path log) {
     }
     return pushes;
   }
-
-  /** Of all workers, each from its first push to its last, so with exchanges and outer steps. */
-  double tokensPerSecond(int workers) throws IOException {
-    List<List<JsonNode>> timed = pushes().values().stream().filter(own -> own.size() > 1).toList();
-    if (timed.size() != workers) {
-      throw new IOException(
-          timed.size() + " workers pushed twice (expected " + workers + "): raise --steps");
-    }
-    double rate = 0;
-    for (List<JsonNode> own : timed) {
-      long tokens = own.stream().skip(1).mapToLong(push -> push.get("tokens").asLong()).sum();
-      rate +=
-          tokens
-              / (own.getLast().get("seconds").asDouble()
-                  - own.getFirst().get("seconds").asDouble());
-    }
-    return rate;
-  }
 }

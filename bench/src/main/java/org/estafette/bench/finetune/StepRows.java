@@ -12,15 +12,15 @@ import java.util.Objects;
 
 /** Steps of AdamW on one sequence of 512 tokens: their speed, and the whole process's memory. */
 final class StepRows {
+  /** The peer's modes that compute in float32. */
+  static final List<String> FLOAT32_MODES = List.of("float32", "onednn", "compiled");
+
   private static final int CONTEXT = 512;
 
-  /** The local steps of a round: the fewest that tuning chooses for all weights. */
-  private static final int ROUND = 3;
-
   private static final List<String> ALL = List.of();
-  private static final List<String> QUERIES_AND_VALUES =
-      List.of(
-          "--lora", "--set", "model.lora.rank=8", "--set", "model.lora.targets=\"q_proj, v_proj\"");
+
+  /** Rank 16 on all matrices. */
+  private static final List<String> LORA = List.of("--lora");
 
   private final Workspace workspace;
 
@@ -28,36 +28,39 @@ final class StepRows {
     this.workspace = workspace;
   }
 
-  Map<String, Row> rows() {
+  Map<String, Row> rows() throws IOException {
     Map<String, Row> rows = new LinkedHashMap<>();
     add(rows, "transformers", "all", ALL);
-    add(rows, "peft", "lora", QUERIES_AND_VALUES);
+    add(rows, "peft", "lora", LORA);
     rows.put("qwen3-0.6b", this::smallQwen);
     rows.put("qwen3-4b", row -> largeQwen(row, false));
     rows.put("qwen3-4b-recompute", row -> largeQwen(row, true));
     return rows;
   }
 
-  private void add(Map<String, Row> rows, String peer, String trained, List<String> options) {
-    for (String mode : List.of("float32", "autocast", "bfloat16")) {
+  private void add(Map<String, Row> rows, String peer, String trained, List<String> options)
+      throws IOException {
+    for (String mode :
+        Bfloat16Units.modes(
+            Bfloat16Units.cpuinfo(), FLOAT32_MODES, List.of("autocast", "bfloat16"))) {
       rows.put(peer + "-" + mode, row -> peer(row, trained, mode));
     }
-    rows.put(trained, row -> ours(row, command(row, 1, options), 1));
+    rows.put(trained, row -> ours(row, command(row, 1, options)));
     rows.put(
         trained + "-float32",
         row -> {
           List<String> command = command(row, 1, options);
           Workspace.set(command, "compute.precision=float32");
-          return ours(row, command, 1);
+          return ours(row, command);
         });
     rows.put(
         trained + "-one-core",
         row -> {
           List<String> command = command(row, 1, options);
           command.addAll(0, List.of("taskset", "--cpu-list", firstProcessor()));
-          return ours(row, command, 1);
+          return ours(row, command);
         });
-    rows.put(trained + "-two-workers", row -> ours(row, command(row, 2, options), 2));
+    rows.put(trained + "-two-workers", row -> ours(row, command(row, 2, options)));
   }
 
   private ObjectNode peer(String row, String trained, String mode)
@@ -70,29 +73,26 @@ final class StepRows {
             workspace.text(),
             trained,
             mode,
-            workspace.steps(),
+            // Its warm-up is left out, so more steps would not change its speed.
+            Math.ceilDiv(workspace.steps(), 4),
             out);
     ObjectNode figures = workspace.run(row, command).figures();
-    return figures.set(Results.RATE, workspace.read(row + ".json").get(Results.RATE));
+    return figures.setAll((ObjectNode) workspace.read(row + ".json"));
   }
 
-  private ObjectNode ours(String row, List<String> command, int workers)
+  private ObjectNode ours(String row, List<String> command)
       throws IOException, InterruptedException {
     Measured cost = workspace.run(row, command);
     RunRecord run = new RunRecord(workspace, row);
-    return run.figures(cost).put(Results.RATE, run.tokensPerSecond(workers));
+    return run.figures(cost).set(Results.RATE, run.summary().required(Results.RATE));
   }
 
   private List<String> command(String row, int workers, List<String> options) {
-    int rounds = Math.ceilDiv(workspace.steps(), ROUND);
-    return command(row, workspace.model(), workers, ROUND, rounds, options);
+    return command(row, workspace.model(), workers, workspace.steps(), options);
   }
 
-  /**
-   * @param rounds that each worker is timed for, after one to warm up
-   */
   private List<String> command(
-      String row, String model, int workers, int round, int rounds, List<String> options) {
+      String row, String model, int workers, int steps, List<String> options) {
     List<String> command =
         Workspace.estafette(
             "train",
@@ -107,16 +107,14 @@ final class StepRows {
             "--workers",
             workers,
             "--tokens",
-            (long) workers * (1 + rounds) * round * CONTEXT);
+            (long) workers * steps * CONTEXT);
     command.addAll(options);
     Workspace.set(
         command,
         "model.context=" + CONTEXT,
         "model.batch=1",
         "inner.optimizer=adamw",
-        "local-steps.schedule=fixed",
-        "local-steps.count=" + round,
-        // The memory of validations and checkpoints counts, but they stay out of the timed rounds.
+        // One batch before and one after, which the peer is spared.
         "evaluation.every=1",
         "evaluation.batches=1",
         "evaluation.sample=0",
@@ -125,19 +123,18 @@ final class StepRows {
   }
 
   private ObjectNode smallQwen(String row) throws IOException, InterruptedException {
-    int rounds = Math.ceilDiv(workspace.steps(), 3);
-    return ours(row, command(row, randomQwen("0.6b"), 1, 1, rounds, QUERIES_AND_VALUES), 1);
+    return ours(row, command(row, randomQwen("0.6b"), 1, Math.ceilDiv(workspace.steps(), 3), LORA));
   }
 
   private ObjectNode largeQwen(String row, boolean recompute)
       throws IOException, InterruptedException {
-    int rounds = Math.ceilDiv(workspace.steps(), 6);
-    List<String> command = command(row, randomQwen("4b"), 1, 1, rounds, List.of("--lora"));
+    int steps = Math.ceilDiv(workspace.steps(), 6);
+    List<String> command = command(row, randomQwen("4b"), 1, steps, LORA);
     Workspace.set(command, "model.base=q4_0", "compute.memory=6GB", "model.recompute=" + recompute);
     List<String> limit = memoryLimit();
     command.addAll(0, limit);
     double sgemm = SgemmRate.onAllProcessors();
-    ObjectNode figures = ours(row, command, 1).put(Results.SGEMM, sgemm);
+    ObjectNode figures = ours(row, command).put(Results.SGEMM, sgemm);
     String how =
         limit.isEmpty() ? "only the peak was measured, without a cgroup" : "in a cgroup of 6 GB";
     return figures.put(Results.NOTE, figures.get(Results.NOTE).asText() + "; " + how);

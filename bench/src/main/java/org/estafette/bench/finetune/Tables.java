@@ -1,5 +1,7 @@
 package org.estafette.bench.finetune;
 
+import java.util.Arrays;
+import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.Locale;
 
@@ -13,7 +15,7 @@ public final class Tables {
       if (!results.with(Results.LOSS).contains(row)) {
         line(
             row,
-            cell("%.0f", results.get(row, Results.RATE)),
+            cell("%.0f", results.get(row, Results.RATE)) + spread(results, row),
             gigabytes(results.get(row, Results.PEAK)),
             gigabytes(results.get(row, Results.ESTIMATE)),
             results.note(row));
@@ -23,7 +25,7 @@ public final class Tables {
     for (String row : results.with(Results.LOSS)) {
       line(
           row,
-          cell("%.0f s", results.get(row, Results.SECONDS)),
+          cell("%.0f s", results.get(row, Results.SECONDS)) + spread(results, row),
           gigabytes(results.get(row, Results.PEAK)),
           gigabytes(results.get(row, Results.ESTIMATE)),
           cell("%.4f", results.get(row, Results.LOSS)),
@@ -33,6 +35,14 @@ public final class Tables {
     }
     print(new Goals(results).all());
     System.out.println();
+  }
+
+  private static String spread(Results results, String row) {
+    DoubleSummaryStatistics all =
+        Arrays.stream(results.series(row, Results.REPEATS)).summaryStatistics();
+    return all.getCount() == 0
+        ? ""
+        : cell(" (%.0f", all.getMin()) + cell(" to %.0f)", all.getMax());
   }
 
   /** Prints each goal with its verdict. */

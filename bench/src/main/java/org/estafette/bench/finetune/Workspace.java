@@ -25,7 +25,9 @@ public final class Workspace {
   private final Path data;
   private final int steps;
   private final int chats;
-  private final Path folder;
+  private final int repeats;
+  private final Path inputs;
+  private Path folder;
   private String python;
 
   /** The options that all such benchmarks have, with their defaults. */
@@ -36,6 +38,7 @@ public final class Workspace {
     options.put("--rows", "");
     options.put("--steps", String.valueOf(steps));
     options.put("--chats", "100");
+    options.put("--repeats", "1");
     options.put("--python", "");
     options.put("--out", "bench/results/" + benchmark + ".json");
     return options;
@@ -46,12 +49,14 @@ public final class Workspace {
     this.data = Path.of(Objects.requireNonNull(options.get("--data"))).toAbsolutePath();
     this.steps = positive(options, "--steps");
     this.chats = positive(options, "--chats");
+    this.repeats = positive(options, "--repeats");
     this.python = Objects.requireNonNull(options.get("--python"));
     if (!Files.isRegularFile(data.resolve("train.jsonl"))) {
       throw new IllegalArgumentException(
           "--data " + data + " (expected a folder with train.jsonl and validation.jsonl)");
     }
-    this.folder = Files.createTempDirectory("finetune");
+    this.inputs = Files.createTempDirectory("finetune");
+    this.folder = inputs;
     System.out.println("runs and logs: " + folder);
   }
 
@@ -86,6 +91,15 @@ public final class Workspace {
     run("first", estafette("generate", model, "--tokens", "1"));
   }
 
+  int repeats() {
+    return repeats;
+  }
+
+  /** Gives the runs and logs of each further repeat a {@link #folder} of their own. */
+  void begin(int repeat) throws IOException {
+    folder = repeat == 1 ? inputs : Files.createDirectory(inputs.resolve("repeat-" + repeat));
+  }
+
   /** What rows must have in common to be compared. */
   public Map<String, Object> settings() {
     String name = String.valueOf(data.getFileName());
@@ -96,7 +110,7 @@ public final class Workspace {
     return model;
   }
 
-  /** How many steps a worker or a peer is timed for. */
+  /** How many steps a worker is timed for. */
   public int steps() {
     return steps;
   }
@@ -116,12 +130,12 @@ public final class Workspace {
   }
 
   Path text() {
-    return folder.resolve("text.txt");
+    return inputs.resolve("text.txt");
   }
 
   /** The folder with the chats that are used. */
   public Path chats() {
-    return folder.resolve("data");
+    return inputs.resolve("data");
   }
 
   Path log(String row) {

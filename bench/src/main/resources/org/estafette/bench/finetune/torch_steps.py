@@ -1,8 +1,12 @@
 """The peer of `dev/bench finetune` for single steps: transformers, alone or with PEFT.
 
-Usage: torch_steps.py MODEL TEXT all|lora float32|autocast|bfloat16 STEPS OUT.json
+Usage: torch_steps.py MODEL TEXT all|lora MODE STEPS OUT.json
 
-After one step to warm up, it times STEPS steps of AdamW on one sequence of 512 tokens each.
+After two steps to warm up, it times STEPS steps of AdamW on one sequence of 512 tokens each.
+
+MODE is float32, onednn, compiled, autocast or bfloat16. The first three compute in float32.
+"onednn" takes the matrix products from oneDNN, because MKL leaves AVX-512 unused on AMD's
+processors. "compiled" gives each layer to torch.compile.
 """
 
 import json
@@ -15,25 +19,59 @@ import torch
 from transformers import AutoModelForCausalLM, AutoTokenizer
 
 CONTEXT = 512
+WARM_UP = 2
+
+
+def product(a: torch.Tensor, b: torch.Tensor) -> torch.Tensor:
+    """a·bᵀ, by the operation that torch.compile uses for inference."""
+    result: torch.Tensor = torch.ops.mkldnn._linear_pointwise(a, b, None, "none", [], "")
+    return result
+
+
+class OneDnnLinear(torch.autograd.Function):
+    @staticmethod
+    def forward(context: Any, x: torch.Tensor, weight: torch.Tensor) -> torch.Tensor:
+        context.save_for_backward(x if weight.requires_grad else None, weight)
+        return product(x, weight)
+
+    @staticmethod
+    def backward(context: Any, d: torch.Tensor) -> tuple[torch.Tensor | None, torch.Tensor | None]:
+        x, weight = context.saved_tensors
+        return (
+            product(d, weight.T) if context.needs_input_grad[0] else None,
+            None if x is None else product(d.flatten(0, -2).T, x.flatten(0, -2).T),
+        )
+
+
+def linear_in_onednn(layer: Any, x: torch.Tensor) -> Any:
+    out = OneDnnLinear.apply(x, layer.weight)
+    return out if layer.bias is None else out + layer.bias
 
 
 def load(name: str, trained: str, mode: str) -> Any:
     dtype = torch.bfloat16 if mode == "bfloat16" else torch.float32
     model: Any = AutoModelForCausalLM.from_pretrained(name, dtype=dtype, attn_implementation="sdpa")
+    layers = model.model.layers
     if trained == "lora":
         from peft import LoraConfig, get_peft_model  # Its memory counts only where it is used.
-        model = get_peft_model(model, LoraConfig(r=8, target_modules=["q_proj", "v_proj"]))
+        model = get_peft_model(model, LoraConfig(r=16, target_modules="all-linear"))
+    if mode == "onednn":
+        setattr(torch.nn.Linear, "forward", linear_in_onednn)
+    if mode == "compiled":
+        for layer in layers:  # They share their code, whereas the whole model takes many minutes.
+            layer.compile()
     return model.train()
 
 
 def main(name: str, text: str, trained: str, mode: str, steps: str, out: str) -> None:
+    torch.manual_seed(0)
     tokens = AutoTokenizer.from_pretrained(name)(Path(text).read_text(encoding="utf-8")).input_ids
     batches = torch.tensor(tokens[:len(tokens) // CONTEXT * CONTEXT]).view(-1, 1, CONTEXT)
     model = load(name, trained, mode)
     parameters = [p for p in model.parameters() if p.requires_grad]
     optimizer = torch.optim.AdamW(parameters, lr=1e-5, fused=True)
 
-    def step(number: int) -> None:
+    def step(number: int) -> float:
         batch = batches[number % len(batches)]
         with torch.autocast("cpu", torch.bfloat16, enabled=mode == "autocast"):
             loss = model(batch, labels=batch, use_cache=False).loss
@@ -41,15 +79,15 @@ def main(name: str, text: str, trained: str, mode: str, steps: str, out: str) ->
         torch.nn.utils.clip_grad_norm_(parameters, 1, foreach=True)
         optimizer.step()
         optimizer.zero_grad()
+        return float(loss.detach())
 
-    step(0)
-    start, processor = time.perf_counter(), time.process_time()
-    for number in range(int(steps)):
-        step(1 + number)
-    timed = int(steps) * CONTEXT
+    for number in range(WARM_UP):
+        step(number)
+    start = time.perf_counter()
+    losses = [step(WARM_UP + number) for number in range(int(steps))]
     Path(out).write_text(json.dumps({
-        "tokens_per_second": timed / (time.perf_counter() - start),
-        "tokens_per_processor_second": timed / (time.process_time() - processor),
+        "tokens_per_second": len(losses) * CONTEXT / (time.perf_counter() - start),
+        "last_loss": losses[-1],  # It shows that the modes compute the same.
     }), encoding="utf-8")
 
 

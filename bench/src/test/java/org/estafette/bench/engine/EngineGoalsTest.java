@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.estafette.bench.finetune.Bfloat16Units;
 import org.estafette.bench.finetune.Goal;
 import org.estafette.bench.finetune.Results;
 import org.estafette.bench.finetune.Workspace;
@@ -46,7 +47,9 @@ class EngineGoalsTest {
 
   @Test
   void shouldTryBfloat16OnlyWhereTheProcessorHasIt() {
-    assertThat(TimedRows.modes("flags : avx2 f16c fma")).allMatch(mode -> mode.endsWith("float32"));
-    assertThat(TimedRows.modes("flags : avx2 avx512_bf16 fma")).contains("float32", "bfloat16");
+    assertThat(Bfloat16Units.modesOfTrl("flags : avx2 f16c fma"))
+        .allMatch(mode -> mode.endsWith("float32"));
+    assertThat(Bfloat16Units.modesOfTrl("flags : avx2 avx512_bf16 fma"))
+        .contains("float32", "bfloat16");
   }
 }

@@ -3,9 +3,11 @@ package org.estafette.bench.finetune;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.nio.file.Files;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -37,19 +39,26 @@ class GoalsTest {
   }
 
   @Test
-  void shouldTimeEachWorkerFromItsFirstPush() throws Exception {
-    Files.writeString(
-        dir.resolve("metrics.jsonl"),
-        """
-        {"worker":"a","seconds":50,"tokens":999,"outcome":"accepted"}
-        {"worker":"b","seconds":51,"tokens":999,"outcome":"accepted"}
-        {"worker":"a","seconds":52,"tokens":100,"outcome":"merged"}
-        {"worker":"a","seconds":53,"tokens":100,"outcome":"refused"}
-        {"worker":"b","seconds":55,"tokens":100,"outcome":"accepted"}
-        {"worker":"b","sec\
-        """);
-    RunRecord run = new RunRecord(dir, dir.resolve("log"));
-    assertThat(run.tokensPerSecond(2)).isEqualTo(75);
-    assertThatThrownBy(() -> run.tokensPerSecond(3)).hasMessageContaining("expected 3");
+  void shouldCompareFloat32WithThePeersFastestWayToComputeIt() throws Exception {
+    Results results = results(6);
+    put(results, "peft-float32", 100, 1000);
+    put(results, "peft-onednn", 150, 1000);
+    put(results, "peft-bfloat16", 400, 1000);
+    put(results, "lora-float32", 180, 500);
+    assertThat(new Goals(results).all())
+        .map(goal -> goal.what() + " " + goal.measured())
+        .contains("lora-float32: speed against peft-onednn 1.2");
+  }
+
+  @Test
+  void repeatsShouldGiveTheRunOfMedianSpeedAndTheSpreadOfAll() throws Exception {
+    Results results = results(6);
+    List<ObjectNode> runs =
+        IntStream.of(300, 100, 200)
+            .mapToObj(rate -> new Measured(10, rate).figures().put(Results.RATE, rate))
+            .toList();
+    results.put("lora", Results.median(runs));
+    assertThat(results.get("lora", Results.PEAK)).isEqualTo(200);
+    assertThat(results.series("lora", Results.REPEATS)).containsExactly(300, 100, 200);
   }
 }
