@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Matrix products on all {@linkplain ComputeThreads threads} of the caller, a {@linkplain Tiles
  * tile} at a time. B is converted from its stored format in blocks that stay in the cache, so a
- * thread needs at most 1 MB for it, and the caller 8 MB for rounded copies, whatever the size of
- * the model.
+ * thread needs at most 1 MB for it and 1 MB for the library, and the caller 8 MB for rounded
+ * copies, whatever the size of the model.
  */
 public final class TiledProduct {
   /** Below this dimension, rounding the operands costs more than it saves. */

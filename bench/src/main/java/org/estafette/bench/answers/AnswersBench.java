@@ -22,6 +22,7 @@ public final class AnswersBench {
   public static void main(String[] args) throws IOException, InterruptedException {
     Map<String, String> options = Workspace.options("answers", 1);
     options.put("--rows", "java,torch");
+    options.remove("--repeats");
     Benchmarks.parse(args, options);
     Workspace workspace = new Workspace(options);
     workspace.prepare();

@@ -49,7 +49,7 @@ public final class Workspace {
     this.data = Path.of(Objects.requireNonNull(options.get("--data"))).toAbsolutePath();
     this.steps = positive(options, "--steps");
     this.chats = positive(options, "--chats");
-    this.repeats = positive(options, "--repeats");
+    this.repeats = options.containsKey("--repeats") ? positive(options, "--repeats") : 1;
     this.python = Objects.requireNonNull(options.get("--python"));
     if (!Files.isRegularFile(data.resolve("train.jsonl"))) {
       throw new IllegalArgumentException(
