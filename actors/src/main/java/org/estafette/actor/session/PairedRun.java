@@ -42,7 +42,7 @@ public final class PairedRun {
     try {
       Planner.plan(config, Facts.of(Circumstance.GUEST, Circumstance.OPEN_LENGTH));
     } catch (ConfigException e) {
-      throw new ConfigException("--machines: paired machines are guests, and " + e.getMessage());
+      throw new ConfigException("--machines, whose machines join as guests: " + e.getMessage());
     }
     InvitedRun.checkOutsideData(config, PairedMachines.folder());
     if (GatewayPlan.tryPort(GatewayPlan.bindAddress(gateway), paired.port()) < 0) {
