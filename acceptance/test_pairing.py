@@ -61,7 +61,7 @@ class Desktop:
 
     def until_pushed(self, *machines: Machine) -> float:
         """Waits until each of them has joined from now on and pushed; returns the seconds."""
-        since, began = len(self.run.metrics()) if self.runs else 0, time.monotonic()
+        since, began = len(self.run.metrics()), time.monotonic()
 
         def pushed() -> bool:
             hosts = {

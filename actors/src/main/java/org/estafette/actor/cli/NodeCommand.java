@@ -337,10 +337,9 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
             plan.notices().accept(modules ? LEAVING_MODULES : LEAVING);
             node.leave();
           };
-      if (modules && parent != null) {
-        InterruptHandler.onTermination(leave); // After Ctrl+C, the last checkpoint needs it.
-      } else if (waitingParent != null) {
-        InterruptHandler.onTermination(leave); // Its parent passes Ctrl+C on.
+      // After Ctrl+C, the last checkpoint needs a module server. A waiting node passes it on.
+      if ((modules && parent != null) || waitingParent != null) {
+        InterruptHandler.onTermination(leave);
       } else {
         InterruptHandler.onFirst(leave);
       }

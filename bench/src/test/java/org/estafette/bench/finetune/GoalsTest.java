@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -60,5 +61,21 @@ class GoalsTest {
     results.put("lora", Results.median(runs));
     assertThat(results.get("lora", Results.PEAK)).isEqualTo(200);
     assertThat(results.series("lora", Results.REPEATS)).containsExactly(300, 100, 200);
+  }
+
+  @Test
+  void shouldReadThePushesThatCountedFromARunThatGoesOn() throws Exception {
+    Files.writeString(
+        dir.resolve("metrics.jsonl"),
+        """
+        {"worker":"a","outcome":"accepted"}
+        {"worker":"b","outcome":"accepted"}
+        {"worker":"a","outcome":"merged"}
+        {"worker":"a","outcome":"refused"}
+        {"worker":"b","out\
+        """);
+    assertThat(new RunRecord(dir, dir.resolve("log")).pushes().values())
+        .map(List::size)
+        .containsExactly(2, 1);
   }
 }
