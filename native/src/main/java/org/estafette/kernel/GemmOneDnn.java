@@ -18,8 +18,7 @@ final class GemmOneDnn implements Gemm {
   /** Products with at most this inner dimension stay on the stack and save two system calls. */
   private static final int SIGNAL_SAFE = 64;
 
-  // In elements.
-  private static final int CACHE_LINE = 16;
+  /** In elements. */
   private static final int CONFLICTING = 256;
 
   /** A copy pays only if the product reads each of its elements so often. */
@@ -106,7 +105,7 @@ final class GemmOneDnn implements Gemm {
    */
   private static int strideOfCopy(int stride, int columns) {
     return stride % CONFLICTING == 0 && columns <= Tiles.MAX_ROWS
-        ? (Math.ceilDiv(columns, CACHE_LINE) | 1) * CACHE_LINE
+        ? Tiles.stride(columns, Float.BYTES)
         : 0;
   }
 

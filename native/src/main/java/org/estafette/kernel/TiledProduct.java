@@ -25,7 +25,7 @@ public final class TiledProduct {
   private static final ThreadLocal<TiledProduct> OF_THREAD =
       ThreadLocal.withInitial(TiledProduct::new);
 
-  private final ComputeThreads.Work multiplying = this::multiplyTile;
+  private final ComputeThreads.Work multiplying = this::multiplyTiles;
   private final Tiles tiles = new Tiles();
   private final WeightRows floats = new WeightRows(1);
   private final RowProduct byRows = new RowProduct();
@@ -154,7 +154,10 @@ public final class TiledProduct {
           this.a = slab.round(chosen, this.a, 4L * lda, transA ? depth : rows, this.lda);
         }
         tiles.divide(rows, n, depth, transB ? 1 : b.block());
-        ComputeThreads.run(multiplying, tiles.count(), 1);
+        // A thread that takes a whole column of tiles converts their part of B only once.
+        boolean converts = !this.b.isOperand(0, chosen);
+        boolean plenty = tiles.count() / tiles.down() >= 2 * ComputeThreads.limit();
+        ComputeThreads.run(multiplying, tiles.count(), converts && plenty ? tiles.down() : 1);
       }
     }
   }
@@ -166,13 +169,12 @@ public final class TiledProduct {
     return Math.ceilDiv(blocks, parts) * WeightQuantizer.BLOCK;
   }
 
-  private void multiplyTile(long tile, long next) {
+  /** Computes the tiles {@code first} … {@code end − 1}, which are in one column. */
+  private void multiplyTiles(long first, long end) {
     TileGemm chosen = Objects.requireNonNull(gemm);
-    int i = tiles.firstRow((int) tile);
-    int j = tiles.firstColumn((int) tile);
-    int rows = tiles.rows((int) tile);
-    int columns = tiles.columns((int) tile);
-    if (rows == 0 || columns == 0) {
+    int j = tiles.firstColumn((int) first);
+    int columns = tiles.columns((int) first);
+    if (columns == 0) {
       return;
     }
     int bytes = chosen.elementBytes();
@@ -190,24 +192,31 @@ public final class TiledProduct {
         right = b.address(part, row, column);
         ldb = (int) (b.stride(part) / bytes);
       } else {
-        right = OF_THREAD.get().block.reserve((long) columns * inner * bytes);
-        ldb = transB ? inner : columns;
-        b.convert(chosen, row, column, transB ? columns : inner, ldb, right);
+        int height = transB ? columns : inner;
+        int width = transB ? inner : columns;
+        ldb = Tiles.stride(width, bytes);
+        right = OF_THREAD.get().block.reserve((long) height * ldb * bytes);
+        b.convert(chosen, row, column, height, width, right, ldb);
       }
-      long left = a + bytes * (transA ? (long) l * lda + i : (long) i * lda + l);
-      chosen.multiply(
-          transA,
-          transB,
-          rows,
-          columns,
-          inner,
-          left,
-          lda,
-          right,
-          ldb,
-          accumulate || l > 0,
-          c + 4 * ((long) i * ldc + j),
-          ldc);
+      for (int tile = (int) first; tile < end; tile++) {
+        int i = tiles.firstRow(tile);
+        int rows = tiles.rows(tile);
+        if (rows > 0) {
+          chosen.multiply(
+              transA,
+              transB,
+              rows,
+              columns,
+              inner,
+              a + bytes * (transA ? (long) l * lda + i : (long) i * lda + l),
+              lda,
+              right,
+              ldb,
+              accumulate || l > 0,
+              c + 4 * ((long) i * ldc + j),
+              ldc);
+        }
+      }
     }
   }
 

@@ -69,6 +69,20 @@ final class Tiles {
     return count > 2 * ENOUGH ? count : Integer.highestOneBit(2 * count - 1);
   }
 
+  /**
+   * The elements from one row of a tile's copy to the next: an odd number of cache lines, so that a
+   * column is spread over all sets of the cache.
+   */
+  static int stride(int columns, int elementBytes) {
+    int line = 64 / elementBytes;
+    return (Math.ceilDiv(columns, line) | 1) * line;
+  }
+
+  /** The tiles in a column. */
+  int down() {
+    return down;
+  }
+
   int count() {
     return down * across;
   }

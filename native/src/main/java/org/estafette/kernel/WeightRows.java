@@ -89,9 +89,9 @@ public final class WeightRows {
     return addresses[part] + (row - starts[part]) * strides[part] + formats[part].bytes(column);
   }
 
-  /** Writes a block as a dense operand. */
-  void convert(TileGemm gemm, int row, int column, int rows, int columns, long to) {
-    long line = (long) columns * gemm.elementBytes();
+  /** Writes a block as an operand whose rows are {@code ld} elements apart. */
+  void convert(TileGemm gemm, int row, int column, int rows, int columns, long to, int ld) {
+    long line = (long) ld * gemm.elementBytes();
     for (int r = row; r < row + rows; ) {
       int part = partOf(r);
       long from = address(part, r, column);
