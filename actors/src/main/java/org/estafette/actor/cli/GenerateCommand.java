@@ -38,6 +38,8 @@ import org.estafette.device.Device;
 import org.estafette.device.DeviceArena;
 import org.estafette.device.DeviceVector;
 import org.estafette.format.model.ModelFolder;
+import org.estafette.kernel.KernelWarmUp;
+import org.estafette.kernel.WeightFormat;
 import org.estafette.memory.Float32Vector;
 import org.estafette.platform.ConsoleInput;
 import org.jspecify.annotations.Nullable;
@@ -129,6 +131,7 @@ final class GenerateCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     try (var _ = inference.begin();
+        var _ = KernelWarmUp.ofGeneration(inference.given().orElse(WeightFormat.BFLOAT16));
         StoredPaths paths = StoredPaths.find(path, chosen);
         StoredCore stored = new StoredCore()) {
       generate(paths, stored);

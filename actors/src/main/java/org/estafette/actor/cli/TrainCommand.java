@@ -40,6 +40,7 @@ import org.estafette.actor.session.PairedRun;
 import org.estafette.actor.session.RecordedRun;
 import org.estafette.actor.session.Resumption;
 import org.estafette.cache.UserCache;
+import org.estafette.kernel.KernelWarmUp;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -211,6 +212,12 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
 
   @Override
   public Integer call() throws Exception {
+    try (var _ = options.model == null ? null : KernelWarmUp.ofTraining()) {
+      return start();
+    }
+  }
+
+  private int start() throws Exception {
     if (program.given()) {
       if (options.model != null) {
         throw new ConfigException(
