@@ -204,7 +204,7 @@ final class ListedModel {
       return Rounding.NONE;
     }
     if (blocks.contains(tensor.name())) {
-      return blocks.isProduct(tensor.name(), shape) ? Rounding.FULL : Rounding.NONE;
+      return blocks.isProduct(tensor.name(), shape) ? Rounding.ofProduct(tensor) : Rounding.NONE;
     }
     // Gemma has a second table, with inputs for each layer, that is larger than all its blocks.
     boolean ofTokens = shape.size() == 2 && 2L * shape.getFirst() > vocabulary();

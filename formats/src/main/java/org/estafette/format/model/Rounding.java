@@ -12,7 +12,10 @@ enum Rounding {
   /** It stays as it is stored. */
   NONE,
 
-  /** It keeps at least 8 bits: errors of the output matrix go straight into the logits. */
+  /**
+   * It keeps at least 8 bits. Errors of the output matrix go straight into the logits, and the
+   * small matrix of attention's values causes a third of what four bits cost.
+   */
   MILD,
 
   /** It gets the format. */
@@ -20,6 +23,11 @@ enum Rounding {
 
   /** GPT-2's table of positions, which is small, and suffers from rounding. */
   private static final String POSITIONS = "wpe.weight";
+
+  /** For a matrix with which a block multiplies. */
+  static Rounding ofProduct(TensorSpec tensor) {
+    return tensor.name().endsWith(".v_proj.weight") ? MILD : FULL;
+  }
 
   /** For a model that the built-in engine computes. */
   static Function<TensorSpec, Rounding> of(Layout layout) {
@@ -29,7 +37,7 @@ enum Rounding {
       if (tensor.shape().size() != 2 || tensor.name().equals(POSITIONS)) {
         return NONE;
       }
-      return hidden.contains(tensor) ? FULL : MILD;
+      return hidden.contains(tensor) ? ofProduct(tensor) : MILD;
     };
   }
 }

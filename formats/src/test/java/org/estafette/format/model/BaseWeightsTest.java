@@ -116,10 +116,12 @@ final class BaseWeightsTest {
   }
 
   @Test
-  void fourBitsShouldSpareTheTableTheNormsAndRowsThatFillNoBlocks() throws IOException {
+  void fourBitsShouldSpareTheTableTheValuesTheNormsAndRowsThatFillNoBlocks() throws IOException {
     StoredWeights weights = open(Q4);
     assertThat(weights.get(TinyFolders.TABLE).format()).isEqualTo(WeightFormat.Q8_0);
     assertThat(weights.get(TinyFolders.HEAD).format()).isEqualTo(WeightFormat.Q8_0);
+    assertThat(weights.get(QUERIES.replace("q_proj", "v_proj")).format())
+        .isEqualTo(WeightFormat.Q8_0);
     assertThat(weights.get("model.norm.weight").format()).isEqualTo(WeightFormat.FLOAT32);
     assertThat(weights.get(DOWN).format()).isEqualTo(WeightFormat.FLOAT32);
     assertThat(notices).anyMatch(line -> line.contains("stay as stored: " + DOWN));
