@@ -18,8 +18,13 @@ final class GenerateRows {
   private static final String PROMPT = "1, 2, 3, 4, 5, 6,";
 
   private final Workspace workspace;
+  private final String peer;
 
-  GenerateRows(Workspace workspace) {
+  /**
+   * @param peer the path of llama-bench; empty for the one that is installed with the peers
+   */
+  GenerateRows(Workspace workspace, String peer) {
+    this.peer = peer.isEmpty() ? "" : Path.of(peer).toAbsolutePath().toString();
     this.workspace = workspace;
   }
 
@@ -39,7 +44,7 @@ final class GenerateRows {
         workspace.run(
             row,
             workspace.program(
-                "llama-bench",
+                peer.isEmpty() ? "llama-bench" : peer,
                 "-m",
                 file,
                 "-p",
@@ -52,7 +57,9 @@ final class GenerateRows {
                 2,
                 "-o",
                 "json"));
-    return figures(row, cost, "\"avg_ts\": ([\\d.]+)");
+    ObjectNode figures = figures(row, cost, "\"avg_ts\": ([\\d.]+)");
+    String build = peer.isEmpty() ? "the peers' build, without AVX" : "a build of your own";
+    return figures.put(Results.NOTE, figures.get(Results.NOTE).asText() + ", " + build);
   }
 
   private ObjectNode ours(String row) throws IOException, InterruptedException {

@@ -36,9 +36,11 @@ final class Goals {
               1.85));
     }
     goals.addAll(steps("lora", results.fastest("peft"), 1.45, 0.6));
-    goals.addAll(steps("lora-float32", inFloat32("peft"), 1.45, 0.6));
     goals.addAll(steps("all", results.fastest("transformers"), 1.3, 1.1));
-    goals.addAll(steps("all-float32", inFloat32("transformers"), 1.3, 1.1));
+    if (results.with(RATE).stream().anyMatch(row -> row.matches("(lora|all)-float32"))) {
+      goals.addAll(steps("lora-float32", inFloat32("peft"), 1.45, 0.6));
+      goals.addAll(steps("all-float32", inFloat32("transformers"), 1.3, 1.1));
+    }
     goals.addAll(coordinator());
     goals.addAll(largeModel("qwen3-4b"));
     goals.addAll(largeModel("qwen3-4b-recompute"));

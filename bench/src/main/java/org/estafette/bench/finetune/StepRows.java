@@ -31,6 +31,7 @@ final class StepRows {
   Map<String, Row> rows() throws IOException {
     Map<String, Row> rows = new LinkedHashMap<>();
     add(rows, "transformers", "all", ALL);
+    rows.put("all-validated", this::validated);
     add(rows, "peft", "lora", LORA);
     rows.put("qwen3-0.6b", this::smallQwen);
     rows.put("qwen3-4b", row -> largeQwen(row, false));
@@ -46,13 +47,17 @@ final class StepRows {
       rows.put(peer + "-" + mode, row -> peer(row, trained, mode));
     }
     rows.put(trained, row -> ours(row, command(row, 1, options)));
-    rows.put(
-        trained + "-float32",
-        row -> {
-          List<String> command = command(row, 1, options);
-          Workspace.set(command, "compute.precision=float32");
-          return ours(row, command);
-        });
+    // Without units for bfloat16, that is the row above.
+    for (String precision :
+        Bfloat16Units.modes(Bfloat16Units.cpuinfo(), List.of(), List.of("float32"))) {
+      rows.put(
+          trained + "-" + precision,
+          row -> {
+            List<String> command = command(row, 1, options);
+            Workspace.set(command, "compute.precision=" + precision);
+            return ours(row, command);
+          });
+    }
     rows.put(
         trained + "-one-core",
         row -> {
@@ -107,7 +112,7 @@ final class StepRows {
             "--workers",
             workers,
             "--tokens",
-            (long) workers * steps * CONTEXT);
+            (long) steps * CONTEXT);
     command.addAll(options);
     Workspace.set(
         command,
@@ -122,13 +127,26 @@ final class StepRows {
     return command;
   }
 
+  /** The estimate counts a version that is validated while the next one is made. */
+  private ObjectNode validated(String row) throws IOException, InterruptedException {
+    List<String> command =
+        command(row, workspace.model(), 1, Math.ceilDiv(workspace.steps(), 6), ALL);
+    Workspace.set(
+        command,
+        "evaluation.every=0.3",
+        "evaluation.batches=4",
+        "local-steps.schedule=fixed",
+        "local-steps.count=1");
+    return ours(row, command);
+  }
+
   private ObjectNode smallQwen(String row) throws IOException, InterruptedException {
-    return ours(row, command(row, randomQwen("0.6b"), 1, Math.ceilDiv(workspace.steps(), 3), LORA));
+    return ours(row, command(row, randomQwen("0.6b"), 1, Math.ceilDiv(workspace.steps(), 6), LORA));
   }
 
   private ObjectNode largeQwen(String row, boolean recompute)
       throws IOException, InterruptedException {
-    int steps = Math.ceilDiv(workspace.steps(), 6);
+    int steps = Math.ceilDiv(workspace.steps(), 12);
     List<String> command = command(row, randomQwen("4b"), 1, steps, LORA);
     Workspace.set(command, "model.base=q4_0", "compute.memory=6GB", "model.recompute=" + recompute);
     List<String> limit = memoryLimit();
