@@ -97,7 +97,8 @@ public final class KernelWarmUp implements AutoCloseable {
 
   static void token(WeightFormat format, long x, long y, long out) {
     forward(format, x, y, out);
-    WeightKernels.dotRows(format, out, ROWS, WIDTH, y, x);
+    long arranged = WeightKernels.arrange(format, y, WIDTH, x + 4L * WIDTH);
+    WeightKernels.dotRows(format, out, ROWS, WIDTH, arranged, x);
     RowKernels rows = RowKernels.best();
     rows.multiplyRow(out, x, y, HEAD, HEAD, N / HEAD, true);
     rows.multiplyRow(out, x, y, HEAD, N / HEAD, HEAD, false);

@@ -111,7 +111,8 @@ final class MatrixCases {
       WeightKernels.store(format, o.floats(n), stored, n);
       WeightKernels.widen(format, stored, o.bytes(4L * n).address(), n);
       WeightKernels.toBfloat16(format, stored, o.bytes(2L * n).address(), n);
-      WeightKernels.dotRows(format, stored, rows, columns, o.floats(columns), o.floats(rows));
+      long x = WeightKernels.arrange(format, o.floats(columns), columns, o.scratch(columns));
+      WeightKernels.dotRows(format, stored, rows, columns, x, o.floats(rows));
       WeightKernels.sumRows(
           format, stored, stride, rows, columns, o.floats(rows), o.floats(columns));
     } else {

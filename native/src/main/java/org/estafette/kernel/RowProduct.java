@@ -14,6 +14,11 @@ final class RowProduct implements ComputeThreads.Work {
   /** A narrower piece of a matrix's columns would be read in too short runs. */
   private static final int MIN_COLUMNS = 256;
 
+  private final Scratch room = new Scratch();
+
+  /** The rows of A as each part of B takes them, by part and row. */
+  private long[] arranged = new long[0];
+
   private WeightRows b = new WeightRows(0);
   private boolean transB;
   private int m;
@@ -42,17 +47,35 @@ final class RowProduct implements ComputeThreads.Work {
     this.b = b;
     this.c = c;
     this.ldc = ldc;
+    if (transB) {
+      arrange();
+    }
     int unit = transB ? Tiles.UNIT : MIN_COLUMNS;
     ComputeThreads.run(this, n, (long) Math.max(1, GRAIN / k / unit) * unit);
+  }
+
+  private void arrange() {
+    if (arranged.length < b.parts() * MAX_ROWS) {
+      arranged = new long[b.parts() * MAX_ROWS];
+    }
+    long free = room.reserve(4L * b.parts() * m * k);
+    for (int part = 0; part < b.parts(); part++) {
+      for (int r = 0; r < m; r++, free += 4L * k) {
+        int i = part * MAX_ROWS + r;
+        arranged[i] =
+            part > 0 && b.format(part) == b.format(part - 1)
+                ? arranged[i - MAX_ROWS]
+                : WeightKernels.arrange(b.format(part), a + 4L * r * lda, k, free);
+      }
+    }
   }
 
   @Override
   public void run(long from, long to) {
     for (int r = 0; r < m; r++) {
-      long x = a + 4L * r * lda;
       long out = c + 4L * r * ldc;
       if (transB) {
-        dotRows((int) from, (int) to, x, out);
+        dotRows((int) from, (int) to, r, out);
       } else {
         WeightKernels.sumRows(
             b.format(0),
@@ -60,16 +83,17 @@ final class RowProduct implements ComputeThreads.Work {
             b.stride(0),
             k,
             (int) (to - from),
-            x,
+            a + 4L * r * lda,
             out + 4 * from);
       }
     }
   }
 
-  private void dotRows(int from, int to, long x, long out) {
+  private void dotRows(int from, int to, int r, long out) {
     for (int row = from; row < to; ) {
       int part = b.partOf(row);
       int end = Math.min(to, b.end(part));
+      long x = arranged[part * MAX_ROWS + r];
       WeightKernels.dotRows(
           b.format(part), b.address(part, row, 0), end - row, k, x, out + 4L * row);
       row = end;

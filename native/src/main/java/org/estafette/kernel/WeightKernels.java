@@ -11,6 +11,8 @@ public final class WeightKernels {
   static final boolean VECTORIZED =
       VectorModule.refusal().isEmpty() && WeightKernelsVector.supported();
 
+  private static final boolean INTERLEAVED = VECTORIZED && WeightKernelsVector.interleaves();
+
   private WeightKernels() {}
 
   /** Writes n weights as float32. */
@@ -60,7 +62,23 @@ public final class WeightKernels {
     }
   }
 
-  /** out[r] = W[r]·x, for each row r of the dense matrix W; x and out are float32. */
+  /**
+   * The address of n floats in the order in which {@link #dotRows} takes them for a format: that of
+   * x, or that of the room after writing them there.
+   */
+  static long arrange(WeightFormat format, long x, int n, long room) {
+    if (format != WeightFormat.Q8_0 || !INTERLEAVED) {
+      return x;
+    }
+    WeightKernelsVector.interleave(x, room, n);
+    return room;
+  }
+
+  /**
+   * out[r] = W[r]·x, for each row r of the dense matrix W; x and out are float32.
+   *
+   * @param x as {@link #arrange} returns it
+   */
   static void dotRows(WeightFormat format, long weights, int rows, int columns, long x, long out) {
     int done = whole(columns);
     if (done == 0) {
@@ -76,7 +94,10 @@ public final class WeightKernels {
             case FLOAT32 -> WeightKernelsVector.dotFloat32(row, x, done);
             case BFLOAT16 -> WeightKernelsVector.dotBfloat16(row, x, done);
             case FLOAT16 -> WeightKernelsVector.dotFloat16(row, x, done);
-            case Q8_0 -> WeightKernelsVector.dotQ8(row, x, done);
+            case Q8_0 ->
+                INTERLEAVED
+                    ? WeightKernelsVector.dotQ8Interleaved(row, x, done)
+                    : WeightKernelsVector.dotQ8(row, x, done);
             case Q4_0 -> WeightKernelsVector.dotQ4(row, x, done);
           };
       if (done < columns) {

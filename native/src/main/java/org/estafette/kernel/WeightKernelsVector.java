@@ -9,6 +9,7 @@ import static org.estafette.kernel.Lanes.load;
 import static org.estafette.kernel.Lanes.store;
 import static org.estafette.kernel.WeightLanes.INTS;
 import static org.estafette.kernel.WeightLanes.bfloat16;
+import static org.estafette.kernel.WeightLanes.bottomBytes;
 import static org.estafette.kernel.WeightLanes.bytes;
 import static org.estafette.kernel.WeightLanes.float16;
 import static org.estafette.kernel.WeightLanes.highLevels;
@@ -19,6 +20,7 @@ import static org.estafette.kernel.WeightLanes.storeBfloat16;
 import static org.estafette.kernel.WeightLanes.storeBytes;
 import static org.estafette.kernel.WeightLanes.toFloat;
 import static org.estafette.kernel.WeightLanes.toInt;
+import static org.estafette.kernel.WeightLanes.topBytes;
 
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
@@ -193,6 +195,44 @@ final class WeightKernelsVector {
       sum = part.fma(scale(block), sum);
     }
     return Lanes.sum(sum);
+  }
+
+  /** Whether a block fills a vector of ints, as {@link #dotQ8Interleaved} needs. */
+  static boolean interleaves() {
+    return 4 * L <= BLOCK;
+  }
+
+  /** Of each four vectors, the j-th gets every fourth element from the j-th on. */
+  static void interleave(long from, long to, int n) {
+    for (int i = 0; i < n / 4; i++) {
+      long four = from + 16L * i;
+      long lane = to + 4L * (i / L * 4 * L + i % L);
+      Lanes.set(lane, Lanes.get(four));
+      Lanes.set(lane + Lanes.BYTES, Lanes.get(four + 4));
+      Lanes.set(lane + 2L * Lanes.BYTES, Lanes.get(four + 8));
+      Lanes.set(lane + 3L * Lanes.BYTES, Lanes.get(four + 12));
+    }
+  }
+
+  /**
+   * As {@link #dotQ8}, for an x that is {@linkplain #interleave interleaved}. Masking every fourth
+   * byte is cheaper than spreading neighbouring bytes over the lanes.
+   */
+  static float dotQ8Interleaved(long from, long x, int n) {
+    FloatVector sum = Lanes.zero();
+    long block = from;
+    for (long at = x, end = x + 4L * n; at < end; at += 4 * BLOCK, block += Q8_BYTES) {
+      for (int j = 0; j < BLOCK; j += 4 * L) {
+        long levels = block + 2 + j;
+        long xs = at + 4L * j;
+        FloatVector part = bottomBytes(levels).mul(load(xs));
+        part = topBytes(levels - 2).fma(load(xs + Lanes.BYTES), part);
+        part = topBytes(levels - 1).fma(load(xs + 2L * Lanes.BYTES), part);
+        part = topBytes(levels).fma(load(xs + 3L * Lanes.BYTES), part);
+        sum = part.fma(scale(block), sum);
+      }
+    }
+    return Lanes.sum(sum) * 0x1p-24f;
   }
 
   static float dotQ4(long from, long x, int n) {

@@ -83,6 +83,16 @@ final class WeightLanes {
         ByteVector.fromMemorySegment(BYTES, ALL, address, ORDER).convertShape(B2I, INTS, 0);
   }
 
+  /** The highest byte of each of the ints at that address, with its sign, times 2²⁴. */
+  static FloatVector topBytes(long address) {
+    return toFloat(IntVector.fromMemorySegment(INTS, ALL, address, ORDER).and(0xff000000));
+  }
+
+  /** The same for their lowest bytes. */
+  static FloatVector bottomBytes(long address) {
+    return toFloat(IntVector.fromMemorySegment(INTS, ALL, address, ORDER).lanewise(LSHL, 24));
+  }
+
   /** Stores the lowest byte of each lane. */
   static void storeBytes(IntVector v, long address) {
     if (L == 4) {

@@ -67,6 +67,7 @@ class UnboxedVectorsTest {
             }),
         kernel("top k", () -> topK.encode(0, x, N, packed)),
         kernel("bfloat16", () -> roundTrip(WeightFormat.BFLOAT16, y, packed, out)),
+        kernel("q8_0", () -> roundTrip(WeightFormat.Q8_0, y, packed, out)),
         kernel("q4_0", () -> roundTrip(WeightFormat.Q4_0, y, packed, out)));
   }
 
@@ -82,6 +83,7 @@ class UnboxedVectorsTest {
   private static void roundTrip(WeightFormat format, long x, long packed, long out) {
     WeightKernels.store(format, x, packed, N);
     WeightKernels.widen(format, packed, out, N);
+    WeightKernels.dotRows(format, packed, 1, N, x, out);
   }
 
   @ParameterizedTest(name = "{0}")

@@ -110,15 +110,16 @@ class WeightKernelsTest {
       long x = Numbers.random(arena, random, columns);
       long actual = space(4L * rows);
       long other = space(4L * rows);
-      WeightKernels.dotRows(format, weights, rows, columns, x, actual);
+      long arranged = WeightKernels.arrange(format, x, columns, space(4L * columns));
+      WeightKernels.dotRows(format, weights, rows, columns, arranged, actual);
       WeightKernelsScalar.dotRows(format, weights, rows, columns, x, other);
       assertThat(Numbers.read(actual, rows))
           .as("seed %d, %d columns", SEED, columns)
           .containsExactly(Numbers.read(other, rows), within(2e-4f));
 
-      WeightKernels.dotRows(format, weights, 1, columns, x, other);
+      WeightKernels.dotRows(format, weights, 1, columns, arranged, other);
       WeightKernels.dotRows(
-          format, weights + format.bytes(columns), rows - 1, columns, x, other + 4);
+          format, weights + format.bytes(columns), rows - 1, columns, arranged, other + 4);
       assertThat(read(other, 4L * rows)).isEqualTo(read(actual, 4L * rows));
     }
   }
