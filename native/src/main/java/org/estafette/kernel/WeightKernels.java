@@ -80,6 +80,10 @@ public final class WeightKernels {
    * @param x as {@link #arrange} returns it
    */
   static void dotRows(WeightFormat format, long weights, int rows, int columns, long x, long out) {
+    if (format == WeightFormat.Q8_0 && INTERLEAVED) {
+      WeightKernelsVector.dotRowsQ8(weights, rows, x, columns, out);
+      return;
+    }
     int done = whole(columns);
     if (done == 0) {
       WeightKernelsScalar.dotRows(format, weights, rows, columns, x, out);
@@ -94,10 +98,7 @@ public final class WeightKernels {
             case FLOAT32 -> WeightKernelsVector.dotFloat32(row, x, done);
             case BFLOAT16 -> WeightKernelsVector.dotBfloat16(row, x, done);
             case FLOAT16 -> WeightKernelsVector.dotFloat16(row, x, done);
-            case Q8_0 ->
-                INTERLEAVED
-                    ? WeightKernelsVector.dotQ8Interleaved(row, x, done)
-                    : WeightKernelsVector.dotQ8(row, x, done);
+            case Q8_0 -> WeightKernelsVector.dotQ8(row, x, done);
             case Q4_0 -> WeightKernelsVector.dotQ4(row, x, done);
           };
       if (done < columns) {

@@ -197,7 +197,7 @@ final class WeightKernelsVector {
     return Lanes.sum(sum);
   }
 
-  /** Whether a block fills a vector of ints, as {@link #dotQ8Interleaved} needs. */
+  /** Whether a block fills a vector of ints, as {@link #dotRowsQ8} needs. */
   static boolean interleaves() {
     return 4 * L <= BLOCK;
   }
@@ -215,24 +215,27 @@ final class WeightKernelsVector {
   }
 
   /**
-   * As {@link #dotQ8}, for an x that is {@linkplain #interleave interleaved}. Masking every fourth
-   * byte is cheaper than spreading neighbouring bytes over the lanes.
+   * {@link #dotQ8} for each row of a dense matrix, with an x that is {@linkplain #interleave
+   * interleaved}. Masking every fourth byte is cheaper than spreading neighbouring bytes over the
+   * lanes.
    */
-  static float dotQ8Interleaved(long from, long x, int n) {
-    FloatVector sum = Lanes.zero();
+  static void dotRowsQ8(long from, int rows, long x, int n, long out) {
     long block = from;
-    for (long at = x, end = x + 4L * n; at < end; at += 4 * BLOCK, block += Q8_BYTES) {
-      for (int j = 0; j < BLOCK; j += 4 * L) {
-        long levels = block + 2 + j;
-        long xs = at + 4L * j;
-        FloatVector part = bottomBytes(levels).mul(load(xs));
-        part = topBytes(levels - 2).fma(load(xs + Lanes.BYTES), part);
-        part = topBytes(levels - 1).fma(load(xs + 2L * Lanes.BYTES), part);
-        part = topBytes(levels).fma(load(xs + 3L * Lanes.BYTES), part);
-        sum = part.fma(scale(block), sum);
+    for (int r = 0; r < rows; r++) {
+      FloatVector sum = Lanes.zero();
+      for (int i = 0; i < n; i += BLOCK, block += Q8_BYTES) {
+        for (int j = 0; j < BLOCK; j += 4 * L) {
+          long levels = block + 2 + j;
+          long xs = x + 4L * i + 4L * j;
+          FloatVector part = bottomBytes(levels).mul(load(xs));
+          part = topBytes(levels - 2).fma(load(xs + Lanes.BYTES), part);
+          part = topBytes(levels - 1).fma(load(xs + 2L * Lanes.BYTES), part);
+          part = topBytes(levels).fma(load(xs + 3L * Lanes.BYTES), part);
+          sum = part.fma(scale(block), sum);
+        }
       }
+      Lanes.set(out + 4L * r, Lanes.sum(sum) * 0x1p-24f);
     }
-    return Lanes.sum(sum) * 0x1p-24f;
   }
 
   static float dotQ4(long from, long x, int n) {
