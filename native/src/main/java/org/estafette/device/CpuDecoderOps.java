@@ -14,6 +14,9 @@ import org.estafette.kernel.RowKernels;
 
 /** Operations of decoders on the CPU. */
 final class CpuDecoderOps implements DecoderOps {
+  /** Keys that stay in the first cache until all heads have scored them. */
+  private static final int KEYS_AT_ONCE = 8;
+
   private static final MemorySegment ALL = MemorySegment.NULL.reinterpret(Long.MAX_VALUE);
 
   private final ParallelRowKernels rows;
@@ -267,33 +270,55 @@ final class CpuDecoderOps implements DecoderOps {
     int first = Math.max(0, tokens - s.window());
     int seen = tokens - first;
     long skipped = 4L * first * width;
-    KernelCall.over(s.heads(), s.headWidth(), KernelCall.grain(2L * seen * s.headWidth()))
-        .split(need("out", out, s.width()))
-        .split(need("queries", queries, s.width()))
-        .with(need("keys", keys, (long) tokens * width) + skipped)
-        .with(need("values", values, (long) tokens * width) + skipped)
-        .split(need("scratch", scratch, (long) s.heads() * tokens), tokens)
+    long scores = need("scratch", scratch, (long) s.heads() * tokens);
+    // By keys, so that each is read once and in the order of memory.
+    KernelCall.over(seen, 1, KernelCall.grain(2L * s.width()))
+        .split(scores)
+        .split(need("keys", keys, (long) tokens * width) + skipped, width)
+        .with(need("queries", queries, s.width()))
         .with(seen)
         .withObject(s)
-        .run(rows, CpuDecoderOps::attendLast);
+        .run(rows, CpuDecoderOps::scoreKeys);
+    KernelCall.over(s.heads(), s.headWidth(), KernelCall.grain(2L * seen * s.headWidth()))
+        .split(need("out", out, s.width()))
+        .with(need("values", values, (long) tokens * width) + skipped)
+        .split(scores, seen)
+        .with(seen)
+        .withObject(s)
+        .run(rows, CpuDecoderOps::weighValues);
   }
 
-  private static void attendLast(RowKernels rows, Piece p) {
-    long out = p.address();
-    long queries = p.address();
-    long keys = p.address();
-    long values = p.address();
+  /** Scores have a row for each head. */
+  private static void scoreKeys(RowKernels rows, Piece p) {
     long scores = p.address();
+    long keys = p.address();
+    long queries = p.address();
+    int seen = p.integer();
+    AttentionShape s = p.object(AttentionShape.class);
+    int d = s.headWidth();
+    for (int j = 0; j < p.size(); j += KEYS_AT_ONCE) {
+      int count = Math.min(KEYS_AT_ONCE, p.size() - j);
+      for (int h = 0; h < s.heads(); h++) {
+        long key = keys + 4L * j * s.keyWidth() + 4L * (h / s.group()) * d;
+        long to = scores + 4L * h * seen + 4L * j;
+        rows.multiplyRow(to, queries + 4L * h * d, key, s.keyWidth(), d, count, true);
+      }
+    }
+  }
+
+  private static void weighValues(RowKernels rows, Piece p) {
+    long out = p.address();
+    long values = p.address();
+    long first = p.address();
     int seen = p.integer();
     AttentionShape s = p.object(AttentionShape.class);
     int d = s.headWidth();
     float scale = (float) (1 / Math.sqrt(d));
     for (int h = 0; h < p.size(); h++) {
-      long head = 4L * h * d;
+      long scores = first + 4L * h * seen;
       long keyHead = 4L * ((p.from() + h) / s.group()) * d;
-      rows.multiplyRow(scores, queries + head, keys + keyHead, s.keyWidth(), d, seen, true);
       rows.causalSoftmax(scores, seen, 1, seen, seen, scale);
-      rows.multiplyRow(out + head, scores, values + keyHead, s.keyWidth(), seen, d, false);
+      rows.multiplyRow(out + 4L * h * d, scores, values + keyHead, s.keyWidth(), seen, d, false);
     }
   }
 }
