@@ -17,13 +17,17 @@ public final class KernelWarmUp implements AutoCloseable {
 
   private static final int ROWS = 4;
   private static final int WIDTH = 256;
+
+  /** The floats of each operand. */
   static final int N = ROWS * WIDTH;
+
   private static final int KEYS = N / AttentionKernels.BLOCK;
   private static final int HEAD = 64;
 
   private static final AtomicBoolean STARTED = new AtomicBoolean();
 
   private final Thread thread;
+  private volatile boolean closed;
 
   private KernelWarmUp(Round round) {
     thread = Thread.ofPlatform().daemon().name("estafette-warm-up").unstarted(() -> repeat(round));
@@ -57,9 +61,9 @@ public final class KernelWarmUp implements AutoCloseable {
     }
   }
 
-  private static void repeat(Round round) {
+  private void repeat(Round round) {
     if (VectorModule.refusal().isEmpty()) {
-      for (int i = 0; i < ROUNDS && !Thread.currentThread().isInterrupted(); i++) {
+      for (int i = 0; i < ROUNDS && !closed; i++) {
         round.run();
         LockSupport.parkNanos(PAUSE_NANOS);
       }
@@ -111,7 +115,7 @@ public final class KernelWarmUp implements AutoCloseable {
   /** Stops it, if it has not ended yet. */
   @Override
   public void close() {
-    thread.interrupt();
+    closed = true;
     try {
       thread.join();
     } catch (InterruptedException e) {

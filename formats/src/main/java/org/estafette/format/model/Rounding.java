@@ -14,7 +14,7 @@ enum Rounding {
 
   /**
    * It keeps at least 8 bits. Errors of the output matrix go straight into the logits, and the
-   * small matrix of attention's values causes a third of what four bits cost.
+   * small matrix of attention's values causes a quarter of what four bits cost.
    */
   MILD,
 
