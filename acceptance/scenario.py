@@ -35,7 +35,14 @@ KEYS: dict[str, dict[str, object]] = {
     "paths": {"paths.modules": "1x2"},
     "async": {"strategy": "async"},
     "sync": {"strategy": "sync"},
-    "regions": {"strategy": "async", "regions.names": json.dumps(REGIONS), "regions.pushes": 2},
+    "regions": {
+        "strategy": "async",
+        "regions.names": json.dumps(REGIONS),
+        "regions.pushes": 2,
+        # They meet a dozen times. With the default share their models can stay so far apart that
+        # the run's, which lies between them, has learned nothing.
+        "regions.merge": 0.75,
+    },
     "gossip": {"strategy": "gossip"},
     "relay": {"strategy": "relay"},
     "differential-privacy": {"privacy.epsilon": BUDGET, "privacy.noise": NOISE, "privacy.clip": 4},
