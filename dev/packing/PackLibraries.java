@@ -107,14 +107,14 @@ record PackLibraries(Platform platform, int level, boolean forNd4j) {
   private void copy(Path from, Path to) throws IOException {
     try (ZipFile zip = new ZipFile(from.toFile())) {
       List<? extends ZipEntry> entries = zip.stream().toList();
-      // The archive packs our many small classes better together than a jar does one by one.
-      boolean ours = from.getFileName().toString().startsWith("estafette-");
-      if (!ours && entries.stream().allMatch(e -> needed(e.getName()))) {
+      // The archive packs many small classes better together than a jar does one by one.
+      boolean stored = from.getFileName().toString().matches("(estafette|akka)-.*");
+      if (!stored && entries.stream().allMatch(e -> needed(e.getName()))) {
         Files.copy(from, to);
         return;
       }
       try (ZipOutputStream out = create(to)) {
-        out.setLevel(ours ? Deflater.NO_COMPRESSION : level);
+        out.setLevel(stored ? Deflater.NO_COMPRESSION : level);
         for (ZipEntry entry : entries) {
           if (needed(entry.getName())) {
             add(zip, entry, entry.getName(), out);
