@@ -155,6 +155,7 @@ public final class TiledProduct {
         }
         tiles.divide(rows, n, depth, transB ? 1 : b.block());
         // A thread that takes a whole column of tiles converts their part of B only once.
+        // The tiles are the same either way, and so are the results.
         boolean converts = !this.b.isOperand(0, chosen);
         boolean plenty = tiles.count() / tiles.down() >= 2 * ComputeThreads.limit();
         ComputeThreads.run(multiplying, tiles.count(), converts && plenty ? tiles.down() : 1);

@@ -202,7 +202,7 @@ final class WeightKernelsVector {
     return 4 * L <= BLOCK;
   }
 
-  /** Of each four vectors, the j-th gets every fourth element from the j-th on. */
+  /** With 4 lanes, elements 0 … 15 become 0 4 8 12, 1 5 9 13, 2 6 10 14, 3 7 11 15. */
   static void interleave(long from, long to, int n) {
     for (int i = 0; i < n / 4; i++) {
       long four = from + 16L * i;

@@ -18,11 +18,13 @@ public final class Bfloat16Units {
     return Files.readString(Path.of("/proc/cpuinfo"));
   }
 
+  static boolean present(String cpuinfo) {
+    return FLAG.matcher(cpuinfo).find();
+  }
+
   /** The modes in float32, and the others if that processor has such instructions. */
   public static List<String> modes(String cpuinfo, List<String> float32, List<String> bfloat16) {
-    return FLAG.matcher(cpuinfo).find()
-        ? Stream.concat(float32.stream(), bfloat16.stream()).toList()
-        : float32;
+    return present(cpuinfo) ? Stream.concat(float32.stream(), bfloat16.stream()).toList() : float32;
   }
 
   /** TRL's modes that may be its best. */

@@ -48,13 +48,12 @@ final class StepRows {
     }
     rows.put(trained, row -> ours(row, command(row, 1, options)));
     // Without units for bfloat16, that is the row above.
-    for (String precision :
-        Bfloat16Units.modes(Bfloat16Units.cpuinfo(), List.of(), List.of("float32"))) {
+    if (Bfloat16Units.present(Bfloat16Units.cpuinfo())) {
       rows.put(
-          trained + "-" + precision,
+          trained + "-float32",
           row -> {
             List<String> command = command(row, 1, options);
-            Workspace.set(command, "compute.precision=" + precision);
+            Workspace.set(command, "compute.precision=float32");
             return ours(row, command);
           });
     }
