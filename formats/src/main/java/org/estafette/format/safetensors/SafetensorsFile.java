@@ -5,7 +5,6 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.ref.Reference;
-import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
@@ -39,7 +38,7 @@ public final class SafetensorsFile implements AutoCloseable {
   private static final ValueLayout.OfLong LONG =
       ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
-  /** Bytes that are read before their pages are given back. */
+  /** Bytes that are read before their pages are given back: no memory plan counts the file. */
   private static final int PIECE = 1 << 23;
 
   private final Path path;
@@ -266,15 +265,12 @@ public final class SafetensorsFile implements AutoCloseable {
 
   /** CRC32C of a tensor's bytes. */
   public int checksum(StoredTensor tensor) {
-    return crc32c(segment(tensor));
-  }
-
-  public static int crc32c(MemorySegment from) {
+    MemorySegment from = segment(tensor);
     CRC32C crc = new CRC32C();
-    int chunk = 1 << 24;
-    for (long done = 0; done < from.byteSize(); done += chunk) {
-      ByteBuffer piece = from.asSlice(done, Math.min(chunk, from.byteSize() - done)).asByteBuffer();
-      crc.update(piece);
+    for (long done = 0; done < from.byteSize(); done += PIECE) {
+      MemorySegment piece = piece(from, done);
+      crc.update(piece.asByteBuffer());
+      piece.unload();
     }
     return (int) crc.getValue();
   }
@@ -285,14 +281,27 @@ public final class SafetensorsFile implements AutoCloseable {
       return -1;
     }
     MemorySegment from = segment(tensor);
+    for (long done = 0; done < from.byteSize(); done += PIECE) {
+      MemorySegment piece = piece(from, done);
+      long found = firstNonFinite(tensor, piece);
+      piece.unload();
+      if (found >= 0) {
+        return done / tensor.dtype().bytes() + found;
+      }
+    }
+    return -1;
+  }
+
+  private static long firstNonFinite(StoredTensor tensor, MemorySegment piece) {
     if (tensor.dtype() == Dtype.F32
-        && from.address() % Float.BYTES == 0
-        && Float32Vector.wrap(from).isFinite()) {
+        && piece.address() % Float.BYTES == 0
+        && Float32Vector.wrap(piece).isFinite()) {
       // The usual case, checked with vector instructions.
       return -1;
     }
-    for (long i = 0; i < tensor.size(); i++) {
-      if (!Double.isFinite(element(tensor, from, i))) {
+    long elements = piece.byteSize() / tensor.dtype().bytes();
+    for (long i = 0; i < elements; i++) {
+      if (!Double.isFinite(element(tensor, piece, i))) {
         return i;
       }
     }

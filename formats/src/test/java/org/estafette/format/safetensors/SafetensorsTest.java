@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Random;
+import java.util.zip.CRC32C;
 import org.estafette.format.ModelFileException;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
@@ -19,6 +20,8 @@ import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.Precision;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -32,6 +35,9 @@ class SafetensorsTest {
           .add("bias", 17)
           .add("äöü \"q\"", 1)
           .build();
+
+  /** It is read in several pieces. */
+  private static final Layout LARGE = Layout.of("w", 5_000_000);
 
   @TempDir Path folder;
 
@@ -100,6 +106,36 @@ class SafetensorsTest {
       }
       copy.axpy(-1, vector);
       assertThat(copy.squaredNorm()).isZero();
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(Precision.class)
+  void shouldCheckALargeTensorToItsEnd(Precision precision) throws IOException {
+    FlatVector vector = precision.zeros(LARGE.length());
+    vector.set(2_500_001, Double.NaN);
+    Path path = write(new SafetensorsWriter().add(LARGE, vector));
+
+    try (SafetensorsFile file = SafetensorsFile.open(path)) {
+      StoredTensor tensor = file.get("w");
+      CRC32C whole = new CRC32C();
+      whole.update(Files.readAllBytes(path), (int) tensor.offset(), (int) tensor.bytes());
+      assertThat(file.checksum(tensor)).isEqualTo((int) whole.getValue());
+      assertThat(file.firstNonFinite(tensor)).isEqualTo(2_500_001);
+    }
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void shouldNotKeepACheckedTensorInMemory() throws IOException {
+    Path path = write(new SafetensorsWriter().add(LARGE, Float32Vector.allocate(LARGE.length())));
+
+    try (SafetensorsFile file = SafetensorsFile.open(path)) {
+      StoredTensor tensor = file.get("w");
+      file.checksum(tensor);
+      assertThat(residentBytes(path)).isLessThan(tensor.bytes() / 2);
+      assertThat(file.firstNonFinite(tensor)).isEqualTo(-1);
+      assertThat(residentBytes(path)).isLessThan(tensor.bytes() / 2);
     }
   }
 
@@ -256,6 +292,16 @@ class SafetensorsTest {
     assertThatThrownBy(() -> writer.add(Layout.of("__metadata__", 16), Float64Vector.zeros(16)))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("the name is taken");
+  }
+
+  private static long residentBytes(Path mapped) throws IOException {
+    String name = mapped.toRealPath().toString();
+    return Files.readAllLines(Path.of("/proc/self/smaps")).stream()
+        .dropWhile(line -> !line.endsWith(name))
+        .filter(line -> line.startsWith("Rss:"))
+        .mapToLong(line -> 1024 * Long.parseLong(line.replaceAll("\\D", "")))
+        .findFirst()
+        .orElseThrow();
   }
 
   private static byte[] file(String header, int data) {

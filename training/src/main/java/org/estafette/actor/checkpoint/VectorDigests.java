@@ -1,11 +1,11 @@
 package org.estafette.actor.checkpoint;
 
+import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
-import org.estafette.format.safetensors.SafetensorsFile;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
 
@@ -14,6 +14,8 @@ import org.estafette.memory.Float32Vector;
  * exactly the state that was saved.
  */
 public final class VectorDigests {
+  /** A vector may be larger than any buffer. */
+  private static final int PIECE = 1 << 24;
 
   private VectorDigests() {}
 
@@ -26,13 +28,17 @@ public final class VectorDigests {
 
   /** That of one vector. */
   public static String of(FlatVector vector) {
-    if (vector instanceof Float32Vector floats) {
-      return Manifest.hex(SafetensorsFile.crc32c(floats.segment()));
-    }
     CRC32C crc = new CRC32C();
-    ByteBuffer one = ByteBuffer.allocate(Double.BYTES);
-    for (long i = 0; i < vector.length(); i++) {
-      crc.update(one.clear().putDouble(vector.get(i)).flip());
+    if (vector instanceof Float32Vector floats) {
+      MemorySegment all = floats.segment();
+      for (long done = 0; done < all.byteSize(); done += PIECE) {
+        crc.update(all.asSlice(done, Math.min(PIECE, all.byteSize() - done)).asByteBuffer());
+      }
+    } else {
+      ByteBuffer one = ByteBuffer.allocate(Double.BYTES);
+      for (long i = 0; i < vector.length(); i++) {
+        crc.update(one.clear().putDouble(vector.get(i)).flip());
+      }
     }
     return Manifest.hex((int) crc.getValue());
   }
