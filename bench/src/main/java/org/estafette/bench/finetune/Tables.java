@@ -15,7 +15,7 @@ public final class Tables {
       if (!results.with(Results.LOSS).contains(row)) {
         line(
             row,
-            cell("%.0f", results.get(row, Results.RATE)) + spread(results, row),
+            speed(results, row),
             gigabytes(results.get(row, Results.PEAK)),
             gigabytes(results.get(row, Results.ESTIMATE)),
             results.note(row));
@@ -25,7 +25,7 @@ public final class Tables {
     for (String row : results.with(Results.LOSS)) {
       line(
           row,
-          cell("%.0f s", results.get(row, Results.SECONDS)) + spread(results, row),
+          cell("%.0f s", results.get(row, Results.SECONDS)) + spread(results, row, "%.0f"),
           gigabytes(results.get(row, Results.PEAK)),
           gigabytes(results.get(row, Results.ESTIMATE)),
           cell("%.4f", results.get(row, Results.LOSS)),
@@ -37,12 +37,19 @@ public final class Tables {
     System.out.println();
   }
 
-  private static String spread(Results results, String row) {
+  /** Empty for a row without a speed, whose repeats are times. */
+  private static String speed(Results results, String row) {
+    double rate = results.get(row, Results.RATE);
+    String format = rate < 10 ? "%.1f" : "%.0f";
+    return Double.isNaN(rate) ? "" : cell(format, rate) + spread(results, row, format);
+  }
+
+  private static String spread(Results results, String row, String format) {
     DoubleSummaryStatistics all =
         Arrays.stream(results.series(row, Results.REPEATS)).summaryStatistics();
     return all.getCount() == 0
         ? ""
-        : cell(" (%.0f", all.getMin()) + cell(" to %.0f)", all.getMax());
+        : " (" + cell(format, all.getMin()) + " to " + cell(format, all.getMax()) + ")";
   }
 
   /** Prints each goal with its verdict. */
