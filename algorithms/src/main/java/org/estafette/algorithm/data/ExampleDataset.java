@@ -33,6 +33,9 @@ public final class ExampleDataset implements CountedValidation, CountedEpochs, R
   /** Tokens up to which a sequence is filled. */
   private final int limit;
 
+  /** Tokens of the longest example. */
+  private final int longest;
+
   /** The shard of each held-out sample; 0 unless they were routed. */
   private final int[] validationShards;
 
@@ -47,8 +50,11 @@ public final class ExampleDataset implements CountedValidation, CountedEpochs, R
     this.tokenizer = tokenizer;
     this.length = request.sequenceLength();
     this.sides = examples.paired() ? 2 : 1;
-    checkLengths(examples.training());
-    checkLengths(examples.validation());
+    this.longest = Math.max(longest(examples.training()), longest(examples.validation()));
+    if (longest > length) {
+      throw new IllegalArgumentException(
+          "an example has " + longest + " tokens (expected at most model.context=" + length + ")");
+    }
     int wanted = request.batching().packTokens();
     this.request = request;
     this.limit = wanted == 0 ? length : Math.min(wanted, length);
@@ -73,6 +79,7 @@ public final class ExampleDataset implements CountedValidation, CountedEpochs, R
     this.sides = other.sides;
     this.request = other.request;
     this.limit = other.limit;
+    this.longest = other.longest;
     this.validation = other.validation;
     this.bytesPerToken = other.bytesPerToken;
     this.shards = new PackedShard[examples.training().isEmpty() ? 0 : count];
@@ -87,12 +94,8 @@ public final class ExampleDataset implements CountedValidation, CountedEpochs, R
         .toArray();
   }
 
-  private void checkLengths(List<Example> all) {
-    int longest = all.stream().mapToInt(Example::length).max().orElse(0);
-    if (longest > length) {
-      throw new IllegalArgumentException(
-          "an example has " + longest + " tokens (expected at most model.context=" + length + ")");
-    }
+  private static int longest(List<Example> all) {
+    return all.stream().mapToInt(Example::length).max().orElse(0);
   }
 
   /** The shard of each training sample. */
@@ -167,6 +170,11 @@ public final class ExampleDataset implements CountedValidation, CountedEpochs, R
   /** Tokens of a sequence, T. */
   public int sequenceLength() {
     return length;
+  }
+
+  /** The most tokens that examples take of a sequence; the rest of it is always padding. */
+  public int filledLength() {
+    return Math.max(limit, longest);
   }
 
   @Override

@@ -269,7 +269,7 @@ public abstract class Decoder implements LanguageModel, HasCore {
               + given.getClass().getSimpleName()
               + " (expected Tokens: a language model trains on text)");
     }
-    if (tokens.size() > limits.batch() || tokens.length() > limits.length()) {
+    if (tokens.size() > limits.batch() || !isPaddingBeyondLimit(tokens)) {
       throw new IllegalArgumentException(
           String.format(
               Locale.ROOT,
@@ -280,6 +280,18 @@ public abstract class Decoder implements LanguageModel, HasCore {
               limits.length()));
     }
     return tokens;
+  }
+
+  /** Packs leave the padding out, so it needs no room. */
+  private boolean isPaddingBeyondLimit(Batch.Tokens tokens) {
+    for (int s = 0; s < tokens.size(); s++) {
+      for (int i = limits.length(); i < tokens.length(); i++) {
+        if (tokens.targets()[s * tokens.length() + i] != Batch.Tokens.PADDING) {
+          return false;
+        }
+      }
+    }
+    return true;
   }
 
   /**

@@ -201,6 +201,29 @@ class PackTest {
     assertEqualsSeparateExamples(model, packed());
   }
 
+  static Stream<Named<Model>> modelsOfHalfTheLength() {
+    TextLimits half = new TextLimits(SIZE, 1, LENGTH / 2, false);
+    return Stream.of(
+        Named.of("Llama", llama(VOCABULARY, 5, half)),
+        Named.of("GPT", gpt(half)),
+        Named.of("adapters", withAdapters(llama(VOCABULARY, LlamaConfig.ALL, half))));
+  }
+
+  @ParameterizedTest
+  @MethodSource("modelsOfHalfTheLength")
+  void onlyPaddingMayLieBeyondTheModelsLength(Model model) {
+    Batch.Tokens batch = padding(SIZE);
+    put(batch, put(batch, 0, 15, 8, 15), 25, 10, 25);
+    put(batch, 3 * LENGTH, LENGTH / 2, 30, LENGTH / 2);
+    assertEqualsSeparateExamples(model, batch);
+
+    put(batch, 2 * LENGTH, LENGTH / 2 + 1, 30, 35);
+    try (DeviceArena x = DEVICE.allocate("parameters", model.layout().length())) {
+      assertThatThrownBy(() -> model.loss(batch, x.all()))
+          .hasMessage("batch of 4 sequences of 80 tokens (expected at most 4 of 40)");
+    }
+  }
+
   /** Tokens that begin with {@code same} of the latest example. */
   private int[] beginningAlike(int same, int length) {
     int[] tokens = random.ints(length, 0, VOCABULARY).toArray();

@@ -21,6 +21,7 @@ import org.estafette.actor.plan.Objective;
 import org.estafette.actor.plan.RunPlan;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.loss.CrossEntropy;
+import org.estafette.algorithm.loss.Dpo;
 import org.estafette.algorithm.loss.Loss;
 import org.estafette.algorithm.loss.LossProvider;
 import org.estafette.algorithm.method.Option;
@@ -139,6 +140,11 @@ public final class ConfiguredLoss {
       model.close();
       throw e;
     }
+  }
+
+  /** Whether it is known to give the model nothing but the examples of a batch. */
+  boolean keepsExamples() {
+    return provider instanceof CrossEntropy || provider instanceof Dpo.Provider;
   }
 
   /** The value of one of its options. */

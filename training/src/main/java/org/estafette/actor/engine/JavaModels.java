@@ -62,13 +62,13 @@ public final class JavaModels implements AutoCloseable {
 
   /** A new model for one trainer. */
   Model create(Device on) {
-    return loss.applyTo(maker.create(on, limits(recompute.get()), Weights.LOADED), on);
+    return loss.applyTo(maker.create(on, limitsOfTraining(), Weights.LOADED), on);
   }
 
   /** The same only to look at. */
   Model inspect() {
     Device device = setup.devices().of(0);
-    return loss.applyTo(maker.create(device, limits(recompute.get()), Weights.INSPECTED), device);
+    return loss.applyTo(maker.create(device, limitsOfTraining(), Weights.INSPECTED), device);
   }
 
   /** A new model for validation, which needs no gradient. */
@@ -85,16 +85,30 @@ public final class JavaModels implements AutoCloseable {
     return loss.applyForValidation(maker.create(on, limitsOfValidation(), weights), on);
   }
 
-  /** A language model then keeps the activations of one block only. */
+  /**
+   * A language model then keeps the activations of one block only. It has the whole context,
+   * because it also writes samples.
+   */
   TextLimits limitsOfValidation() {
+    int context = setup.size().context();
     return setup.model().spec().isLanguageModel()
-        ? limits(true).withoutGradients()
-        : limits(recompute.get());
+        ? limits(context, true).withoutGradients()
+        : limits(context, recompute.get());
   }
 
-  private TextLimits limits(boolean recomputing) {
+  /**
+   * Padding needs no activations, but a model or a loss of the user's may rely on the whole
+   * context.
+   */
+  private TextLimits limitsOfTraining() {
+    int context = setup.size().context();
+    boolean ours = setup.model().form().isPresent() && loss.keepsExamples();
+    return limits(ours ? setup.feed().filledLength(context) : context, recompute.get());
+  }
+
+  private TextLimits limits(int length, boolean recomputing) {
     RunSize size = setup.size();
-    return new TextLimits(size.step(), size.batch(), size.context(), recomputing);
+    return new TextLimits(size.step(), size.batch(), length, recomputing);
   }
 
   /**

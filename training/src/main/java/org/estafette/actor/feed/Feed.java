@@ -110,6 +110,20 @@ public final class Feed {
         : IntStream.range(0, dataset.shards()).mapToLong(dataset::shardTokens).sum();
   }
 
+  /**
+   * The most tokens of a sequence that are no padding. Small steps of chats leave much of the
+   * context empty, unless a transform fills it.
+   */
+  public int filledLength(int context) {
+    return dataset instanceof ExampleDataset examples && !hasTransform()
+        ? Math.min(context, examples.filledLength())
+        : context;
+  }
+
+  private boolean hasTransform() {
+    return !ConfigReader.isDefault(config, "data.transform");
+  }
+
   /** A new transform for one trainer. */
   public DataTransform transform() {
     return ofTransform(transforms);
@@ -123,7 +137,7 @@ public final class Feed {
    * @throws ConfigException if the transform cannot work with such a model
    */
   public void checkTransform(Supplier<Model> models) {
-    if (!ConfigReader.isDefault(config, "data.transform")) {
+    if (hasTransform()) {
       try (Model model = models.get()) {
         DataTransform transform = transform();
         ofTransform(() -> {

@@ -197,6 +197,40 @@ final class MemoryPlanTest {
     }
   }
 
+  /** What a worker holds that trains on chats of 30 to 128 tokens. */
+  private long workerOnChats(int context, int packTokens, String... more) throws IOException {
+    List<String> settings = new ArrayList<>(List.of(more));
+    settings.addAll(
+        List.of(
+            "model.batch",
+            "1",
+            "model.context",
+            "" + context,
+            "data.pack-tokens",
+            "" + packTokens));
+    try (RunParts parts = StagedRuns.open(dir, STORIES, _ -> {}, settings.toArray(String[]::new))) {
+      return parts.engine().memory().worker().bytes();
+    }
+  }
+
+  @Test
+  void aContextThatTheStepsLeaveEmptyCostsAWorkerNothing() throws IOException {
+    assertThat(workerOnChats(512, 128))
+        .isEqualTo(workerOnChats(128, 128))
+        .isLessThan(workerOnChats(512, 512));
+  }
+
+  @Test
+  void anExampleThatIsLongerThanAStepHasRoom() throws IOException {
+    assertThat(workerOnChats(512, 2)).isEqualTo(workerOnChats(512, 30));
+  }
+
+  @Test
+  void aTransformHasTheWholeContext() throws IOException {
+    String[] noise = {"data.transform", "token-noise"};
+    assertThat(workerOnChats(512, 128, noise)).isEqualTo(workerOnChats(512, 512, noise));
+  }
+
   @Test
   void aRefusalNamesTheNumberOfWorkersThatFits() throws IOException {
     long two = estimate(placement(2, false), cpu(PLENTY)).bytes();
