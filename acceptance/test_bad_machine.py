@@ -11,7 +11,7 @@ from joining import join_line, worker_of
 from launcher import Estafette, settings
 from runs import RunFolder
 
-pytestmark = pytest.mark.scalar_kernels
+pytestmark = [pytest.mark.nightly, pytest.mark.scalar_kernels]
 
 
 def fine_tune(estafette: Estafette, run: RunFolder) -> list[object]:
@@ -30,9 +30,7 @@ def assert_whole_and_better(run: RunFolder) -> None:
     assert summary["fine_tune"]["warning"] is None
 
 
-@pytest.mark.parametrize(
-    "rate", [3, *(pytest.param(rate, marks=pytest.mark.nightly) for rate in (1e6, 1e38))]
-)
+@pytest.mark.parametrize("rate", [3, 1e6, 1e38])
 def test_a_node_that_computes_garbage_stays_out_and_both_screens_name_it(
     estafette: Estafette, rate: float
 ) -> None:
@@ -55,7 +53,6 @@ def test_a_node_that_computes_garbage_stays_out_and_both_screens_name_it(
     assert "refused" not in good.screen
 
 
-@pytest.mark.nightly
 def test_an_idle_worker_repeats_the_steps_that_are_stuck_on_a_bad_link(
     estafette: Estafette,
 ) -> None:

@@ -110,6 +110,7 @@ def test_a_trainer_with_frozen_layers_trains_each_sample_once_across_a_resume(
     assert ours == pytest.approx(saved)
 
 
+@pytest.mark.nightly
 def test_trl_trains_an_adapter_in_two_jvms_that_peft_opens(
     estafette: Estafette, tmp_path: Path, base: Path
 ) -> None:

@@ -163,9 +163,8 @@ def test_a_copy_that_differs_is_never_used_silently(network: Network) -> None:
     assert weights.name in node.screen and tokenizer.name in node.screen
 
 
-@pytest.mark.parametrize(
-    "behind_router", [pytest.param(False, marks=pytest.mark.nightly), True], ids=["member", "guest"]
-)
+@pytest.mark.nightly
+@pytest.mark.parametrize("behind_router", [False, True], ids=["member", "guest"])
 @pytest.mark.scalar_kernels
 def test_a_laptop_comes_back_after_sleep_and_with_a_new_address(
     network: Network, behind_router: bool

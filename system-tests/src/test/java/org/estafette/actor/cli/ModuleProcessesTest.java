@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Module servers as processes that are killed. */
 @Timeout(900)
-@Tag("system")
+@Tag("nightly")
 final class ModuleProcessesTest {
   @TempDir Path dir;
   private Programs programs;
@@ -162,7 +162,6 @@ final class ModuleProcessesTest {
   }
 
   @Test
-  @Tag("nightly")
   void shouldFillTheServersAgainAfterAFailover() throws Exception {
     Process train = train("--standby", "0");
     long saved = save();
