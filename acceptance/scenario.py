@@ -39,9 +39,11 @@ KEYS: dict[str, dict[str, object]] = {
         "strategy": "async",
         "regions.names": json.dumps(REGIONS),
         "regions.pushes": 2,
-        # They meet a dozen times. With the default share their models can stay so far apart that
-        # the run's, which lies between them, has learned nothing.
+        # In so short a run, their models can stay so far apart that the run's, which lies between
+        # them, has learned nothing. Rounds that follow the timing would make that a matter of luck.
         "regions.merge": 0.75,
+        "local-steps.schedule": "fixed",
+        "local-steps.count": 2,
     },
     "gossip": {"strategy": "gossip"},
     "relay": {"strategy": "relay"},
