@@ -119,7 +119,7 @@ record TorchMemory(Engine.Setup setup, TorchDevices devices) {
       // Each layer's input is about a twentieth of it, and the backward pass holds one layer twice.
       numbers *= Math.min(1, 0.05 + 2.0 / layers);
     }
-    // With room for the longest sequence alone, the estimate was below the peak of short chats.
+    // Short chats need more than their longest sequence explains, so it counts twice.
     long length = Math.min(size.context(), 2L * setup.feed().filledLength(size.context()));
     long tokens = Math.max(Passes.of(size, devices.of(0)).tokens(), (pairs ? 2 : 1) * length);
     // Norms compute in float32 whatever the precision.
