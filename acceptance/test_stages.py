@@ -65,6 +65,7 @@ def test_two_nodes_that_are_too_small_train_a_real_model_and_one_is_replaced(
     assert oracle.expected_loss(oracle.load(run.model()), run.model(), held_out) < before - 0.2
 
 
+@pytest.mark.nightly
 def test_a_guest_on_a_slow_link_fetches_only_its_own_layers(
     network: Network, pretrained: Pretrained
 ) -> None:

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs as real processes that are killed and interrupted. */
 @Timeout(150)
-@Tag("system")
+@Tag("nightly")
 final class ProcessesTest {
   @TempDir Path dir;
   private Programs programs;
@@ -171,7 +171,6 @@ final class ProcessesTest {
   }
 
   @Test
-  @Tag("nightly")
   @Timeout(300)
   void shouldInjectPlannedFaultsIntoWorkerProcesses() throws Exception {
     Path plan =
@@ -213,7 +212,6 @@ final class ProcessesTest {
   }
 
   @Test
-  @Tag("nightly")
   void shouldPassTheKeysToWorkerProcesses() throws Exception {
     Path keys = dir.resolve("keys");
     org.estafette.actor.security.KeyFolderGenerator.create(keys, List.of(), 9, false);
@@ -224,7 +222,6 @@ final class ProcessesTest {
   }
 
   @Test
-  @Tag("nightly")
   void shouldRepairTheTreeAroundAnInnerWorkerThatIsKilledAndAttachItsReplacement()
       throws Exception {
     Path text = TinyRuns.text(dir);
@@ -297,7 +294,6 @@ final class ProcessesTest {
 
   /** By Ctrl+C, and then by closing the terminal. */
   @Test
-  @Tag("nightly")
   void shouldCheckpointWhenInterruptedAndFinishWhenResumed() throws Exception {
     Path text = TinyRuns.text(dir);
     String[] command = train(text, "600000");

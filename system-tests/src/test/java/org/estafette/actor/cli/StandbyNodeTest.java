@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * over: failover across machines, tested on one.
  */
 @Timeout(900)
-@Tag("system")
+@Tag("nightly")
 final class StandbyNodeTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(240);
   private static final Pattern GOES_ON =
@@ -201,7 +201,6 @@ final class StandbyNodeTest {
   }
 
   @Test
-  @Tag("acceptance")
   void shouldContinueWhenAPlainTrainIsKilled() throws Exception {
     assertFailover(List.of());
   }
@@ -210,20 +209,17 @@ final class StandbyNodeTest {
    * As when the whole machine dies: the launcher, its server and its standby process die together.
    */
   @Test
-  @Tag("nightly")
   void shouldContinueWhenALauncherWithItsServersIsKilled() throws Exception {
     assertFailover(List.of("--processes", "--standby"));
   }
 
   @Test
-  @Tag("nightly")
   void shouldBeginAnotherClusterIfTheFirstEndsWithItsOldestNode() throws Exception {
     assertFailover(List.of(), "--set", "cluster.survivors=oldest");
     assertThat(output("standby")).contains("no heartbeat for ", "the run continues here");
   }
 
   @Test
-  @Tag("nightly")
   void shouldContinueAmongNodesWithKeys() throws Exception {
     Path keys = dir.resolve("keys");
     KeyFolderGenerator.create(keys, List.of(), 9, false);

@@ -99,7 +99,9 @@ final class FailoverTest {
   @ParameterizedTest
   @ValueSource(strings = {"async", "sync"})
   void shouldSaveAndReportWhyWhenItsMediaDriverIsGone(String strategy) throws Exception {
-    try (RunParts parts = parts("tokens", "100000000", "strategy", strategy)) {
+    // The plan starts one worker, and a first synchronous round would wait for a second.
+    try (RunParts parts =
+        parts("tokens", "100000000", "strategy", strategy, "workers.count", "1")) {
       StateCheckpoints own = parts.checkpoints(checkpoints(), 3, "tiny");
       Coordinator.Plan plan = plan(parts, own);
       try (Coordinator coordinator = Coordinator.start(plan)) {
