@@ -12,6 +12,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.estafette.algorithm.tokenizer.ChatMessage;
 import org.estafette.format.tokenizer.jinja.Function;
@@ -66,18 +67,32 @@ final class ChatTemplate {
     variables.put("tools", null);
     variables.put("documents", null);
     variables.put("add_generation_prompt", true);
-    variables.put(
-        "strftime_now",
-        (Function)
-            (arguments, named) ->
-                date(String.valueOf(arguments.getFirst()), ZonedDateTime.now(clock)));
-    variables.put(
+    define("strftime_now", "format", format -> date(format, ZonedDateTime.now(clock)));
+    define(
         "raise_exception",
-        (Function)
-            (arguments, named) -> {
-              throw new IllegalArgumentException(
-                  "the model's chat template rejected the conversation: " + arguments.getFirst());
-            });
+        "message",
+        message -> {
+          throw new IllegalArgumentException(
+              "the model's chat template rejected the conversation: " + message);
+        });
+  }
+
+  /** Offers the template a function of one text, which it may pass by position or by name. */
+  private void define(String name, String parameter, UnaryOperator<String> body) {
+    Function function =
+        (arguments, named) -> {
+          if (arguments.isEmpty() && !named.containsKey(parameter)) {
+            throw new IllegalArgumentException(
+                "the template calls "
+                    + name
+                    + " without an argument (expected a "
+                    + parameter
+                    + ")");
+          }
+          return body.apply(
+              String.valueOf(arguments.isEmpty() ? named.get(parameter) : arguments.getFirst()));
+        };
+    variables.put(name, function);
   }
 
   /** The prompt for the model's next answer. */

@@ -22,6 +22,23 @@ class ChatTemplateTest {
   private static final Clock CLOCK =
       Clock.fixed(Instant.parse("2026-06-05T12:00:00Z"), ZoneOffset.UTC);
 
+  @ParameterizedTest
+  @CsvSource(
+      quoteCharacter = '"',
+      value = {
+        "raise_exception(), calls raise_exception without an argument (expected a message)",
+        "strftime_now(), calls strftime_now without an argument (expected a format)",
+        "raise_exception(message='no tools'), rejected the conversation: no tools",
+        "raise_exception(strftime_now(format='%Y')), rejected the conversation: 2026"
+      })
+  void theFunctionsOfTransformersShouldNeedTheirArgumentByPositionOrName(
+      String call, String message) {
+    ChatTemplate template = new ChatTemplate("{{ " + call + " }}", Map.of(), CLOCK);
+    assertThatThrownBy(() -> template.write(List.of(new ChatMessage("user", "Hi"))))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContaining(message);
+  }
+
   @Test
   void shouldWriteWhatPythonWrites() throws IOException {
     JsonNode cases =
