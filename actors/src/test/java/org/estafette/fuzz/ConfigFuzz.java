@@ -11,6 +11,11 @@ import org.estafette.actor.config.ConfigReader;
 public final class ConfigFuzz {
   private ConfigFuzz() {}
 
+  /** Loads the reader's classes, so that instrumenting them does not count as an input's time. */
+  public static void fuzzerInitialize() {
+    ConfigReader.render(ConfigReader.read(null, Map.of()));
+  }
+
   /** A text of HOCON. */
   public static void fuzzerTestOneInput(byte[] data) {
     String text = new String(data, StandardCharsets.UTF_8);

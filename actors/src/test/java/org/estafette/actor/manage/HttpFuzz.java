@@ -23,6 +23,11 @@ public final class HttpFuzz {
 
   private HttpFuzz() {}
 
+  /** Loads the reader's classes, so that instrumenting them does not count as an input's time. */
+  public static void fuzzerInitialize() {
+    ConfigReader.read(null, Map.of());
+  }
+
   /** URI, Origin and body. */
   public static void fuzzerTestOneInput(byte[] data) {
     String[] parts = new String(data, StandardCharsets.UTF_8).split("\n", 3);
