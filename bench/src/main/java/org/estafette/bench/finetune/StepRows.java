@@ -15,6 +15,9 @@ final class StepRows {
   /** The peer's modes that compute in float32. */
   static final List<String> FLOAT32_MODES = List.of("float32", "onednn", "compiled");
 
+  private static final List<String> BFLOAT16_MODES =
+      List.of("autocast", "bfloat16", "compiled-autocast", "compiled-bfloat16");
+
   private static final int CONTEXT = 512;
 
   private static final List<String> ALL = List.of();
@@ -42,8 +45,7 @@ final class StepRows {
   private void add(Map<String, Row> rows, String peer, String trained, List<String> options)
       throws IOException {
     for (String mode :
-        Bfloat16Units.modes(
-            Bfloat16Units.cpuinfo(), FLOAT32_MODES, List.of("autocast", "bfloat16"))) {
+        Bfloat16Units.modes(Bfloat16Units.cpuinfo(), FLOAT32_MODES, BFLOAT16_MODES)) {
       rows.put(peer + "-" + mode, row -> peer(row, trained, mode));
     }
     rows.put(trained, row -> ours(row, command(row, 1, options)));

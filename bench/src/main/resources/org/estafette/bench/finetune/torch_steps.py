@@ -6,7 +6,8 @@ After two steps to warm up, it times STEPS steps of AdamW on one sequence of 512
 
 MODE is float32, onednn, compiled, autocast or bfloat16. The first three compute in float32.
 "onednn" takes the matrix products from oneDNN, because MKL leaves AVX-512 unused on AMD's
-processors. "compiled" gives each layer to torch.compile.
+processors. "compiled" gives each layer to torch.compile, and so do compiled-autocast and
+compiled-bfloat16.
 """
 
 import json
@@ -49,7 +50,7 @@ def linear_in_onednn(layer: Any, x: torch.Tensor) -> Any:
 
 
 def load(name: str, trained: str, mode: str) -> Any:
-    dtype = torch.bfloat16 if mode == "bfloat16" else torch.float32
+    dtype = torch.bfloat16 if mode.endswith("bfloat16") else torch.float32
     model: Any = AutoModelForCausalLM.from_pretrained(name, dtype=dtype, attn_implementation="sdpa")
     layers = model.model.layers
     if trained == "lora":
@@ -57,7 +58,7 @@ def load(name: str, trained: str, mode: str) -> Any:
         model = get_peft_model(model, LoraConfig(r=16, target_modules="all-linear"))
     if mode == "onednn":
         setattr(torch.nn.Linear, "forward", linear_in_onednn)
-    if mode == "compiled":
+    if mode.startswith("compiled"):
         for layer in layers:  # They share their code, whereas the whole model takes many minutes.
             layer.compile()
     return model.train()
@@ -73,7 +74,7 @@ def main(name: str, text: str, trained: str, mode: str, steps: str, out: str) ->
 
     def step(number: int) -> float:
         batch = batches[number % len(batches)]
-        with torch.autocast("cpu", torch.bfloat16, enabled=mode == "autocast"):
+        with torch.autocast("cpu", torch.bfloat16, enabled=mode.endswith("autocast")):
             loss = model(batch, labels=batch, use_cache=False).loss
         loss.backward()
         torch.nn.utils.clip_grad_norm_(parameters, 1, foreach=True)
