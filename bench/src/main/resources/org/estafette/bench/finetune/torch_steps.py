@@ -4,10 +4,9 @@ Usage: torch_steps.py MODEL TEXT all|lora MODE STEPS OUT.json
 
 After two steps to warm up, it times STEPS steps of AdamW on one sequence of 512 tokens each.
 
-MODE is float32, onednn, compiled, autocast or bfloat16. The first three compute in float32.
-"onednn" takes the matrix products from oneDNN, because MKL leaves AVX-512 unused on AMD's
-processors. "compiled" gives each layer to torch.compile, and so do compiled-autocast and
-compiled-bfloat16.
+The modes float32, onednn and compiled compute in float32, and the modes autocast, bfloat16,
+compiled-autocast and compiled-bfloat16 in bfloat16. "onednn" takes the matrix products from oneDNN,
+because MKL leaves AVX-512 unused on AMD's processors. "compiled" gives each layer to torch.compile.
 """
 
 import json
