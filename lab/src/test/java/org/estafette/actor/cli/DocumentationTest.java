@@ -33,7 +33,7 @@ final class DocumentationTest {
   /** Files that a run or a user has, and not the repository. */
   private static final Pattern ELSEWHERE =
       Pattern.compile(
-          "(runs|logs|\\.\\./shared|checkpoints|target|my|my/.*|/dev/shm|keys|ca|gateway|machines|corrupt-version-…|\\.writing-)(/.*)?"
+          "(runs|logs|\\.\\./shared|checkpoints|target|my|my/.*|keys|ca|gateway|machines|corrupt-version-…|\\.writing-)(/.*)?"
               + "|(config\\.conf|metrics\\.jsonl|summary\\.json|report\\.html|tables\\.md|figures\\.html"
               + "|(best|base)\\.conf|(results|sweep)\\.json|trials(\\.jsonl|/.*)"
               + "|pairing\\.json|privacy\\.jsonl?|validation\\.json|(train|validation|test)\\.jsonl"
@@ -206,9 +206,8 @@ final class DocumentationTest {
 
   private static boolean there(Markdown page, String code) {
     String path = code.replaceFirst("^\\./", "").replaceFirst("/$", "");
-    if (ELSEWHERE.matcher(path).matches()
-        || path.matches(
-            "(/estafette|/metrics|/ready|/alive|/cluster/members|application|text).*")) {
+    // An absolute path is an endpoint or a file of the reader's machine, which this one may lack.
+    if (ELSEWHERE.matcher(path).matches() || path.matches("(/|application|text).*")) {
       return true;
     }
     if (Files.exists(InProcessCli.ROOT.resolve(path))
