@@ -148,9 +148,10 @@ public abstract class FaultyRuns {
 
   @Test
   void shouldRefuseNanPushesAndContinueWithTheOthers() throws Exception {
+    // The poison outlasts even a slow run: after it, quarantine would refuse good pushes too.
     Ended ended =
         run(
-            "list = [{ kind = poison, who = worker-0, venom = nan, at-version = 1, seconds = 1s"
+            "list = [{ kind = poison, who = worker-0, venom = nan, at-version = 1, seconds = 1h"
                 + " }]");
     List<Metric.PushRecord> refused =
         ended.pushes().filter(p -> p.outcome() == Metric.PushStatus.REFUSED).toList();
