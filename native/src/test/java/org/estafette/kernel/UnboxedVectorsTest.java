@@ -57,6 +57,14 @@ class UnboxedVectorsTest {
         kernel("dot", () -> Lanes.set(out, (float) OuterKernels.best().dot(x, y, N))),
         kernel("finite", () -> Lanes.set(out, OuterKernels.best().isFinite(x, N) ? 1 : 0)),
         kernel("random rounding", () -> BlockQuantizer.of(8).quantize(x, N, 1)),
+        // Before the next two: the JIT inlines less in a branch that it has found to be rare.
+        kernel(
+            "4 bits now and then",
+            () -> {
+              for (int i = 0; i < 200; i++) {
+                roundTrip(BlockQuantizer.of(i == 0 ? 4 : 8), x, packed, out);
+              }
+            }),
         kernel("8 bits", () -> roundTrip(BlockQuantizer.of(8), x, packed, out)),
         kernel("4 bits", () -> roundTrip(BlockQuantizer.of(4), x, packed, out)),
         kernel(
