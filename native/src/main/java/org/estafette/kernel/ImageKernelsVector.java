@@ -182,7 +182,9 @@ final class ImageKernelsVector implements ImageKernels {
     for (int r = 0; r < rows; r++) {
       long row = in + 4L * r * step;
       for (int i = 0; i < run; i += channels) {
-        max = max.max(Lanes.load(row + 4L * i, mask));
+        // The JIT knows the class of a loaded vector. For a loop's variable it needs a profile,
+        // and if it has none yet, the loop allocates its vectors for good.
+        max = Lanes.load(row + 4L * i, mask).max(max);
       }
     }
     Lanes.store(max, out, mask);
