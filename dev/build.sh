@@ -74,10 +74,12 @@ fresh() {
   return $status
 }
 
+# Without the bytecode that Python leaves when a test imports the engine.
 fingerprint() {
   local sum=(sha256sum)
   command -v sha256sum >/dev/null || sum=(shasum -a 256)
-  (cd "$here" && find "${sources[@]}" -type f -print0 | LC_ALL=C sort -z | xargs -0 "${sum[@]}" | "${sum[@]}" | cut -c1-32)
+  (cd "$here" && find "${sources[@]}" -name __pycache__ -prune -o -type f -print0 |
+    LC_ALL=C sort -z | xargs -0 "${sum[@]}" | "${sum[@]}" | cut -c1-32)
 }
 
 build() {
