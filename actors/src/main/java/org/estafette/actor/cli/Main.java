@@ -110,14 +110,18 @@ public final class Main {
    * command looks for no others, which speeds up startup.
    */
   static int execute(String... args) {
-    String name = args.length > 0 ? args[0] : "";
+    return commandLine(args.length > 0 ? args[0] : "").execute(args);
+  }
+
+  /** With only the command of that name, or with all if there is none. */
+  static CommandLine commandLine(String name) {
     List<Class<?>> commands = named(name, BUILT_IN);
     if (commands.isEmpty()) {
       List<Class<?>> all = allCommands();
       List<Class<?>> provided = named(name, all);
       commands = provided.isEmpty() ? all : provided;
     }
-    return commandLine(commands).execute(args);
+    return commandLine(commands);
   }
 
   /** The built-in commands and those of other modules, in the order of {@code --help}. */

@@ -1,7 +1,7 @@
 package org.estafette.actor.cli;
 
-import com.typesafe.config.ConfigFactory;
 import java.lang.management.ManagementFactory;
+import org.estafette.actor.cluster.NodeActorSystem;
 import org.estafette.kernel.GemmProviders;
 import org.estafette.kernel.RowKernels;
 import org.slf4j.Logger;
@@ -22,7 +22,7 @@ final class Preloader implements AutoCloseable {
             .name("estafette-preloading")
             .start(() -> {
               try {
-                var _ = ConfigFactory.defaultReference();
+                var _ = NodeActorSystem.reference();
                 var _ =
                     ManagementFactory.getPlatformMBeanServer(); // Akka's cluster registers here.
                 if (computes) {

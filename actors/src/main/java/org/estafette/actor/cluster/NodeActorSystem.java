@@ -20,7 +20,6 @@ import java.util.Collections;
 import java.util.Enumeration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -94,7 +93,7 @@ public final class NodeActorSystem {
                     ? ConfigFactory.parseResources("estafette-akka-quick.conf")
                     : ConfigFactory.empty())
             .withFallback(ConfigFactory.parseResources("estafette-akka.conf"))
-            .withFallback(ConfigFactory.defaultReference())
+            .withFallback(reference())
             .resolve();
     // A strategy that the user has given to Akka itself prevails.
     if (cluster.survivors() == Survivors.SERVER
@@ -126,29 +125,45 @@ public final class NodeActorSystem {
         ConfigFactory.parseMap(own)
             .withFallback(config.source().withOnlyPath("akka"))
             .withFallback(ConfigFactory.parseResources("estafette-akka.conf"))
-            .withFallback(ConfigFactory.defaultReference())
+            .withFallback(reference())
             .resolve());
+  }
+
+  private static <T> ActorSystem<T> create(Behavior<T> guardian, Config config) {
+    return ActorSystem.create(
+        guardian, NAME, BootstrapSetup.create(config).withClassloader(WithoutManifests.get()));
+  }
+
+  /** The libraries' defaults. They are parsed again whenever another class loader asks for them. */
+  public static Config reference() {
+    return ConfigFactory.defaultReference(WithoutManifests.get());
   }
 
   /**
    * Hides the jars' manifests from Akka, which reads them all to compare its modules' versions, and
    * so verifies each signed jar. The build sets these versions.
    */
-  private static <T> ActorSystem<T> create(Behavior<T> guardian, Config config) {
-    ClassLoader usual =
-        Objects.requireNonNullElse(
-            Thread.currentThread().getContextClassLoader(), NodeActorSystem.class.getClassLoader());
-    ClassLoader withoutManifests =
-        new ClassLoader(usual) {
-          @Override
-          public Enumeration<URL> getResources(String name) throws IOException {
-            return name.equals(JarFile.MANIFEST_NAME)
-                ? Collections.emptyEnumeration()
-                : super.getResources(name);
-          }
-        };
-    return ActorSystem.create(
-        guardian, NAME, BootstrapSetup.create(config).withClassloader(withoutManifests));
+  private static final class WithoutManifests extends ClassLoader {
+    private static final ClassLoader OWN =
+        new WithoutManifests(NodeActorSystem.class.getClassLoader());
+
+    private WithoutManifests(ClassLoader usual) {
+      super(usual);
+    }
+
+    static ClassLoader get() {
+      ClassLoader usual = Thread.currentThread().getContextClassLoader();
+      return usual == null || usual.equals(OWN) || usual.equals(OWN.getParent())
+          ? OWN
+          : new WithoutManifests(usual);
+    }
+
+    @Override
+    public Enumeration<URL> getResources(String name) throws IOException {
+      return name.equals(JarFile.MANIFEST_NAME)
+          ? Collections.emptyEnumeration()
+          : super.getResources(name);
+    }
   }
 
   /** Terminates the system and waits for up to 20 seconds. */

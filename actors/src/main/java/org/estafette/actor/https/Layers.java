@@ -2,6 +2,7 @@ package org.estafette.actor.https;
 
 import akka.NotUsed;
 import akka.actor.ActorSystem;
+import akka.actor.ExtendedActorSystem;
 import akka.event.NoLogging;
 import akka.http.javadsl.Http;
 import akka.http.javadsl.model.HttpRequest;
@@ -82,13 +83,15 @@ final class Layers {
 
   Layers(ActorSystem system, Requests requests) {
     this.requests = requests;
-    ServerSettings settings = ServerSettings.create(SETTINGS.withFallback(defaults()));
+    ServerSettings settings = ServerSettings.create(SETTINGS.withFallback(defaults(system)));
     // Akka would log what strangers send, and a line for every broken connection.
     this.http = Http.get(system).serverLayer(settings, Optional.empty(), NoLogging.getInstance());
   }
 
-  private static Config defaults() {
-    return ConfigFactory.defaultReference(Http.class.getClassLoader());
+  /** The system's class loader has parsed them already. */
+  private static Config defaults(ActorSystem system) {
+    return ConfigFactory.defaultReference(
+        ((ExtendedActorSystem) system).dynamicAccess().classLoader());
   }
 
   /** Answers the decrypted bytes of a connection. */

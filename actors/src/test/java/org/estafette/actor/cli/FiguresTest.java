@@ -56,6 +56,7 @@ final class FiguresTest {
     Stream.concat(
             Stream.of(
                 "data.kind=mixture",
+                "data.mixture=local-methods",
                 "model.kind=mlp",
                 "tokens=4000",
                 "local-steps.count=4",

@@ -138,7 +138,8 @@ final class TensorRanges {
    * @throws IllegalArgumentException if it is anything else
    */
   static SortedMap<String, List<Integer>> read(JsonNode json) {
-    SortedMap<String, List<Integer>> shapes = new TreeMap<>(ORDER);
+    // Sorted last, so that too many names are refused before they are compared.
+    Map<String, List<Integer>> shapes = new LinkedHashMap<>();
     long room = MAX_CHARACTERS;
     for (Map.Entry<String, JsonNode> e : json.properties()) {
       checkName(e.getKey());
@@ -157,7 +158,9 @@ final class TensorRanges {
       }
       room = expand(e.getKey(), sizes.valueStream().map(JsonNode::intValue).toList(), shapes, room);
     }
-    return shapes;
+    SortedMap<String, List<Integer>> sorted = new TreeMap<>(ORDER);
+    sorted.putAll(shapes);
+    return sorted;
   }
 
   private static void checkName(String name) {

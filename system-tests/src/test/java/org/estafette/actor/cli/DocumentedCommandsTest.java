@@ -173,7 +173,8 @@ final class DocumentedCommandsTest {
       shrink(args);
     }
     if (!run) {
-      CommandLine.ParseResult parsed = Main.commandLine().parseArgs(args.toArray(String[]::new));
+      CommandLine.ParseResult parsed =
+          Main.commandLine(args.getFirst()).parseArgs(args.toArray(String[]::new));
       assertThat(parsed.hasSubcommand()).isTrue();
       args.stream()
           .filter(a -> a.startsWith(InProcessCli.ROOT + "/conf/"))

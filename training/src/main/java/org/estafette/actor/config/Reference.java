@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.method.MethodProvider;
@@ -18,6 +19,9 @@ import org.estafette.algorithm.method.Scope;
  * {@linkplain RunConfig#KEYS keys of the sections} and the options of the registered methods.
  */
 final class Reference {
+  /** By the names of the chosen methods. A run asks for its defaults hundreds of times. */
+  private static final Map<List<String>, Config> DEFAULTS = new ConcurrentHashMap<>();
+
   private static final Keys KEYS = withMethods();
 
   static final Config CONFIG = ConfigFactory.parseString(KEYS.hocon());
@@ -67,14 +71,23 @@ final class Reference {
    * The chosen methods' own defaults: two methods may share an option but need different values.
    */
   static Config defaults(Config all) {
-    StringBuilder own = new StringBuilder();
+    List<String> names = new ArrayList<>();
     for (MethodKind<?> kind : MethodKind.ALL) {
       String name = kind.registeredName(String.valueOf(all.getAnyRef("estafette." + kind.key())));
       if (kind == MethodKind.LOCAL_STEPS && name.equals("auto")) {
         name = "dylu"; // Or "fixed", which has no options.
       }
+      names.add(kind.methods().find(name).isPresent() ? name : "");
+    }
+    return DEFAULTS.computeIfAbsent(names, Reference::defaultsOf);
+  }
+
+  private static Config defaultsOf(List<String> names) {
+    StringBuilder own = new StringBuilder();
+    for (int i = 0; i < names.size(); i++) {
+      MethodKind<?> kind = MethodKind.ALL.get(i);
       kind.methods()
-          .find(name)
+          .find(names.get(i))
           .ifPresent(chosen -> {
             for (Option<?> option : chosen.methodInfo().options()) {
               own.append(

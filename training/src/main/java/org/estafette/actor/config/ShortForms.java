@@ -1,9 +1,12 @@
 package org.estafette.actor.config;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigObject;
+import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.estafette.algorithm.mailbox.QueueOptions;
@@ -29,14 +32,24 @@ final class ShortForms {
    * @param unit of durations that have none
    */
   static Config expand(Config config, String unit) {
-    Config all = config;
-    for (Map.Entry<String, ConfigValue> e : config.entrySet()) {
-      Object expanded = expand(e.getValue().unwrapped(), defaultOf(e.getKey()), unit);
-      if (expanded != null) {
-        all =
-            all.withValue(
-                e.getKey(),
-                ConfigValueFactory.fromAnyRef(expanded).withOrigin(e.getValue().origin()));
+    return expand(config.root(), "", unit).toConfig();
+  }
+
+  /** Walks the tree itself, because {@link Config#entrySet} hashes every section many times. */
+  private static ConfigObject expand(ConfigObject section, String prefix, String unit) {
+    ConfigObject all = section;
+    for (String name : section.keySet()) {
+      ConfigValue value = Objects.requireNonNull(section.get(name));
+      String key = prefix + (name.contains(".") ? ConfigUtil.quoteString(name) : name);
+      if (value instanceof ConfigObject inner) {
+        all = all.withValue(name, expand(inner, key + ".", unit));
+      } else if (value.unwrapped() != null) {
+        Object expanded = expandValue(value.unwrapped(), defaultOf(key), unit);
+        if (expanded != null) {
+          all =
+              all.withValue(
+                  name, ConfigValueFactory.fromAnyRef(expanded).withOrigin(value.origin()));
+        }
       }
     }
     return all;
@@ -49,7 +62,8 @@ final class ShortForms {
   }
 
   /** Null if the value is not shorthand. The key's default shows its type. */
-  private static @Nullable Object expand(Object given, @Nullable Object defaultValue, String unit) {
+  private static @Nullable Object expandValue(
+      Object given, @Nullable Object defaultValue, String unit) {
     if (defaultValue instanceof String text && DURATION.matcher(text).matches()) {
       return NUMBER.matcher(given.toString()).matches() ? given + unit : null;
     }

@@ -229,8 +229,10 @@ final class EpochsTest {
         "epochs=1 workers.count=4 simulation.regions.count=2 simulation.regions.servers=true | a"
             + " region trains on",
         "data.partition=by-source | examples have none",
-        "data.kind=mixture model.kind=mlp data.order=short-first | equally long",
-        "data.kind=mixture model.kind=mlp data.transform=token-noise | expected text or chats"
+        "data.kind=mixture data.mixture=local-methods model.kind=mlp data.order=short-first |"
+            + " equally long",
+        "data.kind=mixture data.mixture=local-methods model.kind=mlp data.transform=token-noise |"
+            + " expected text or chats"
       })
   void whatCannotBeKeptShouldBeRefused(String settings, String reason) {
     assertThatThrownBy(() -> open(settings))
