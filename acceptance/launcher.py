@@ -110,6 +110,14 @@ class Estafette:
     def run(self, *arguments: object, status: int | None = 0) -> Command:
         return self.start(*arguments).wait(status)
 
+    def compile_command(self, name: str) -> Path:
+        """Compiles a command of this suite, and returns the folder for ESTAFETTE_CLASSPATH."""
+        self.run("compile", Path(__file__).with_name(f"{name}.java"), "--to", "classes")
+        services = self.folder / "classes/META-INF/services"
+        services.mkdir(parents=True)
+        (services / "org.estafette.actor.cli.CommandProvider").write_text(name)
+        return self.folder / "classes"
+
     def signal(self, number: int) -> None:
         """Signals all commands that were started here."""
         for command in self._commands:

@@ -15,16 +15,12 @@ class Resident:
 
     def __init__(self, folder: Path, jvm_flags: str) -> None:
         self._folder = folder
+        classes = Estafette(folder).compile_command("ResidentCommand")
         self._environment = dict(
-            os.environ, ESTAFETTE_CLASSPATH=str(folder / "classes"), ESTAFETTE_OPTS=jvm_flags
+            os.environ, ESTAFETTE_CLASSPATH=str(classes), ESTAFETTE_OPTS=jvm_flags
         )
         self._jvm: subprocess.Popen[str] | None = None
         self._count = 0
-        source = Path(__file__).with_name("ResidentCommand.java")
-        Estafette(folder).run("compile", source, "--to", "classes")
-        services = folder / "classes/META-INF/services"
-        services.mkdir(parents=True)
-        (services / "org.estafette.actor.cli.CommandProvider").write_text(source.stem)
 
     def run(self, *arguments: object, status: int = 0) -> Output:
         self._jvm = jvm = self._jvm or subprocess.Popen(

@@ -98,11 +98,7 @@ def test_adapters_are_on_linear_layers_of_every_family(
     configs.write_text("".join(
         json.dumps(family.config | {"estafette_tensors": family.stored}) + "\n"
         for family in families))
-    estafette.run("compile", Path(__file__).with_name("AdaptedModules.java"), "--to", "classes")
-    services = estafette.folder / "classes/META-INF/services"
-    services.mkdir(parents=True)
-    (services / "org.estafette.actor.cli.CommandProvider").write_text("AdaptedModules")
-    monkeypatch.setenv("ESTAFETTE_CLASSPATH", str(estafette.folder / "classes"))
+    monkeypatch.setenv("ESTAFETTE_CLASSPATH", str(estafette.compile_command("AdaptedModules")))
     lines = estafette.run("adapted-modules", configs).stdout.splitlines()
 
     checked = 0

@@ -22,6 +22,8 @@ ENDS = {
     "phi3": "<|end|>",
     "mistral": "</s>",
 }
+# For AnswerParserTest, which needs only the templates.
+ANSWER_FORMATS = ["gemma4_v5", "glm4moe", "gptoss", "olmo3_instruct_v2", "qwen3_5_think"]
 SPECIAL = ["<s>", *sorted(set(ENDS.values())), "<|im_start|>", "<start_of_turn>"]
 
 
@@ -46,6 +48,8 @@ def main() -> None:
     tokenizer = PreTrainedTokenizerFast(tokenizer_object=core, bos_token="<s>", eos_token="</s>")
     tokenizer.save_pretrained("tokenizer")
     shipped = Path(trl.__file__).parent / "chat_templates"
+    for name in ANSWER_FORMATS:
+        shutil.copy(shipped / f"{name}.jinja", ".")
     cases = []
     for name in ENDS:
         for file in (f"{name}.jinja", f"{name}_training.jinja"):

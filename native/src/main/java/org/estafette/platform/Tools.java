@@ -3,6 +3,7 @@ package org.estafette.platform;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -130,6 +131,7 @@ public final class Tools {
     byte[] text;
     try (InputStream in = process.getInputStream()) {
       text = in.readNBytes(MAX_OUTPUT_BYTES);
+      in.transferTo(OutputStream.nullOutputStream()); // A closed pipe would end the program.
     }
     return new Output(process.waitFor(), new String(text, StandardCharsets.UTF_8));
   }

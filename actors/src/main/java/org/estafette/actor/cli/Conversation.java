@@ -20,7 +20,7 @@ final class Conversation {
   /** Messages that are never forgotten: the system message, if there is one. */
   private final int kept;
 
-  /** Continues a text and prints it; returns what it has printed. */
+  /** Continues a text and prints it; returns the content of the assistant's message. */
   @FunctionalInterface
   interface Answer {
     String to(int[] text);

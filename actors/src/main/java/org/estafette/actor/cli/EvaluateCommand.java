@@ -448,9 +448,7 @@ final class EvaluateCommand implements Callable<Integer> {
     Predicate<String> chosen =
         key -> key.equals(ChatSettings.CONTEXT) ? contextGiven : config.typed(key);
     RunConfig read = with(config, ChatSettings.of(config, chosen, true));
-    return contextGiven || !score.isGiven()
-        ? read
-        : with(read, ChatSettings.forAnswers(read, score::context));
+    return contextGiven || !score.isGiven() ? read : with(read, ChatSettings.forLongest(read));
   }
 
   private static RunConfig with(RunConfig config, Map<String, String> more) {
@@ -490,6 +488,7 @@ final class EvaluateCommand implements Callable<Integer> {
       settings.put("engine", "java"); // Only it can measure these.
     }
     settings.putAll(chats.settings());
+    settings.putAll(score.settings());
     settings.putAll(given);
     if (data != null) {
       settings.put(

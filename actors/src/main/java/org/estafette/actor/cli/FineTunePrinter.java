@@ -1,10 +1,13 @@
 package org.estafette.actor.cli;
 
 import java.io.PrintStream;
+import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 import org.estafette.actor.record.FineTuneResult;
 import org.estafette.actor.record.HeldOutQuestion;
+import org.estafette.actor.record.TaskScore;
+import org.estafette.actor.record.TaskScores;
 import org.jspecify.annotations.Nullable;
 
 /** Prints what a fine-tune has achieved: answers and losses before and after, and any warning. */
@@ -36,10 +39,33 @@ final class FineTunePrinter {
           result.complete() ? "after" : "so far",
           result.measuredOn());
     }
-    if (result.score() != null) {
-      out.println("  score     " + result.score());
+    TaskScores scores = result.score();
+    if (scores != null) {
+      scores.output().forEach(line -> out.println("  function  " + line));
+      metrics(out, scores.before(), " before");
+      metrics(out, scores.after(), " after");
+      out.println("  score     " + scores);
     }
-    result.warnings().forEach(warning -> out.println("  warning   " + warning));
+    warnings(out, result.warnings());
+  }
+
+  /** Prints what a reward function has given to {@code log_metric}. */
+  static void metrics(PrintStream out, @Nullable TaskScore score, String when) {
+    if (score != null) {
+      score
+          .metrics()
+          .forEach((name, value) ->
+              text(
+                  out,
+                  "metric",
+                  String.format(Locale.ROOT, "%s %.6g%s", name, value, when),
+                  false));
+    }
+  }
+
+  static void warnings(PrintStream out, List<String> warnings) {
+    warnings.forEach(
+        text -> out.println("  warning   " + text.replace("\n", "\n" + " ".repeat(12))));
   }
 
   /**

@@ -14,6 +14,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.Processors;
 import org.estafette.actor.engine.MappedModel;
@@ -29,7 +31,6 @@ import org.estafette.algorithm.model.TextGenerator;
 import org.estafette.algorithm.model.TextLimits;
 import org.estafette.algorithm.model.lora.LoraModel;
 import org.estafette.algorithm.tokenizer.ByteTokenizer;
-import org.estafette.algorithm.tokenizer.ChatTurns;
 import org.estafette.algorithm.tokenizer.DocumentMarks;
 import org.estafette.algorithm.tokenizer.TokenStream;
 import org.estafette.algorithm.tokenizer.Tokenizer;
@@ -37,6 +38,9 @@ import org.estafette.device.ComputePrecision;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceArena;
 import org.estafette.device.DeviceVector;
+import org.estafette.format.answer.AnswerParser;
+import org.estafette.format.answer.AnswerStream;
+import org.estafette.format.answer.ParsedAnswer;
 import org.estafette.format.model.ModelFolder;
 import org.estafette.kernel.KernelWarmUp;
 import org.estafette.kernel.WeightFormat;
@@ -162,8 +166,7 @@ final class GenerateCommand implements Callable<Integer> {
     int[] text = chat ? new int[0] : beginning(tokenizer, start);
     int seen = chat ? context : Math.clamp((long) text.length + tokens, 1, context);
     PrintStream out = new PrintStream(System.out, false, StandardCharsets.UTF_8);
-    // A byte-level model continues past the end of a document.
-    Set<Integer> stops = chat ? ChatTurns.stops(tokenizer) : bytes ? Set.of() : tokenizer.stops();
+
     try (LoadedModel model = new LoadedModel(seen, !bytes && !StoredModel.isFromScratch(path))) {
       if (paths == null) {
         model.load(folder);
@@ -171,11 +174,15 @@ final class GenerateCommand implements Callable<Integer> {
       if (conversation == null) {
         TextGenerator generator = model.generator(paths, text);
         out.print(start);
-        complete(generator, seen, tokenizer, text, stops, out);
+        // A byte-level model continues past the end of a document.
+        Set<Integer> stops = bytes ? Set.of() : tokenizer.stops();
+        TokenStream stream = new TokenStream(tokenizer, text);
+        complete(generator, seen, text, stops, new Printer(stream::next, stream::end, out));
       } else {
+        AnswerParser parser = new AnswerParser(tokenizer);
         talk(
             conversation,
-            input -> complete(model.generator(paths, input), seen, tokenizer, input, stops, out),
+            input -> answer(model.generator(paths, input), seen, parser, input, out),
             out);
       }
     }
@@ -317,17 +324,25 @@ final class GenerateCommand implements Callable<Integer> {
     }
   }
 
-  /** Streams the continuation of a text, followed by a line break, and returns it. */
-  private String complete(
-      TextGenerator generator,
-      int context,
-      Tokenizer tokenizer,
-      int[] text,
-      Set<Integer> stops,
-      PrintStream out) {
-    // An answer is a text of its own: a leading space would end up in the next prompt.
-    TokenStream stream = chat ? new TokenStream(tokenizer) : new TokenStream(tokenizer, text);
-    StringBuilder generated = new StringBuilder();
+  /** Streams an answer, and returns it as the chat's history keeps it. */
+  private String answer(
+      TextGenerator generator, int context, AnswerParser parser, int[] input, PrintStream out) {
+    AnswerStream stream = new AnswerStream(parser, input);
+    int[] written =
+        complete(
+            generator, context, input, parser.stops(), new Printer(stream::next, stream::end, out));
+    ParsedAnswer answer = parser.parse(input, written);
+    if (written.length == tokens) {
+      tell("caution   the answer was cut off; --tokens sets the limit");
+    } else if (answer.result().isEmpty()) {
+      tell("caution   the answer is empty: the model has ended its turn without a text");
+    }
+    return answer.content();
+  }
+
+  /** Streams the continuation of a text, followed by a line break, and returns its tokens. */
+  private int[] complete(
+      TextGenerator generator, int context, int[] text, Set<Integer> stops, Printer printer) {
     int read = Math.min(text.length, context);
     if (read < text.length) {
       tell(
@@ -347,11 +362,9 @@ final class GenerateCommand implements Callable<Integer> {
             stops,
             token -> {
               timed.onToken();
-              print(stream.next(token), generated, out);
+              printer.print(token);
             });
-    print(stream.end(), generated, out);
-    out.println();
-    out.flush();
+    printer.end();
     if (chat && read == text.length && read + answer.length > context) {
       tell(
           "caution   the answer has outgrown the context, and lost sight of the prompt's"
@@ -360,13 +373,18 @@ final class GenerateCommand implements Callable<Integer> {
     if (speed) {
       System.err.println("  speed     " + timed.describe());
     }
-    return generated.toString();
+    return answer;
   }
 
-  private static void print(String added, StringBuilder generated, PrintStream out) {
-    if (!added.isEmpty()) {
-      generated.append(added);
-      out.print(added);
+  /** Prints tokens as soon as their text is known. */
+  private record Printer(IntFunction<String> text, Supplier<String> rest, PrintStream out) {
+    void print(int token) {
+      out.print(text.apply(token));
+      out.flush();
+    }
+
+    void end() {
+      out.println(rest.get());
       out.flush();
     }
   }

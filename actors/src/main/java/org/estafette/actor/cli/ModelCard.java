@@ -152,7 +152,9 @@ final class ModelCard {
     if (scores != null && isCheckpoint(run, summary.checkpoint())) {
       // A function's name has a path, and a pattern may quote the data.
       String name = scores.name().matches("[a-z-]+") ? scores.name() : "a score of its own";
-      add(results, "Score: %s", new TaskScores(name, scores.before(), scores.after()));
+      TaskScores shown = new TaskScores(name, scores.before(), scores.after());
+      add(results, "Score: %s", shown);
+      shown.warnings().forEach(warning -> add(results, "%s", warning));
     }
   }
 

@@ -1,24 +1,25 @@
 package org.estafette.actor.cli;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.PrintStream;
-import java.io.Writer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.EvaluationSection;
+import org.estafette.actor.config.Notices;
 import org.estafette.actor.record.Json;
+import org.estafette.actor.record.ScoreWarnings;
 import org.estafette.actor.record.TaskScore;
 import org.estafette.actor.run.RunParts;
 import org.estafette.actor.score.Answer;
+import org.estafette.actor.score.AnswerFile;
 import org.estafette.actor.score.Marked;
 import org.estafette.actor.score.Scoring;
 import org.estafette.algorithm.model.TextGenerator;
@@ -32,6 +33,10 @@ final class ScoreOptions {
   static final String SCORES =
       "exact, number, json, tool-call, regex:PATTERN, or FILE.py:FUNCTION for a reward function"
           + " of TRL.";
+
+  static final String ANSWER_TOKENS =
+      "Maximum tokens of an answer with --score. Default: twice those of the expected one, at least"
+          + " 128, and up to 2,048 more for reasoning.";
 
   private static final int SHOWN = 3;
 
@@ -48,19 +53,36 @@ final class ScoreOptions {
   @Nullable Path file;
 
   @Option(
-      names = "--tokens",
+      names = {"--answer-tokens", "--tokens"},
       paramLabel = "N",
-      description =
-          "Maximum tokens of an answer with --score. Default: twice those of the expected one, and"
-              + " at least 128.")
+      description = ANSWER_TOKENS)
   @Nullable Integer tokens;
+
+  /** A function is called twice, and may print the same each time. */
+  private final Consumer<String> notices = Notices.once(line -> System.err.println(line));
 
   boolean isGiven() {
     return score != null;
   }
 
-  /** The keys that a value of {@code --score} stands for in a run. */
-  static Map<String, String> settings(String score) {
+  /** The keys of these options, in place of those that the model's run had. */
+  Map<String, String> settings() {
+    return score == null ? Map.of() : settings(score, tokens);
+  }
+
+  /**
+   * The keys that {@code --score} and {@code --answer-tokens} stand for, as far as they are given.
+   */
+  static Map<String, String> settings(@Nullable String score, @Nullable Integer tokens) {
+    Map<String, String> settings = new LinkedHashMap<>(score == null ? Map.of() : settings(score));
+    if (tokens != null) {
+      TrainingOptions.atLeast(1, "--answer-tokens", tokens);
+      settings.put("evaluation.answer-tokens", tokens.toString());
+    }
+    return settings;
+  }
+
+  private static Map<String, String> settings(String score) {
     check(score);
     boolean reward = EvaluationSection.isReward(score);
     int colon = score.lastIndexOf(':');
@@ -85,25 +107,16 @@ final class ScoreOptions {
     if (score == null) {
       if (file != null || tokens != null) {
         throw new ConfigException(
-            (file != null ? "--answers" : "--tokens")
+            (file != null ? "--answers" : "--answer-tokens")
                 + " without --score (expected both, or neither)");
       }
       return;
     }
     check(score);
-    TrainingOptions.atLeast(1, "--tokens", tokens == null ? 1 : tokens);
+
     if (!ofLoss.isEmpty()) {
       throw new ConfigException("--score with " + ofLoss + " (expected only one of the two)");
     }
-  }
-
-  /** The context that leaves room for the answers to examples of up to this length. */
-  int context(int longest) {
-    return Scoring.context(longest, limit());
-  }
-
-  private int limit() {
-    return tokens == null ? 0 : tokens;
   }
 
   /** The questions of the data. Whatever is wrong with them shows before a model is loaded. */
@@ -115,31 +128,41 @@ final class ScoreOptions {
             parts.dataset(),
             Integer.MAX_VALUE,
             System.err::println);
-    scoring.rehearse();
+    scoring.rehearse(notices);
     return scoring;
   }
 
   void print(Scoring scoring, @Nullable TextGenerator generator, Path model, boolean json) {
     try {
       Path answers = file != null ? file : Files.createTempFile("estafette-answers-", ".jsonl");
-      checkReplaceable(answers);
+      if (!AnswerFile.isReplaceable(answers)) {
+        throw new ConfigException(
+            "--answers "
+                + answers
+                + " holds something else (expected a new file, or earlier answers)");
+      }
       // A wrong path shows at once, but earlier answers stay until there are new ones.
       Files.write(answers, new byte[0], StandardOpenOption.CREATE, StandardOpenOption.APPEND);
-      Marked marked =
-          scoring.of(
+      List<Answer> written =
+          scoring.answers(
               generator,
-              limit(),
-              done ->
-                  System.err.printf(
-                      Locale.ROOT, "answers   %,d left to write%n", scoring.size() - done));
-      try (Writer out = Files.newBufferedWriter(answers)) {
-        write(marked, out);
+              left -> System.err.printf(Locale.ROOT, "answers   %,d left to write%n", left));
+      // A pipe cannot take them back once they are judged.
+      if (Files.isRegularFile(answers)) {
+        AnswerFile.write(answers, Marked.notYet(written));
       }
-      if (json) {
-        System.out.println(Json.line(figures(scoring, marked.score(), model, answers)));
-      } else {
-        describe(scoring, marked, model);
-        System.out.println("all answers are in " + answers);
+      try {
+        Marked marked = scoring.mark(written, line -> notices.accept("function  " + line));
+        AnswerFile.write(answers, marked);
+        TaskScore result = marked.score(scoring.leftOut());
+        if (json) {
+          System.out.println(Json.line(figures(scoring, result, model, answers)));
+        } else {
+          describe(scoring, marked, result, model);
+        }
+        FineTunePrinter.warnings(json ? System.err : System.out, ScoreWarnings.of(result));
+      } finally {
+        (json ? System.err : System.out).println("all answers are in " + answers);
       }
     } catch (IOException e) {
       throw new ConfigException(
@@ -147,36 +170,6 @@ final class ScoreOptions {
               + e
               + " (expected a file in an existing folder)",
           e);
-    }
-  }
-
-  /** A slip of the hand must not replace the user's data. */
-  private static void checkReplaceable(Path answers) throws IOException {
-    if (!Files.isRegularFile(answers) || Files.size(answers) == 0) {
-      return;
-    }
-    byte[] ours = "{\"place\":".getBytes(StandardCharsets.UTF_8);
-    try (InputStream in = Files.newInputStream(answers)) {
-      if (!Arrays.equals(in.readNBytes(ours.length), ours)) {
-        throw new ConfigException(
-            "--answers "
-                + answers
-                + " holds something else (expected a new file, or earlier answers)");
-      }
-    }
-  }
-
-  private static void write(Marked marked, Writer out) throws IOException {
-    for (int i = 0; i < marked.answers().size(); i++) {
-      Answer answer = marked.answers().get(i);
-      Map<String, @Nullable Object> line = new LinkedHashMap<>();
-      line.put("place", answer.question().place());
-      line.put("prompt", answer.question().asked());
-      line.put("expected", answer.expected());
-      line.put("answer", answer.text());
-      line.put("ended", answer.ended());
-      line.put("score", Double.isNaN(marked.marks()[i]) ? null : marked.marks()[i]);
-      out.write(Json.line(line) + "\n");
     }
   }
 
@@ -190,21 +183,25 @@ final class ScoreOptions {
     figures.put("score_name", scoring.name());
     figures.put("answers", result.answers());
     figures.put("unended", result.unended());
+    figures.put("empty", result.empty());
+    figures.put("unmarked", result.unmarked());
+    figures.put("minus_infinity", result.minusInfinity());
+    figures.put("left_out", result.leftOut());
+    figures.put("metrics", result.metrics());
     figures.put("answers_file", answers.toString());
     return figures;
   }
 
-  private static void describe(Scoring scoring, Marked marked, Path model) {
+  private static void describe(Scoring scoring, Marked marked, TaskScore result, Path model) {
     PrintStream out = System.out;
-    TaskScore result = marked.score();
     for (Answer answer : marked.worst().stream().limit(SHOWN).toList()) {
       out.println(
           (result.share() ? "wrong in " : "low in ") + VisibleText.of(answer.question().place()));
       FineTunePrinter.text(out, "question", scoring.text(answer.question()), true);
-      FineTunePrinter.text(out, "expected", answer.expectedResult(), false);
-      String shown = answer.result().isEmpty() ? answer.text() : answer.result();
-      FineTunePrinter.text(out, "answer", shown, false);
+      FineTunePrinter.text(out, "expected", answer.expected().shown(), false);
+      FineTunePrinter.text(out, "answer", answer.written().shown(), false);
     }
+    FineTunePrinter.metrics(out, result, "");
     out.printf(
         Locale.ROOT,
         "score %s: %s %,d answers%s by %s, %s%n",
@@ -216,11 +213,5 @@ final class ScoreOptions {
         result.share() ? " are right" : "",
         scoring.name(),
         model);
-    if (result.unended() > 0) {
-      out.printf(
-          Locale.ROOT,
-          "%,d did not end and were cut off; --tokens sets the limit, within the context%n",
-          result.unended());
-    }
   }
 }

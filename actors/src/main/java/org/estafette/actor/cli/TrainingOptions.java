@@ -112,6 +112,9 @@ final class TrainingOptions {
       description = "Judge the answers to held-out chats, before and after: " + ScoreOptions.SCORES)
   @Nullable String score;
 
+  @Option(names = "--answer-tokens", paramLabel = "N", description = ScoreOptions.ANSWER_TOKENS)
+  @Nullable Integer answerTokens;
+
   @Option(
       names = "--workers",
       paramLabel = "N",
@@ -260,7 +263,7 @@ final class TrainingOptions {
     TableFlags.put(settings, "data.table.modalities", modalities);
     put(settings, "data.tokenizer", tokenizer == null ? null : nameOrLocation(tokenizer));
     put(settings, "loss.kind", loss == null ? null : quoted(loss));
-    settings.putAll(score == null ? Map.of() : ScoreOptions.settings(score));
+    settings.putAll(ScoreOptions.settings(score, answerTokens));
     put(settings, "model.base", baseFormat == null ? null : quoted(baseFormat));
     put(settings, "workers.count", workers);
     put(settings, "stages.count", stages == null ? null : countOrWord(stages));
@@ -454,6 +457,9 @@ final class TrainingOptions {
                   + " only one of the two)");
     }
     checkRank(config, recorded);
+    if (answerTokens != null && config.output().evaluation().judge().isEmpty()) {
+      throw new ConfigException("--answer-tokens without --score (expected both, or neither)");
+    }
     if (recorded != null) {
       derived.putAll(BaseSettings.keptCommits(recorded, config));
       config = read(recorded);

@@ -10,6 +10,7 @@ import java.util.function.Supplier;
 import org.estafette.actor.checkpoint.VectorDigests;
 import org.estafette.actor.config.ModelSection;
 import org.estafette.actor.config.PlainCause;
+import org.estafette.actor.model.ChatSettings;
 import org.estafette.actor.protocol.ServerMessage.Evaluated;
 import org.estafette.actor.protocol.ServerMessage.Scored;
 import org.estafette.actor.protocol.WorkerMessage;
@@ -243,7 +244,9 @@ final class ScoringThread extends Thread {
   }
 
   private void receive(List<Integer> tokens) {
-    if (received.size() + tokens.size() > 2L * batchTokens) {
+    // An answer that is continued comes back as a part of its prompt.
+    int longestText = ChatSettings.answerContext(parts.config(), parts.config().model().context());
+    if (received.size() + tokens.size() > Math.max(2L * batchTokens, longestText)) {
       throw new IllegalArgumentException("more tokens than a batch of " + batchTokens + " has");
     }
     received.addAll(tokens);

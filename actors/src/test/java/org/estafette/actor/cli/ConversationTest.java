@@ -13,9 +13,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.estafette.algorithm.tokenizer.ChatTurns;
 import org.estafette.algorithm.tokenizer.Tokenizer;
 import org.estafette.algorithm.tokenizer.Tokenizers;
+import org.estafette.format.answer.AnswerParser;
 import org.estafette.format.model.ModelFolder;
 import org.estafette.format.model.PretrainedModelsTest;
 import org.junit.jupiter.api.Test;
@@ -36,9 +36,10 @@ final class ConversationTest {
 
   @Test
   void anAnswerShouldStopAtTheTemplatesEndOfTurn() throws IOException {
-    assertThat(ChatTurns.stops(endingTurnsWith("<s>"))).containsExactlyInAnyOrder(1, 2);
-    assertThat(ChatTurns.stops(endingTurnsWith(" \n<s>\n"))).containsExactlyInAnyOrder(1, 2);
-    assertThat(ChatTurns.stops(endingTurnsWith(" END "))).containsExactly(2);
+    assertThat(new AnswerParser(endingTurnsWith("<s>")).stops()).containsExactlyInAnyOrder(1, 2);
+    assertThat(new AnswerParser(endingTurnsWith(" \n<s>\n")).stops())
+        .containsExactlyInAnyOrder(1, 2);
+    assertThat(new AnswerParser(endingTurnsWith(" END ")).stops()).containsExactly(2);
   }
 
   @Test

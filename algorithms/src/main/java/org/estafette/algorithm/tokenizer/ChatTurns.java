@@ -1,16 +1,10 @@
 package org.estafette.algorithm.tokenizer;
 
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
-import java.util.regex.Pattern;
 
 /** Finds out what a chat template writes around a turn, by rendering a made-up conversation. */
 public final class ChatTurns {
   private static final String MARK = "Zq7Marker";
-
-  /** A token that is markup, though its tokenizer does not declare it special. */
-  private static final Pattern MARKUP = Pattern.compile("<\\S+>|\\[\\S+]");
 
   private ChatTurns() {}
 
@@ -19,34 +13,13 @@ public final class ChatTurns {
     return !render(tokenizer, List.of(new ChatMessage("user", MARK))).isEmpty();
   }
 
-  /**
-   * The tokens at which an answer is over: the tokenizer's own, and the one with which the template
-   * ends the assistant's turn. A base model's files do not name the latter.
-   */
-  public static Set<Integer> stops(Tokenizer tokenizer) {
-    Set<Integer> stops = new HashSet<>(tokenizer.stops());
+  /** What follows the text of an answer once the user asks again; empty without a template. */
+  public static String afterEarlierAnswer(Tokenizer tokenizer) {
     ChatMessage question = new ChatMessage("user", "?");
     String text =
         render(tokenizer, List.of(question, new ChatMessage("assistant", MARK), question));
     int at = text.indexOf(MARK);
-    if (at < 0) {
-      return stops;
-    }
-    for (int token : tokenizer.encode(text.substring(at + MARK.length()).stripLeading())) {
-      // Between two letters, only a special token leaves no trace; alone, a space may not either.
-      int[] letter = tokenizer.encode("a");
-      int last = letter[letter.length - 1];
-      String piece = tokenizer.decode(token);
-      if (tokenizer.decode(last, token, last).equals(tokenizer.decode(last, last))
-          || MARKUP.matcher(piece).matches()) {
-        stops.add(token);
-        break;
-      }
-      if (!piece.isBlank()) {
-        break; // The turn ends in ordinary text, which may be part of an answer too.
-      }
-    }
-    return stops;
+    return at < 0 ? "" : text.substring(at + MARK.length());
   }
 
   /**

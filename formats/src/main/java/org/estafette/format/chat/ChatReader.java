@@ -29,6 +29,7 @@ public final class ChatReader {
   private final FieldNames names;
   private final FieldNames usualNames;
   private final int context;
+  private final boolean skipsBad;
   private final BadRecords bad;
 
   private final Set<ChatShape> shapes = EnumSet.noneOf(ChatShape.class);
@@ -39,6 +40,7 @@ public final class ChatReader {
   private boolean templated;
   private boolean untemplated;
   private long emptyAnswers;
+  private long listedAnswers;
   private long spelledEnds;
   private long withUsualNames;
   private long records;
@@ -67,6 +69,7 @@ public final class ChatReader {
     this.names = names;
     this.usualNames = new FieldNames("", names.formerRules());
     this.context = context;
+    this.skipsBad = skipsBad;
     this.bad = new BadRecords(skipsBad);
   }
 
@@ -110,8 +113,8 @@ public final class ChatReader {
       if (outcomes.get(i) instanceof Read read
           && examples(batch.get(i), read).stream()
               .anyMatch(each -> wanted.test(each.cut(context).getFirst()))) {
-        String text = read.fields().textOrMessages("prompt") instanceof String s ? s : null;
-        questions.add(Question.of(batch.get(i), read.content(), text, encoder, !everyAnswer));
+        questions.add(
+            Question.of(batch.get(i), read.content(), read.fields(), encoder, !everyAnswer));
       }
     }
     questions.removeIf(List::isEmpty);
@@ -148,6 +151,10 @@ public final class ChatReader {
             "the record needs a chat template, and data.chat-template is none (expected only a"
                 + " prompt with a completion or preferences, as texts); leave out --chat-template"
                 + " none");
+      }
+      if (skipsBad && fields.listsAnswers()) {
+        // Earlier releases left these out, and their runs must keep their examples.
+        return new Failed("the answer is a list (expected one answer with --skip-bad-records)");
       }
       return new Read(shape, fields, content, encoder.encode(content, context));
     } catch (IllegalArgumentException e) {
@@ -248,6 +255,7 @@ public final class ChatReader {
 
   private void note(Read read) {
     shapes.add(read.shape());
+    listedAnswers += read.fields().alternatives().isEmpty() ? 0 : 1;
     untemplated |= read.content() instanceof ChatRecord.Untemplated;
     templated |= !(read.content() instanceof ChatRecord.Untemplated);
     if (unusedFields.size() < MAX_NAMES) {
@@ -351,6 +359,11 @@ public final class ChatReader {
           "caution   the chat template ends an answer with no special token of this tokenizer, so"
               + " the model will not learn to stop");
     }
+    count(
+        listedAnswers,
+        "caution   records with a list of answers, of which the first is learned and a score"
+            + " accepts any",
+        lines);
     count(
         emptyAnswers,
         "caution   chats with an empty answer, which teaches the model to say nothing",

@@ -79,7 +79,7 @@ enum ChatShape {
 
   private ChatRecord completion(RecordFields record, boolean templated) {
     Object prompt = record.textOrMessages(required.getFirst());
-    Object answer = record.textOrMessages(required.getLast());
+    Object answer = record.answer(required.getLast());
     if (isUntemplated(record, templated)
         && prompt instanceof String p
         && answer instanceof String a) {

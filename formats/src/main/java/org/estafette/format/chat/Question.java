@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Map;
 import org.estafette.algorithm.data.Example;
 import org.estafette.format.chat.Chat.Turn;
-import org.jspecify.annotations.Nullable;
 
 /**
  * An answer of a record, and the prompt that a server would write for it.
@@ -14,6 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param answer with the token that ends it
  * @param asked the messages before the answer, or a text if that is the record's prompt
  * @param calls the names of the tools in the answer's {@code tool_calls}
+ * @param tools those that the chat offers
+ * @param alternatives other answers that are right too
  * @param columns the fields of the record that were read
  */
 public record Question(
@@ -22,6 +23,8 @@ public record Question(
     int[] answer,
     Object asked,
     List<String> calls,
+    List<?> tools,
+    List<String> alternatives,
     Map<String, Object> columns) {
   /** Long enough for the whole answer to be marked. */
   private static final int ANY_CONTEXT = 1 << 24;
@@ -29,19 +32,19 @@ public record Question(
   /**
    * The answers of a record that would be learned; of a preference, the chosen ones.
    *
-   * @param text the record's prompt, if that is a text
    * @param onlyLast whether the earlier answers of a chat are left out
    */
   static List<Question> of(
       RawRecord record,
       ChatRecord content,
-      @Nullable String text,
+      RecordFields fields,
       ChatEncoder encoder,
       boolean onlyLast) {
     List<Question> questions = new ArrayList<>();
+    String text = fields.textOrMessages("prompt") instanceof String s ? s : null;
     if (content instanceof ChatRecord.Untemplated plain) {
       Example example = encoder.encode(plain, ANY_CONTEXT).examples().getFirst();
-      add(record, example, plain.prompt(), List.of(), questions);
+      add(record, example, plain.prompt(), List.of(), List.of(), fields.alternatives(), questions);
       return questions;
     }
     Chat chat =
@@ -58,6 +61,8 @@ public record Question(
             encoder.encode(new ChatRecord.Single(asked), ANY_CONTEXT).examples().getLast(),
             text != null ? text : before.turns().stream().map(Turn::fields).toList(),
             calls(turn),
+            chat.variables().get("tools") instanceof List<?> tools ? tools : List.of(),
+            fields.alternatives(),
             questions);
       }
     }
@@ -69,12 +74,27 @@ public record Question(
   }
 
   private static void add(
-      RawRecord record, Example example, Object asked, List<String> calls, List<Question> to) {
+      RawRecord record,
+      Example example,
+      Object asked,
+      List<String> calls,
+      List<?> tools,
+      List<String> alternatives,
+      List<Question> to) {
     int start = example.answerStart();
     if (start > 0) {
       String place = record.file() + ", " + record.position();
       int[] answer = example.tokens(start, example.answerEnd());
-      to.add(new Question(place, example.tokens(0, start), answer, asked, calls, record.values()));
+      to.add(
+          new Question(
+              place,
+              example.tokens(0, start),
+              answer,
+              asked,
+              calls,
+              tools,
+              alternatives,
+              record.values()));
     }
   }
 

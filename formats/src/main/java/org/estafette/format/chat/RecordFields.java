@@ -12,6 +12,7 @@ final class RecordFields {
   private final RawRecord record;
   private final FieldNames names;
   private final Set<String> read = new HashSet<>();
+  private List<String> listed = List.of();
 
   RecordFields(RawRecord record, FieldNames names) {
     this.record = record;
@@ -91,6 +92,37 @@ final class RecordFields {
       return unpacked;
     }
     return value instanceof Number || value instanceof Boolean ? value.toString() : value;
+  }
+
+  /** As {@link #textOrMessages}, but of a list of right answers the first. */
+  @Nullable Object answer(String usual) {
+    Object value = textOrMessages(usual);
+    // SQuAD has the list in "text", beside the answers' positions.
+    if ((value instanceof Map<?, ?> parts ? parts.get("text") : value) instanceof List<?> all
+        && !all.isEmpty()
+        && all.stream().allMatch(RecordFields::isPlainAnswer)) {
+      listed = all.stream().map(String::valueOf).distinct().toList();
+      return listed.getFirst();
+    }
+    return value;
+  }
+
+  /** A text may also spell a message in JSON. */
+  private static boolean isPlainAnswer(@Nullable Object value) {
+    return value instanceof Number
+        || (value instanceof String
+            && !(JsonValues.unpacked(value) instanceof Map<?, ?> map
+                && (map.containsKey("role") || map.containsKey("from"))));
+  }
+
+  /** Whether {@link #answer} has found a list. */
+  boolean listsAnswers() {
+    return !listed.isEmpty();
+  }
+
+  /** The other answers of that list. */
+  List<String> alternatives() {
+    return listed.stream().skip(1).toList();
   }
 
   /** The text of a field; empty if it is missing. */

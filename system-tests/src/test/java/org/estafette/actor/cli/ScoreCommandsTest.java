@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.format.model.PretrainedModelsTest;
+import org.estafette.format.tokenizer.TokenizerFolder;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -99,6 +100,47 @@ final class ScoreCommandsTest {
         .element(1)
         .asString()
         .endsWith("\"score\":0.0}");
+    assertThat(run.resolve("answers/after.jsonl")).hasSameTextualContentAs(answers);
+
+    Path lists =
+        Files.writeString(
+            dir.resolve("lists.jsonl"),
+            """
+            {"prompt": "What has Tom 0?", "completion": ["A toy.", "A ball."]}
+            {"prompt": "What has Tom 1?", "completion": ["A toy.", "A cat."]}
+            """);
+    assertThat(
+            output(
+                "--score exact",
+                "evaluate",
+                run.toString(),
+                "--data",
+                lists.toString(),
+                "--answers",
+                answers.toString()))
+        .contains("1 of 2 answers");
+  }
+
+  @Test
+  void aFunctionThatFailsShouldBeHeardAndCostNoAnswers() throws Exception {
+    Path code =
+        Files.writeString(
+            dir.resolve("strict.py"),
+            """
+            import warnings
+            def strict(completions, expected, **kwargs):
+                warnings.warn(f"judging {len(expected)}")
+                return [1 / (c[0]["content"] == e) for c, e in zip(completions, expected)]
+            """);
+    String data = chats("strict.jsonl", "a", "b", "c", "d", "e");
+    assertThat(refusal("--answer-tokens 2", evaluate(data, "--score", code + ":strict")))
+        .contains("judging 5", "ZeroDivisionError");
+    assertThat(Files.readAllLines(dir.resolve("other.jsonl"))).hasSize(5);
+
+    Path run = dir.resolve("failing");
+    assertThat(fineTune(run, "--epochs 1 --answer-tokens 2 --score " + code + ":strict"))
+        .contains("gave no score: ZeroDivisionError", "judging 4", "strict.py\", line 4");
+    assertThat(Files.readAllLines(run.resolve("answers/before.jsonl"))).hasSize(4);
   }
 
   @Test
@@ -112,15 +154,23 @@ final class ScoreCommandsTest {
 
   @Test
   void aModelThatDoesNotEndItsAnswerShouldGetAWarning() throws Exception {
-    assertThat(fineTune(dir.resolve("endless"), "--epochs 1 --lr 1e-7"))
-        .contains("  warning   The model does not end its held-out answer");
+    assertThat(
+            fineTune(
+                dir.resolve("endless"), "--epochs 1 --lr 1e-7 --score exact --answer-tokens 70"))
+        .contains(
+            "  warning   The model does not end its held-out answer",
+            "cut off: 4 of 4 before, 4 of 4 after");
+    // The run's context of 64 tokens would leave room for about 30.
+    JsonNode first = JSON.readTree(dir.resolve("endless/answers/after.jsonl").toFile());
+    assertThat(TokenizerFolder.open(Path.of(MODEL)).encode(first.get("answer").asText()))
+        .hasSizeGreaterThan(64);
   }
 
   @Test
   void aToolCallShouldBeJudgedAndNotTheClosingSentence() throws Exception {
     Path data = Files.writeString(dir.resolve("calls.jsonl"), CALL);
     assertThat(output("--score tool-call --tokens 3", evaluate(data.toString())))
-        .contains("\"tide\"", "0 of 1 answers", "1 did not end")
+        .contains("\"tide\"", "0 of 1 answers", "cut off: 1 of 1")
         .doesNotContain("That is done.");
   }
 
@@ -140,13 +190,17 @@ final class ScoreCommandsTest {
             def paid(prompts, completions, points, **kwargs):
                 assert prompts[0] == [{"role": "user", "content": "What has Tom 0?"}]
                 assert completions[0][0]["role"] == "assistant" and kwargs["expected"][0] == "A a."
+                kwargs["log_metric"]("most", max(points))
+                kwargs["log_extra"]("half", [p / 2 for p in points])
                 return [p or None for p in points]
             """);
     String data = chats("rewarded.jsonl", "a", "b", "c");
     String out = output("--json --tokens 2", evaluate(data, "--score", code + ":paid"));
     assertThat(JSON.readTree(out).get("score").asDouble()).isEqualTo(1.5);
+    assertThat(out).contains("\"unmarked\":1", "\"metrics\":{\"most\":2.0}");
+    assertThat(dir.resolve("other.jsonl")).content().contains("\"extra\":{\"half\":0.5}");
 
-    RunConfig config = ConfigReader.read(null, ScoreOptions.settings(code + ":paid"));
+    RunConfig config = ConfigReader.read(null, ScoreOptions.settings(code + ":paid", null));
     assertThat(config.output().evaluation().judge()).endsWith("rewards.py:paid");
     assertThat(ConfigReader.renderForNodes(config)).doesNotContain("rewards.py");
   }

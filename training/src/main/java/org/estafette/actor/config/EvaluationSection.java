@@ -8,9 +8,13 @@ import org.estafette.algorithm.method.Scope;
  * {@code estafette.evaluation}.
  *
  * @param judge the score of a fine-tune's answers, built in or a reward function; empty for none
+ * @param answerTokens the limit for a scored answer; 0 for one that follows the expected answer
  */
 public record EvaluationSection(
-    double every, int batches, int sample, String judge, int questions) {
+    double every, int batches, int sample, String judge, int questions, int answerTokens) {
+  /** Without a limit of the user's, so many tokens of reasoning do not count towards the limit. */
+  public static final int REASONING_TOKENS = 2048;
+
   private static final Option<Double> EVERY =
       Option.number(
           "evaluation.every",
@@ -47,7 +51,16 @@ public record EvaluationSection(
       Option.integer(
           "evaluation.questions", 200, Range.atLeast(1), "The most answers that a run scores.");
 
-  static final Keys KEYS = new Keys().add(EVERY, BATCHES, SAMPLE, SCORE, REWARD, QUESTIONS);
+  private static final Option<Integer> ANSWER_TOKENS =
+      Option.integer(
+          "evaluation.answer-tokens",
+          0,
+          Range.atLeast(0),
+          "The most tokens of a scored answer; 0: twice the expected ones, at least 128, and up to"
+              + " 2,048 more for reasoning.");
+
+  static final Keys KEYS =
+      new Keys().add(EVERY, BATCHES, SAMPLE, SCORE, REWARD, QUESTIONS, ANSWER_TOKENS);
 
   /** Whether a score is one of ours. */
   public static boolean isBuiltIn(String score) {
@@ -82,6 +95,11 @@ public record EvaluationSection(
           "evaluation.score with evaluation.reward (expected only one of the two)");
     }
     return new EvaluationSection(
-        v.get(EVERY), v.get(BATCHES), v.get(SAMPLE), score + reward, v.get(QUESTIONS));
+        v.get(EVERY),
+        v.get(BATCHES),
+        v.get(SAMPLE),
+        score + reward,
+        v.get(QUESTIONS),
+        v.get(ANSWER_TOKENS));
   }
 }

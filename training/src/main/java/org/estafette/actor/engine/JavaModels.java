@@ -3,6 +3,9 @@ package org.estafette.actor.engine;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import org.estafette.actor.config.EvaluationSection;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.model.ChatSettings;
 import org.estafette.actor.model.ConfiguredModel.Weights;
 import org.estafette.actor.model.RunSize;
 import org.estafette.algorithm.model.Model;
@@ -87,12 +90,17 @@ public final class JavaModels implements AutoCloseable {
 
   /**
    * A language model then keeps the activations of one block only. It has the whole context,
-   * because it also writes samples.
+   * because it also writes samples, and more if its answers are scored.
    */
   TextLimits limitsOfValidation() {
     int context = setup.size().context();
+    RunConfig config = setup.plan().config();
+    EvaluationSection keys = config.output().evaluation();
+    // A node is not told of the coordinator's reward function, but of its limit.
+    boolean scored = !keys.judge().isEmpty() || keys.answerTokens() > 0;
     return setup.model().spec().isLanguageModel()
-        ? limits(context, true).withoutGradients()
+        ? limits(scored ? ChatSettings.answerContext(config, context) : context, true)
+            .withoutGradients()
         : limits(context, recompute.get());
   }
 

@@ -6,10 +6,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.IntUnaryOperator;
 import java.util.function.Predicate;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.DataSection;
+import org.estafette.actor.config.EvaluationSection;
 import org.estafette.actor.config.MethodKind;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.algorithm.data.DatasetProvider;
@@ -81,14 +81,22 @@ public final class ChatSettings {
   }
 
   /**
-   * A context in which the model can answer the chats that are measured; none for other data.
-   *
-   * @param needed gives it for the length of the longest example
+   * The context in which a model writes the answers that are scored. Reasoning needs more room than
+   * the examples of a run have.
    */
-  public static Map<String, String> forAnswers(RunConfig config, IntUnaryOperator needed)
-      throws IOException {
+  public static int answerContext(RunConfig config, int ofExamples) {
+    if (BaseSettings.architecture(config).isEmpty()) {
+      return ofExamples;
+    }
+    int limit = config.output().evaluation().answerTokens();
+    long room = limit > 0 ? limit : EvaluationSection.REASONING_TOKENS;
+    return (int) Math.max(ofExamples, Math.min(positions(config), ofExamples + room));
+  }
+
+  /** A context that holds every chat that is measured, however long; none for other data. */
+  public static Map<String, String> forLongest(RunConfig config) throws IOException {
     try (ChatData chats = open(config, true, ReadProgress.NONE, line -> {}).orElse(null)) {
-      int wanted = chats == null ? 0 : needed.applyAsInt(chats.lengths().length(1));
+      int wanted = chats == null ? 0 : chats.lengths().length(1);
       int context = Math.min(wanted, positions(config));
       return context > config.model().context()
           ? Map.of(CONTEXT, String.valueOf(context))

@@ -16,6 +16,7 @@ import org.estafette.actor.record.FineTuneResult;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.record.Pushes;
 import org.estafette.actor.record.Staleness;
+import org.estafette.actor.record.TaskScores;
 import org.estafette.actor.record.Telemetry;
 import org.estafette.actor.record.WorkerLosses;
 import org.estafette.actor.record.WorkerMachine;
@@ -647,6 +648,12 @@ public final class RunMonitor {
       return;
     }
     fineTune = result.fineTune();
+    TaskScores scores = fineTune == null ? null : fineTune.score();
+    if (scores != null && scores.failure() != null) {
+      // The user can still mend the function before the final model is scored.
+      String cause = scores.failure().lines().toList().getLast().strip();
+      event(at, Metric.RunKind.NOTE, Metric.VALIDATING + " gave no score: " + cause);
+    }
     if (first) {
       validation = result.score();
       snapshot = takeSnapshot(at);

@@ -138,13 +138,25 @@ public record FineTuneResult(
     return Double.isNaN(than) || loss * NOTICEABLE + TINY < than;
   }
 
-  /** The {@link #warning} about the loss, and that about an answer without an end, if any. */
+  /** The {@link #warning} about the loss, and those about the answers. */
   public List<String> warnings() {
     String unended =
         "The model does not end its held-out answer, so it will write on when it is served. Train"
             + " for longer, or start from an instruct model, and check with `data show` that each"
             + " answer ends with a token that is learned.";
-    return Stream.of(warning(), endless ? unended : null).filter(Objects::nonNull).toList();
+    String empty = "The model's held-out answer is empty. " + ScoreWarnings.ADVICE_IF_EMPTY;
+    boolean counted = score != null && score.after() != null && score.after().empty() > 0;
+    boolean silent =
+        complete
+            && question != null
+            && !question.expected().isEmpty()
+            && answer != null
+            && answer.matches("[\\s…]*");
+    return Stream.concat(
+            Stream.of(warning(), endless ? unended : null, silent && !counted ? empty : null),
+            score == null ? Stream.empty() : score.warnings().stream())
+        .filter(Objects::nonNull)
+        .toList();
   }
 
   /** What went wrong and what to do about it; null if the model has improved to the end. */

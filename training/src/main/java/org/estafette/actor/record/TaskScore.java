@@ -1,6 +1,9 @@
 package org.estafette.actor.record;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import org.apiguardian.api.API;
 
 /**
@@ -12,14 +15,41 @@ import org.apiguardian.api.API;
  * @param share whether each answer is either right or wrong
  * @param answers that were scored
  * @param unended answers that were cut off at their limit of tokens
+ * @param empty answers that ended without a text or a call
+ * @param unmarked further answers, to which a function gave None, NaN or +∞
+ * @param minusInfinity scored answers to which it gave −∞: wrong in a share, and a mean is then −∞
+ * @param leftOut held-out answers that do not suit the score, so that they were not asked for
+ * @param metrics the means of what a function has given to {@code log_metric}
  */
 @API(status = API.Status.STABLE)
 public record TaskScore(
-    double value, double low, double high, boolean share, int answers, int unended) {
+    double value,
+    double low,
+    double high,
+    boolean share,
+    int answers,
+    int unended,
+    int empty,
+    int unmarked,
+    int minusInfinity,
+    int leftOut,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, Double> metrics) {
+  /** A stored score may lack the metrics. */
+  public TaskScore {
+    metrics = Objects.requireNonNullElse(metrics, Map.of());
+  }
+
+  /** For answers that all have a text and a mark. */
+  public TaskScore(double value, double low, double high, boolean share, int answers, int unended) {
+    this(value, low, high, share, answers, unended, 0, 0, 0, 0, Map.of());
+  }
+
   /** The value with its interval, such as "37.0 % (28.2 % to 46.8 %)". */
   @Override
   public String toString() {
-    return shown(value) + " (" + shown(low) + " to " + shown(high) + ")";
+    return !share && minusInfinity > 0
+        ? "-inf"
+        : shown(value) + " (" + shown(low) + " to " + shown(high) + ")";
   }
 
   private String shown(double figure) {

@@ -1,8 +1,11 @@
 package org.estafette.actor.record;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
@@ -12,10 +15,34 @@ import org.jspecify.annotations.Nullable;
  * @param name of the score, such as "exact"
  * @param before of the untrained model; null if it is not measured
  * @param after of the final model; likewise
+ * @param output what a reward function has printed, shortened
+ * @param failure why a score is missing, in several lines; null if none has failed
  */
 @API(status = API.Status.STABLE)
 @JsonInclude(JsonInclude.Include.NON_NULL)
-public record TaskScores(String name, @Nullable TaskScore before, @Nullable TaskScore after) {
+public record TaskScores(
+    String name,
+    @Nullable TaskScore before,
+    @Nullable TaskScore after,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> output,
+    @Nullable String failure) {
+  /** Stored scores may lack the output. */
+  public TaskScores {
+    output = Objects.requireNonNullElse(output, List.of());
+  }
+
+  /** For a score that has neither printed anything nor failed. */
+  public TaskScores(String name, @Nullable TaskScore before, @Nullable TaskScore after) {
+    this(name, before, after, List.of(), null);
+  }
+
+  /** Sentences on the answers that were cut off, empty or left out, and on a failure. */
+  @JsonProperty(access = JsonProperty.Access.READ_ONLY)
+  @JsonInclude(JsonInclude.Include.NON_EMPTY)
+  public List<String> warnings() {
+    return Stream.concat(ScoreWarnings.of(this).stream(), Stream.ofNullable(failure)).toList();
+  }
+
   /** Both in words. */
   @Override
   public String toString() {
@@ -31,9 +58,6 @@ public record TaskScores(String name, @Nullable TaskScore before, @Nullable Task
                 Locale.ROOT,
                 " on %,d held-out answer%s",
                 any.answers(),
-                any.answers() == 1 ? "" : "s"))
-        + (after == null || after.unended() == 0
-            ? ""
-            : String.format(Locale.ROOT, ", of which %,d did not end", after.unended()));
+                any.answers() == 1 ? "" : "s"));
   }
 }

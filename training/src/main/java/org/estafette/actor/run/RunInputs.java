@@ -145,7 +145,7 @@ public final class RunInputs implements AutoCloseable {
     boolean typed = config.typed("evaluation.score") || config.typed("evaluation.reward");
     if (!config.output().evaluation().judge().isEmpty()
         && (use instanceof DataUse.New || (typed && !(use instanceof DataUse.Measured)))) {
-      Scoring.ofRun(config, data.dataset(), notices).rehearse();
+      Scoring.ofRun(config, data.dataset(), notices).rehearse(notices);
     }
   }
 

@@ -1,33 +1,28 @@
 package org.estafette.actor.score;
 
+import java.util.List;
+import java.util.stream.Stream;
+import org.estafette.format.answer.ParsedAnswer;
 import org.estafette.format.chat.Question;
 
 /**
  * What a model has written for a question.
  *
- * @param expected the answer in the data, with any reasoning
- * @param text the model's, likewise
- * @param tokens of that text
+ * @param expected the answer in the data
+ * @param tokens of what was written
  * @param ended false if it was cut off
  */
-public record Answer(Question question, String expected, String text, int[] tokens, boolean ended) {
-  static final String OPEN = "<think>";
-  static final String CLOSE = "</think>";
-
-  /** The expected answer without its reasoning. */
-  public String expectedResult() {
-    return afterReasoning(expected);
+public record Answer(
+    Question question, ParsedAnswer expected, ParsedAnswer written, int[] tokens, boolean ended) {
+  /** The expected result, and any others that the data accepts. */
+  List<String> accepted() {
+    return Stream.concat(
+            Stream.of(expected.result()), question.alternatives().stream().map(String::strip))
+        .toList();
   }
 
-  /** The model's answer without its reasoning; empty if it never got beyond that. */
-  public String result() {
-    boolean openedByPrompt = expected.contains(CLOSE) && !expected.contains(OPEN);
-    boolean reasons = openedByPrompt || text.stripLeading().startsWith(OPEN);
-    return reasons && !text.contains(CLOSE) ? "" : afterReasoning(text);
-  }
-
-  private static String afterReasoning(String whole) {
-    int close = whole.lastIndexOf(CLOSE);
-    return whole.substring(close < 0 ? 0 : close + CLOSE.length()).strip();
+  /** Whether the model has ended its turn without a text or a call. */
+  boolean isEmpty() {
+    return ended && written.result().isEmpty();
   }
 }

@@ -1,7 +1,5 @@
 package org.estafette.actor.score;
 
-import java.math.BigDecimal;
-import java.math.MathContext;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
@@ -10,6 +8,7 @@ import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 import java.util.stream.IntStream;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.format.answer.JsonText;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,22 +22,9 @@ record Comparison(
     Function<String, @Nullable Object> value,
     Function<String, @Nullable Object> ofExpected,
     String lack)
-    implements Judge {
-  /** The sign does not follow a word or a number, as it does in "3-4". */
-  private static final Pattern NUMBER =
-      Pattern.compile(
-          "(?:(?<![\\w)])(-)[$€£]?)?"
-              + "((?:\\d{1,3}(?:,\\d{3})++(?!\\d)|\\d++)(?:\\.\\d++)?|(?<![\\w.])\\.\\d++)"
-              + "([eE][-+]?\\d{1,3}(?!\\d))?(?:/(0*[1-9]\\d*+))?");
-
-  private static final Pattern FRACTION = Pattern.compile("\\\\[dt]?frac\\{(-?\\d+)}\\{(\\d+)}");
-
+    implements Judge.Check {
   static Comparison exact() {
     return new Comparison(text -> text, text -> text, "");
-  }
-
-  static Comparison number() {
-    return new Comparison(Comparison::lastNumber, Comparison::lastNumber, "no number");
   }
 
   static Comparison json() {
@@ -72,17 +58,14 @@ record Comparison(
   }
 
   @Override
-  public double[] marks(List<Answer> answers) {
-    return answers.stream().mapToDouble(answer -> isRight(answer) ? 1 : 0).toArray();
-  }
-
-  private boolean isRight(Answer answer) {
-    return Objects.equals(value.apply(answer.result()), ofExpected.apply(answer.expectedResult()));
+  public boolean isRight(Answer answer) {
+    Object given = value.apply(answer.written().result());
+    return given != null && answer.accepted().stream().map(ofExpected).anyMatch(given::equals);
   }
 
   @Override
   public String lack(Answer expected) {
-    return ofExpected.apply(expected.expectedResult()) == null ? lack : "";
+    return expected.accepted().stream().map(ofExpected).allMatch(Objects::isNull) ? lack : "";
   }
 
   private static @Nullable MatchResult last(Pattern pattern, String text) {
@@ -100,18 +83,5 @@ record Comparison(
   private static @Nullable Object captured(Pattern pattern, String text) {
     List<String> groups = groups(last(pattern, text));
     return groups != null && groups.size() == 1 ? groups.getFirst() : groups;
-  }
-
-  private static @Nullable BigDecimal lastNumber(String text) {
-    String plain = FRACTION.matcher(text.replace('−', '-').replace("{,}", ",")).replaceAll("$1/$2");
-    List<String> parts = groups(last(NUMBER, plain));
-    if (parts == null) {
-      return null;
-    }
-    BigDecimal number = new BigDecimal(String.join("", parts.subList(0, 3)).replace(",", ""));
-    if (!parts.getLast().isEmpty()) {
-      number = number.divide(new BigDecimal(parts.getLast()), MathContext.DECIMAL128);
-    }
-    return number.stripTrailingZeros();
   }
 }

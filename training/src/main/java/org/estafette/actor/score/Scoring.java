@@ -4,16 +4,14 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.EvaluationSection;
@@ -25,9 +23,10 @@ import org.estafette.algorithm.data.ExampleDataset;
 import org.estafette.algorithm.data.Examples;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.model.TextGenerator;
-import org.estafette.algorithm.model.TextGenerator.Prompt;
 import org.estafette.algorithm.tokenizer.ChatTurns;
 import org.estafette.algorithm.tokenizer.Tokenizer;
+import org.estafette.format.answer.AnswerParser;
+import org.estafette.format.answer.ParsedAnswer;
 import org.estafette.format.chat.Question;
 import org.estafette.format.chat.VisibleText;
 import org.estafette.format.data.ChatData;
@@ -38,17 +37,12 @@ public final class Scoring {
   private static final String TOOL_CALL = "tool-call";
   private static final String REGEX = "regex:";
 
-  /** An answer may have twice the tokens of the expected one, and at least so many. */
-  private static final int LEAST_TOKENS = 128;
-
-  /** Prompts that a generator gets at once. */
-  private static final int GROUP = 256;
-
   private final String name;
   private final Judge judge;
   private final Tokenizer tokenizer;
-  private final Set<Integer> stops;
-  private final int context;
+  private final AnswerParser parser;
+  private final AnswerWriter writer;
+  private final int leftOut;
 
   /** Each question with its expected answer, as if the model had written that. */
   private final List<Answer> expected = new ArrayList<>();
@@ -71,22 +65,30 @@ public final class Scoring {
       throw noChats();
     }
     this.tokenizer = dataset.tokenizer();
-    this.stops = ChatTurns.stops(tokenizer);
-    this.context = config.model().context();
+    this.parser = new AnswerParser(tokenizer);
+    this.writer =
+        new AnswerWriter(
+            parser,
+            ChatSettings.answerContext(config, config.model().context()),
+            config.output().evaluation().answerTokens());
     boolean calls = score.equals(TOOL_CALL);
-    RewardFunction reward = EvaluationSection.isReward(score) ? new RewardFunction(score) : null;
+    boolean function = EvaluationSection.isReward(score);
+    List<List<Question>> records = read(config, examples, calls, function);
+    ToolCalls toolCalls = toolCalls(records);
+    RewardFunction reward = function ? new RewardFunction(score, toolCalls) : null;
     List<Answer> all = new ArrayList<>();
-    for (List<Question> record : read(config, examples, calls, reward != null)) {
+    for (List<Question> record : records) {
       List<Answer> own = record.stream().map(this::asExpected).toList();
-      List<Answer> calling = own.stream().filter(a -> calls && ToolCalls.isExpected(a)).toList();
+      List<Answer> calling = own.stream().filter(a -> calls && toolCalls.isExpected(a)).toList();
       all.addAll(calling.isEmpty() ? List.of(own.getLast()) : calling);
     }
     this.name = reward != null ? reward.name() : score;
-    this.judge = reward != null ? reward : calls ? toolCalls(all) : comparison(score);
+    this.judge = reward != null ? reward : calls ? toolCalls : comparison(score);
     keepUsable(all, notices);
-    if (calls && expected.stream().noneMatch(ToolCalls::isExpected)) {
+    this.leftOut = all.size() - expected.size();
+    if (calls && expected.stream().noneMatch(toolCalls::isExpected)) {
       throw new ConfigException(
-          all.stream().anyMatch(ToolCalls::isExpected)
+          all.stream().anyMatch(toolCalls::isExpected)
               ? "--score tool-call: the chat template does not write tool calls (expected one that"
                   + " does, which --chat-template can name)"
               : "--score tool-call: no held-out chat calls a tool (expected tool_calls in an"
@@ -99,6 +101,12 @@ public final class Scoring {
               + ": no held-out answer can be scored (expected answers that suit this score)");
     }
     if (expected.size() > most) {
+      notices.accept(
+          String.format(
+              Locale.ROOT,
+              "note      the score takes %,d of %,d held-out answers (evaluation.questions)",
+              most,
+              expected.size()));
       // Evenly spread, because files are often sorted by topic.
       List<Answer> usable = List.copyOf(expected);
       expected.clear();
@@ -119,8 +127,8 @@ public final class Scoring {
   }
 
   /** Has the score judge an expected answer, so that a faulty function fails before the work. */
-  public void rehearse() {
-    judge.marks(expected.subList(0, 1));
+  public void rehearse(Consumer<String> notices) {
+    mark(expected.subList(0, 1), line -> notices.accept("function  " + line));
   }
 
   private static ConfigException noChats() {
@@ -141,15 +149,19 @@ public final class Scoring {
     }
   }
 
-  private static Judge toolCalls(List<Answer> all) {
+  private ToolCalls toolCalls(List<List<Question>> records) {
     return new ToolCalls(
-        all.stream().flatMap(a -> a.question().calls().stream()).collect(Collectors.toSet()));
+        parser.calls(),
+        records.stream()
+            .flatMap(List::stream)
+            .flatMap(question -> question.calls().stream())
+            .collect(Collectors.toSet()));
   }
 
   private static Judge comparison(String score) {
     return switch (score) {
       case "exact" -> Comparison.exact();
-      case "number" -> Comparison.number();
+      case "number" -> new SameNumber();
       case "json" -> Comparison.json();
       default -> Comparison.regex(score.substring(REGEX.length()));
     };
@@ -158,7 +170,7 @@ public final class Scoring {
   private void keepUsable(List<Answer> all, Consumer<String> notices) {
     Map<String, List<Answer>> byLack = new LinkedHashMap<>();
     for (Answer each : all) {
-      boolean fits = each.question().prompt().length + each.tokens().length <= context;
+      boolean fits = each.question().prompt().length + each.tokens().length <= writer.context();
       String lack = fits ? judge.lack(each) : "no room in the context (model.context)";
       (lack.isEmpty() ? expected : byLack.computeIfAbsent(lack, _ -> new ArrayList<>())).add(each);
     }
@@ -175,24 +187,9 @@ public final class Scoring {
   }
 
   private Answer asExpected(Question question) {
-    int[] tokens = IntStream.of(question.answer()).takeWhile(t -> !stops.contains(t)).toArray();
-    String text = decode(tokens);
-    return new Answer(question, text, text, tokens, true);
-  }
-
-  /** The end of the reasoning is kept even if it is a special token. */
-  private String decode(int[] tokens) {
-    int[] close = tokenizer.encode(Answer.CLOSE);
-    boolean special = close.length == 1 && tokenizer.decode(close).isEmpty();
-    for (int i = tokens.length - 1; special && i >= 0; i--) {
-      if (tokens[i] == close[0]) {
-        return Answer.OPEN
-            + tokenizer.decode(Arrays.copyOf(tokens, i))
-            + Answer.CLOSE
-            + tokenizer.decode(Arrays.copyOfRange(tokens, i, tokens.length));
-      }
-    }
-    return tokenizer.decode(tokens);
+    int[] tokens = parser.untilStop(question.answer());
+    ParsedAnswer parsed = parser.parse(question.prompt(), tokens);
+    return new Answer(question, parsed, parsed, tokens, true);
   }
 
   /** The score's name, for users. */
@@ -200,69 +197,39 @@ public final class Scoring {
     return name;
   }
 
-  /** The number of questions. */
-  public int size() {
-    return expected.size();
+  /** The held-out answers that do not suit the score. */
+  public int leftOut() {
+    return leftOut;
   }
 
   /** Tells whether two starts of a run ask and judge the same. */
   public int checksum() {
-    int sum = name.hashCode();
+    int sum = Objects.hash(name, writer.limit(), writer.context());
     for (Answer each : expected) {
-      sum = 31 * sum + Arrays.hashCode(each.question().prompt()) + Arrays.hashCode(each.tokens());
+      sum = 31 * sum + Arrays.hashCode(each.question().prompt()) + each.accepted().hashCode();
     }
     return sum;
   }
 
   /**
-   * The context that holds any answer to examples of up to this length.
+   * Has a model answer all questions with its likeliest tokens.
    *
-   * @param tokens see {@link #of}
+   * @param progress receives the number of answers that are left
    */
-  public static int context(int longest, int tokens) {
-    return Math.clamp(
-        (long) longest + (tokens > 0 ? tokens : Math.max(LEAST_TOKENS, longest)),
-        1,
-        Integer.MAX_VALUE);
-  }
-
-  /**
-   * Has a model answer all questions with its likeliest tokens, and judges the answers.
-   *
-   * @param tokens the limit for an answer; 0 for one that follows the expected answer
-   * @param progress receives the number of answers so far
-   */
-  public Marked of(@Nullable TextGenerator model, int tokens, IntConsumer progress) {
+  public List<Answer> answers(@Nullable TextGenerator model, IntConsumer progress) {
     if (model == null) {
       throw new ConfigException(
           "--score with a model that writes no text (expected a language model)");
     }
-    List<Integer> order =
-        IntStream.range(0, size())
-            .boxed()
-            .sorted(Comparator.comparing(i -> expected.get(i).question().prompt(), Arrays::compare))
-            .toList();
-    List<Answer> answers = new ArrayList<>(expected);
-    for (int from = 0; from < size(); from += GROUP) {
-      progress.accept(from);
-      List<Integer> group = order.subList(from, Math.min(size(), from + GROUP));
-      List<Prompt> prompts = group.stream().map(i -> prompt(expected.get(i), tokens)).toList();
-      List<int[]> written = model.complete(prompts, stops);
-      for (int i = 0; i < group.size(); i++) {
-        Answer right = expected.get(group.get(i));
-        int[] own = written.get(i);
-        boolean ended = own.length < prompts.get(i).most();
-        answers.set(
-            group.get(i), new Answer(right.question(), right.text(), decode(own), own, ended));
-      }
-    }
-    return new Marked(answers, judge.marks(answers));
+    return writer.write(model, expected, progress);
   }
 
-  private Prompt prompt(Answer right, int tokens) {
-    int[] prompt = right.question().prompt();
-    int most = tokens > 0 ? tokens : Math.max(LEAST_TOKENS, 2 * right.tokens().length);
-    return new Prompt(prompt, Math.min(most, context + 1 - prompt.length));
+  /**
+   * @param output receives the lines that a user's function prints
+   * @throws ConfigException if such a function fails
+   */
+  public Marked mark(List<Answer> answers, Consumer<String> output) {
+    return judge.mark(answers, output);
   }
 
   /** A question as the user has written it. */

@@ -1,120 +1,129 @@
 package org.estafette.actor.score;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
-import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
+import org.estafette.format.answer.CallFormat;
+import org.estafette.format.answer.CallFormat.Calls;
+import org.estafette.format.answer.JsonText;
+import org.estafette.format.answer.ToolCall;
+import org.estafette.format.answer.ToolSchemas;
 
 /**
- * An answer is right if it calls the expected tools with the expected arguments, or none where none
- * is expected. Both texts are read in the same way, so the template may write calls as it likes.
+ * An answer is right if a server would run just the expected calls for it. An attempt at a call
+ * that a server could not read is wrong, also where no call is expected.
  */
-final class ToolCalls implements Judge {
-  /** As Qwen3.5 writes them. */
-  private static final Pattern FUNCTION = Pattern.compile("(?s)<function=([^>]+)>(.*?)</function>");
+final class ToolCalls implements Judge.Check {
+  /** A call in JSON or in Python's quotes, however it goes on. */
+  private static final String OBJECT =
+      "[\"']name[\"']\\s*:\\s*[\"'](?:%s[\"']|[^\"']*+[\"']\\s*,\\s*[\"'](?:arguments|parameters))";
 
-  private static final Pattern PARAMETER =
-      Pattern.compile("(?s)<parameter=([^>]+)>(.*?)</parameter>");
+  /** A name with arguments, unlike "search (see below)" or "search(es)". */
+  private static final String CODE =
+      "(?<![\\p{L}\\w-])%s(?:\\((?!\\p{L}{1,2}\\))|\\s*\\(\\s*\\w+\\s*=|\\s*\\{|\\[[A-Z_]+])";
 
-  /** The name of a tool of the data, if something like arguments follows. */
-  private final Pattern mention;
+  /** The template's first. */
+  private final List<CallFormat> formats;
 
-  private record Call(String name, Object arguments) {}
+  private final Set<String> called;
 
   /**
-   * @param names of the tools that the data calls
+   * @param called the names of the tools that the data calls
    */
-  ToolCalls(Set<String> names) {
-    String any = names.stream().map(Pattern::quote).collect(Collectors.joining("|"));
-    this.mention =
-        Pattern.compile(names.isEmpty() ? "(?!)" : "(" + any + ")(?=[^\\w.]*\\w*\\s*[({<>])");
+  ToolCalls(Optional<CallFormat> ofTemplate, Set<String> called) {
+    this.formats = Stream.concat(ofTemplate.stream(), CallFormat.USUAL.stream()).toList();
+    this.called = called;
   }
 
   /** Whether the data has a call here, in {@code tool_calls} or spelled out in the message. */
-  static boolean isExpected(Answer expected) {
-    return !expected.question().calls().isEmpty() || !parsed(expected.expectedResult()).isEmpty();
+  boolean isExpected(Answer answer) {
+    return !answer.question().calls().isEmpty() || formatOfExpected(answer).isPresent();
+  }
+
+  /** The calls that a server would run for an answer. */
+  List<ToolCall> madeIn(Answer answer) {
+    CallFormat format = formatOfExpected(answer).orElse(formats.getFirst());
+    Calls made = format.read(answer.written(), tools(answer));
+    return made.broken() ? List.of() : made.calls();
   }
 
   @Override
-  public double[] marks(List<Answer> answers) {
-    return answers.stream()
-        .mapToDouble(a -> calls(a.result()).equals(calls(a.expectedResult())) ? 1 : 0)
-        .toArray();
+  public boolean isRight(Answer answer) {
+    ToolSchemas tools = tools(answer);
+    Optional<CallFormat> format = formatOfExpected(answer);
+    if (format.isPresent()) {
+      Calls made = format.get().read(answer.written(), tools);
+      return !made.broken()
+          && !naming(OBJECT, answer).matcher(made.rest()).find()
+          && counted(made).equals(counted(format.get().read(answer.expected(), tools)));
+    }
+    String result = answer.written().result();
+    String unread = unreadCall(answer);
+    if (!unread.isEmpty()) {
+      return fromName(result, answer).equals(unread);
+    }
+    return (!result.isEmpty() || answer.expected().result().isEmpty())
+        && !naming(OBJECT, answer).matcher(result).find()
+        && !naming(CODE, answer).matcher(result).find()
+        && !result.contains("<function=")
+        && formats.stream()
+            .map(any -> any.read(answer.written(), tools))
+            .allMatch(made -> made.calls().isEmpty() && !made.broken());
   }
 
   @Override
   public String lack(Answer expected) {
-    return isExpected(expected) && calls(expected.expectedResult()).isEmpty()
+    if (formatOfExpected(expected).isPresent() || !unreadCall(expected).isEmpty()) {
+      return "";
+    }
+    return isExpected(expected)
         ? "a tool call that the chat template does not write"
-        : "";
+        : isRight(expected) ? "" : "a tool call that cannot be read";
   }
 
-  /** How often each call is made. Calls of an unknown form count as one, which is their text. */
-  private Map<Call, Long> calls(String text) {
-    List<Call> calls = parsed(text);
-    Matcher named = mention.matcher(text);
-    if (calls.isEmpty() && named.find()) {
-      calls.add(new Call(named.group(), withCanonicalJson(text.substring(named.end()))));
-    }
-    return calls.stream().collect(Collectors.groupingBy(call -> call, Collectors.counting()));
-  }
-
-  private static List<Call> parsed(String text) {
-    List<Call> calls = new ArrayList<>();
-    for (MatchResult function : FUNCTION.matcher(text).results().toList()) {
-      Map<String, Object> arguments = new HashMap<>();
-      PARAMETER
-          .matcher(function.group(2))
-          .results()
-          .forEach(each -> arguments.put(each.group(1), valueOf(each.group(2).strip())));
-      String rest = PARAMETER.matcher(function.group(2)).replaceAll("").strip();
-      calls.add(new Call(function.group(1), List.of(arguments, valueOf(rest))));
-    }
-    if (!calls.isEmpty()) {
-      return calls;
-    }
-    for (int at = text.indexOf('{'); at >= 0; ) {
-      JsonText.Found found = JsonText.at(text, at);
-      Call call = found == null ? null : call(found.value());
-      if (found != null && call != null) {
-        calls.add(call);
-        at = found.end() - 1;
+  private Optional<CallFormat> formatOfExpected(Answer answer) {
+    ToolSchemas tools = tools(answer);
+    for (CallFormat format : formats) {
+      Calls expected = format.read(answer.expected(), tools);
+      if (!expected.calls().isEmpty() && !expected.broken()) {
+        return Optional.of(format);
       }
-      at = text.indexOf('{', at + 1);
     }
-    return calls;
+    return Optional.empty();
   }
 
-  private static @Nullable Call call(JsonNode object) {
-    JsonNode arguments =
-        object.has("arguments") ? object.get("arguments") : object.get("parameters");
-    if (!object.path("name").isTextual() || arguments == null) {
-      return null;
-    }
-    return new Call(
-        object.get("name").asText(),
-        arguments.isTextual() ? valueOf(arguments.asText()) : arguments);
+  /** An expected call in a form that is unknown, which is then compared as text. */
+  private String unreadCall(Answer answer) {
+    String expected = answer.expected().result();
+    boolean calls =
+        !answer.question().calls().isEmpty() || naming(CODE, answer).matcher(expected).find();
+    return calls ? fromName(expected, answer) : "";
   }
 
-  private static Object valueOf(String text) {
-    return Objects.requireNonNullElse(JsonText.whole(text), text);
+  private String fromName(String text, Answer answer) {
+    Matcher name = naming("(?<![\\p{L}\\w])%s(?=[^.]{0,24}[({<>=:])", answer).matcher(text);
+    return name.find() ? JsonText.withCanonicalObjects(text.substring(name.start())) : "";
   }
 
-  private static String withCanonicalJson(String text) {
-    StringBuilder out = new StringBuilder();
-    for (int at = 0; at < text.length(); ) {
-      JsonText.Found found = text.charAt(at) == '{' ? JsonText.at(text, at) : null;
-      out.append(found == null ? text.charAt(at) : found.value());
-      at = found == null ? at + 1 : found.end();
-    }
-    return out.toString();
+  /** A pattern with the name of any tool in it. */
+  private Pattern naming(String pattern, Answer answer) {
+    Set<String> names = new HashSet<>(called);
+    names.addAll(tools(answer).names());
+    String any = names.stream().map(Pattern::quote).collect(Collectors.joining("|", "(?:", ")"));
+    return Pattern.compile(pattern.formatted(names.isEmpty() ? "(?!)" : any));
+  }
+
+  private static ToolSchemas tools(Answer answer) {
+    return new ToolSchemas(answer.question().tools());
+  }
+
+  private static Map<ToolCall, Long> counted(Calls all) {
+    return all.calls().stream().collect(Collectors.groupingBy(c -> c, Collectors.counting()));
   }
 }

@@ -1,8 +1,6 @@
 package org.estafette.actor.validation;
 
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import org.estafette.actor.record.HeldOutQuestion;
 import org.estafette.algorithm.data.Example;
 import org.estafette.algorithm.data.Examples;
@@ -12,6 +10,7 @@ import org.estafette.algorithm.model.TextGenerator;
 import org.estafette.algorithm.tokenizer.ChatTurns;
 import org.estafette.algorithm.tokenizer.Tokenizer;
 import org.estafette.algorithm.train.Scorer;
+import org.estafette.format.answer.AnswerParser;
 import org.jspecify.annotations.Nullable;
 
 /** The held-out example whose last answer the model writes at each sample. */
@@ -32,7 +31,7 @@ final class ChosenQuestion {
   private final int[] prompt;
   private final int[] firstPrompt;
   private final int[] expected;
-  private final Set<Integer> stops;
+  private final AnswerParser parser;
 
   /** The prompt and the expected answer; null if the context has cut that. */
   private final int @Nullable [] answered;
@@ -45,12 +44,9 @@ final class ChosenQuestion {
     this.tokenizer = tokenizer;
     this.prompt = example.tokens(0, start);
     this.firstPrompt = Routing.prompt(example);
-    this.stops = new HashSet<>(ChatTurns.stops(tokenizer));
-    int stop = start;
-    while (stop < end && !stops.contains(example.token(stop))) {
-      stop++;
-    }
-    this.expected = example.tokens(start, stop);
+    this.parser = new AnswerParser(tokenizer);
+    this.expected = parser.untilStop(example.tokens(start, end));
+    int stop = start + expected.length;
     this.answered = stop < context ? example.tokens(0, stop) : null;
   }
 
@@ -91,7 +87,7 @@ final class ChosenQuestion {
     if (excess > 0) {
       question = "…" + question.substring(question.offsetByCodePoints(0, excess));
     }
-    return new HeldOutQuestion(question, tokenizer.decode(expected).strip(), before);
+    return new HeldOutQuestion(question, parser.parse(prompt, expected).shown(), before);
   }
 
   /** The likeliest answer, ending in "…" if it is cut off after {@code limit} tokens or fewer. */
@@ -101,9 +97,21 @@ final class ChosenQuestion {
       return null;
     }
     int most = Math.min(limit, expected.length + SPARE_TOKENS);
-    int[] answer = generator.generate(prompt, most, Sampling.greedy(), stops, token -> {});
+    int[] answer = greedy(generator, prompt, most);
+    if (answer.length == most
+        && most < limit
+        && !parser.parse(prompt, answer).reasoning().isEmpty()) {
+      most = limit;
+      answer = greedy(generator, prompt, most);
+    }
     lastWasCut = answer.length == most;
-    return lastWasCut ? tokenizer.settled(answer).strip() + " …" : tokenizer.decode(answer).strip();
+    String shown = parser.parse(prompt, answer).shown();
+    // The last character may still lack some bytes.
+    return lastWasCut ? shown.replaceFirst("\uFFFD+$", "").strip() + " …" : shown;
+  }
+
+  private int[] greedy(TextGenerator generator, int[] text, int most) {
+    return generator.generate(text, most, Sampling.greedy(), parser.stops(), _ -> {});
   }
 
   /**
@@ -115,7 +123,6 @@ final class ChosenQuestion {
     return lastWasCut
         && answered != null
         && generator != null
-        && generator.generate(answered, ENDLESS, Sampling.greedy(), stops, _ -> {}).length
-            == ENDLESS;
+        && greedy(generator, answered, ENDLESS).length == ENDLESS;
   }
 }

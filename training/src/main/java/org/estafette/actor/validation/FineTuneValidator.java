@@ -64,7 +64,7 @@ final class FineTuneValidator implements Validator {
     this.timed = timed;
     this.file = checkpoints.folder().resolveSibling(ValidationFile.NAME);
     ValidationFile saved = ValidationFile.read(file);
-    this.task = new RunScores(parts, scorer, saved.task());
+    this.task = new RunScores(parts, scorer, checkpoints, saved.task());
     this.untrained = batches.stillValid(saved.scores());
     if (Objects.equals(saved.question(), samples.question(null))) {
       this.firstSample = saved.sample();

@@ -1,10 +1,22 @@
 package org.estafette.actor.validation;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.function.Consumer;
+import org.estafette.actor.record.PlainText;
 import org.estafette.actor.record.TaskScore;
 import org.estafette.actor.record.TaskScores;
 import org.estafette.actor.run.RunParts;
+import org.estafette.actor.run.StateCheckpoints;
+import org.estafette.actor.score.Answer;
+import org.estafette.actor.score.AnswerFile;
+import org.estafette.actor.score.Marked;
 import org.estafette.actor.score.Scoring;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Pages;
@@ -25,11 +37,24 @@ final class RunScores {
 
   private final RunParts parts;
   private final BatchScorer scorer;
+  private final Path folder;
+
+  private final boolean secret;
+
+  /** Without samples, no text of the data is to reach the run's files. */
+  private final boolean keepsAnswers;
+
+  private final Set<String> output = new LinkedHashSet<>();
+  private @Nullable String failure;
   private @Nullable Scoring scoring;
   private @Nullable Saved before;
   private @Nullable TaskScore after;
 
-  RunScores(RunParts parts, BatchScorer scorer, @Nullable Saved before) {
+  RunScores(
+      RunParts parts, BatchScorer scorer, StateCheckpoints checkpoints, @Nullable Saved before) {
+    this.folder = checkpoints.folder().resolveSibling("answers");
+    this.secret = checkpoints.ofPrivateRun();
+    this.keepsAnswers = !secret && parts.config().output().evaluation().sample() > 0;
     this.parts = parts;
     this.scorer = scorer;
     this.before = before;
@@ -47,7 +72,7 @@ final class RunScores {
         before = null;
         FlatVector parameters = parts.model().initialParameters();
         try {
-          before = new Saved(questions.checksum(), measure(questions, parameters));
+          before = new Saved(questions.checksum(), measure(questions, parameters, "before"));
         } finally {
           Pages.release(parameters);
         }
@@ -56,11 +81,32 @@ final class RunScores {
   }
 
   void measureFinal(ModelAt model) {
-    attempt(questions -> after = measure(questions, model.dense()));
+    attempt(questions -> after = measure(questions, model.dense(), "after"));
   }
 
-  private TaskScore measure(Scoring questions, FlatVector parameters) {
-    return scorer.with(parameters, loaded -> questions.of(loaded.generator(), 0, _ -> {}).score());
+  private TaskScore measure(Scoring questions, FlatVector parameters, String when) {
+    List<Answer> answers =
+        scorer.with(parameters, loaded -> questions.answers(loaded.generator(), _ -> {}));
+    keep(Marked.notYet(answers), when);
+    Marked marked = questions.mark(answers, line -> output.add(told(line)));
+    keep(marked, when);
+    return marked.score(questions.leftOut());
+  }
+
+  private void keep(Marked answers, String when) {
+    try {
+      if (keepsAnswers) {
+        AnswerFile.write(Files.createDirectories(folder).resolve(when + ".jsonl"), answers);
+      }
+    } catch (IOException e) {
+      LOG.warn("the answers are not written to {}, training continues: {}", folder, e.toString());
+    }
+  }
+
+  /** Logs a message of the score, and returns what may be shown of it. */
+  private String told(String message) {
+    LOG.warn("score: {}", message);
+    return secret ? "the message may quote private data, so it is only in the run's log" : message;
   }
 
   /** A score that fails must not cost the run its validation. */
@@ -76,7 +122,9 @@ final class RunScores {
     } catch (CancellationException e) {
       throw e;
     } catch (RuntimeException e) {
-      LOG.warn("the answers are not scored: {}", e.getMessage());
+      failure =
+          "A score is missing: "
+              + told(PlainText.lines(Objects.toString(e.getMessage(), e.toString())));
     }
   }
 
@@ -86,8 +134,14 @@ final class RunScores {
 
   /** Null if no score is wanted, or none has been tried. */
   @Nullable TaskScores result() {
-    return scoring == null
-        ? null
-        : new TaskScores(scoring.name(), before == null ? null : before.score(), after);
+    if (scoring == null) {
+      return failure == null ? null : new TaskScores("--score", null, null, List.of(), failure);
+    }
+    return new TaskScores(
+        scoring.name(),
+        before == null ? null : before.score(),
+        after,
+        List.copyOf(output),
+        failure);
   }
 }

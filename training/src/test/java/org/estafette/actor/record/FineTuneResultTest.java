@@ -25,6 +25,17 @@ final class FineTuneResultTest {
   }
 
   @Test
+  void shouldWarnOfAnEmptyAnswerHoweverLowTheLoss() {
+    HeldOutQuestion asked = new HeldOutQuestion("Peru?", "Lima", null);
+    assertThat(
+            new FineTuneResult(9.0, 0.1, null, null, "data", true, true, asked, "", null)
+                .warnings())
+        .singleElement()
+        .asString()
+        .contains("answer is empty");
+  }
+
+  @Test
   void shouldNotCallItOverfittingIfAWorkerIsDoubted() {
     FineTuneResult spoiled = result(1.5, 1.19, 2.01, true).doubting("worker-1 (attic)");
     assertThat(spoiled.overfitted()).isFalse();

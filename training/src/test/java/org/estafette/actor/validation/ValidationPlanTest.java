@@ -6,7 +6,8 @@ import org.estafette.actor.config.EvaluationSection;
 import org.junit.jupiter.api.Test;
 
 final class ValidationPlanTest {
-  private static final EvaluationSection DEFAULTS = new EvaluationSection(0.05, 16, 200, "", 200);
+  private static final EvaluationSection DEFAULTS =
+      new EvaluationSection(0.05, 16, 200, "", 200, 0);
   private static final long PARAMETERS = 135_000_000;
 
   @Test
@@ -43,7 +44,7 @@ final class ValidationPlanTest {
 
   @Test
   void keysThatAreSetShouldBeFollowed() {
-    EvaluationSection keys = new EvaluationSection(0.01, 20, 500, "", 200);
+    EvaluationSection keys = new EvaluationSection(0.01, 20, 500, "", 200, 0);
     assertThat(ValidationPlan.of(keys, 50_000, PARAMETERS, 25, 490))
         .isEqualTo(new ValidationPlan(20, 20, 500, 500));
   }

@@ -33,6 +33,7 @@ function show() {
 }
 
 function estimate(score) {
+  if (score.value === null) return '-inf';
   const shown = score.share ? percent : (value) => value.toFixed(3);
   return shown(score.value) + ' (' + shown(score.low) + ' to ' + shown(score.high) + ')';
 }
@@ -40,10 +41,11 @@ function estimate(score) {
 /** The score of a fine-tune's answers, as far as it is known. */
 function showScore(scores) {
   const known = ['before', 'after'].filter((when) => scores?.[when]);
-  $('task-score').hidden = known.length === 0;
-  if (!known.length) return;
   const figures = known.map((when) => estimate(scores[when]) + ' ' + when).join(', ');
-  say($('task-score'), 'Score by ' + scores.name + ' on ' + count(scores[known[0]].answers) + ' held-out answers: ' + figures + '.');
+  const sentences = known.length ? ['Score by ' + scores.name + ' on ' + count(scores[known[0]].answers) + ' held-out answers: ' + figures + '.'] : [];
+  sentences.push(...(scores?.warnings ?? []));
+  $('task-score').hidden = sentences.length === 0;
+  say($('task-score'), sentences.join(' '));
 }
 
 export function showSample(store) {

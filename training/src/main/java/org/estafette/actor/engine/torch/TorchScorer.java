@@ -7,6 +7,7 @@ import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import org.estafette.actor.engine.Engine;
+import org.estafette.actor.model.ChatSettings;
 import org.estafette.actor.model.ModelSpec;
 import org.estafette.actor.process.ProcessFailure;
 import org.estafette.algorithm.data.Batch;
@@ -47,7 +48,7 @@ final class TorchScorer implements LocalScorer {
     this.spec = setup.model().spec();
     this.data = setup.feed().dataset();
     this.batch = data.newBatch(setup.size().step());
-    this.context = setup.size().context();
+    this.context = ChatSettings.answerContext(setup.plan().config(), setup.size().context());
     this.pairs = pairs;
     this.onClose = onClose;
   }
