@@ -25,6 +25,12 @@ public final class UntrainedTokens {
   /** Rows from which the usual distance is estimated. */
   private static final int SAMPLE = 1024;
 
+  /**
+   * Bits in which the {@link #fingerprint}s of alike rows may differ. At most 3 are to be expected,
+   * and about 30 for other rows.
+   */
+  private static final int DIFFERING_BITS = 16;
+
   private UntrainedTokens() {}
 
   /**
@@ -49,23 +55,46 @@ public final class UntrainedTokens {
   private static Set<Integer> withTwins(StoredMatrix matrix, Collection<Integer> wanted) {
     int[] tokens = wanted.stream().mapToInt(t -> t).filter(t -> t < matrix.rows()).toArray();
     Set<Integer> found = new TreeSet<>();
-    double limit = ALIKE * ALIKE * variance(matrix);
-    Float32Vector[] own = new Float32Vector[tokens.length];
-    for (int i = 0; i < tokens.length; i++) {
-      own[i] = Float32Vector.allocate(matrix.columns());
-      matrix.rows(tokens[i], 1).widenInto(own[i]);
+    double variance = variance(matrix);
+    double limit = ALIKE * ALIKE * variance;
+    double band = 2 * Math.sqrt(variance / matrix.columns());
+    Float32Vector own = Float32Vector.allocate(matrix.columns());
+    long[] prints = new long[tokens.length == 0 ? 0 : matrix.rows()];
+    for (int row = 0; row < prints.length; row++) {
+      matrix.rows(row, 1).widenInto(own);
+      prints[row] = fingerprint(own, band);
     }
     Float32Vector other = Float32Vector.allocate(matrix.columns());
-    for (int row = 0; row < matrix.rows() && found.size() < tokens.length; row++) {
-      matrix.rows(row, 1).widenInto(other);
-      for (int i = 0; i < tokens.length; i++) {
-        if (row != tokens[i] && isWithin(limit, own[i], other)) {
-          found.add(tokens[i]);
+    for (int token : tokens) {
+      matrix.rows(token, 1).widenInto(own);
+      long print = prints[token];
+      for (int row = 0; row < prints.length; row++) {
+        if (Long.bitCount(print ^ prints[row]) <= DIFFERING_BITS && row != token) {
+          matrix.rows(row, 1).widenInto(other);
+          if (isWithin(limit, own, other)) {
+            found.add(token);
+            break;
+          }
         }
       }
     }
     matrix.release();
     return found;
+  }
+
+  /**
+   * A locality-sensitive hash: for up to 64 columns, whether the value is in an odd band of this
+   * width. Answers use thousands of tokens, and comparing each with all rows would take minutes.
+   */
+  private static long fingerprint(Float32Vector row, double band) {
+    long bits = Math.min(Long.SIZE, row.length());
+    long print = 0;
+    for (int bit = 0; bit < bits; bit++) {
+      // Each column has its own edges, since untrained rows may all be near zero.
+      double place = row.get(bit * row.length() / bits) / band + (bit + 0.5) / bits;
+      print |= ((long) Math.floor(place) & 1) << bit;
+    }
+    return print;
   }
 
   /** Whether the squared distance is within the limit. Most pairs exceed it after a few columns. */

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.StoredWeights;
@@ -42,5 +43,28 @@ class UntrainedTokensTest {
     assertThat(UntrainedTokens.among(model.form(), weights, Set.of(1), Set.of(2))).isEmpty();
     assertThat(UntrainedTokens.among(model.form(), weights, Set.of(2, 3), Set.of(1, 3)))
         .isEqualTo(List.of(1, 2));
+  }
+
+  @Test
+  void twinsShouldBeFoundUpToTheLimitAmongWideRows() throws IOException {
+    int width = 128;
+    ModelArchitecture form =
+        ModelArchitecture.parse(
+            TinyFolders.config("'tie_word_embeddings': true, 'hidden_size': " + width));
+    Float32Vector values = Float32Vector.allocate(form.layout().length());
+    long table = form.layout().get(TinyFolders.TABLE).offset();
+    Random random = new Random(1);
+    for (int i = 0; i < 256 * width; i++) {
+      double distance = i < 200 * width ? 0.095 : 0.105;
+      values.set(table + i, random.nextGaussian());
+      values.set(
+          table + 256 * width + i,
+          values.get(table + i) + (random.nextBoolean() ? distance : -distance));
+    }
+    List<Integer> tokens = IntStream.range(0, 256).boxed().toList();
+    assertThat(
+            UntrainedTokens.among(
+                form, StoredWeights.of(form.layout(), values), Set.of(), Set.copyOf(tokens)))
+        .isEqualTo(tokens.subList(0, 200));
   }
 }

@@ -117,8 +117,8 @@ public record ModelSection(
       Option.text(
           "model.lora.tokens",
           "",
-          "Numbers of the tokens whose rows are trained too. \"auto\", as with --lora: the chats'"
-              + " special tokens that the model has never learned.");
+          "Numbers of the tokens whose rows are trained too. \"auto\", as with --lora: the tokens"
+              + " of the chat template and the answers that the model has never learned.");
   private static final Option<String> LORA_CONFIG =
       Option.text(
           "model.lora.config",

@@ -156,14 +156,15 @@ public final class AdapterSettings {
       notices.accept(
           "caution   the base model has never learned "
               + names(left, data.tokenizer())
-              + " and this run does not train such rows, so answers may never end; "
+              + " and this run does not train such rows, so answers may break off or never end; "
               + remedy);
     }
   }
 
   /**
-   * The added tokens of the examples that the base has never learned. Preferences are left out:
-   * both answers end alike, so they cannot teach a model to stop.
+   * The tokens of the answers, and the added tokens of the prompts, that the base has never
+   * learned. Preferences are left out: both answers end alike, so they cannot teach a model to
+   * stop.
    */
   private List<Integer> untrained() {
     if (!(data instanceof ExampleDataset chats) || chats.examples().paired()) {
@@ -176,10 +177,10 @@ public final class AdapterSettings {
     for (Example example : chats.examples().training()) {
       for (int i = 0; i < example.length(); i++) {
         int token = example.token(i);
-        if (added.get(token) && i < example.length() - 1) {
+        if ((added.get(token) || example.counts(i)) && i < example.length() - 1) {
           read.add(token);
         }
-        if (added.get(token) && example.counts(i)) {
+        if (example.counts(i)) {
           written.add(token);
         }
       }
@@ -192,15 +193,23 @@ public final class AdapterSettings {
     }
   }
 
-  /** Tokens for a line of output: added ones as they are spelled, and others by their numbers. */
+  /**
+   * Tokens for a line of output: added ones as they are spelled, others in quotes, and parts of
+   * characters by their numbers.
+   */
   public static String names(List<Integer> tokens, Tokenizer tokenizer) {
     Map<Integer, String> texts = new HashMap<>();
     TokenizerFolder.addedTokens(tokenizer).forEach((text, token) -> texts.put(token, text));
     return tokens.stream()
             .limit(NAMED)
-            .map(token -> VisibleText.of(texts.getOrDefault(token, "token " + token)))
+            .map(token -> VisibleText.of(texts.getOrDefault(token, name(token, tokenizer))))
             .collect(Collectors.joining(", "))
         + (tokens.size() > NAMED ? " and " + (tokens.size() - NAMED) + " more" : "");
+  }
+
+  private static String name(int token, Tokenizer tokenizer) {
+    String text = token < tokenizer.vocabulary() ? tokenizer.decode(token) : "";
+    return text.isEmpty() || text.contains("\uFFFD") ? "token " + token : '"' + text + '"';
   }
 
   private void put(String key, String value) {
