@@ -2,6 +2,7 @@ package org.estafette.algorithm.data;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -228,6 +229,23 @@ public final class TokenDataset extends WindowDataset {
       corpus.training().copy(shard.from()[piece] + within, here, into, to + done);
       done += here;
     }
+  }
+
+  /** The tokens that occur in the text. Reads all of it. */
+  public BitSet usedTokens() {
+    BitSet used = new BitSet();
+    int[] some = new int[1 << 14];
+    for (TokenArray all : List.of(corpus.training(), corpus.validation())) {
+      for (long at = 0; at < all.length(); at += some.length) {
+        int count = (int) Math.min(some.length, all.length() - at);
+        all.copy(at, count, some, 0);
+        check(some, 0, count);
+        for (int i = 0; i < count; i++) {
+          used.set(some[i]);
+        }
+      }
+    }
+    return used;
   }
 
   /** Tokens may come from users' files made with a different tokenizer. */

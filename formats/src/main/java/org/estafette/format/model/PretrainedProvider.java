@@ -1,15 +1,12 @@
 package org.estafette.format.model;
 
 import com.google.auto.service.AutoService;
-import java.util.Locale;
 import java.util.Map;
-import java.util.stream.IntStream;
 import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.OptionReader;
 import org.estafette.algorithm.model.Model;
 import org.estafette.algorithm.model.ModelProvider;
-import org.estafette.algorithm.tokenizer.Tokenizer;
 
 /**
  * {@code model.kind = "pretrained"}: a model whose architecture comes from a config.json and whose
@@ -31,34 +28,15 @@ public final class PretrainedProvider implements ModelProvider {
 
   @Override
   public Model create(Request request) {
-    return form(request::get, request.dataset().tokenizer())
-        .create(request.device(), request.limits());
+    return form(request::get).create(request.device(), request.limits());
   }
 
   /**
    * The architecture that the options describe.
    *
-   * @throws IllegalArgumentException if they describe none, or one that lacks tokens of the
-   *     tokenizer
+   * @throws IllegalArgumentException if they describe none
    */
-  public static ModelArchitecture form(OptionReader options, Tokenizer tokenizer) {
-    ModelArchitecture form = form(options);
-    int tokens = tokenizer.vocabulary();
-    int vocabulary = form.vocabulary();
-    // Gemma 3's tokenizer ends with a special token for images, which its text models lack.
-    if (IntStream.range(vocabulary, tokens).anyMatch(t -> !tokenizer.decode(t).isEmpty())) {
-      throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
-              "the data's tokenizer has %,d tokens, but the model's vocabulary has %,d (expected"
-                  + " the model's own tokenizer: data.tokenizer)",
-              tokens,
-              vocabulary));
-    }
-    return form;
-  }
-
-  private static ModelArchitecture form(OptionReader options) {
+  public static ModelArchitecture form(OptionReader options) {
     String config = options.get(CONFIG);
     if (config.isEmpty()) {
       throw new IllegalArgumentException(

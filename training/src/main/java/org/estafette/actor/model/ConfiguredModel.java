@@ -93,7 +93,7 @@ public final class ConfiguredModel implements AutoCloseable {
       throw new IllegalArgumentException(AdapterSettings.CONFIG_WITHOUT_ADAPTER);
     }
     InitialModel.checkTokenizer(config);
-    this.form = pretrained ? readForm(keys, dataset) : null;
+    this.form = pretrained ? readForm(keys) : null;
     ModelSpec plain = form == null ? describePlain() : ModelSpec.of(form);
     ModelArchitecture listed = plain.whyNotBuiltIn().isPresent() ? form : null;
     this.frozen =
@@ -104,12 +104,10 @@ public final class ConfiguredModel implements AutoCloseable {
     this.spec = frozen == null ? plain : plain.with(frozen.layout());
   }
 
-  private static ModelArchitecture readForm(ModelSection keys, Dataset dataset) {
+  private static ModelArchitecture readForm(ModelSection keys) {
     return MethodKind.MODEL.make(
         keys.kind(),
-        provider ->
-            PretrainedProvider.form(
-                MethodKind.MODEL.values(keys.kind(), provider)::get, dataset.tokenizer()));
+        provider -> PretrainedProvider.form(MethodKind.MODEL.values(keys.kind(), provider)::get));
   }
 
   private ModelSpec describePlain() {

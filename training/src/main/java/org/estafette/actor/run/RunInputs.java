@@ -18,6 +18,7 @@ import org.estafette.actor.method.ConfiguredMethods;
 import org.estafette.actor.method.ConfiguredPeers;
 import org.estafette.actor.model.AdapterSettings;
 import org.estafette.actor.model.ConfiguredModel;
+import org.estafette.actor.model.VocabularyCheck;
 import org.estafette.actor.plan.Circumstance;
 import org.estafette.actor.plan.ConfigAdvice;
 import org.estafette.actor.plan.ExchangeKind;
@@ -105,6 +106,7 @@ public final class RunInputs implements AutoCloseable {
       Planner.plan(config, facts.with(Circumstance.OPEN_LENGTH, !settled));
       SettledData read = use.read(config, new Datasets(facts, progress, once));
       Dataset dataset = read.dataset();
+      VocabularyCheck.check(read.config(), dataset, once);
       facts = facts.with(new Facts.Data(Feed.isPreferences(dataset), Routing.supports(dataset)));
       Planner.plan(read.config(), facts);
       SettledData data = RoutedData.routed(use instanceof DataUse.New ? begun(read, once) : read);
