@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import re
 from pathlib import Path
 
@@ -10,7 +11,7 @@ import pytest
 import torch
 import transformers
 
-from launcher import settings
+from launcher import Estafette, settings
 from resident import Resident
 from samples import STORIES, stories
 
@@ -55,6 +56,41 @@ def test_a_data_set_has_the_splits_that_datasets_finds(
     assert [int(count.replace(",", "")) for count in counts.groups()] == [
         byte_tokens(found["train"]), byte_tokens(found["validation"])
     ]
+
+
+@pytest.mark.nightly
+@pytest.mark.parametrize("form", ["parquet", "arrow", "jsonl", "json", "csv"])
+def test_a_slice_has_the_records_that_datasets_gives(
+    estafette: Estafette, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, form: str
+) -> None:
+    commit = "c0ffee" + "0" * 34
+    folder = tmp_path / "hub/datasets--org--set/snapshots" / commit
+    folder.mkdir(parents=True)
+    monkeypatch.setenv("HF_HUB_CACHE", str(tmp_path / "hub"))
+    monkeypatch.setenv("HF_HUB_OFFLINE", "1")
+    for shard in range(5):
+        rows = [
+            {"id": i, "messages": [{"role": "user", "content": f'"Voilà",\n{i}'},
+                                   {"role": "assistant", "content": f"number {i}."}]}
+            for i in range(50 * shard, 50 * shard + 50)
+        ]
+        data, file = datasets.Dataset.from_list(rows), folder / f"train-{shard}.{form}"
+        if form == "arrow":
+            data.save_to_disk(tmp_path / "saved")
+            next((tmp_path / "saved").glob("*.arrow")).rename(file)
+        elif form == "json":
+            file.write_text(json.dumps(rows, indent=1))
+        else:
+            {"parquet": data.to_parquet, "jsonl": data.to_json, "csv": data.to_csv}[form](file)
+    split = "+".join("train" + bounds for bounds in [
+        "[:3]", "[48:103]", "[-4:]", "[245:1_000]", "[-999:-248]", "[1%:3%]", "[-5%:-1%]", "[7:9%]",
+        "[98%:100%](pct1_dropremainder)",
+    ])
+    expected = datasets.load_dataset(str(folder), split=split, cache_dir=str(tmp_path / "cache"))
+
+    shown = estafette.run("data", "show", "--data", f"org/set:{split}@{commit}", "--count", 999)
+
+    assert list(map(int, re.findall(r"number (\d+)\.", shown.screen))) == list(expected["id"])
 
 
 @pytest.mark.parametrize("count", [1, 12], ids=["less than a window", "batches and a rest"])

@@ -13,6 +13,7 @@ import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.model.BaseSettings;
 import org.estafette.actor.model.ChatSettings;
+import org.estafette.actor.model.DataSettings;
 import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.session.OpenedRun;
 import org.jspecify.annotations.Nullable;
@@ -132,6 +133,7 @@ public final class TrainingConfig {
   OpenedRun open() throws IOException {
     if (resumed == null) {
       Map<String, String> all = withBase(ConfigReader.read(file, settings), settings);
+      all.putAll(DataSettings.rules(ConfigReader.read(file, all), this::sets, false));
       all.putAll(ChatSettings.of(ConfigReader.read(file, all), this::sets, false));
       return OpenedRun.fresh(
           ConfigReader.read(file, all),

@@ -527,7 +527,7 @@ final class TrainingOptions {
 
   /** As {@link #readWithBase} for a new run, with the settings that follow from its chats. */
   RunConfig readNew() throws IOException {
-    return withChats(readWithBase(null));
+    return withChats(withRules(readWithBase(null)));
   }
 
   /** As {@link #readNew}, but without the digests of the model's files, which take long. */
@@ -537,7 +537,13 @@ final class TrainingOptions {
       pretrained.checkTokenizer(config);
     }
     derived.putAll(DataSettings.commits(config));
-    return withChats(read(null));
+    return withChats(withRules(read(null)));
+  }
+
+  private RunConfig withRules(RunConfig config) throws IOException {
+    Map<String, String> settings = DataSettings.rules(config, this::userSets, false);
+    derived.putAll(settings);
+    return settings.isEmpty() ? config : read(null);
   }
 
   private RunConfig withChats(RunConfig config) throws IOException {

@@ -94,6 +94,7 @@ public final class ChatData implements AutoCloseable {
   private final ChatTokenizer tokenizer;
   private final ChatReader reader;
   private final ChatTally tally;
+  private final HiddenCharacters hidden = new HiddenCharacters();
 
   /**
    * @param sources closed with this object
@@ -316,6 +317,7 @@ public final class ChatData implements AutoCloseable {
   private List<String> notices() {
     List<String> lines = new ArrayList<>(reader.notices());
     lines.addAll(tally.notices());
+    lines.addAll(hidden.notices());
     return lines;
   }
 
@@ -328,6 +330,7 @@ public final class ChatData implements AutoCloseable {
         new ChatFiles(corpus, names)
             .read(record -> {
               batch.add(record);
+              hidden.add(record);
               bytes[0] += byteLimit == Long.MAX_VALUE ? 0 : record.values().toString().length();
               if (batch.size() == BATCH) {
                 encode(batch).forEach(each);

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import org.estafette.algorithm.data.TextSplit;
@@ -26,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 final class CorpusStream implements AutoCloseable {
   /** Texts up to this size are read once; longer ones need a first pass for size and checksum. */
   private static final int SINGLE_PASS_BYTES = 1 << 26;
+
+  /** Shards tend to be alike, so a few notices stand for all. */
+  private static final int MAX_CSV_NOTICES = 4;
 
   /** Reads the records of a file. */
   @FunctionalInterface
@@ -42,7 +46,7 @@ final class CorpusStream implements AutoCloseable {
   private final List<String> notices;
   private final Map<String, StreamedDocument> largeDocuments = new HashMap<>();
 
-  private final String encoding;
+  private final TextFiles.Options options;
 
   /** The format of each file; null for what data.rules 2 makes of its name. */
   private final @Nullable Function<DocumentCandidate, DataFile> formats;
@@ -52,6 +56,8 @@ final class CorpusStream implements AutoCloseable {
 
   /** Names of the encodings other than Unicode that files were read in. */
   private final Set<String> converted = new TreeSet<>();
+
+  private final Map<String, List<String>> csvNotices = new TreeMap<>();
 
   private long maxBytes = Long.MAX_VALUE;
   private boolean rewritten;
@@ -65,18 +71,17 @@ final class CorpusStream implements AutoCloseable {
   private CorpusStream(
       Path path,
       boolean single,
-      String field,
-      String encoding,
+      TextFiles.Options options,
       @Nullable ZipScanner zip,
       List<DocumentCandidate> files,
       List<String> notices,
       @Nullable Function<DocumentCandidate, DataFile> formats) {
-    this.encoding = encoding;
+    this.options = options;
     this.formats = formats;
     this.path = path;
     this.single = single;
-    this.field = field;
-    this.fallback = TextDecoder.charset(encoding);
+    this.field = options.field();
+    this.fallback = TextDecoder.charset(options.encoding());
     this.zip = zip;
     this.files = new ArrayList<>(files);
     this.files.sort(Comparator.comparing(file -> file.composed().name()));
@@ -86,24 +91,16 @@ final class CorpusStream implements AutoCloseable {
     this.notices = new ArrayList<>(notices);
   }
 
-  /**
-   * Lists the files to read.
-   *
-   * @param field the record field that holds the text
-   * @param encoding of texts that are not Unicode, as for {@link TextDecoder}
-   * @param excluded absolute paths of folders that are left out
-   */
-  static CorpusStream open(Path path, String field, String encoding, Set<Path> excluded)
-      throws UnreadableDataException {
+  /** Lists the files to read. */
+  static CorpusStream open(Path path, TextFiles.Options options) throws UnreadableDataException {
     if (Files.isDirectory(path)) {
-      FolderScanner folder = FolderScanner.of(path, true, excluded);
+      FolderScanner folder = FolderScanner.of(path, true, options.excluded());
       return new CorpusStream(
-          path, false, field, encoding, null, folder.candidates(), folder.notices(), null);
+          path, false, options, null, folder.candidates(), folder.notices(), null);
     }
     if (Files.isRegularFile(path) && CorpusReader.isZip(path)) {
       ZipScanner zip = ZipScanner.open(path);
-      return new CorpusStream(
-          path, false, field, encoding, zip, zip.candidates(false), List.of(), null);
+      return new CorpusStream(path, false, options, zip, zip.candidates(false), List.of(), null);
     }
     long size = CorpusReader.size(path);
     StreamReader.Opener stream = () -> Files.newInputStream(path);
@@ -114,14 +111,14 @@ final class CorpusStream implements AutoCloseable {
             path.toFile().lastModified(),
             () -> StreamReader.read(path.toString(), (int) size, stream),
             stream);
-    return new CorpusStream(path, true, field, encoding, null, List.of(file), List.of(), null);
+    return new CorpusStream(path, true, options, null, List.of(file), List.of(), null);
   }
 
   /** Some of the files, in the given formats. It can be read while this stream is open. */
   CorpusStream only(List<String> names, Function<DocumentCandidate, DataFile> formats) {
     Set<String> chosen = Set.copyOf(names);
     List<DocumentCandidate> some = files.stream().filter(f -> chosen.contains(f.name())).toList();
-    return new CorpusStream(path, single, field, encoding, zip, some, notices, formats);
+    return new CorpusStream(path, single, options, zip, some, notices, formats);
   }
 
   Path path() {
@@ -237,6 +234,11 @@ final class CorpusStream implements AutoCloseable {
   /** Notices for the user about the last read, one sentence each. */
   List<String> notices() {
     List<String> all = new ArrayList<>(notices);
+    List<String> ofCsv = csvNotices.values().stream().flatMap(List::stream).toList();
+    ofCsv.stream().limit(MAX_CSV_NOTICES).forEach(all::add);
+    if (ofCsv.size() > MAX_CSV_NOTICES) {
+      all.add("note      and " + (ofCsv.size() - MAX_CSV_NOTICES) + " more such notes");
+    }
     for (String charset : converted) {
       all.add("text was converted from " + charset + "; set data.encoding if that is wrong");
     }
@@ -334,14 +336,35 @@ final class CorpusStream implements AutoCloseable {
             format(file) == DataFile.PARQUET
                 ? parquet(file, wanted, nested)
                 : format(file)
-                    .open(label(file), in, TextDecoder.charset(encoding), wanted, nested)) {
+                    .open(
+                        label(file),
+                        in,
+                        TextDecoder.charset(options.encoding()),
+                        options.csv(),
+                        wanted,
+                        nested)) {
       if (records instanceof CsvRecords csv && !csv.charset().name().startsWith("UTF-")) {
         converted.add(csv.charset().name());
       }
-      return reader.read(records);
+      boolean more = reader.read(records);
+      if (records instanceof CsvRecords csv) {
+        csvNotices.put(file.name(), csv.notices());
+      }
+      return more;
     } catch (IOException e) {
       throw UnreadableDataException.wrap(label(file), 0, e);
     }
+  }
+
+  /** Whether a CSV file with one of these columns has a title, or spaces around its cells. */
+  boolean hasCsvLayout(Set<String> wanted) throws UnreadableDataException {
+    for (DocumentCandidate file : files) {
+      if (format(file) == DataFile.CSV
+          && records(file, wanted, false, rows -> ((CsvRecords) rows).hasLayout())) {
+        return true;
+      }
+    }
+    return false;
   }
 
   boolean hasRecords(DocumentCandidate file) {

@@ -15,15 +15,13 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
-import java.util.regex.Pattern;
 import org.estafette.algorithm.data.UnicodeText;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows of a table whose first row names the columns. Cells are separated by commas, tabs,
+ * The rows of a table below the header that names its columns. Cells are separated by commas, tabs,
  * semicolons or bars, whichever gives a wanted column.
  */
 final class CsvRecords implements Records {
@@ -33,27 +31,40 @@ final class CsvRecords implements Records {
               StreamReadConstraints.builder().maxStringLength(Integer.MAX_VALUE).build())
           .build();
 
+  private static final CsvFactory TRIMMING =
+      CSV.rebuild().enable(CsvParser.Feature.TRIM_SPACES).build();
+
   /** Bytes at the beginning from which encoding and separator are recognised. */
   private static final int HEAD = 1 << 20;
 
-  private static final String SEPARATORS = ",\t;|";
-
-  /** A first line with which Excel is told the separator. */
-  private static final Pattern HINT = Pattern.compile("\"?sep=.\"?");
+  private static final String FENCE = "```";
 
   private final String file;
   private final Charset charset;
   private final CsvParser csv;
   private final List<String> row = new ArrayList<>();
   private final List<String> columns;
-  private final boolean hasWanted;
+  private final List<Integer> wantedColumns;
+  private final CsvForm form;
+
+  /** The layout that the run's rules take for data; empty if there is none. */
+  private final String unrecognised;
+
+  /** The first line in which a wanted cell has a space at one end; 0 if there is none. */
+  private int firstSpaced;
+
   private int line;
 
   /**
    * @param file for messages
    * @param encoding of a file that is not Unicode; null to recognise it
    */
-  CsvRecords(String file, InputStream bytes, @Nullable Charset encoding, Set<String> wanted)
+  CsvRecords(
+      String file,
+      InputStream bytes,
+      @Nullable Charset encoding,
+      Set<String> wanted,
+      CsvForm.Rules rules)
       throws IOException {
     this.file = file;
     BufferedInputStream in = new BufferedInputStream(bytes);
@@ -61,25 +72,22 @@ final class CsvRecords implements Records {
     byte[] head = in.readNBytes(HEAD);
     in.reset();
     this.charset = recognise(head, encoding);
-    List<String> first =
-        new String(UnicodeText.utf8(head, charset), StandardCharsets.UTF_8)
-            .lines()
-            .filter(text -> !text.isBlank())
-            .limit(2)
-            .toList();
-    boolean hint = !first.isEmpty() && HINT.matcher(first.getFirst()).matches();
-    String header = first.isEmpty() ? "" : hint ? first.getLast() : first.getFirst();
+    String beginning = new String(UnicodeText.utf8(head, charset), StandardCharsets.UTF_8);
+    char usual = DataFile.extension(file).equals("tsv") ? '\t' : ',';
+    this.form = CsvForm.of(beginning, usual, wanted, rules);
+    this.unrecognised =
+        rules == CsvForm.Rules.LITERAL
+            ? CsvForm.of(beginning, usual, wanted, CsvForm.Rules.BY_HEADER).layout()
+            : "";
     // A decoder reports what a charset alone would replace.
     BufferedReader text = new BufferedReader(new InputStreamReader(in, charset.newDecoder()));
-    this.csv = CSV.createParser(text);
-    csv.setSchema(CsvSchema.emptySchema().withColumnSeparator(separator(header, wanted)));
-    skipByteOrderMark(text);
-    if (hint) {
-      readFilledRow();
-    }
+    this.csv = (form.padded() ? TRIMMING : CSV).createParser(text);
+    csv.setSchema(CsvSchema.emptySchema().withColumnSeparator(form.separator()));
+
+    skipToHeader(text);
     readFilledRow();
     this.columns = row.stream().map(String::strip).toList();
-    this.hasWanted = wanted.stream().anyMatch(columns::contains);
+    this.wantedColumns = wanted.stream().map(columns::indexOf).filter(i -> i >= 0).toList();
     for (String name : wanted) {
       if (columns.indexOf(name) != columns.lastIndexOf(name)) {
         throw new UnreadableDataException(
@@ -101,26 +109,14 @@ final class CsvRecords implements Records {
     return ascii && configured != null ? configured : unicode;
   }
 
-  /** The separator that gives a wanted column beside others; else the first that occurs. */
-  private char separator(String header, Set<String> wanted) {
-    List<String> used = Arrays.stream(SEPARATORS.split("")).filter(header::contains).toList();
-    for (String separator : used) {
-      if (Arrays.stream(header.split(Pattern.quote(separator)))
-          .anyMatch(name -> wanted.contains(name.replace("\"", "").strip()))) {
-        return separator.charAt(0);
-      }
-    }
-    if (!used.isEmpty()) {
-      return used.getFirst().charAt(0);
-    }
-    return DataFile.extension(file).equals("tsv") ? '\t' : ',';
-  }
-
-  private void skipByteOrderMark(BufferedReader text) throws IOException {
+  private void skipToHeader(BufferedReader text) throws IOException {
     try {
       text.mark(1);
       if (text.read() != '\uFEFF') {
         text.reset();
+      }
+      for (int i = 0; i < form.above(); i++) {
+        text.readLine();
       }
     } catch (CharacterCodingException e) {
       throw wrongEncoding(e);
@@ -132,6 +128,34 @@ final class CsvRecords implements Records {
     return charset;
   }
 
+  /** Whether wanted columns are read differently than by {@link CsvForm.Rules#LITERAL}. */
+  boolean hasLayout() {
+    return !wantedColumns.isEmpty() && !form.layout().isEmpty();
+  }
+
+  /** How to get rid of layout that is read as data; empty if there is none. */
+  String remedy() {
+    return unrecognised.isEmpty() ? "" : "a new run with data.rules = 5 leaves out " + unrecognised;
+  }
+
+  /** What the user should know about the rows so far. */
+  List<String> notices() {
+    List<String> lines = new ArrayList<>();
+    if (hasLayout()) {
+      lines.add("note      " + file + " is read without " + form.layout());
+    }
+    if (firstSpaced > 0) {
+      lines.add(
+          "note      "
+              + file
+              + " has cells that begin or end with a space, the first in line "
+              + firstSpaced
+              + "; these spaces are part of the text"
+              + (remedy().isEmpty() ? "" : ", but " + remedy()));
+    }
+    return lines;
+  }
+
   @Override
   public boolean next() throws IOException {
     boolean found = readFilledRow();
@@ -139,7 +163,9 @@ final class CsvRecords implements Records {
     while (found && columns.size() > 1 && row.equals(columns)) {
       found = readFilledRow();
     }
-    if (found && hasWanted && row.stream().skip(columns.size()).anyMatch(c -> !c.isBlank())) {
+    if (found
+        && !wantedColumns.isEmpty()
+        && row.stream().skip(columns.size()).anyMatch(c -> !c.isBlank())) {
       throw new UnreadableDataException(
           file,
           position()
@@ -149,18 +175,42 @@ final class CsvRecords implements Records {
               + columns.size()
               + ", as in the header): put a text that contains the separator in double quotes");
     }
+    if (found && firstSpaced == 0 && wantedColumns.stream().anyMatch(this::isSpaced)) {
+      firstSpaced = line;
+    }
     return found;
   }
 
+  private boolean isSpaced(int column) {
+    return column < row.size()
+        && (row.get(column).startsWith(" ") || row.get(column).endsWith(" "));
+  }
+
   private boolean readFilledRow() throws IOException {
+    while (nextRow()) {
+      if (!row.stream().allMatch(String::isBlank)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** The cells of the current row. */
+  List<String> cells() {
+    return row;
+  }
+
+  /** Moves to the next row that pandas would count, even if all its cells are empty. */
+  boolean nextRow() throws IOException {
     try {
       while (csv.nextToken() != null) {
         row.clear();
-        line = csv.currentLocation().getLineNr();
+        line = form.above() + csv.currentLocation().getLineNr();
         while (csv.nextToken() == JsonToken.VALUE_STRING) {
           row.add(csv.getText());
         }
-        if (!row.stream().allMatch(String::isBlank)) {
+        boolean closing = form.title().startsWith(FENCE) && row.equals(List.of(FENCE));
+        if (!closing && (row.size() > 1 || !row.stream().allMatch(String::isBlank))) {
           return true;
         }
       }

@@ -68,21 +68,19 @@ enum DataFile {
    *
    * @param file for messages
    * @param encoding of a table that is not Unicode; null to recognise it
-   */
-  Records open(String file, InputStream in, @Nullable Charset encoding, Set<String> wanted)
-      throws IOException {
-    return open(file, in, encoding, wanted, false);
-  }
-
-  /**
    * @param nested whether columns may hold more than strings
    */
   Records open(
-      String file, InputStream in, @Nullable Charset encoding, Set<String> wanted, boolean nested)
+      String file,
+      InputStream in,
+      @Nullable Charset encoding,
+      CsvForm.Rules csv,
+      Set<String> wanted,
+      boolean nested)
       throws IOException {
     return switch (this) {
       case JSON_RECORDS -> new JsonRecords(file, in, wanted);
-      case CSV -> new CsvRecords(file, in, encoding, wanted);
+      case CSV -> new CsvRecords(file, in, encoding, wanted, csv);
       case ARROW -> new ArrowRecords(file, in, wanted, nested);
       case TEXT, PARQUET -> throw new IllegalStateException(this + " is no stream of records");
     };

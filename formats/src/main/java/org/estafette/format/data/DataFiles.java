@@ -62,6 +62,16 @@ public final class DataFiles {
     return TextProvider.SHARE.read(validation) != null;
   }
 
+  /** The {@code data.rules} of a new run on text: those of the request, unless it needs newer. */
+  public static int rulesFor(DatasetRequest request) throws IOException {
+    return TextProvider.rulesFor(request);
+  }
+
+  /** Whether each path of text has validation or test files, which a run does not train on. */
+  public static boolean hasHeldOutFiles(DatasetRequest request) throws IOException {
+    return TextProvider.hasHeldOutFiles(request);
+  }
+
   static List<String> names(List<DocumentCandidate> files) {
     return files.stream().map(DocumentCandidate::name).toList();
   }
@@ -86,7 +96,7 @@ public final class DataFiles {
     if (!options.byNames()) {
       return all;
     }
-    FolderLayout whole = layout(all, options);
+    FolderLayout whole = new FolderLayout(all, options);
     Set<String> used = inUse(whole, use);
     if (used.size() == all.size()) {
       return all;
@@ -95,7 +105,7 @@ public final class DataFiles {
     List<DocumentCandidate> padded =
         all.stream().map(f -> used.contains(f.name()) ? f : empty(f)).toList();
     for (List<DocumentCandidate> copy : emptied ? List.of(some, padded) : List.of(some)) {
-      FolderLayout part = layout(copy, options);
+      FolderLayout part = new FolderLayout(copy, options);
       SplitFiles before = whole.splits().usedFor(use);
       SplitFiles after = part.splits().usedFor(use);
       // A folder with nothing but plain text for training is read by another reader.
@@ -116,10 +126,6 @@ public final class DataFiles {
   private static DocumentCandidate empty(DocumentCandidate file) {
     return new DocumentCandidate(
         file.name(), 0, file.changed(), () -> new byte[0], InputStream::nullInputStream);
-  }
-
-  private static FolderLayout layout(List<DocumentCandidate> files, TextFiles.Options options) {
-    return new FolderLayout(files, options.field(), TextDecoder.charset(options.encoding()));
   }
 
   private static Set<String> inUse(FolderLayout layout, SplitUse use) {

@@ -11,13 +11,17 @@ import org.estafette.format.hub.HubName;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A data set on the Hub: {@code org/name[:subset][:split][@revision]}.
+ * A data set on the Hub: {@code org/name[:subset][:split][@revision]}. The split may be a {@link
+ * SplitSlice}.
  *
  * @param choice the words after the colons
  */
 public record DataSetName(HubName hub, List<String> choice) {
+  /** A colon that is not that of a slice. */
+  private static final String COLON = ":(?![^\\[]*])";
+
   private static final Pattern FORM =
-      Pattern.compile("([^:@]+/[^:@]+)(@[^:@]+)?((?::[^:@\\p{Cc}]+){0,2})(@[^:@]+)?");
+      Pattern.compile("([^:@\\[]+/[^:@\\[]+)(@[^:@]+)?([:\\[][^@\\p{Cc}]+|)(@[^:@]+)?");
 
   /** The ends of the names of files, which are missing rather than on the Hub. */
   private static final Pattern FILE = Pattern.compile("(?i)[^:@]*\\.(bin|zip|md|gz|zstd?)");
@@ -25,13 +29,20 @@ public record DataSetName(HubName hub, List<String> choice) {
   /** The name that a text spells; null if it spells none, or if there is such a file or folder. */
   public static @Nullable DataSetName of(String text) {
     Matcher form = FORM.matcher(text);
-    if (!form.matches() || exists(text) || (form.end(1) == text.length() && isFile(text))) {
+    if (!form.matches()
+        || exists(text)
+        || (isFile(form.group(1)) && text.substring(form.end(1)).matches("(\\[.*)?"))) {
       return null;
     }
     String revision = (form.group(2) == null ? "" : form.group(2)) + text.substring(form.end(3));
     HubName hub = HubName.ofDataSet(form.group(1) + revision);
-    List<String> words = List.of(form.group(3).split(":", -1));
-    return hub == null ? null : new DataSetName(hub, words.subList(1, words.size()));
+    List<String> words =
+        form.group(3).isEmpty()
+            ? List.of()
+            : List.of(form.group(3).replaceFirst("^:", "").split(COLON, -1));
+    return hub == null || words.size() > 2 || words.contains("")
+        ? null
+        : new DataSetName(hub, words);
   }
 
   private static boolean isFile(String text) {

@@ -2,7 +2,6 @@ package org.estafette.format.data;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.Charset;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -10,7 +9,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Decides what the files of a folder or zip are. A data set has splits, and files that only
@@ -73,17 +71,12 @@ final class FolderLayout {
   private final long size;
   private final boolean dataSet;
 
-  /**
-   * Reads the beginning of each JSON and CSV file.
-   *
-   * @param field the record field that holds the text
-   * @param encoding of tables that are not Unicode; null to recognise it
-   */
-  FolderLayout(List<DocumentCandidate> all, String field, @Nullable Charset encoding) {
+  /** Reads the beginning of each JSON and CSV file. */
+  FolderLayout(List<DocumentCandidate> all, TextFiles.Options options) {
     this.all = all;
     this.files = all.stream().filter(FolderLayout::mayBeData).toList();
     for (DocumentCandidate file : files) {
-      contents.put(file.name(), content(file, field, encoding));
+      contents.put(file.name(), content(file, options));
     }
     this.size = size(file -> true);
     this.dataSet =
@@ -188,7 +181,8 @@ final class FolderLayout {
     return TEXTS.contains(DataFile.extension(path));
   }
 
-  private static Content content(DocumentCandidate file, String field, @Nullable Charset encoding) {
+  private static Content content(DocumentCandidate file, TextFiles.Options options) {
+    String field = options.field();
     DataFile format = DataFile.named(file.name());
     String extension = DataFile.extension(file.name());
     if (format == DataFile.TEXT || (field.isEmpty() && format.isText())) {
@@ -198,7 +192,14 @@ final class FolderLayout {
       return Content.RECORDS;
     }
     try (InputStream in = DataFile.unpacked(file.stream(), true);
-        Records records = format.open(file.name(), in, encoding, Set.of(field))) {
+        Records records =
+            format.open(
+                file.name(),
+                in,
+                TextDecoder.charset(options.encoding()),
+                options.csv(),
+                Set.of(field),
+                false)) {
       int count = 0;
       while (count < RecordTexts.MAX_WITHOUT_TEXT && records.next()) {
         count++;

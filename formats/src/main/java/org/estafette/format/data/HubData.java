@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +13,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.estafette.format.ModelFileException;
 import org.estafette.format.chat.VisibleText;
 import org.estafette.format.hub.DataSetFiles;
@@ -95,7 +98,36 @@ public final class HubData {
     if (splits.isEmpty()) {
       throw withoutData(files);
     }
-    Map<String, String> roles = words.isEmpty() ? usualSplits(subset, splits) : only(words, subset);
+    List<SplitSlice> slices = words.isEmpty() ? List.of() : slices(words.getFirst(), subset);
+    Map<String, String> roles =
+        slices.isEmpty()
+            ? usualSplits(subset, splits)
+            : Map.of(role(slices.getFirst()), slices.getFirst().split());
+    boolean whole = slices.size() <= 1 && slices.stream().allMatch(SplitSlice::isWhole);
+    folder =
+        whole ? linked(subset, roles) : SliceFolder.of(subset, slices, role(slices.getFirst()));
+    notices.clear();
+    List<String> others = new ArrayList<>(splits);
+    others.removeAll(roles.values());
+    slices.forEach(slice -> others.remove(slice.split()));
+    notices.add(
+        "data set  "
+            + name.at(files.commit().substring(0, 7))
+            + ": "
+            + String.join(" and ", whole ? roles.values() : words)
+            + (others.isEmpty() ? "" : ", without " + SplitFiles.listed(others)));
+    if (!subset.unusedKeys().isEmpty()) {
+      notices.add("caution   not used of its README's configs: " + listed(subset.unusedKeys()));
+    }
+    if (!files.isListed()) {
+      notices.add("caution   without the Hub, it is unknown whether the cache has all its files");
+    }
+  }
+
+  /**
+   * @param roles whole splits, by the folders that they go to
+   */
+  private static Path linked(HubSubset subset, Map<String, String> roles) throws IOException {
     SortedMap<String, String> chosen = new TreeMap<>();
     for (Map.Entry<String, String> role : roles.entrySet()) {
       for (String file : subset.filesOf(role.getValue())) {
@@ -104,21 +136,7 @@ public final class HubData {
         chosen.put(role.getKey() + "/" + flat, file);
       }
     }
-    folder = files.folderOf(chosen);
-    notices.clear();
-    List<String> others = splits.stream().filter(split -> !roles.containsValue(split)).toList();
-    notices.add(
-        "data set  "
-            + name.at(files.commit().substring(0, 7))
-            + ": "
-            + String.join(" and ", roles.values())
-            + (others.isEmpty() ? "" : ", without " + SplitFiles.listed(others)));
-    if (!subset.unusedKeys().isEmpty()) {
-      notices.add("caution   not used of its README's configs: " + listed(subset.unusedKeys()));
-    }
-    if (!files.isListed()) {
-      notices.add("caution   without the Hub, it is unknown whether the cache has all its files");
-    }
+    return subset.files().folderOf(chosen);
   }
 
   /**
@@ -134,14 +152,30 @@ public final class HubData {
     HubSubset usual = HubSubset.usual(all);
     if (usual != null
         && (words.isEmpty()
-            || (words.size() == 1
-                && (all.size() == 1 || usual.splits().containsKey(words.getFirst()))))) {
+            || (words.size() == 1 && (all.size() == 1 || namesSplit(words.getFirst(), usual))))) {
       return usual;
     }
+    String first = words.isEmpty() ? "" : words.getFirst();
+    HubSubset meant =
+        all.stream()
+            .filter(subset -> namesSplit(first, subset) || first.startsWith(subset.name() + "["))
+            .findFirst()
+            .orElse(all.getFirst());
+    if (first.startsWith(meant.name() + "[")) {
+      words.set(0, first.substring(meant.name().length()));
+      return meant;
+    }
+    boolean unnamed = words.isEmpty() || (words.size() == 1 && namesSplit(first, meant));
     throw choose(
-        words.isEmpty() ? "it has several subsets" : "it has no subset " + words.getFirst(),
+        unnamed ? "it has several subsets" : "it has no subset " + first,
         all.stream().map(HubSubset::name).toList(),
-        List.of());
+        Stream.concat(Stream.of(meant.name()), words.stream().skip(unnamed ? 0 : 1)).toList());
+  }
+
+  private static boolean namesSplit(String word, HubSubset subset) {
+    return word.startsWith("[")
+        || subset.splits().containsKey(word)
+        || subset.splits().containsKey(word.split("[\\[+]", 2)[0].strip());
   }
 
   private IOException withoutData(DataSetFiles files) {
@@ -157,14 +191,29 @@ public final class HubData {
         : files.lacking("files " + FORMATS);
   }
 
-  /** The split that the name asks for, by the folder that it goes to. */
-  private Map<String, String> only(List<String> words, HubSubset subset) throws IOException {
-    String split = words.getFirst();
-    if (!subset.splits().containsKey(split)) {
-      throw chooseSplit("it has no split " + split, subset);
+  /** What the name asks for. */
+  private List<SplitSlice> slices(String word, HubSubset subset) throws IOException {
+    Set<String> splits = subset.splits().keySet();
+    List<SplitSlice> slices =
+        splits.contains(word) ? List.of(SplitSlice.whole(word)) : SplitSlice.parse(word);
+    for (SplitSlice slice : slices) {
+      String split = slice.split();
+      if (!splits.contains(split)) {
+        throw chooseSplit(
+            split.isEmpty() ? "a slice needs the name of its split" : "it has no split " + split,
+            subset,
+            likeliest(split, splits)
+                + (slices.size() == 1 ? word.strip().substring(split.length()) : ""));
+      }
     }
-    boolean training = use != SplitUse.MEASURING || Split.in(split).orElse(null) == Split.TRAINING;
-    return Map.of((training ? Split.TRAINING : Split.VALIDATION).usualName(), split);
+    return slices;
+  }
+
+  /** The folder that a split goes to if the name asks for it. */
+  private String role(SplitSlice slice) {
+    boolean training =
+        use != SplitUse.MEASURING || Split.in(slice.split()).orElse(null) == Split.TRAINING;
+    return (training ? Split.TRAINING : Split.VALIDATION).usualName();
   }
 
   private Map<String, String> usualSplits(HubSubset subset, Set<String> splits) throws IOException {
@@ -179,7 +228,8 @@ public final class HubData {
     if (main.size() != 1) {
       throw chooseSplit(
           main.isEmpty() ? "it has no split for training" : "several of its splits may be meant",
-          subset);
+          subset,
+          likeliest("", splits));
     }
     Map<String, String> roles = new LinkedHashMap<>();
     roles.put((measured ? Split.VALIDATION : Split.TRAINING).usualName(), main.getFirst());
@@ -196,17 +246,37 @@ public final class HubData {
         : splits.stream().filter(split -> Split.in(split).orElse(null) == kind).toList();
   }
 
-  private IOException chooseSplit(String seen, HubSubset subset) {
-    List<String> before = name.choice().stream().limit(1).filter(subset.name()::equals).toList();
-    return choose(seen, subset.splits().keySet(), before);
+  /**
+   * The split to advise: one of the kind that was asked for, or else of the kind that is needed.
+   * Beside "train_sft", a "train_gen" has prompts for sampling, which may lack their answers.
+   */
+  private String likeliest(String asked, Set<String> splits) {
+    Split kind =
+        Split.in(asked).orElse(use == SplitUse.MEASURING ? Split.VALIDATION : Split.TRAINING);
+    return Collections.min(
+        splits,
+        Comparator.comparing((String split) -> Split.in(split).orElse(null) != kind)
+            .thenComparing(split ->
+                (Split.in(split).orElse(Split.TRAINING) == Split.TRAINING)
+                    != (kind == Split.TRAINING))
+            .thenComparing(split -> !Split.isWord(split))
+            .thenComparing(split -> !split.contains("sft"))
+            .thenComparing(split -> split.endsWith("_gen")));
+  }
+
+  private IOException chooseSplit(String seen, HubSubset subset, String advised) {
+    boolean named =
+        name.choice().stream()
+            .limit(1)
+            .anyMatch(word -> (word + "[").startsWith(subset.name() + "["));
+    return choose(
+        seen, subset.splits().keySet(), named ? List.of(subset.name(), advised) : List.of(advised));
   }
 
   /**
-   * @param before the words of the name that are right
+   * @param example the words of a name that would do
    */
-  private IOException choose(String seen, Collection<String> choices, List<String> before) {
-    List<String> example = new ArrayList<>(before);
-    example.add(choices.iterator().next());
+  private IOException choose(String seen, Collection<String> choices, List<String> example) {
     return new ModelFileException(
         seen
             + " (expected one of "

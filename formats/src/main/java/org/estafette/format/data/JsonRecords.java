@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.estafette.format.chat.JsonValues;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +35,11 @@ final class JsonRecords implements Records {
 
   /** Maximum number of field names to list in a message: some objects have thousands. */
   private static final int MAX_NAMES = 20;
+
+  /** Not where a comma or a colon is missing: a quote within a text may have ended it early. */
+  private static final Pattern UNEXPECTED =
+      Pattern.compile(
+          "Unexpected character \\('([/#`'“”\uFEFF,}\\]])'(?!.*(comma|colon|escape|numeric))");
 
   private static final String MESSAGES = "messages";
 
@@ -57,6 +64,7 @@ final class JsonRecords implements Records {
   private int skippedLines;
 
   private boolean chats;
+  private boolean allFields;
   private boolean wrapped;
   private boolean begun;
   private String fault = "";
@@ -81,6 +89,11 @@ final class JsonRecords implements Records {
    */
   void expectChats() {
     chats = true;
+  }
+
+  /** From now on, fields that are not wanted are read too. */
+  void keepAllFields() {
+    allFields = true;
   }
 
   /** Why the current record could not be read; empty if it could. */
@@ -123,12 +136,30 @@ final class JsonRecords implements Records {
         resume(e);
         return true;
       }
-      throw new UnreadableDataException(
-          file, 0, here() + " is not valid JSON: " + e.getOriginalMessage(), e);
+      throw new UnreadableDataException(file, 0, here() + " is not valid JSON: " + reason(e), e);
     } catch (CharConversionException e) {
       // Jackson takes zero bytes at the start for a sign of UTF-32.
       throw new UnreadableDataException(file, 0, here() + " is not text: " + e.getMessage(), e);
     }
+  }
+
+  /** Jackson names the character at which it stopped. For the usual slips, this names the cause. */
+  private static String reason(JsonProcessingException failure) {
+    String message = failure.getOriginalMessage();
+    Matcher unexpected = UNEXPECTED.matcher(message);
+    if (!unexpected.lookingAt()) {
+      return message.startsWith("Invalid UTF-8")
+          ? message + " (expected a file that is saved as UTF-8)"
+          : message;
+    }
+    return switch (unexpected.group(1)) {
+      case "/", "#" -> "it has a comment, which JSON does not allow";
+      case "`" -> "it has a code fence of Markdown";
+      case "'" -> "it has single quotes, as Python prints them (expected double quotes)";
+      case "“", "”" -> "it has curly quotes (expected straight ones)";
+      case "\uFEFF" -> "it has a byte-order mark, as where two files were joined";
+      default -> "it has a comma too many, or lacks a value, at '" + unexpected.group(1) + "'";
+    };
   }
 
   private boolean hasLines() {
@@ -143,7 +174,7 @@ final class JsonRecords implements Records {
     fault =
         (seenAt > line + 1 ? "the text up to line " + skippedLines : "it")
             + " is not valid JSON: "
-            + cause.getOriginalMessage();
+            + reason(cause);
     json = JSON.createParser(lines);
   }
 
@@ -158,14 +189,15 @@ final class JsonRecords implements Records {
       String name = json.currentName();
       JsonToken value = json.nextToken();
       if (mayWrap
-          && values.isEmpty()
+          && values.keySet().stream().noneMatch(wanted::contains)
           && value == JsonToken.START_ARRAY
           && WRAPPERS.contains(name)) {
         wrapped = true;
+        values.clear();
         fields.clear();
         return false;
       }
-      if (wanted.contains(name)) {
+      if (allFields || wanted.contains(name)) {
         values.put(name, JsonValues.read(json));
       }
       json.skipChildren();
@@ -179,7 +211,7 @@ final class JsonRecords implements Records {
   }
 
   private void name(String field) {
-    if (fields.size() < MAX_NAMES) {
+    if (allFields || fields.size() < MAX_NAMES) {
       fields.add(field);
     }
   }

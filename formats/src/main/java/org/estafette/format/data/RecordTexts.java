@@ -62,12 +62,21 @@ final class RecordTexts {
                   + "\" (expected one of "
                   + records.fields()
                   + " in data.field)"
-                  + (records instanceof CsvRecords ? UnreadableDataException.LABEL_ADVICE : "")
-                  + FieldNames.advice(records.fields()));
+                  + advice(records));
     }
     if (++withoutText == MAX_WITHOUT_TEXT) {
       checkTexts();
     }
+  }
+
+  private static String advice(Records records) {
+    String chats = FieldNames.advice(records.fields());
+    if (!(records instanceof CsvRecords csv)) {
+      return chats;
+    }
+    return csv.remedy().isEmpty()
+        ? UnreadableDataException.LABEL_ADVICE + chats
+        : "; " + csv.remedy();
   }
 
   /** Fails if all records so far lack the text field; it is fine if only some do. */

@@ -21,7 +21,8 @@ final class TextFiles implements AutoCloseable {
    * @param excluded absolute paths of files and folders that are left out
    * @param byNames whether splits, tables, Arrow and zstd are recognised, as from data.rules 3 on
    */
-  record Options(String field, String encoding, Set<Path> excluded, boolean byNames) {}
+  record Options(
+      String field, String encoding, Set<Path> excluded, boolean byNames, CsvForm.Rules csv) {}
 
   private TextFiles(
       CorpusStream all,
@@ -36,8 +37,7 @@ final class TextFiles implements AutoCloseable {
 
   /** Lists the files and decides what they are for. */
   static TextFiles open(Path path, Options options, SplitUse use) throws UnreadableDataException {
-    CorpusStream all =
-        CorpusStream.open(path, options.field(), options.encoding(), options.excluded());
+    CorpusStream all = CorpusStream.open(path, options);
     if (!options.byNames()) {
       return new TextFiles(all, all, null, List.of());
     }
@@ -59,8 +59,7 @@ final class TextFiles implements AutoCloseable {
 
   private static TextFiles folder(CorpusStream all, Options options, SplitUse use)
       throws UnreadableDataException {
-    FolderLayout layout =
-        new FolderLayout(all.files(), options.field(), TextDecoder.charset(options.encoding()));
+    FolderLayout layout = new FolderLayout(all.files(), options);
     SplitFiles splits = layout.splits().usedFor(use);
     List<String> notices = new ArrayList<>();
     if (Math.max(splits.training().size(), splits.validation().size()) < all.files().size()) {

@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -32,6 +33,8 @@ import org.estafette.algorithm.tokenizer.ByteTokenizer;
 import org.estafette.algorithm.tokenizer.Tokenizer;
 import org.estafette.cache.Cache;
 import org.estafette.cache.UserCache;
+import org.estafette.format.chat.FieldNames;
+import org.estafette.format.tokenizer.ChatTokenizer;
 import org.estafette.format.tokenizer.TokenizerFolder;
 import org.jspecify.annotations.Nullable;
 
@@ -51,10 +54,11 @@ public final class TextProvider implements DatasetProvider {
   private static final int USUAL_RULES = 3;
 
   /**
-   * Adds the tokenizer classes of the families that are not built in. Only their runs need it, so
-   * the others stay open to nodes that lack it.
+   * Rules 4 add the tokenizer classes of the families that are not built in, and rules 5 the {@link
+   * CsvForm layout of CSV files}. Only runs that need them take them, so the others stay open to
+   * nodes that lack them.
    */
-  private static final int NEWEST_RULES = 4;
+  private static final int NEWEST_RULES = 5;
 
   static final Option<Double> SHARE =
       Option.number(
@@ -99,7 +103,7 @@ public final class TextProvider implements DatasetProvider {
           USUAL_RULES,
           Range.within(1, NEWEST_RULES),
           "Version of the rules for reading, splitting and tokenizing; a run keeps its own. A model"
-              + " that is not built in takes 4.");
+              + " that is not built in takes 4, and CSV with a title or padded cells 5.");
 
   @Override
   public MethodInfo methodInfo() {
@@ -284,6 +288,53 @@ public final class TextProvider implements DatasetProvider {
     return DataFiles.used(folder, TextSources.without(others, fileOptions(request)), use);
   }
 
+  /** See {@link DataFiles#rulesFor}. */
+  static int rulesFor(DatasetRequest request) throws IOException {
+    if (!byNames(request)) {
+      return request.get(RULES);
+    }
+    List<Path> paths = locations(request, _ -> {});
+    Path heldOut = validationLocation(request, paths, _ -> {});
+    Set<String> wanted = new FieldNames(request.get(ChatData.FIELDS), false).wanted();
+    wanted.add(request.get(FIELD));
+    try (TextSources texts =
+        TextSources.open(
+            paths, heldOut, fileOptions(request, NEWEST_RULES), use(request, heldOut))) {
+      for (TextSources.Part part : texts.parts(0)) {
+        if (part.corpus().hasCsvLayout(wanted)) {
+          return NEWEST_RULES;
+        }
+      }
+    }
+    return request.get(RULES);
+  }
+
+  /** See {@link DataFiles#hasHeldOutFiles}. */
+  static boolean hasHeldOutFiles(DatasetRequest request) throws IOException {
+    boolean all = byNames(request);
+    for (String given : DataFiles.paths(request.text("path", ""))) {
+      all =
+          all
+              && Collections.disjoint(
+                  mainFiles(request, given, SplitUse.TRAINING),
+                  mainFiles(request, given, SplitUse.MEASURING));
+    }
+    return all;
+  }
+
+  /** The names of the files that are trained on, or measured. */
+  private static List<String> mainFiles(DatasetRequest request, String given, SplitUse use)
+      throws IOException {
+    try (TextFiles files =
+        TextFiles.open(HubData.folder(given, use, _ -> {}), fileOptions(request), use)) {
+      // The same split of the Hub is in another folder for each use.
+      boolean hub = DataSetName.of(given) != null;
+      return DataFiles.names(files.main().files()).stream()
+          .map(name -> hub ? name.substring(name.indexOf('/') + 1) : name)
+          .toList();
+    }
+  }
+
   /** The same for a zip; see {@link ZipExcerpt}. */
   static List<DocumentCandidate> entries(
       DatasetRequest request, ZipScanner zip, boolean validation) {
@@ -378,8 +429,18 @@ public final class TextProvider implements DatasetProvider {
   }
 
   private static TextFiles.Options fileOptions(DatasetRequest request) {
+    return fileOptions(request, request.get(RULES));
+  }
+
+  private static TextFiles.Options fileOptions(DatasetRequest request, int rules) {
+    boolean joined = request.get(ChatData.TEMPLATE).equals(ChatTokenizer.NO_TEMPLATE);
+    CsvForm.Rules newest = joined ? CsvForm.Rules.BY_HEADER : CsvForm.Rules.BY_ROWS;
     return new TextFiles.Options(
-        request.get(FIELD), request.get(ENCODING), outputFolders(request), byNames(request));
+        request.get(FIELD),
+        request.get(ENCODING),
+        outputFolders(request),
+        byNames(request),
+        rules < 5 ? CsvForm.Rules.LITERAL : newest);
   }
 
   private static Path absolute(Path path) {

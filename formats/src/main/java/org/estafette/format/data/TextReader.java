@@ -27,7 +27,8 @@ public final class TextReader {
    */
   public static List<String> read(
       Path path, String field, ReadProgress progress, Consumer<String> reader) throws IOException {
-    TextFiles.Options options = new TextFiles.Options(field, TextDecoder.AUTO, Set.of(), true);
+    TextFiles.Options options =
+        new TextFiles.Options(field, TextDecoder.AUTO, Set.of(), true, CsvForm.Rules.BY_ROWS);
     try (TextFiles files = TextFiles.open(path, options, SplitUse.TRAINING)) {
       CorpusStream corpus = files.main();
       List<byte[]> batch = new ArrayList<>();

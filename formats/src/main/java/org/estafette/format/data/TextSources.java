@@ -56,7 +56,8 @@ final class TextSources implements AutoCloseable {
   static TextFiles.Options without(List<Path> paths, TextFiles.Options options) {
     Set<Path> excluded = new HashSet<>(options.excluded());
     paths.forEach(path -> excluded.add(path.toAbsolutePath().normalize()));
-    return new TextFiles.Options(options.field(), options.encoding(), excluded, options.byNames());
+    return new TextFiles.Options(
+        options.field(), options.encoding(), excluded, options.byNames(), options.csv());
   }
 
   /** The text for training at each path; for data that is only measured, that text. */

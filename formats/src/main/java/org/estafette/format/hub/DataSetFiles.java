@@ -5,13 +5,16 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.estafette.format.ModelFileException;
 import org.estafette.format.hub.Snapshot.NotCachedException;
@@ -20,7 +23,8 @@ import org.estafette.platform.Sha256;
 
 /**
  * One commit of a data set. Beside its snapshot, the cache keeps the list of its files, by which an
- * interrupted download is told from a whole one, and folders of links to the files that are used.
+ * interrupted download is told from a whole one, and folders with the files or records that are
+ * used.
  */
 public final class DataSetFiles {
   private static final String README = "README.md";
@@ -98,10 +102,7 @@ public final class DataSetFiles {
    */
   public Path folderOf(SortedMap<String, String> files) throws IOException {
     snapshot.fetch(files.values());
-    String repository = snapshot.name().repository();
-    Path folder =
-        own.resolve(HexFormat.of().formatHex(Sha256.of(JSON.writeValueAsBytes(files)), 0, 8))
-            .resolve(repository.substring(repository.indexOf('/') + 1));
+    Path folder = location(files);
     for (Map.Entry<String, String> file : files.entrySet()) {
       Path link = folder.resolve(file.getKey());
       if (!Files.exists(link)) {
@@ -110,11 +111,59 @@ public final class DataSetFiles {
           Path target = snapshot.folder().resolve(file.getValue());
           CachedRepository.link(link, target, Files.isSymbolicLink(target));
         } catch (IOException e) {
-          throw new ModelFileException(
-              "the cache cannot be written (" + e + "); HF_HUB_CACHE can name another folder", e);
+          throw unwritable(e);
         }
       }
     }
     return folder;
+  }
+
+  /** Fetches one file. */
+  public Path fetch(String file) throws IOException {
+    snapshot.fetch(List.of(file));
+    return snapshot.folder().resolve(file);
+  }
+
+  /** Writes files into an empty folder. */
+  @FunctionalInterface
+  public interface Content {
+    void writeTo(Path folder) throws IOException;
+  }
+
+  /**
+   * A folder of files that are made from those of the data set, once. It appears whole or not at
+   * all.
+   *
+   * @param key all that decides the content, as values of JSON
+   */
+  public Path derivedFolder(List<?> key, Content content) throws IOException {
+    Path folder = location(key);
+    if (Files.isDirectory(folder)) {
+      return folder;
+    }
+    Path draft = folder.resolveSibling("." + UUID.randomUUID() + ".tmp");
+    try {
+      content.writeTo(Files.createDirectories(draft));
+      Files.move(draft, folder, StandardCopyOption.ATOMIC_MOVE);
+    } catch (FileSystemException e) {
+      // Another process may have been faster.
+      if (!Files.isDirectory(folder)) {
+        throw unwritable(e);
+      }
+    } finally {
+      Platform.current().files().deleteTreeUnlessInUse(draft);
+    }
+    return folder;
+  }
+
+  private Path location(Object key) throws IOException {
+    String repository = snapshot.name().repository();
+    return own.resolve(HexFormat.of().formatHex(Sha256.of(JSON.writeValueAsBytes(key)), 0, 8))
+        .resolve(repository.substring(repository.indexOf('/') + 1));
+  }
+
+  private static IOException unwritable(IOException cause) {
+    return new ModelFileException(
+        "the cache cannot be written (" + cause + "); HF_HUB_CACHE can name another folder", cause);
   }
 }

@@ -138,4 +138,26 @@ class ChatFormsTest extends ChatFolder {
     assertThatThrownBy(() -> marked(many, "skip-bad-records", "true"))
         .hasMessageContainingAll("no example to learn from", "left out: 1,000", "has no content");
   }
+
+  @Test
+  void aSlipInJsonShouldBeNamed() throws IOException {
+    String good = ONE.replace('\'', '"');
+    Path file =
+        data.write(
+            "slips.jsonl",
+            String.join(
+                good, "```json\n", "// exported\n", ONE, good.replace("]}", "],}"), "\uFEFF", ""));
+    assertThatThrownBy(() -> marked(file))
+        .hasMessageContainingAll(
+            "code fence", "has a comment", "single quotes", "a comma too many", "byte-order mark");
+  }
+
+  @Test
+  void charactersThatNobodySeesShouldBeKeptAndSaid() throws IOException {
+    marked(json("a.jsonl", ONE + ONE.replace("Q", "e\u0301\u00A0\\u0000")));
+    assertThat(data.notices)
+        .filteredOn(line -> line.contains(" are kept in 1 record"))
+        .hasSize(3)
+        .allMatch(line -> line.endsWith("a.jsonl, line 2"));
+  }
 }

@@ -104,7 +104,9 @@ final class HubDataTest {
     publish(SUBSETS, "main/train-1.csv", "main/test-1.csv", sft, shard.formatted("train_gen"));
     assertRefused("org/set", "subsets (expected one of main, more); name it as in org/set:main");
     assertRefused("org/set:other", "it has no subset other");
-    assertRefused("org/set:more", "train_gen, train_sft); name it as in org/set:more:train_gen");
+    assertRefused("org/set:more", "train_gen, train_sft); name it as in org/set:more:train_sft");
+    assertRefused("org/set:train[:5]", "name it as in org/set:main:train[:5]");
+    assertRefused("org/set:main[:5]", "name it as in org/set:main:train[:5]");
     assertRefused("org/set:main:dev", "it has no split dev (expected one of train, test)");
     assertThat(fetch("org/set:main", TRAINING)).containsExactly("train main/train-1.csv");
     assertThat(fetch("org/set:main", MEASURING)).containsExactly("validation main/test-1.csv");
@@ -169,8 +171,78 @@ final class HubDataTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"src/main", "data/train.jsonl", "data/a.bin", "book", "a/b/c", "0.1"})
+  @ValueSource(
+      strings = {
+        "src/main",
+        "data/train.jsonl",
+        "data/a.bin",
+        "book",
+        "a/b/c",
+        "data/a.csv[:5]",
+        "0.1"
+      })
   void shouldNotTakeAPathForAName(String path) {
     assertThat(DataSetName.of(path)).isNull();
+  }
+
+  @Test
+  void shouldAdviseTheSplitThatSuitsTheUse() throws IOException {
+    publish(
+        "",
+        Stream.of("test_gen", "test_sft", "train_gen", "train_sft")
+            .map("data/%s-00000-of-00001.jsonl"::formatted)
+            .toArray(String[]::new));
+    assertRefused("org/set", "as in org/set:train_sft");
+    assertRefused("org/set:train[:9]", "as in org/set:train_sft[:9]");
+    assertRefused("org/set:test", "as in org/set:test_sft");
+    assertThatThrownBy(() -> fetch("org/set", MEASURING)).hasMessageEndingWith("org/set:test_sft");
+  }
+
+  /** Ten records for training in two files, and one for tests. Each holds a letter. */
+  private void publishLetters() throws IOException {
+    DataFolder folder = new DataFolder(dir);
+    String record = "{\"text\": \"$0\"}\n";
+    folder.write("train-1.jsonl", "ABCD".replaceAll(".", record));
+    folder.write("train-2.jsonl", "EFGHIJ".replaceAll(".", record));
+    folder.write("test.jsonl", "Z".replaceAll(".", record));
+    hub.publish("datasets/org/set", "main", folder.path);
+  }
+
+  private String letters(String name) throws IOException {
+    return String.join("", fetch(name, TRAINING)).replaceAll("[^A-Z]", "");
+  }
+
+  /** acceptance/test_data.py asks {@code datasets} itself, for all formats. */
+  @Test
+  void aSliceShouldHaveTheRecordsThatDatasetsGives() throws IOException {
+    publishLetters();
+    assertThat(letters("org/set:train[:3]")).isEqualTo("ABC");
+    assertThat(hub.downloads()).containsExactly("train-1.jsonl");
+    assertThat(letters("org/set:default:train[3:6]@main")).isEqualTo("DEF");
+    assertThat(letters("org/set:train[8:1_000]")).isEqualTo("IJ");
+    assertThat(letters("org/set:train[-3:-1]")).isEqualTo("HI");
+    assertThat(letters("org/set:train[25%:35%]")).isEqualTo("CD");
+    assertThat(letters("org/set:test+train[-10%:]")).isEqualTo("ZJ");
+  }
+
+  @Test
+  void aSliceShouldBeKeptWithItsCommitForResumesAndNodes() throws IOException {
+    publishLetters();
+    String pinned = HubData.pinned("org/set:train[1:3]", TRAINING);
+    publish("", "train.txt");
+    assertThat(letters(pinned)).isEqualTo("BC");
+    hub.stop();
+    assertThat(HubData.cachedFolder(pinned, TRAINING).resolve("train/slice-00000.jsonl"))
+        .hasContent("{\"text\":\"B\"}\n{\"text\":\"C\"}\n");
+  }
+
+  @Test
+  void shouldSayWhatIsWrongWithASlice() throws IOException {
+    publishLetters();
+    assertRefused("org/set:train[10:]", "within the split's 10 records");
+    assertRefused("org/set:train[:1%]", "the slice of train is empty");
+    assertRefused("org/set:train[:0.5%]", "train[:0.5%] is no slice");
+    assertRefused("org/set:train[5]", "train[5] is no slice");
+    assertRefused("org/set[:5]", "name it as in org/set:train[:5]");
   }
 }

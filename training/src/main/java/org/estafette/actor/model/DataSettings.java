@@ -7,17 +7,27 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.estafette.actor.config.DataSection;
+import org.estafette.actor.config.MethodKind;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.algorithm.data.DatasetRequest;
+import org.estafette.algorithm.data.Partition;
+import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.format.data.DataFiles;
 import org.estafette.format.data.DataSetName;
 import org.estafette.format.data.HubData;
 import org.estafette.format.data.SplitUse;
+import org.estafette.format.data.UnreadableDataException;
 
-/** The settings that tie a run to the commits of its data sets on the Hub. Values are in HOCON. */
+/**
+ * The settings that tie a run to its data: the commits of data sets on the Hub, and the rules for
+ * reading. Values are in HOCON.
+ */
 public final class DataSettings {
   private static final String VALIDATION = "data.validation";
+  private static final String RULES = "data.rules";
 
   private DataSettings() {}
 
@@ -40,6 +50,50 @@ public final class DataSettings {
       all.add(HubData.pinned(one, use));
     }
     return all;
+  }
+
+  /**
+   * Newer rules, if the data of a new run or of a measurement needs them.
+   *
+   * @param given whether the user has chosen the value of a key
+   */
+  public static Map<String, String> rules(
+      RunConfig config, Predicate<String> given, boolean measuring) throws IOException {
+    if (!namesText(config) || given.test(RULES)) {
+      return Map.of();
+    }
+    try {
+      int rules = DataFiles.rulesFor(request(config, measuring));
+      return rules == config.source().getInt("estafette." + RULES)
+          ? Map.of()
+          : Map.of(RULES, String.valueOf(rules));
+    } catch (UnreadableDataException | IllegalArgumentException e) {
+      return Map.of(); // Reading the data will report it.
+    }
+  }
+
+  /** Whether the run's data has validation or test files, on which any model can be measured. */
+  public static boolean hasHeldOutFiles(RunConfig config) throws IOException {
+    return namesText(config) && DataFiles.hasHeldOutFiles(request(config, true));
+  }
+
+  private static boolean namesText(RunConfig config) {
+    return config.data().isText() && !config.data().path().isEmpty() && !config.model().external();
+  }
+
+  private static DatasetRequest request(RunConfig config, boolean measuring) {
+    DataSection data = config.data();
+    return new DatasetRequest(
+        Map.of("path", data.path()),
+        1,
+        config.model().context(),
+        config.seed(),
+        new Partition.Iid(),
+        MethodKind.DATA.values(data.kind(), MethodKind.DATA.provider(data.kind())),
+        ReadProgress.NONE,
+        _ -> {},
+        measuring,
+        config.output().runFolder());
   }
 
   /** Whether a run's data or validation data is a name without a revision. */
