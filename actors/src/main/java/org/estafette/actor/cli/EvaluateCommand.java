@@ -87,7 +87,7 @@ final class EvaluateCommand implements Callable<Integer> {
       paramLabel = "PATH",
       description =
           "Data to use instead of the run's; a text or a file of chats is evaluated in full. May be"
-              + " repeated.")
+              + " repeated. A run folder stands for what that run has held out.")
   @Nullable List<String> data;
 
   @Mixin ChatOptions chats = new ChatOptions();
@@ -127,6 +127,9 @@ final class EvaluateCommand implements Callable<Integer> {
   /** The settings of {@code --set}, without those that {@link #inference} stands for. */
   private Map<String, String> given = Map.of();
 
+  /** What {@code --data} names, if that is a run. */
+  private @Nullable HeldOutData heldOut;
+
   @Override
   public Integer call() throws Exception {
     given = TrainingOptions.parse(set);
@@ -142,6 +145,15 @@ final class EvaluateCommand implements Callable<Integer> {
         gradients
             ? "--gradients"
             : diagnostics.choose() ? "--diagnostic" : batches != null ? "--batches" : "");
+    heldOut = HeldOutData.of(data);
+    if (heldOut != null) {
+      if (!StoredModel.isExternal(location)
+          && !Files.isSameFile(
+              configOf(CheckpointLocator.open(location)).getParent(), heldOut.folder())) {
+        throw heldOut.refusal(location);
+      }
+      data = null;
+    }
     if (diagnostics.choose()) {
       return diagnose();
     }
@@ -168,13 +180,16 @@ final class EvaluateCommand implements Callable<Integer> {
           "  caution   the run has trained on some of this data, which is measured in full; leave"
               + " out --data to measure only what the run held out");
     }
+    // Any other model is measured on the validation or test files of a data set, too.
+    other |= data != null && DataSettings.hasHeldOutFiles(config);
     if (data != null && !other) {
       System.err.println(
           String.join(" with ", data)
-              + " is the run's own data: measuring only its validation part");
+              + " is the run's own data: measuring only its validation part"
+              + new HeldOutData(conf.resolveSibling(""), config).advice());
     }
     if (other) {
-      config = withChats(config);
+      config = forOtherData(config);
     }
     try (RunParts parts = open(config, other)) {
       Modules modules = StateCheckpoints.modules(checkpoint, parts);
@@ -331,7 +346,7 @@ final class EvaluateCommand implements Callable<Integer> {
     RunConfig trained = ConfigReader.recorded(conf, Map.of());
     RunConfig config = ConfigReader.recorded(conf, settingsOfRun(trained));
     boolean other = !config.data().path().equals(trained.data().path());
-    return open(other ? withChats(config) : config, other);
+    return open(other ? forOtherData(config) : config, other);
   }
 
   /** A checkpoint as a folder whose weights can be mapped; null if it is none. */
@@ -394,9 +409,9 @@ final class EvaluateCommand implements Callable<Integer> {
     return evaluateFolder();
   }
 
-  /** Evaluates a model that comes from no run, so all of the data counts as held out. */
+  /** Evaluates a model that comes from no run, on all of the data or on what a run has held out. */
   private int evaluateFolder() throws Exception {
-    if (data == null) {
+    if (data == null && heldOut == null) {
       throw new ConfigException(
           "evaluate "
               + location
@@ -417,10 +432,13 @@ final class EvaluateCommand implements Callable<Integer> {
     // Nothing is trained: allocate no moments, and activations for one block only.
     settings.put("inner.optimizer", "sgd");
     settings.put("model.recompute", "true");
+    if (heldOut != null) {
+      settings.putAll(heldOut.settings(model.folder()));
+    }
     RunConfig config = ConfigReader.read(null, settings(settings));
     model.checkTokenizer(config);
-    config = withChats(config);
-    try (RunParts parts = open(config, true)) {
+    boolean all = heldOut == null;
+    try (RunParts parts = open(all ? forOtherData(config) : config, all)) {
       if (Feed.isPreferences(parts.dataset()) && !score.isGiven()) {
         throw new ConfigException(
             "evaluate "
@@ -430,10 +448,10 @@ final class EvaluateCommand implements Callable<Integer> {
       }
       boolean replaced = given.containsKey("model.init") || given.containsKey("model.adapter");
       if (!replaced && canMap(parts, model.folder())) {
-        measureMapped(parts, limit(true), model.folder(), location);
+        measureMapped(parts, limit(all), model.folder(), location);
       } else {
         refuseFormat();
-        measure(parts, limit(true), parts.model().initialParameters(), null, location);
+        measure(parts, limit(all), parts.model().initialParameters(), null, location);
       }
     }
     return ExitStatus.OK.code();
@@ -453,6 +471,17 @@ final class EvaluateCommand implements Callable<Integer> {
 
   private static RunConfig with(RunConfig config, Map<String, String> more) {
     return more.isEmpty() ? config : ConfigReader.with(config, more);
+  }
+
+  /** Reads data as for any other model: by today's rules, and without the limit of a run. */
+  private RunConfig forOtherData(RunConfig config) throws IOException {
+    Predicate<String> chosen =
+        key -> given.keySet().stream().map(ConfigReader::currentName).anyMatch(key::equals);
+    Map<String, String> settings = new LinkedHashMap<>(DataSettings.rules(config, chosen, true));
+    if (!chosen.test("data.max-bytes") && !ConfigReader.isDefault(config, "data.max-bytes")) {
+      settings.put("data.max-bytes", "all");
+    }
+    return withChats(with(config, settings));
   }
 
   private long limit(boolean allByDefault) {
