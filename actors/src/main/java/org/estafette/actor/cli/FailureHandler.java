@@ -95,7 +95,11 @@ final class FailureHandler implements CommandLine.IExecutionExceptionHandler {
     if (diskFull(t)) {
       return text + ": " + afterFullDisk(command.getCommand());
     }
-    return status == ExitStatus.UNEXPECTED || text == null ? t.toString() : text;
+    if (status == ExitStatus.UNEXPECTED || text == null) {
+      return t.toString();
+    }
+    CommandLine.ParseResult typed = command.getParseResult();
+    return typed == null ? text : OptionNames.in(text, typed);
   }
 
   /** Only the machine with the run's folder has something to resume. */

@@ -19,6 +19,9 @@ final class HyperparameterOptions {
   static final String CONTEXT = "model.context";
   static final String RANK = "model.lora.rank";
 
+  /** AdamW and Muon scale their steps to the rate, so from here on one step ruins any model. */
+  private static final int RUINOUS_RATE = 10;
+
   @Option(
       names = "--lr",
       paramLabel = "RATE",
@@ -122,6 +125,7 @@ final class HyperparameterOptions {
   RunConfig applyTo(RunConfig tuned, boolean divided) {
     Map<String, String> settings = new LinkedHashMap<>();
     if (rate != null) {
+      checkRate(rate, tuned.inner().optimizer().name());
       settings.put(RATE, rate.toString());
     }
     int parts = tuned.model().accumulate();
@@ -139,5 +143,22 @@ final class HyperparameterOptions {
       settings.put(divided ? BATCH : ACCUMULATE, String.valueOf(divided ? batch / parts : 1));
     }
     return settings.isEmpty() ? tuned : ConfigReader.with(tuned, settings);
+  }
+
+  private void checkRate(double given, String optimizer) {
+    if (given >= RUINOUS_RATE && Set.of("adamw", "muon").contains(optimizer)) {
+      int exponent = (int) Math.log10(given);
+      String digits =
+          BigDecimal.valueOf(given).movePointLeft(exponent).stripTrailingZeros().toPlainString();
+      throw new ConfigException(
+          given().get(RATE)
+              + " would ruin the model (expected a rate far below 1 for "
+              + optimizer
+              + "); did you mean --lr "
+              + digits
+              + "e-"
+              + exponent
+              + "?");
+    }
   }
 }

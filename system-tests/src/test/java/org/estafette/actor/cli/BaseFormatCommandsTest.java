@@ -163,7 +163,7 @@ final class BaseFormatCommandsTest {
   void wrongValuesShouldBeRefusedWithTheRightOnes() {
     assertThat(refusal("generate @/base --base-format q5_k")).contains("q5_k", "q8_0, q4_0");
     assertThat(refusal("simulate" + OPTIONS + LORA + " --base-format int8"))
-        .contains("model.base", "q8_0, q4_0");
+        .contains("--base-format int8", "q8_0, q4_0");
     assertThat(refusal("generate @/base --threads 0")).contains("--threads 0 (expected >= 1)");
   }
 }

@@ -94,7 +94,7 @@ class TableCommandsTest {
     assertThat(CheckpointLocator.open(run).version()).isGreaterThan(version);
     assertThat(schema(run)).isEqualTo(schema);
     assertThat(refused(call("train", "--resume", "--out", run, "--label", "sex")))
-        .contains("data.table.label");
+        .contains("--label");
   }
 
   @Test

@@ -157,6 +157,8 @@ final class TypedCommandsTest {
                 "--tokens",
                 "1M"));
     assertThat(r.status()).as(r.err()).isEqualTo(7);
-    assertThat(r.err()).contains("rounds of all workers diverged").contains("lower inner.rate");
+    assertThat(r.err())
+        .contains("rounds of all workers diverged")
+        .contains("lower the learning rate (--lr)");
   }
 }

@@ -806,8 +806,9 @@ public final class RunMonitor {
         ? ""
         : "the last "
             + diverged.values().stream().mapToInt(n -> n).sum()
-            + " rounds of all workers diverged (NaN, infinite or far too large updates): lower"
-            + " inner.rate or set inner.clip = 1, and resume the run";
+            + " rounds of all workers diverged (NaN, infinite or far too large updates): lower the"
+            + " learning rate (--lr), leave gradient clipping on, and start again or resume the"
+            + " run";
   }
 
   /** The current counts. */
