@@ -92,8 +92,7 @@ public final class Planner {
       for (Capability need : choice.terms().needs().keySet()) {
         for (Choice other : draft.choices()) {
           if (other != choice
-              && other.terms().question() == need.question()
-              && !other.terms().offers().contains(need)
+              && denies(other, need)
               && pairs.add(new HashSet<>(List.of(setting(draft, choice), setting(draft, other))))) {
             refusals.add(PlanRefusal.unmet(draft.config(), choice, need, other));
           }
@@ -109,6 +108,13 @@ public final class Planner {
       }
     }
     return refusals;
+  }
+
+  /**
+   * A choice denies all that is asked of it and that it does not offer, with or without a reason.
+   */
+  static boolean denies(Choice choice, Capability need) {
+    return choice.terms().question() == need.question() && !choice.terms().offers().contains(need);
   }
 
   private static String setting(RunPlan draft, Choice choice) {

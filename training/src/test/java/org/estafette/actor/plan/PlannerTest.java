@@ -83,18 +83,12 @@ final class PlannerTest {
   @Test
   void aNeedThatAChoiceHasNotThoughtOfShouldBeRefused() {
     // The program's terms say nothing about the moments of paths.
-    Terms program = EngineKind.SCRIPT.terms();
-    assertThat(program.offers()).doesNotContain(Capability.NEW_MOMENTS);
-    assertThat(program.lacks()).doesNotContainKey(Capability.NEW_MOMENTS);
-    assertThat(
-            PlanRefusal.unmet(
-                    config("paths.modules", "2"),
-                    SharedModelKind.MODULES,
-                    Capability.NEW_MOMENTS,
-                    EngineKind.SCRIPT)
-                .message())
-        .startsWith("--paths 2 with a program of your own: ")
-        .contains("would lack an optimizer that starts anew");
+    assertThat(EngineKind.SCRIPT.terms().lacks()).doesNotContainKey(Capability.NEW_MOMENTS);
+    assertThat(Planner.denies(EngineKind.SCRIPT, Capability.NEW_MOMENTS)).isTrue();
+    assertThat(Planner.denies(EngineKind.JAVA, Capability.NEW_MOMENTS)).isFalse();
+    RunConfig paths = config("paths.modules", "2");
+    assertThatThrownBy(() -> Planner.plan(paths, Facts.NONE.with(Circumstance.PROGRAM, true)))
+        .hasMessageContaining("--paths 2 with a program of your own: ");
   }
 
   @Test
