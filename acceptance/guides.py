@@ -1,6 +1,6 @@
 """Follows a guide as a reader would, and holds what the page shows against what is printed.
 
-A page is followed from top to bottom, in an empty folder that looks like a checkout:
+A page is followed from top to bottom, in an empty folder that looks like an unpacked release:
 
 - A block after a sentence that ends with "as `FILE`:" is saved in that file.
 - In a `console` block, a line that begins with "$ " is a command for bash, and a backslash at its
@@ -27,8 +27,8 @@ from launcher import LAUNCHER, ROOT, Command
 from machines import Machine
 
 CHAT_GUIDE = ROOT / "docs/guides/fine-tune-a-chat-model.md"
-#: What the guides use of a checkout, besides the launcher.
-CHECKOUT = ["conf", "docs", "formats", "python"]
+#: What the guides use besides the launcher. A release archive must have all of it.
+CHECKOUT = ["conf", "docs", "python"]
 #: The share by which a number of a simulation may differ from the page's.
 TOLERANCE = 0.05
 
