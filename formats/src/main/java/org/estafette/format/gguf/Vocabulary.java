@@ -39,7 +39,7 @@ final class Vocabulary {
   /**
    * @param pipeline a tokenizer.json
    * @param rows of the model's token table
-   * @throws IllegalArgumentException if a token has no row
+   * @throws IllegalArgumentException if a token of the BPE has no row
    */
   Vocabulary(JsonNode pipeline, int rows) {
     texts = new String[rows];
@@ -50,8 +50,8 @@ final class Vocabulary {
     for (JsonNode token : pipeline.path("added_tokens")) {
       int id = token.path("id").asInt();
       boolean special = token.path("special").asBoolean();
-      // Gemma 3 names a token for images that its text models have no row for.
-      if (id < rows || !special) {
+      // An added token may have no row, such as that for images in Gemma 3's text models.
+      if (id < rows) {
         add(id, token.path("content").asText(), special ? Kind.CONTROL : Kind.USER_DEFINED);
       }
     }

@@ -224,4 +224,13 @@ final class GgufModelTest {
             + " 'trim_offsets': true}]}");
     assertThatThrownBy(this::open).isInstanceOf(NeedsConverterException.class);
   }
+
+  @Test
+  void anAddedTokenWithoutARowShouldBeLeftOutWithACaution() throws IOException {
+    Samples.tokenizer(Samples.model(dir, "'vocab_size': 512"), Samples.tokenizer("stories260K"));
+    Samples.set(
+        dir.resolve("tokenizer_config.json"),
+        "'added_tokens_decoder': {'512': {'content': '<extra>', 'special': false}}");
+    assertThat(open().cautions()).anyMatch(line -> line.contains("no row for \"<extra>\""));
+  }
 }
