@@ -12,6 +12,7 @@ import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.model.BaseSettings;
+import org.estafette.actor.plan.EngineKind;
 import org.estafette.algorithm.tokenizer.Tokenizer;
 import org.estafette.format.data.DataSetName;
 import org.estafette.format.model.ModelFolder;
@@ -70,7 +71,9 @@ record HeldOutData(Path folder, RunConfig run) {
    */
   Map<String, String> settings(ModelFolder model) throws IOException {
     Path saved = CheckpointLocator.open(folder).folder();
-    if (!run.data().isText() || run.model().external() || !hasSameTokens(model, saved)) {
+    if (!run.data().isText()
+        || EngineKind.of(run) == EngineKind.SCRIPT
+        || !hasSameTokens(model, saved)) {
       throw refusal(model.location());
     }
     Map<String, String> settings = new LinkedHashMap<>();

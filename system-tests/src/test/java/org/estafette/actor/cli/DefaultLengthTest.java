@@ -63,7 +63,7 @@ final class DefaultLengthTest {
   void aResumeShouldTakeOtherStepsAndDataUnlessItAsksForEpochs() throws IOException {
     run("train" + OPTIONS);
     assertThat(call(RESUME + " --epochs 9 --seed 5").err())
-        .contains("seed = 5", "would repeat some samples");
+        .contains("--seed 5", "would repeat some samples");
 
     Files.writeString(dir.resolve("more.txt"), "Sue liked to sing with her cat.\n".repeat(40));
     assertThat(run(RESUME + " --tokens 3200 --seed 5 --set model.batch=2 --data @/more.txt"))
