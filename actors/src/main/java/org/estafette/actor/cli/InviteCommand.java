@@ -3,7 +3,6 @@ package org.estafette.actor.cli;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -83,7 +82,7 @@ final class InviteCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    Instant expiry = expires == null ? null : Instant.now().plus(duration(expires));
+    Instant expiry = expires == null ? null : expiry(expires);
     out.check();
     RunFolder folder = folder();
     RunConfig config = ConfigReader.recorded(folder.config(), Map.of());
@@ -227,15 +226,21 @@ final class InviteCommand implements Callable<Integer> {
             + "`");
   }
 
-  private static Duration duration(String text) {
+  /** The time that a value of {@code --expires} stands for; null for never. */
+  static @Nullable Instant expiry(String text) {
+    if (text.equals("never")) {
+      return null;
+    }
     Matcher m = DURATION.matcher(text);
     double seconds =
         m.matches() ? Double.parseDouble(m.group(1)) * SECONDS.getOrDefault(m.group(2), 0) : 0;
     if (seconds < 1) {
       throw new ConfigException(
-          "--expires " + text + " (expected a time with its unit, such as 30m, 2h or 7d)");
+          "--expires "
+              + text
+              + " (expected a time with its unit, such as 30m, 2h or 7d, or never)");
     }
-    return Duration.ofSeconds((long) seconds);
+    return Instant.now().plusSeconds((long) seconds);
   }
 
   static String time(@Nullable Instant time) {

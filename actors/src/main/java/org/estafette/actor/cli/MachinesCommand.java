@@ -44,6 +44,9 @@ final class MachinesCommand implements Callable<Integer> {
     PairedMachines paired = PairedMachines.in(PairedMachines.folder()).orElse(null);
     if (paired == null || (paired.machines().isEmpty() && paired.lines().isEmpty())) {
       System.out.println("no machine is paired; `estafette machines invite` prints a line for one");
+      if (paired != null) {
+        printExpired(paired);
+      }
       return ExitStatus.OK.code();
     }
     Map<String, PairedMachines.Seen> seen = paired.seen();
@@ -61,17 +64,44 @@ final class MachinesCommand implements Callable<Integer> {
     } else {
       TextTable.aligned(rows, rows.getFirst().size()).forEach(r -> System.out.println("  " + r));
     }
+    for (Issued machine : paired.machines()) {
+      PairedMachines.Seen last = seen.get(machine.id());
+      if (last != null && !last.twins().isEmpty()) {
+        System.out.println("  caution   " + PairedMachines.explainTwins(machine, last.twins()));
+      }
+    }
+    printLines(paired);
+    printExpired(paired);
+    return ExitStatus.OK.code();
+  }
+
+  /** Only a line that has paired nobody can have left a machine waiting. */
+  private static void printExpired(PairedMachines paired) {
+    for (Issued line : paired.expiredLines()) {
+      if (paired.invitations().all().stream().noneMatch(one -> one.line().equals(line.id()))) {
+        System.out.println(
+            "  line "
+                + line.id()
+                + " expired on "
+                + InviteCommand.time(line.expires())
+                + ", before a run had paired a machine with it");
+      }
+    }
+  }
+
+  private static void printLines(PairedMachines paired) {
     for (Issued line : paired.lines()) {
       System.out.println(
           "  line "
               + line.id()
               + " of "
               + InviteCommand.time(line.made())
-              + " can pair further machines; `estafette machines remove "
+              + " can pair further machines"
+              + (line.expires() == null ? "" : " until " + InviteCommand.time(line.expires()))
+              + "; `estafette machines remove "
               + line.id()
               + "` ends that");
     }
-    return ExitStatus.OK.code();
   }
 
   private static List<String> row(String name, PairedMachines.@Nullable Seen seen, String line) {
@@ -121,10 +151,19 @@ final class MachinesCommand implements Callable<Integer> {
                 + ".")
     @Nullable Integer port;
 
+    @Option(
+        names = "--expires",
+        paramLabel = "TIME",
+        description =
+            "How long the line can pair machines, such as 2h, 30d or never. Paired machines stay."
+                + " Default: ${DEFAULT-VALUE}.")
+    String expires = "7d";
+
     @Mixin InvitationOutput out = new InvitationOutput();
 
     @Override
     public Integer call() throws IOException {
+      Instant expiry = InviteCommand.expiry(expires);
       out.check();
       if (port != null && (port < 1 || port > 0xFFFF)) {
         throw new ConfigException("--port " + port + " (expected 1 … 65535)");
@@ -143,7 +182,7 @@ final class MachinesCommand implements Callable<Integer> {
       List<GatewayAddress> addresses =
           hosts.isEmpty() ? withName(own, number) : GatewayPlan.parse(hosts, number);
       paired.invitations().announce(number, own);
-      Invitation line = paired.invite(addresses);
+      Invitation line = paired.invite(addresses, expiry);
       System.out.println(
           "  gateway   "
               + addresses.stream().map(GatewayAddress::toString).collect(Collectors.joining(", "))
@@ -155,9 +194,13 @@ final class MachinesCommand implements Callable<Integer> {
       System.out.println(
           "            run that once on each machine; they then join every `train --machines`");
       System.out.println(
-          "            keep it secret: it works until `estafette machines remove "
-              + line.id()
-              + "`");
+          "            keep it secret: `estafette machines remove " + line.id() + "` ends it");
+      if (expiry != null) {
+        System.out.println(
+            "  expires   "
+                + InviteCommand.time(expiry)
+                + "; a machine that has found a run by then stays paired");
+      }
       return ExitStatus.OK.code();
     }
 
@@ -205,7 +248,7 @@ final class MachinesCommand implements Callable<Integer> {
         System.out.println(
             "  removed   "
                 + (one.isMachine()
-                    ? one.label()
+                    ? (one.replaced() ? "the earlier secret of " : "") + one.label()
                     : "line "
                         + one.id()
                         + "; a machine that has it but is not listed needs a new one"));
@@ -213,6 +256,20 @@ final class MachinesCommand implements Callable<Integer> {
       List<String> left = paired.machines().stream().map(Issued::label).toList();
       System.out.println(
           "  paired    " + (left.isEmpty() ? "no machine" : String.join(", ", left)));
+      Issued named = removed.getFirst();
+      for (Issued twin : paired.machines()) {
+        if (paired.hasHad(named, twin)) {
+          System.out.println(
+              "  caution   "
+                  + named.label()
+                  + " once had the secret that "
+                  + twin.label()
+                  + " uses, and may have kept a copy; a new line for "
+                  + twin.label()
+                  + " ends that secret");
+        }
+      }
+      printLines(paired);
       return ExitStatus.OK.code();
     }
   }

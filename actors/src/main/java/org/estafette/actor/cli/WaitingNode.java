@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.Security;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -18,6 +19,8 @@ import org.estafette.actor.invitation.GivenInvitation;
 import org.estafette.actor.invitation.Invitation;
 import org.estafette.actor.invitation.Pairing;
 import org.estafette.actor.record.PlainText;
+import org.estafette.cache.UserCache;
+import org.estafette.platform.Machine;
 import org.estafette.platform.Platform;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -45,6 +48,7 @@ final class WaitingNode {
   private static final Duration QUICK = Duration.ofSeconds(20);
 
   private final Path file;
+  private final String place;
   private final Nodes nodes;
   private final Consumer<String> screen;
   private final CountDownLatch leaving = new CountDownLatch(1);
@@ -66,6 +70,14 @@ final class WaitingNode {
    */
   WaitingNode(Path file, Nodes nodes, Consumer<String> screen) {
     this.file = file;
+    Machine machine = Platform.current().machine();
+    // Containers share their kernel's boot, but not the folder.
+    this.place =
+        UserCache.key(
+            List.of(
+                machine.boot(),
+                LocalFacts.hostName(),
+                machine.instanceOf(file.resolveSibling("."))));
     this.nodes = nodes;
     this.screen = screen;
   }
@@ -169,8 +181,10 @@ final class WaitingNode {
       return await(pairing, pairing.confirmedAt(pairing.own().addresses().getFirst()), skipped);
     } catch (NotAdmittedException e) {
       throw JoinException.permanent(
-          "the coordinator has removed this machine or its line (expected one that `estafette"
-              + " machines` lists there); ask for a new line, or delete "
+          "the coordinator has removed this machine or its line"
+              + (pairing.line() == null ? "" : ", or the line has expired")
+              + " (expected one that `estafette machines` lists there); ask for a new line, or"
+              + " delete "
               + file);
     }
   }
@@ -184,7 +198,9 @@ final class WaitingNode {
             LocalFacts.hostName(),
             as.line() == null ? "" : as.own().hash(),
             replaces == null ? "" : replaces.secret(),
-            skipped);
+            skipped,
+            as.earlierLines(),
+            place);
     String told = "";
     try (HttpsDialer dialer = dialer(as)) {
       while (read.equals(stored())) {
@@ -194,6 +210,9 @@ final class WaitingNode {
           if (answer.run() != skipped) {
             if (as.line() != null) {
               screen.accept("  paired    as " + PlainText.line(answer.name(), PlainText.NAME));
+            }
+            if (answer.caution() != null) {
+              screen.accept("  caution   " + PlainText.line(answer.caution(), PlainText.REASON));
             }
             return new Found(answer.run(), keep(read, read.confirmedAt(dialer.answeredAt())));
           }

@@ -4,10 +4,13 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.estafette.actor.gateway.Gateway;
@@ -15,6 +18,7 @@ import org.estafette.actor.gateway.Greeting;
 import org.estafette.actor.invitation.Issued;
 import org.estafette.actor.invitation.PairedMachines;
 import org.estafette.actor.monitor.WorkerStatus;
+import org.estafette.actor.record.PlainText;
 import org.estafette.actor.record.WorkerMachine;
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +44,11 @@ final class MachineRoll {
   private final Map<String, Instant> asked = new HashMap<>();
 
   private final Set<String> arrived = new HashSet<>();
-  private Set<String> linked = Set.of();
+  private final TwinWatch twins = new TwinWatch();
+  private final Set<String> reportedTwins = new HashSet<>();
+
+  /** The id that each connected guest has shown. */
+  private List<String> linked = List.of();
 
   MachineRoll(PairedMachines machines, long run, InstantSource clock, Consumer<String> notes) {
     this.machines = machines;
@@ -55,20 +63,64 @@ final class MachineRoll {
    * @throws IOException if it cannot be paired
    */
   synchronized Greeting.Answer greet(String shown, Greeting greeting) throws IOException {
+    String host = PlainText.line(greeting.name(), PlainText.NAME);
+    String place =
+        PlainText.line(Objects.requireNonNullElse(greeting.place(), host), PlainText.NAME);
+    String id = greeting.hash().isEmpty() ? shown : pair(shown, greeting, place);
+    twins.asked(id, place, host, clock.instant());
+    String caution = checkTwins(id);
+    Issued machine =
+        machines.withId(id).orElseThrow(() -> new IOException("this machine has not been paired"));
+    asked.put(id, greeting.skipped() == run ? Instant.MIN : clock.instant());
+    saw(id, new PairedMachines.Seen(now(), null, null, List.of(host), List.of()));
+    return new Greeting.Answer(run, machine.label(), caution);
+  }
+
+  /** Returns the id of the machine's own secret. */
+  private String pair(String line, Greeting greeting, String place) throws IOException {
+    save(); // Pairing asks whether the former secret has twins.
     List<Issued> before = machines.machines();
     Issued machine =
-        greeting.hash().isEmpty()
-            ? before.stream()
-                .filter(one -> one.id().equals(shown))
-                .findFirst()
-                .orElseThrow(() -> new IOException("this machine has not been paired"))
-            : machines.pair(shown, greeting.hash(), greeting.former(), greeting.name());
-    if (!before.contains(machine)) {
+        machines.pair(
+            line,
+            greeting.hash(),
+            greeting.former(),
+            Objects.requireNonNullElse(greeting.earlierLines(), List.of()),
+            greeting.name());
+    if (!before.contains(machine) && !machine.replaced()) {
       notes.accept(machine.label() + " is paired now, by line " + machine.line());
+      machine.earlier().forEach(id -> twins.gaveUp(id, place));
     }
-    asked.put(machine.id(), greeting.skipped() == run ? Instant.MIN : clock.instant());
-    saw(machine.id(), null, null);
-    return new Greeting.Answer(run, machine.label());
+    return machine.id();
+  }
+
+  /** Reports if a secret that is in use is, or was, on a second machine. Returns what is to do. */
+  private @Nullable String checkTwins(String id) {
+    Issued machine = machines.withId(id).orElse(null);
+    if (machine == null) {
+      return null;
+    }
+    if (machine.replaced() && !twins.isGivenUp(id)) {
+      for (Issued clone : machines.restore(machine)) {
+        notes.accept(
+            "two machines had one secret, as after cloning a disk; "
+                + machines.withId(id).orElse(machine).label()
+                + " keeps it, and the one with line "
+                + clone.line()
+                + " is listed as "
+                + clone.label());
+      }
+    }
+    List<String> hosts = twins.twins(id, Collections.frequency(linked, id), clock.instant());
+    if (hosts.isEmpty()) {
+      return null;
+    }
+    String caution = PairedMachines.explainTwins(machine, hosts);
+    saw(id, new PairedMachines.Seen(now(), null, null, List.of(), hosts));
+    if (reportedTwins.add(id)) {
+      notes.accept(caution);
+    }
+    return caution;
   }
 
   /**
@@ -79,7 +131,7 @@ final class MachineRoll {
    */
   synchronized void update(
       Map<String, String> guests, List<WorkerStatus> workers, List<String> hosts) {
-    Set<String> now = new HashSet<>();
+    List<String> now = new ArrayList<>();
     guests.forEach((node, id) -> {
       if (!machines.invitations().valid(id)) {
         return; // It has an invitation to this run alone.
@@ -88,13 +140,21 @@ final class MachineRoll {
           workers.stream().filter(w -> w.live() && Gateway.isKeyOf(node, w.key())).toList();
       double speed = own.stream().mapToDouble(w -> tokensPerSecond(w.work())).sum();
       WorkerMachine machine = own.isEmpty() ? null : own.getFirst().machine();
-      saw(id, machine == null ? null : machine.hardware(), speed > 0 ? (Double) speed : null);
+      saw(
+          id,
+          new PairedMachines.Seen(
+              now(),
+              machine == null ? null : machine.hardware(),
+              speed > 0 ? (Double) speed : null,
+              machine == null ? List.of() : List.of(machine.host()),
+              List.of()));
       now.add(id);
       if (!own.isEmpty() || hosts.stream().anyMatch(key -> Gateway.isKeyOf(node, key))) {
         arrived.add(id);
       }
     });
     linked = now;
+    now.stream().distinct().forEach(this::checkTwins);
   }
 
   private static double tokensPerSecond(WorkerStatus.Work work) {
@@ -102,13 +162,21 @@ final class MachineRoll {
     return steps == null || work.localSteps() == 0 ? 0 : steps * work.tokens() / work.localSteps();
   }
 
-  private void saw(String id, @Nullable String device, @Nullable Double speed) {
-    long now = clock.instant().getEpochSecond();
-    unsaved.put(id, new PairedMachines.Seen(now, device, speed).after(unsaved.get(id)));
+  private void saw(String id, PairedMachines.Seen seen) {
+    unsaved.put(id, seen.after(unsaved.get(id)));
+  }
+
+  private long now() {
+    return clock.instant().getEpochSecond();
   }
 
   /** Whether all machines that are waiting have joined, or never will. */
   synchronized boolean complete() {
+    return !clock.instant().isBefore(opened.plus(ROLL_CALL)) && awaited().isEmpty();
+  }
+
+  /** The names of the machines that have found the run, but do not work for it yet. */
+  synchronized List<String> awaited() {
     Instant now = clock.instant();
     Set<String> coming = new HashSet<>(linked);
     asked.forEach((id, at) -> {
@@ -116,7 +184,11 @@ final class MachineRoll {
         coming.add(id);
       }
     });
-    return !now.isBefore(opened.plus(ROLL_CALL)) && arrived.containsAll(coming);
+    coming.removeAll(arrived);
+    return coming.stream()
+        .map(id -> machines.withId(id).map(Issued::label).orElse("a machine with line " + id))
+        .sorted()
+        .toList();
   }
 
   /** Writes down what has been seen. */

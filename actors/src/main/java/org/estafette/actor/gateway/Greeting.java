@@ -1,7 +1,9 @@
 package org.estafette.actor.gateway;
 
 import java.io.IOException;
+import java.util.List;
 import org.estafette.actor.https.Dialer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How a waiting machine asks whether there is a run. Every release must be able to read this and
@@ -10,17 +12,27 @@ import org.estafette.actor.https.Dialer;
  * @param name of the machine
  * @param hash of the secret that it wants to pair; empty if it is paired
  * @param former the secret that it gives up with that; empty for none
- * @param skipped the number of a run that it will not join again; 0 for none
+ * @param skipped the number of a run that it does not join for now; 0 for none
+ * @param earlierLines the ids of the lines that it had before; null from earlier releases
+ * @param place differs between machines with copies of one disk, and after a reboot; null from
+ *     earlier releases
  */
-public record Greeting(String name, String hash, String former, long skipped) {
+public record Greeting(
+    String name,
+    String hash,
+    String former,
+    long skipped,
+    @Nullable List<String> earlierLines,
+    @Nullable String place) {
   /** The call, which only the port for paired machines has. */
   public static final String CALL = "greet";
 
   /**
    * @param run its number
    * @param name under which the coordinator lists the machine
+   * @param caution for the machine's screen; null for none
    */
-  public record Answer(long run, String name) {
+  public record Answer(long run, String name, @Nullable String caution) {
     /** For the gateway. */
     public byte[] bytes() {
       return ControlCodec.toCbor(this);

@@ -36,9 +36,9 @@ public final class PairedRun {
                 new ConfigException(
                     "--machines, but "
                         + PairedMachines.folder()
-                        + " has no paired machine (expected one); `estafette machines invite`"
-                        + " prints the line for them, and --set gateway.machines=false resumes a"
-                        + " run without"));
+                        + " has no paired machine and no line that is still valid (expected one);"
+                        + " `estafette machines invite` prints the line for them, and --set"
+                        + " gateway.machines=false resumes a run without"));
     try {
       Planner.plan(config, Facts.of(Circumstance.GUEST, Circumstance.OPEN_LENGTH));
     } catch (ConfigException e) {

@@ -148,7 +148,7 @@ public final class Invitations {
     while (true) {
       Invitation invitation = Invitation.random(addresses, certificate.fingerprint());
       invitation.text(); // Refuses addresses that are too long.
-      if (add(new Issued(invitation.hash(), label, now(), expiry, false, ""))) {
+      if (add(new Issued(invitation.hash(), label, now(), expiry, false, "", List.of(), false))) {
         return invitation;
       }
     }
@@ -166,10 +166,15 @@ public final class Invitations {
 
   /** Revokes an invitation for good. Returns false if there is none with this id. */
   public boolean revoke(String id) {
+    return update(id, Issued::asRevoked);
+  }
+
+  /** Returns false if there is no invitation with this id. */
+  boolean update(String id, UnaryOperator<Issued> how) {
     return change(
             r -> {
               Issued found = r.issued().get(id);
-              return found == null ? r : r.with(found.asRevoked());
+              return found == null ? r : r.with(how.apply(found));
             })
         .issued()
         .containsKey(id);

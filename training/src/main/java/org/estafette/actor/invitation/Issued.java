@@ -1,6 +1,7 @@
 package org.estafette.actor.invitation;
 
 import java.time.Instant;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,6 +11,9 @@ import org.jspecify.annotations.Nullable;
  * @param label whom it is for; may be empty
  * @param expires null for never
  * @param line for a paired machine, the id of the line that it came with; otherwise empty
+ * @param earlier for a paired machine, the ids of the secret and the other lines that it had before
+ * @param replaced whether a machine has given this secret up for a new one. It still admits,
+ *     because that machine may have been a clone of another, which has no other secret.
  */
 public record Issued(
     String hash,
@@ -17,7 +21,13 @@ public record Issued(
     Instant made,
     @Nullable Instant expires,
     boolean revoked,
-    String line) {
+    String line,
+    List<String> earlier,
+    boolean replaced) {
+  public Issued {
+    earlier = List.copyOf(earlier);
+  }
+
   /** As {@link Invitation#id}. */
   public String id() {
     return Invitation.idOf(hash);
@@ -34,6 +44,14 @@ public record Issued(
   }
 
   Issued asRevoked() {
-    return new Issued(hash, label, made, expires, true, line);
+    return new Issued(hash, label, made, expires, true, line, earlier, replaced);
+  }
+
+  Issued asReplaced(boolean now) {
+    return new Issued(hash, label, made, expires, revoked, line, earlier, now);
+  }
+
+  Issued named(String name) {
+    return new Issued(hash, name, made, expires, revoked, line, earlier, replaced);
   }
 }

@@ -6,7 +6,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -20,8 +22,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param own with this machine's secret, which it has made itself
  * @param line the one that it was given; null once the coordinator has registered its secret
- * @param replaces its former secret for the same coordinator, until that has revoked it
+ * @param replaces its former secret for the same coordinator, until that knows the new one
  * @param lineId by which that line is recognised if it is given again
+ * @param earlierLines the ids of the same coordinator's lines that it was given before, used or not
  * @param limits the options by which its owner limits it, with their values
  */
 public record Pairing(
@@ -29,6 +32,7 @@ public record Pairing(
     @Nullable Invitation line,
     @Nullable Invitation replaces,
     String lineId,
+    List<String> earlierLines,
     Map<String, String> limits) {
   private static final JsonMapper JSON = new JsonMapper();
 
@@ -46,14 +50,18 @@ public record Pairing(
       return former;
     }
     Invitation replaces = null;
+    List<String> earlier = new ArrayList<>();
     if (former != null && former.isWith(line)) {
       replaces = former.line == null ? former.own : former.replaces;
+      earlier.addAll(former.earlierLines);
+      earlier.add(former.lineId);
     }
     return new Pairing(
         Invitation.random(line.addresses(), line.fingerprint()),
         line,
         replaces,
         line.id(),
+        List.copyOf(earlier),
         former == null ? Map.of() : former.limits);
   }
 
@@ -71,12 +79,12 @@ public record Pairing(
   public Pairing limited(Map<String, String> given) {
     Map<String, String> all = new TreeMap<>(limits);
     all.putAll(given);
-    return new Pairing(own, line, replaces, lineId, all);
+    return new Pairing(own, line, replaces, lineId, earlierLines, all);
   }
 
   /** A copy after the coordinator has admitted this machine at that address. */
   public Pairing confirmedAt(GatewayAddress address) {
-    return new Pairing(own.preferring(address), null, null, lineId, limits);
+    return new Pairing(own.preferring(address), null, null, lineId, earlierLines, limits);
   }
 
   /**
@@ -93,12 +101,15 @@ public record Pairing(
       JsonNode root = JSON.readTree(text);
       Map<String, String> limits = new TreeMap<>();
       root.path("limits").properties().forEach(e -> limits.put(e.getKey(), e.getValue().asText()));
+      List<String> earlier = new ArrayList<>();
+      root.path("earlierLines").forEach(id -> earlier.add(id.asText()));
       return Optional.of(
           new Pairing(
               Invitation.parse(root.required("invitation").asText()),
               optional(root, "line"),
               optional(root, "replaces"),
               root.required("lineId").asText(),
+              List.copyOf(earlier),
               limits));
     } catch (IOException | IllegalArgumentException | ConfigException e) {
       throw new ConfigException(
@@ -120,6 +131,9 @@ public record Pairing(
     }
     if (replaces != null) {
       root.put("replaces", replaces.text());
+    }
+    if (!earlierLines.isEmpty()) {
+      earlierLines.forEach(root.putArray("earlierLines")::add);
     }
     limits.forEach(root.putObject("limits")::put);
     try {

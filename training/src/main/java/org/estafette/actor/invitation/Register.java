@@ -45,13 +45,17 @@ record Register(
     addresses.forEach(address -> places.add(address.toString()));
     ArrayNode all = root.putArray("invitations");
     for (Issued one : issued.values()) {
-      all.addObject()
-          .put("sha256", one.hash())
-          .put("label", one.label())
-          .put("made", one.made().toString())
-          .put("expires", one.expires() == null ? null : one.expires().toString())
-          .put("revoked", one.revoked())
-          .put("line", one.line());
+      ObjectNode entry =
+          all.addObject()
+              .put("sha256", one.hash())
+              .put("label", one.label())
+              .put("made", one.made().toString())
+              .put("expires", one.expires() == null ? null : one.expires().toString())
+              .put("revoked", one.revoked())
+              .put("line", one.line());
+      if (one.isMachine()) {
+        one.earlier().forEach(entry.put("replaced", one.replaced()).putArray("earlier")::add);
+      }
     }
     return root.toPrettyString() + "\n";
   }
@@ -68,6 +72,8 @@ record Register(
           .forEach(a -> addresses.add(GatewayAddress.parse(a.asText(), port)));
       Map<String, Issued> all = new LinkedHashMap<>();
       for (JsonNode one : root.required("invitations")) {
+        List<String> earlier = new ArrayList<>();
+        one.path("earlier").forEach(id -> earlier.add(id.asText()));
         Issued issued =
             new Issued(
                 one.required("sha256").asText(),
@@ -75,7 +81,9 @@ record Register(
                 Instant.parse(one.required("made").asText()),
                 one.hasNonNull("expires") ? Instant.parse(one.get("expires").asText()) : null,
                 one.required("revoked").asBoolean(true),
-                one.path("line").asText());
+                one.path("line").asText(),
+                earlier,
+                one.path("replaced").asBoolean());
         if (!issued.hash().matches("[0-9a-f]{64}")) {
           throw new IOException("a sha256 does not have 64 hexadecimal digits");
         }

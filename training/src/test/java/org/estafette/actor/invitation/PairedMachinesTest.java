@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.estafette.actor.security.SecretFilePermissions;
@@ -24,12 +25,12 @@ final class PairedMachinesTest {
   @BeforeEach
   void invite() throws IOException {
     desktop = PairedMachines.open(dir.resolve("machines"));
-    line = Invitation.parse(desktop.invite(List.of(HOME)).text());
+    line = Invitation.parse(desktop.invite(List.of(HOME), null).text());
   }
 
   private Invitation pair(String name) throws IOException {
     Invitation own = Pairing.with(line, null).own();
-    desktop.pair(line.id(), own.hash(), "", name);
+    desktop.pair(line.id(), own.hash(), "", List.of(), name);
     return own;
   }
 
@@ -62,11 +63,11 @@ final class PairedMachinesTest {
   @Test
   void aMachineShouldNeitherPairOthersNorComeBackWithItsOldSecret() throws IOException {
     Invitation laptop = pair("laptop");
-    assertThatThrownBy(() -> desktop.pair(laptop.id(), "a".repeat(64), "", "twin"))
+    assertThatThrownBy(() -> desktop.pair(laptop.id(), "a".repeat(64), "", List.of(), "twin"))
         .hasMessageContaining("only a line");
     desktop.remove("laptop");
-    line = desktop.invite(List.of(HOME));
-    assertThatThrownBy(() -> desktop.pair(line.id(), laptop.hash(), "", "laptop"))
+    line = desktop.invite(List.of(HOME), null);
+    assertThatThrownBy(() -> desktop.pair(line.id(), laptop.hash(), "", List.of(), "laptop"))
         .hasMessageContaining("cannot be used");
     assertThat(admits(laptop)).isFalse();
   }
@@ -74,7 +75,7 @@ final class PairedMachinesTest {
   @Test
   void pairingShouldBeRepeatableAndGiveEachMachineAPlainNameOfItsOwn() throws IOException {
     Invitation first = pair("laptop");
-    desktop.pair(line.id(), first.hash(), "", "laptop");
+    desktop.pair(line.id(), first.hash(), "", List.of(), "laptop");
     for (String name : List.of("laptop", "--all\u001b[2J x", "", line.id())) {
       pair(name);
     }
@@ -86,23 +87,25 @@ final class PairedMachinesTest {
   @Test
   void pairingAgainShouldReplaceTheMachineButTellNoOtherCoordinatorItsSecret() throws IOException {
     Pairing first = Pairing.with(line, null).confirmedAt(HOME);
-    desktop.pair(line.id(), first.own().hash(), "", "laptop");
-    Invitation later = desktop.invite(List.of(HOME));
+    desktop.pair(line.id(), first.own().hash(), "", List.of(), "laptop");
+    Invitation later = desktop.invite(List.of(HOME), null);
     Pairing second = Pairing.with(later, first);
     assertThat(second.replaces()).isEqualTo(first.own());
-    desktop.pair(later.id(), second.own().hash(), first.own().secret(), "laptop");
+    desktop.pair(later.id(), second.own().hash(), first.own().secret(), List.of(), "laptop");
     assertThat(desktop.machines()).extracting(Issued::label).containsExactly("laptop");
+    desktop.remove("laptop");
     assertThat(admits(first.own())).isFalse();
 
-    Invitation foreign = PairedMachines.open(dir.resolve("other")).invite(List.of(HOME));
+    Invitation foreign = PairedMachines.open(dir.resolve("other")).invite(List.of(HOME), null);
     assertThat(Pairing.with(foreign, first).replaces()).isNull();
   }
 
   @Test
   void whatARunDoesNotLearnOfAMachineShouldBeKept() throws IOException {
-    desktop.record(Map.of("a", new PairedMachines.Seen(1, "8 cores", 900.0)));
-    desktop.record(Map.of("a", new PairedMachines.Seen(2, null, null)));
-    assertThat(desktop.seen()).containsEntry("a", new PairedMachines.Seen(2, "8 cores", 900.0));
+    desktop.record(Map.of("a", new PairedMachines.Seen(1, "8 cores", 900.0, List.of(), List.of())));
+    desktop.record(Map.of("a", new PairedMachines.Seen(2, null, null, List.of(), List.of())));
+    assertThat(desktop.seen())
+        .containsEntry("a", new PairedMachines.Seen(2, "8 cores", 900.0, List.of(), List.of()));
   }
 
   @Test
@@ -119,7 +122,7 @@ final class PairedMachinesTest {
     Pairing stored = Pairing.read(file).orElseThrow();
     assertThat(Pairing.with(line, stored)).isEqualTo(stored);
     Pairing other =
-        Pairing.with(desktop.invite(List.of(HOME)), stored).limited(Map.of("--threads", "1"));
+        Pairing.with(desktop.invite(List.of(HOME), null), stored).limited(Map.of("--threads", "1"));
     assertThat(other.own().secret()).isNotEqualTo(stored.own().secret());
     assertThat(other.limits()).isEqualTo(Map.of("--threads", "1", "--memory", "4GB"));
   }
@@ -128,7 +131,7 @@ final class PairedMachinesTest {
   void foundAddressesShouldNeitherPileUpNorDisplaceOthers() {
     List<GatewayAddress> lasting =
         List.of(GatewayAddress.of("100.64.0.7", 25444), GatewayAddress.of("desktop", 25444));
-    Pairing pairing = Pairing.with(desktop.invite(lasting), null);
+    Pairing pairing = Pairing.with(desktop.invite(lasting, null), null);
     for (int host = 10; host < 20; host++) {
       pairing = pairing.confirmedAt(GatewayAddress.of("192.168.1." + host, 25444));
     }
@@ -152,5 +155,79 @@ final class PairedMachinesTest {
           .hasMessageContaining(file + " is damaged")
           .hasMessageNotContaining("est1");
     }
+  }
+
+  private Invitation newLine() {
+    return desktop.invite(List.of(HOME), null);
+  }
+
+  private Pairing register(Pairing pairing, String name) throws IOException {
+    Path file = dir.resolve("pairing.json");
+    pairing.write(file);
+    Pairing read = Pairing.read(file).orElseThrow();
+    String former = read.replaces() == null ? "" : read.replaces().secret();
+    desktop.pair(read.lineId(), read.own().hash(), former, read.earlierLines(), name);
+    return read.confirmedAt(HOME);
+  }
+
+  @Test
+  void removalShouldEndEveryLineAndSecretThatTheMachineHasHad() throws IOException {
+    Invitation unused = newLine();
+    Invitation third = newLine();
+    Invitation ofFriend = newLine();
+    Pairing first = register(Pairing.with(line, null), "laptop");
+    Pairing last = register(Pairing.with(third, Pairing.with(unused, first)), "renamed");
+
+    PairedMachines.open(dir.resolve("machines")).remove("renamed");
+
+    for (Invitation way : List.of(line, unused, third, first.own(), last.own())) {
+      assertThat(admits(way)).isFalse();
+    }
+    assertThat(admits(ofFriend)).isTrue();
+  }
+
+  @Test
+  void removalShouldEndTheLinesThatOnlyTheMachinesNameLeadsTo() throws IOException {
+    desktop.invitations().revoke(pair("laptop").id()); // As earlier releases replaced a secret.
+    Invitation forOneRun = newLine();
+    desktop.record(
+        Map.of(
+            forOneRun.id(), new PairedMachines.Seen(1, null, null, List.of("laptop"), List.of())));
+    register(Pairing.with(newLine(), null), "laptop");
+
+    desktop.remove("laptop");
+
+    assertThat(desktop.lines()).isEmpty();
+  }
+
+  @Test
+  void aSecretThatARemovedCloneHasHadShouldEndWhenTheOriginalGetsANewOne() throws IOException {
+    Pairing original = register(Pairing.with(line, null), "laptop");
+    register(Pairing.with(newLine(), original), "clone");
+    desktop.restore(desktop.withId(original.own().id()).orElseThrow());
+
+    desktop.remove("clone");
+    assertThat(admits(original.own())).isTrue();
+    register(Pairing.with(newLine(), original), "laptop");
+
+    assertThat(admits(original.own())).isFalse();
+  }
+
+  @Test
+  void anExpiredLineShouldPairNobody() throws IOException {
+    line = desktop.invite(List.of(HOME), Instant.EPOCH);
+
+    assertThat(admits(line)).isFalse();
+    assertThatThrownBy(() -> pair("laptop")).hasMessageContaining("only a line");
+    assertThat(desktop.expiredLines()).extracting(Issued::id).containsExactly(line.id());
+  }
+
+  @Test
+  void whatAnEarlierReleaseHasSeenShouldBeRead() throws IOException {
+    Files.writeString(
+        dir.resolve("machines/seen.json"), "{\"a\": {\"at\": 1, \"device\": \"cpu\"}}");
+
+    assertThat(desktop.seen())
+        .containsEntry("a", new PairedMachines.Seen(1, "cpu", null, List.of(), List.of()));
   }
 }
