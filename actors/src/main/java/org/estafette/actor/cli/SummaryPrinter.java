@@ -61,6 +61,7 @@ final class SummaryPrinter {
       exchanges(out, s, e);
     }
     shares(out, s);
+    otherData(out, s);
     fairnessAndPrivacy(out, s);
     if (s.workerRestarts() > 0) {
       out.printf(
@@ -208,6 +209,25 @@ final class SummaryPrinter {
                     steps != null && all < steps
                         ? String.format(Locale.ROOT, " of the last %,d", all)
                         : "")));
+  }
+
+  private static void otherData(PrintStream out, Summary s) {
+    Map<String, Long> hosts = s.otherDataSteps();
+    Long all = s.steps();
+    if (hosts.isEmpty() || all == null) {
+      return;
+    }
+    // A run that has gone back to a checkpoint has counted some steps twice.
+    long other = Math.min(all, hosts.values().stream().mapToLong(Long::longValue).sum());
+    out.printf(
+        Locale.ROOT,
+        "  caution   %,d of %,d steps (%s) were not on the run's data, but on the --data of %s%n",
+        other,
+        all,
+        NumberFormats.percent((double) other / all),
+        hosts.size() > LISTED_WORKERS
+            ? hosts.size() + " machines"
+            : String.join(", ", hosts.keySet()));
   }
 
   private static void fairnessAndPrivacy(PrintStream out, Summary s) {

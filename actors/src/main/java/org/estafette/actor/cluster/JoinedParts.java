@@ -3,6 +3,7 @@ package org.estafette.actor.cluster;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,6 +24,7 @@ import org.estafette.actor.files.FileSource;
 import org.estafette.actor.files.FileSurvey;
 import org.estafette.actor.files.InvitedFiles;
 import org.estafette.actor.files.NodeFiles;
+import org.estafette.actor.files.OutdatedCopies;
 import org.estafette.actor.https.NotAdmittedException;
 import org.estafette.actor.machine.EngineChoice;
 import org.estafette.actor.machine.WorkerChoice;
@@ -100,7 +102,34 @@ final class JoinedParts {
    */
   static RunParts open(
       RunDescription run, WorkerRole.Plan plan, @Nullable FileSource source, boolean ownDriver) {
-    return plan.joined().parts(run, source, () -> load(run, plan, source, ownDriver));
+    return plan.joined()
+        .parts(
+            run,
+            source,
+            () -> load(run, withoutOutdatedCopies(run, plan, source), source, ownDriver));
+  }
+
+  /** Without its own paths, the node also reads the run's data with the run's settings. */
+  private static WorkerRole.Plan withoutOutdatedCopies(
+      RunDescription run, WorkerRole.Plan plan, @Nullable FileSource source) {
+    if (source == null) {
+      return plan;
+    }
+    try {
+      Set<String> outdated =
+          OutdatedCopies.keys(
+              config(run, plan, _ -> {}), source, NotAdmittedException.class, plan.notices());
+      if (outdated.isEmpty()) {
+        return plan;
+      }
+      Map<String, String> settings = new LinkedHashMap<>(plan.overrides());
+      settings.keySet().removeIf(key -> outdated.contains(ConfigReader.currentName(key)));
+      WorkerRole.Plan rest = plan.with(settings);
+      config(run, rest, plan.notices()); // Names the settings that have lost their effect.
+      return rest;
+    } catch (IOException e) {
+      throw cannotFetch(e);
+    }
   }
 
   /**
@@ -110,7 +139,12 @@ final class JoinedParts {
    */
   static List<FileSurvey.Finding> survey(
       RunDescription run, WorkerRole.Plan plan, @Nullable FileSource source) {
-    return FileSurvey.of(config(run, plan, plan.notices()), source, plan.notices());
+    try {
+      WorkerRole.Plan current = withoutOutdatedCopies(run, plan, source);
+      return FileSurvey.of(config(run, current, plan.notices()), source, plan.notices());
+    } catch (JoinException e) {
+      return List.of(new FileSurvey.Finding(false, String.valueOf(e.getMessage())));
+    }
   }
 
   private static RunConfig config(

@@ -226,7 +226,8 @@ public final class RecordedRun implements AutoCloseable {
             monitor.plannedTokens(),
             end.localSteps(),
             doubts,
-            monitor.workerSteps());
+            monitor.workerSteps(),
+            monitor.otherDataSteps());
     folder.writeSummary(summary);
     Report.write(folder);
     return summary;

@@ -63,7 +63,8 @@ final class CopyCheck {
     }
   }
 
-  private static LongConsumer progress(LocalFiles copy, Consumer<String> notices) {
+  /** Tells the user how far the reading of a copy is, if it takes long. */
+  static LongConsumer progress(LocalFiles copy, Consumer<String> notices) {
     Pace pace = new Pace(System::nanoTime);
     AtomicLong done = new AtomicLong();
     long total = copy.bytes();

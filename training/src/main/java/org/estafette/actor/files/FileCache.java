@@ -22,6 +22,7 @@ final class FileCache {
 
   private final Cache cache;
   private final Path folder;
+  private final Path digests;
   private final long bound;
 
   /**
@@ -30,6 +31,7 @@ final class FileCache {
   FileCache(Path root, long bound, Cache.Disk disk) {
     this.cache = new Cache(root, OptionalLong.of(bound), disk);
     this.folder = cache.fetched();
+    this.digests = root.resolve("digests");
     this.bound = bound;
   }
 
@@ -40,6 +42,11 @@ final class FileCache {
 
   Path folder() {
     return folder;
+  }
+
+  /** The file with the digest that a path had when it last matched a run's data. */
+  Path noteOnCopy(Path copy) throws IOException {
+    return digests.resolve(UserCache.key(List.of("copy", copy.toRealPath().toString())));
   }
 
   /**

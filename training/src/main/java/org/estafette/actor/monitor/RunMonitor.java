@@ -54,6 +54,7 @@ public final class RunMonitor {
   private final TelemetryCollector telemetry = new TelemetryCollector();
   private final OpenRounds openRounds = new OpenRounds();
   private final WorkerMachines machines = new WorkerMachines();
+  private final OtherDataSteps otherData = new OtherDataSteps();
   private final WorkerDoubts doubts = new WorkerDoubts(machines);
   private final Forecast forecast = new Forecast(this::isLocal);
   private final Newest<PeerId> departed = new Newest<>(Newest.DEPARTED, this::forget);
@@ -267,6 +268,7 @@ public final class RunMonitor {
     startsAt = saved.seconds();
     trainedBefore = saved.trainingSeconds();
     counts.resume(saved);
+    otherData.restore(saved.otherDataSteps());
     participants.resume(saved.restarts());
     exchanges.resume(saved.exchanges());
     doubts.restore(saved.doubts() == null ? List.of() : saved.doubts());
@@ -290,7 +292,8 @@ public final class RunMonitor {
         s.restarts(),
         s.updates().exchanges(),
         s.updates().wasted(),
-        doubts.lasting());
+        doubts.lasting(),
+        otherData.byHost());
   }
 
   /** Changes the length of the run. */
@@ -429,6 +432,7 @@ public final class RunMonitor {
   public void appliedInRegion(double at, Decision.Applied a) {
     recordLoss(a);
     openRounds.decided(a);
+    otherData.count(machines.machine(a.header().sender()), a.report().steps());
     doubts.appliedInRegion(a.header().sender(), version);
     diverged.clear();
     write(DecisionMetrics.of(at, a));
@@ -488,6 +492,9 @@ public final class RunMonitor {
     tokens += round.tokens();
     localSteps += round.steps();
     workerSteps.merge(worker, (long) round.steps(), Long::sum);
+    if (!worker.isRegion()) {
+      otherData.count(machines.machine(worker), round.steps());
+    }
     forecast.trained(at, worker, round.tokens(), openRounds.tokens(worker));
   }
 
@@ -785,6 +792,11 @@ public final class RunMonitor {
       }
     });
     return named;
+  }
+
+  /** The steps of the whole run that were not on its data, by the name of their machine. */
+  public Map<String, Long> otherDataSteps() {
+    return otherData.byHost();
   }
 
   /** The training loss of each worker; null before the first round. */

@@ -1,7 +1,9 @@
 package org.estafette.actor.monitor;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
+import java.util.Map;
 import org.estafette.actor.record.DiscardedWork;
 import org.estafette.actor.record.Exchanges;
 import org.estafette.actor.record.Pushes;
@@ -21,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * @param exchanges of a run without a server; null with a server
  * @param wasted training in discarded rounds; null if there was none
  * @param doubts workers that may have harmed the run; null or empty for none
+ * @param otherDataSteps as {@link RunMonitor#otherDataSteps}. They are saved apart, because earlier
+ *     releases refuse counters with a field that they do not know.
  */
 public record SavedCounters(
     double seconds,
@@ -31,4 +35,15 @@ public record SavedCounters(
     @Nullable Exchanges exchanges,
     // Omitted if null, so that releases without this field can still read most checkpoints.
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable DiscardedWork wasted,
-    @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable List<WorkerDoubt> doubts) {}
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable List<WorkerDoubt> doubts,
+    @JsonIgnore Map<String, Long> otherDataSteps) {
+  public SavedCounters {
+    otherDataSteps = otherDataSteps == null ? Map.of() : otherDataSteps;
+  }
+
+  /** A copy with these steps on other data. */
+  public SavedCounters withOtherData(Map<String, Long> steps) {
+    return new SavedCounters(
+        seconds, trainingSeconds, pushes, staleness, restarts, exchanges, wasted, doubts, steps);
+  }
+}

@@ -53,6 +53,8 @@ import org.jspecify.annotations.Nullable;
  * @param doubts the workers that may have harmed the run
  * @param workerSteps the local steps of each worker since the start or the last resume; empty if an
  *     earlier release wrote the summary
+ * @param otherDataSteps the local steps of the whole run that nodes took on data of their own, by
+ *     host name; empty if there were none, or if an earlier release wrote the summary
  */
 @API(status = API.Status.STABLE)
 public record Summary(
@@ -88,7 +90,8 @@ public record Summary(
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long plannedTokens,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long steps,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<WorkerDoubt> doubts,
-    @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, Long> workerSteps) {
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, Long> workerSteps,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, Long> otherDataSteps) {
   /** For a run from scratch. */
   public Summary(
       String strategy,
@@ -217,6 +220,78 @@ public record Summary(
         Map.of());
   }
 
+  /** Without the steps on other data. */
+  public Summary(
+      String strategy,
+      int workers,
+      int localSteps,
+      long tokens,
+      double seconds,
+      double tokensPerSecond,
+      double finalLoss,
+      @Nullable Double validationLoss,
+      @Nullable Double validationAccuracy,
+      Pushes pushes,
+      Staleness staleness,
+      double gain,
+      @Nullable String checkpoint,
+      long seed,
+      long modelVersion,
+      int workerRestarts,
+      @Nullable Exchanges exchanges,
+      @Nullable DiscardedWork wasted,
+      @Nullable WorkerLosses workerLosses,
+      @Nullable PrivacySpent privacy,
+      SortedMap<String, String> versions,
+      String jdk,
+      MachineInfo machine,
+      @Nullable FineTuneResult fineTune,
+      @Nullable Long estimatedMemoryBytes,
+      @Nullable Long peakMemoryBytes,
+      @Nullable Map<String, WorkerLink> links,
+      @Nullable Double coreLoss,
+      @Nullable Double coreAccuracy,
+      @Nullable Long plannedTokens,
+      @Nullable Long steps,
+      List<WorkerDoubt> doubts,
+      Map<String, Long> workerSteps) {
+    this(
+        strategy,
+        workers,
+        localSteps,
+        tokens,
+        seconds,
+        tokensPerSecond,
+        finalLoss,
+        validationLoss,
+        validationAccuracy,
+        pushes,
+        staleness,
+        gain,
+        checkpoint,
+        seed,
+        modelVersion,
+        workerRestarts,
+        exchanges,
+        wasted,
+        workerLosses,
+        privacy,
+        versions,
+        jdk,
+        machine,
+        fineTune,
+        estimatedMemoryBytes,
+        peakMemoryBytes,
+        links,
+        coreLoss,
+        coreAccuracy,
+        plannedTokens,
+        steps,
+        doubts,
+        workerSteps,
+        Map.of());
+  }
+
   /** Copies the map, and drops the ε that earlier releases wrote for runs without a server. */
   public Summary {
     privacy = exchanges == null ? privacy : null;
@@ -225,6 +300,10 @@ public record Summary(
         workerSteps == null
             ? Map.of()
             : Collections.unmodifiableMap(new LinkedHashMap<>(workerSteps));
+    otherDataSteps =
+        otherDataSteps == null
+            ? Map.of()
+            : Collections.unmodifiableMap(new TreeMap<>(otherDataSteps));
     versions = Collections.unmodifiableSortedMap(new TreeMap<>(versions));
   }
 

@@ -2,6 +2,7 @@ package org.estafette.actor.run;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -54,6 +55,7 @@ public final class StateCheckpoints {
   private static final String SIMULATION = "simulation.json";
   private static final String SIMULATION_VECTOR = "simulation-";
   private static final String LENGTHS = "simulation_lengths";
+  private static final String OTHER_DATA = "other_data_steps";
   private static final String DIGESTS = "digests";
   private static final String GENERATION = "epoch";
   private static final ObjectMapper JSON =
@@ -141,9 +143,14 @@ public final class StateCheckpoints {
    */
   public Path write(ServerState state, SavedCounters counters) throws IOException {
     Path existing = findExisting(state);
-    return existing != null
-        ? existing
-        : store.write(builder(state).file(COUNTERS, JSON.writeValueAsBytes(counters)).build());
+    if (existing != null) {
+      return existing;
+    }
+    Checkpoint.Builder b = builder(state).file(COUNTERS, JSON.writeValueAsBytes(counters));
+    if (!counters.otherDataSteps().isEmpty()) {
+      b.attribute(OTHER_DATA, counters.otherDataSteps());
+    }
+    return store.write(b.build());
   }
 
   /** Whether the run has a privacy budget. */
@@ -193,6 +200,10 @@ public final class StateCheckpoints {
   public @Nullable SavedCounters counters(StoredCheckpoint checkpoint) throws IOException {
     return checkpoint.files().contains(COUNTERS)
         ? JSON.readValue(checkpoint.file(COUNTERS), SavedCounters.class)
+            .withOtherData(
+                JSON.convertValue(
+                    checkpoint.attributes().getOrDefault(OTHER_DATA, Map.of()),
+                    new TypeReference<Map<String, Long>>() {}))
         : null;
   }
 
