@@ -51,6 +51,20 @@ public final class DataFiles {
     return TextProvider.files(request, folder, true);
   }
 
+  /**
+   * Those of a folder's listed files of which only the names matter, such as a test split that
+   * keeps the folder a data set. A copy may have empty files in their place.
+   *
+   * @param validation whether the folder is data.validation, not data.path
+   */
+  public static List<String> unread(
+      DatasetProvider provider, DatasetRequest request, Path folder, boolean validation)
+      throws IOException {
+    return provider instanceof TextProvider
+        ? TextProvider.unread(request, folder, validation)
+        : List.of();
+  }
+
   /** False if {@code data.validation} is a share, or the data has no such key. */
   public static boolean hasValidation(DatasetProvider provider, DatasetRequest request) {
     return (provider instanceof TextProvider || provider instanceof TableProvider)
@@ -86,8 +100,15 @@ public final class DataFiles {
     return names(used(all, options, use, false));
   }
 
+  /** Those of the {@link #used} files that may be empty. */
+  static List<String> unread(Path folder, TextFiles.Options options, SplitUse use)
+      throws UnreadableDataException {
+    List<DocumentCandidate> all = FolderScanner.of(folder, true, options.excluded()).candidates();
+    return names(used(all, options, use, true).stream().filter(file -> file.size() == 0).toList());
+  }
+
   /**
-   * The same for any list of files.
+   * The files of the splits in use, of any list of files.
    *
    * @param emptied whether the others may stay as empty files, where that is enough
    */

@@ -278,14 +278,29 @@ public final class TextProvider implements DatasetProvider {
     if (!tokens.all().isEmpty() && !request.get(TOKENIZER).isEmpty()) {
       return tokens.all().stream().map(CorpusReader::fileName).toList();
     }
+    return DataFiles.used(folder, folderOptions(request, validation), use);
+  }
+
+  /** See {@link DataFiles#unread}. */
+  static List<String> unread(DatasetRequest request, Path folder, boolean validation)
+      throws IOException {
+    Path heldOut = validationLocation(request);
+    SplitUse use = validation ? SplitUse.MEASURING : use(request, heldOut);
+    return areRead(tokenFiles(request, folder, validation ? null : heldOut, use), request, folder)
+        ? List.of()
+        : DataFiles.unread(folder, folderOptions(request, validation), use);
+  }
+
+  /** The data and the validation data leave each other out, if one lies within the other. */
+  private static TextFiles.Options folderOptions(DatasetRequest request, boolean validation) {
     List<Path> others =
         validation
             ? DataFiles.paths(request.text("path", "")).stream()
                 .filter(path -> !path.isEmpty())
                 .map(TextProvider::local)
                 .toList()
-            : Stream.ofNullable(heldOut).toList();
-    return DataFiles.used(folder, TextSources.without(others, fileOptions(request)), use);
+            : Stream.ofNullable(validationLocation(request)).toList();
+    return TextSources.without(others, fileOptions(request));
   }
 
   /** See {@link DataFiles#rulesFor}. */

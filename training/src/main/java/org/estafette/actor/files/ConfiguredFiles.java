@@ -87,6 +87,13 @@ final class ConfiguredFiles {
         : null;
   }
 
+  /** The listed files of a folder of text whose content is not read; none for any other part. */
+  Set<String> unread(Part part, Path root) throws IOException {
+    return part.isData() && Files.isDirectory(root)
+        ? Set.copyOf(DataFiles.unread(provider(), request(), root, part == Part.VALIDATION))
+        : Set.of();
+  }
+
   boolean isText() {
     return config.data().isText();
   }

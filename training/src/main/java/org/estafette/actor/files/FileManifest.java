@@ -114,7 +114,10 @@ public final class FileManifest {
     return get(part.key);
   }
 
-  /** The size and digest of a zip of which only an excerpt is served; null for other parts. */
+  /**
+   * The size and digest of a zip or folder of which only an excerpt is served; null for other
+   * parts.
+   */
   @Nullable ListedPart whole(Part part) {
     return get(part.key + WHOLE);
   }

@@ -151,7 +151,7 @@ final class FilePlan {
             : found == null
                 ? "it does not exist"
                 : CopyCheck.difference(part, listed, new ConfiguredFiles(config), notices);
-    if (difference.isEmpty() || isWholeZip(part, found)) {
+    if (difference.isEmpty() || isWhole(part, found)) {
       return new Step(part, Action.COPY, "the " + part.label + " is " + copy, listed, found);
     }
     String differs = copy + " is not " + run + " (" + difference + ")";
@@ -186,8 +186,8 @@ final class FilePlan {
     return new Step(part, Action.FETCH, text, listed, found);
   }
 
-  /** Whether a copy is the zip of which the coordinator serves an excerpt. */
-  private boolean isWholeZip(Part part, @Nullable Path found) throws IOException {
+  /** Whether a copy is the zip or folder of which the coordinator serves an excerpt. */
+  private boolean isWhole(Part part, @Nullable Path found) throws IOException {
     ListedPart whole = manifest.whole(part);
     return whole != null
         && found != null

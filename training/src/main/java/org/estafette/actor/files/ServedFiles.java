@@ -58,7 +58,7 @@ public final class ServedFiles implements FileSource, AutoCloseable {
   private final RunData data;
   private final ServedStages stages;
   private final ServedMemory memory;
-  private final ServedZips zips;
+  private final ServedExcerpts excerpts;
   private final List<Path> secretPlaces = new ArrayList<>();
   private final Map<Part, LocalFiles> parts = new LinkedHashMap<>();
   private final List<ListedPart> unlisted = new ArrayList<>();
@@ -100,7 +100,7 @@ public final class ServedFiles implements FileSource, AutoCloseable {
       ServedMemory memory) {
     this.memory = memory;
     this.stages = stages;
-    this.zips = new ServedZips(folder);
+    this.excerpts = new ServedExcerpts(folder);
     this.config = config;
     this.data = data;
     secretPlaces.add(folder);
@@ -251,10 +251,14 @@ public final class ServedFiles implements FileSource, AutoCloseable {
         String digest = files.digest(bytes -> unread.addAndGet(-bytes));
         return List.of(ListedPart.withheld(part, withheld, files.bytes(), digest));
       }
-      if (zip == null || zip.isWhole()) {
+      LocalFiles excerpt =
+          zip == null
+              ? excerpts.emptied(
+                  part, files, new ConfiguredFiles(config).unread(part, files.root()))
+              : zip.isWhole() ? files : excerpts.write(part, zip, files.name());
+      if (excerpt.equals(files)) {
         return List.of(serve(part, files, byDigest));
       }
-      LocalFiles excerpt = zips.write(part, zip, files.name());
       unread.addAndGet(excerpt.bytes());
       String whole = ListedPart.digest(files.read(bytes -> unread.addAndGet(-bytes)));
       return List.of(
@@ -340,7 +344,7 @@ public final class ServedFiles implements FileSource, AutoCloseable {
   @Override
   public synchronized void close() {
     stages.close();
-    zips.close();
+    excerpts.close();
     index.completeExceptionally(new IOException("the run is over"));
     if (reader != null) {
       reader.interrupt();

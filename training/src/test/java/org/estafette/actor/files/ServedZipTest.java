@@ -4,12 +4,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
@@ -19,13 +21,14 @@ import org.estafette.actor.feed.Datasets;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.ReadProgress;
+import org.estafette.format.model.KnownDigests;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What a node gets of a zip. */
+/** What a node gets of a zip or folder that holds more than the run reads. */
 final class ServedZipTest {
   @TempDir Path dir;
   private TwoDisks disks;
@@ -116,5 +119,35 @@ final class ServedZipTest {
     zip("data.zip", "a.txt run/invitation.txt");
     assertThatThrownBy(disks.run("data.path", "@/data.zip")::join)
         .hasMessageContaining("it contains run/invitation.txt");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "train.txt test.txt, train.txt",
+    "train.txt README.md, train.txt",
+    "train/a.txt train/b.txt test/c.txt, train/a.txt train/b.txt"
+  })
+  void aFolderOfPlainTextShouldKeepWhatIsNotReadToItself(String all, String used)
+      throws IOException {
+    for (String name : all.split(" ", -1)) {
+      for (Path file : List.of(disks.a.resolve("set/" + name), disks.b.resolve("copy/" + name))) {
+        Files.createDirectories(file.getParent());
+        Files.write(
+            file, IntStream.range(0, 200).mapToObj(i -> "line " + i + " of " + name).toList());
+      }
+    }
+    TwoDisks.Run run = disks.run("data.path", "@/set");
+
+    RunConfig node = run.join().config();
+
+    assertThat(run.listed().get(Part.DATA).files())
+        .filteredOn(file -> file.size() > 0)
+        .extracting(ListedFile::name)
+        .containsExactly(used.split(" ", -1));
+    String kept =
+        KnownDigests.of(disks.a.resolve("set/" + all.substring(used.length() + 1)), _ -> {});
+    assertThatThrownBy(() -> run.open(kept, 0)).isInstanceOf(FileNotFoundException.class);
+    assertThat(samples(node)).usingRecursiveComparison().isEqualTo(samples(run.config));
+    assertThat(run.join("data.path", "@/copy").ownData()).isFalse();
   }
 }

@@ -5,20 +5,25 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import org.estafette.actor.security.SecretFiles;
 import org.estafette.format.data.ZipExcerpt;
+import org.estafette.platform.FileVersion;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/** The excerpts that are served in place of zips. They lie in the run's folder while it lasts. */
-final class ServedZips implements AutoCloseable {
+/**
+ * What is served in place of a zip or folder that holds more than the run reads. It lies in the
+ * run's folder while that lasts.
+ */
+final class ServedExcerpts implements AutoCloseable {
   private static final String PREFIX = ".served-";
 
   private final Path run;
   private @Nullable Path folder;
   private boolean closed;
 
-  ServedZips(Path run) {
+  ServedExcerpts(Path run) {
     this.run = run;
   }
 
@@ -29,6 +34,24 @@ final class ServedZips implements AutoCloseable {
     return LocalFiles.of(file, List.of(""));
   }
 
+  /** The files of a folder, with an empty one in place of each that has one of these names. */
+  LocalFiles emptied(Part part, LocalFiles all, Set<String> names) throws IOException {
+    if (all.files().stream()
+        .noneMatch(file -> names.contains(file.name()) && file.version().size() > 0)) {
+      return all;
+    }
+    Path empty = Files.createFile(folderFor(part).resolve("empty"));
+    FileVersion version = FileVersion.of(empty);
+    return new LocalFiles(
+        all.root(),
+        all.files().stream()
+            .map(file ->
+                names.contains(file.name())
+                    ? new LocalFiles.File(file.name(), empty, version)
+                    : file)
+            .toList());
+  }
+
   private synchronized Path folderFor(Part part) throws IOException {
     if (closed) {
       throw new IOException("the run is over");
@@ -37,7 +60,7 @@ final class ServedZips implements AutoCloseable {
       // A server that was killed has left its own.
       try (DirectoryStream<Path> left =
           Files.newDirectoryStream(Files.createDirectories(run), PREFIX + "*")) {
-        left.forEach(ServedZips::delete);
+        left.forEach(ServedExcerpts::delete);
       }
       folder = Files.createTempDirectory(run, PREFIX);
     }
@@ -48,7 +71,8 @@ final class ServedZips implements AutoCloseable {
     try {
       SecretFiles.delete(folder);
     } catch (IOException e) {
-      LoggerFactory.getLogger(ServedZips.class).warn("cannot delete {}: {}", folder, e.toString());
+      LoggerFactory.getLogger(ServedExcerpts.class)
+          .warn("cannot delete {}: {}", folder, e.toString());
     }
   }
 
