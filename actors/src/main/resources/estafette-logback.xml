@@ -13,6 +13,7 @@
       <level>${estafette.console:-ERROR}</level>
     </filter>
     <filter class="org.estafette.actor.cli.ClosedTransportFilter"/>
+    <filter class="org.estafette.actor.cli.BindFailureFilter"/>
     <encoder>
       <pattern>%-5level %msg%n%nopex</pattern>
     </encoder>

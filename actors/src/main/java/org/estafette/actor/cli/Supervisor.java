@@ -10,6 +10,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.estafette.actor.record.LongWait;
 import org.estafette.platform.Platform;
 import org.jspecify.annotations.Nullable;
 
@@ -176,7 +177,8 @@ final class Supervisor {
     }
     timer.shutdownNow();
     for (Process process : stop()) {
-      try {
+      try (var _ =
+          LongWait.during("the run's process " + process.pid() + " to end", System.err::println)) {
         if (!process.waitFor(patience.getAsLong(), TimeUnit.NANOSECONDS)) {
           process.destroyForcibly();
         }

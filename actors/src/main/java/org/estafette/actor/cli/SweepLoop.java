@@ -2,11 +2,13 @@ package org.estafette.actor.cli;
 
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.estafette.actor.record.LongWait;
 import org.estafette.actor.sweep.Goal;
 import org.estafette.actor.sweep.SearchSpace;
 import org.estafette.actor.sweep.Standings;
@@ -105,7 +107,9 @@ final class SweepLoop {
             .filter(t -> t.state() != Trial.State.FAILED)
             .findFirst();
     Optional<Trial> ended =
-        same.isPresent() ? same.map(t -> t.repeatedAs(number)) : runner.run(number, values);
+        same.isPresent()
+            ? same.map(t -> t.repeatedAs(number))
+            : runner.run(number, values, watch(number, values));
     if (ended.isEmpty()) {
       printer.unfinished();
       return;
@@ -121,6 +125,20 @@ final class SweepLoop {
       keepOnlyBest(candidates);
       report().write();
     }
+  }
+
+  /** A real trial may wait for other machines, and says so only in its own output. */
+  private Runnable watch(int number, Map<String, String> values) {
+    Path output = folder.output(number);
+    LongWait wait = new LongWait(System::nanoTime, line -> printer.interject(line, number, values));
+    return () -> {
+      long recorded = folder.run(number).metrics().toFile().length();
+      wait.working(
+          recorded,
+          plan.real()
+              ? "trial " + number + " to move on; " + output + " says what it is waiting for"
+              : "");
+    };
   }
 
   private void checkScore(Trial trial) throws TrialRunner.Obstacle {

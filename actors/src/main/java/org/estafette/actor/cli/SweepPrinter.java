@@ -43,6 +43,13 @@ record SweepPrinter(SweepFolder folder, SweepPlan plan, PrintStream out) {
     out.println(result + " (" + note + ")" + (best ? ", the best so far" : ""));
   }
 
+  /** Prints a line while a trial runs, and begins the trial's line again. */
+  void interject(String line, int number, Map<String, String> values) {
+    out.println("running");
+    out.println(line);
+    begins(number, values);
+  }
+
   void unfinished() {
     out.println("stopped");
   }

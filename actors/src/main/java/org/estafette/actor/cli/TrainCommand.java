@@ -26,6 +26,7 @@ import org.estafette.actor.plan.Circumstance;
 import org.estafette.actor.plan.Facts;
 import org.estafette.actor.process.ProcessShare;
 import org.estafette.actor.process.Processes;
+import org.estafette.actor.record.LongWait;
 import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.run.RunBuilder;
 import org.estafette.actor.run.RunInputs;
@@ -456,7 +457,15 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
           parts.engine().stopLaunching();
           coordinator.stop("interrupted");
         });
-        CompletableFuture.anyOf(coordinator.begun(), coordinator.result()).get();
+        String seeds = config.network().cluster().join();
+        try (var _ =
+            LongWait.during(
+                seeds.isEmpty()
+                    ? "the run's cluster to start"
+                    : "a cluster to answer at " + seeds + " (--join)",
+                display::message)) {
+          CompletableFuture.anyOf(coordinator.begun(), coordinator.result()).get();
+        }
         output.publish(coordinator.management(), coordinator.view());
         ProgressPrinter.addresses(
             display,

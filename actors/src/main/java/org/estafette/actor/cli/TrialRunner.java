@@ -70,8 +70,12 @@ final class TrialRunner {
     return stop.getCount() == 0;
   }
 
-  /** Runs a trial; empty if it was stopped. */
-  Optional<Trial> run(int number, Map<String, String> values)
+  /**
+   * Runs a trial; empty if it was stopped.
+   *
+   * @param meanwhile is called often while the trial lasts
+   */
+  Optional<Trial> run(int number, Map<String, String> values, Runnable meanwhile)
       throws IOException, InterruptedException, Obstacle {
     List<String> command = command(plan.real() ? "train" : "simulate");
     values.forEach((key, value) -> command.add("--set=" + key + "=" + value));
@@ -80,7 +84,7 @@ final class TrialRunner {
     int attempts = 0;
     do {
       folder.discard(number);
-      exit = execute(command, folder.output(number));
+      exit = execute(command, folder.output(number), meanwhile);
       // Only a second kill shows that the trial itself needs too much memory.
     } while (exit.status() == KILLED && !stopped() && ++attempts < 2);
     if (exit.status() == ExitStatus.OK.code()) {
@@ -134,7 +138,7 @@ final class TrialRunner {
     command.add("--dry-run");
     Path output = folder.runs().resolve("dry-run.log");
     Platform.current().files().deleteIfExists(output);
-    Exit dry = execute(command, output);
+    Exit dry = execute(command, output, () -> {});
     Platform.current().files().deleteUnlessInUse(output);
     valid |= dry.status() == ExitStatus.OK.code();
     return dry.status() == status && dry.cause().equals(exit.cause());
@@ -147,7 +151,7 @@ final class TrialRunner {
     return command;
   }
 
-  private Exit execute(List<String> arguments, Path output)
+  private Exit execute(List<String> arguments, Path output, Runnable meanwhile)
       throws IOException, InterruptedException {
     List<String> command = ChildJvm.command(output.toAbsolutePath(), TrialMain.class);
     command.add(String.valueOf(ProcessHandle.current().pid()));
@@ -172,7 +176,7 @@ final class TrialRunner {
     try {
       process.getOutputStream().close();
       while (!process.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS) && !stopped()) {
-        // Until it ends, or the sweep does.
+        meanwhile.run();
       }
     } finally {
       Platform.current().processes().killTree(process);

@@ -14,7 +14,6 @@ import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.gateway.Greeting;
 import org.estafette.actor.https.HttpsDialer;
 import org.estafette.actor.https.NotAdmittedException;
-import org.estafette.actor.https.RefusedCallException;
 import org.estafette.actor.invitation.GivenInvitation;
 import org.estafette.actor.invitation.Invitation;
 import org.estafette.actor.invitation.Pairing;
@@ -201,12 +200,13 @@ final class WaitingNode {
             skipped,
             as.earlierLines(),
             place);
-    String told = "";
+    NoRunNotices notices = new NoRunNotices(System::nanoTime, screen);
     try (HttpsDialer dialer = dialer(as)) {
       while (read.equals(stored())) {
         long next = System.nanoTime() + INTERVAL.toNanos();
         try {
           Greeting.Answer answer = greeting.send(dialer);
+          notices.answered();
           if (answer.run() != skipped) {
             if (as.line() != null) {
               screen.accept("  paired    as " + PlainText.line(answer.name(), PlainText.NAME));
@@ -219,13 +219,7 @@ final class WaitingNode {
         } catch (NotAdmittedException e) {
           throw e;
         } catch (IOException e) {
-          String why = String.valueOf(e.getMessage());
-          if (!why.equals(told) && e instanceof RefusedCallException) {
-            screen.accept("  refused   " + why);
-          } else if (told.isEmpty()) {
-            LOG.info("no run: {}", why);
-          }
-          told = why;
+          notices.failed(e);
         }
         if (leaving.await(next - System.nanoTime(), TimeUnit.NANOSECONDS)) {
           throw new InterruptedException();

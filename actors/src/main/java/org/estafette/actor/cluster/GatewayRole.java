@@ -43,6 +43,7 @@ import org.estafette.actor.invitation.PairedMachines;
 import org.estafette.actor.protocol.ProtocolVersions;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.protocol.ServerMessage;
+import org.estafette.actor.record.LongWait;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.server.RunResult;
 import org.estafette.actor.transport.TensorPort;
@@ -139,14 +140,16 @@ final class GatewayRole extends Role {
     try {
       Invitations stored = Invitations.open(Invitations.folderOf(folder));
       whenFree(
-          stored.port(), () -> open(stored, config.network().gateway().bindHost(), stored.port()));
+          "invited nodes",
+          stored.port(),
+          () -> open(stored, config.network().gateway().bindHost(), stored.port()));
       try (AddressWatch addresses = watch(stored, InvitationFile.in(folder), bound.getNow(0))) {
         repeat(addresses::check);
       }
     } catch (IOException | RuntimeException | InterruptedException e) {
       LOG.error("the gateway cannot be opened", e);
       bound.completeExceptionally(e);
-      event("invited nodes cannot join: " + e.getMessage());
+      note("invited nodes cannot join: " + e.getMessage());
     }
   }
 
@@ -158,15 +161,21 @@ final class GatewayRole extends Role {
       Serving here = serving.resultNow();
       MachineRoll roll =
           new MachineRoll(paired, here.run().run(), InstantSource.system(), this::note);
-      whenFree(paired.port(), () -> open(paired, roll));
+      whenFree("paired machines", paired.port(), () -> open(paired, roll));
       long deadline = System.nanoTime() + config.network().gateway().awaitMachines().toNanos();
       AtomicInteger checks = new AtomicInteger();
+      LongWait wait = newWait();
       try (AddressWatch addresses = watch(paired.invitations(), null, paired.port())) {
         repeat(() -> {
           update(roll);
           if (!machinesJoined && (roll.complete() || System.nanoTime() - deadline > 0)) {
             stopAwaitingMachines();
           }
+          String coming = String.join(", ", roll.awaited());
+          wait.waiting(
+              machinesJoined || coming.isEmpty()
+                  ? ""
+                  : coming + " to fetch and load the run's files (gateway.await-machines)");
           addresses.check();
           if (checks.incrementAndGet() % CHECKS_PER_SAVE == 0) {
             roll.save();
@@ -194,20 +203,41 @@ final class GatewayRole extends Role {
     }
   }
 
-  /** Waits for the port: a server that was replaced while it was frozen may still hold it. */
-  private void whenFree(int number, Runnable open) throws InterruptedException {
+  /**
+   * Waits for the port. A run that began at the same moment may have taken it, or a server that was
+   * replaced while it was frozen may still hold it.
+   *
+   * @param who comes to that port
+   */
+  private void whenFree(String who, int number, Runnable open) throws InterruptedException {
+    LongWait wait = newWait();
     for (boolean reported = false; !result.isDone(); reported = true) {
       try {
         open.run();
+        if (reported) {
+          note("port " + number + " is free now, and " + who + " can join");
+        }
         return;
       } catch (PortInUseException e) {
         if (!reported) {
           LOG.warn("the gateway waits for its port: {}", e.getMessage());
-          event("invited nodes cannot join while port " + number + " is in use");
+          note(
+              "another run or program has port "
+                  + number
+                  + "; "
+                  + who
+                  + " can join this run only when that has ended");
         }
+        wait.waiting(
+            "another run or program to free port " + number + ", at which " + who + " join");
         Thread.sleep(BIND_INTERVAL);
       }
     }
+  }
+
+  private LongWait newWait() {
+    return new LongWait(
+        System::nanoTime, serving.resultNow().log().monitor().activity()::reportWait);
   }
 
   private interface Check {
@@ -322,11 +352,7 @@ final class GatewayRole extends Role {
 
   /** For the coordinator's screen. */
   private void note(String text) {
-    event(Metric.GATEWAY + text);
-  }
-
-  private void event(String text) {
-    serving.resultNow().log().event(Metric.RunKind.NOTE, text);
+    serving.resultNow().log().event(Metric.RunKind.NOTE, Metric.GATEWAY + text);
   }
 
   /** The other machines at which a server may take over. */

@@ -251,6 +251,11 @@ final class GuestNode implements JoinedNode {
     }
 
     @Override
+    public void waiting(String line) {
+      plan.notices().accept(line);
+    }
+
+    @Override
     public void back() {
       plan.joined().back();
     }

@@ -19,6 +19,7 @@ import org.estafette.actor.protocol.ProtocolVersions;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
+import org.estafette.actor.record.LongWait;
 import org.estafette.actor.record.PlainText;
 import org.estafette.actor.transport.Frame;
 import org.estafette.actor.transport.TensorPort;
@@ -70,6 +71,9 @@ public final class GuestLink implements Tunnel, AutoCloseable {
 
     /** There is a link again. */
     void back();
+
+    /** A line that says why there still is none. */
+    default void waiting(String line) {}
   }
 
   /** Starts to dial in the background. The workers of {@code system} then find the run. */
@@ -221,6 +225,7 @@ public final class GuestLink implements Tunnel, AutoCloseable {
     }
     // The sum of attempts and pauses, so that the time in which this machine sleeps does not count.
     Duration waited = Duration.ZERO;
+    LongWait wait = new LongWait(System::nanoTime, listener::waiting);
     while (true) {
       long began = System.nanoTime();
       try {
@@ -244,6 +249,7 @@ public final class GuestLink implements Tunnel, AutoCloseable {
                   + " s: "
                   + e.getMessage());
         }
+        wait.waiting("link", "the coordinator to answer: " + e.getMessage());
         Duration pause = redials.next(attempt);
         Thread.sleep(pause);
         waited = waited.plus(pause);

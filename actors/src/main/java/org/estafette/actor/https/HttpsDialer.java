@@ -277,7 +277,7 @@ public final class HttpsDialer implements Dialer {
             && !invitation.isPairing()
             && kinds.stream().allMatch(kind -> kind == Kind.OTHER_CERTIFICATE)
         ? new NotAdmittedException(message)
-        : new IOException(message);
+        : new NoGatewayException(message, kinds);
   }
 
   /** Names the addresses that failed in the same way together. */

@@ -24,6 +24,7 @@ import javax.net.ssl.SSLContext;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.discovery.PortInUseException;
 import org.estafette.actor.invitation.Invitations;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import scala.concurrent.duration.FiniteDuration;
@@ -97,8 +98,14 @@ public final class HttpsPort implements AutoCloseable {
     return new HttpsPort(system.classicSystem(), host, port, invitations, limits, services);
   }
 
+  /** Java has only the system's words for it, and Akka wraps them. */
+  private static boolean isInUse(@Nullable Throwable e) {
+    return e != null
+        && (String.valueOf(e.getMessage()).contains("already in use") || isInUse(e.getCause()));
+  }
+
   private static RuntimeException bindFailure(String host, int port, Throwable e) {
-    if (String.valueOf(e.getMessage()).contains("already in use")) {
+    if (isInUse(e)) {
       return new PortInUseException(
           String.format(
                   Locale.ROOT,

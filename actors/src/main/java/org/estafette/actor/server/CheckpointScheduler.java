@@ -99,6 +99,15 @@ final class CheckpointScheduler {
     return inProgress;
   }
 
+  long savedVersion() {
+    return savedVersion;
+  }
+
+  /** Whether the latest checkpoint could not be written. */
+  boolean hasFailed() {
+    return !failure.isEmpty();
+  }
+
   /** Writes the state as it is now, on another thread. */
   void write(ServerState live) {
     due = false;

@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.control.PausableTimers;
 import org.estafette.actor.control.RegisteredWorker;
@@ -139,6 +141,34 @@ final class MeanModel implements ModelSource {
       collection.skip(worker.id().slot(), worker.incarnation());
       closeCollection();
     }
+  }
+
+  @Override
+  public List<PeerId> busy() {
+    TreeMap<Long, List<PeerId>> byRound =
+        workers.all().stream()
+            .map(RegisteredWorker::id)
+            .collect(
+                Collectors.groupingBy(
+                    id -> rounds.getOrDefault(id.slot(), 0L), TreeMap::new, Collectors.toList()));
+    return byRound.isEmpty() ? List.of() : byRound.firstEntry().getValue();
+  }
+
+  @Override
+  public String awaited() {
+    if (!ending.isEmpty()) {
+      return collection == null
+          ? ""
+          : "the parameters of "
+              + monitor.machines().names(collection.missing().stream().map(PeerId::worker).toList())
+              + ", because the final model is the mean of all workers";
+    }
+    return peers.started()
+        ? ""
+        : "more workers to join: a run without a server begins with all of its --workers "
+            + config.workers().count()
+            + ", and has "
+            + workers.all().size();
   }
 
   // Messages.

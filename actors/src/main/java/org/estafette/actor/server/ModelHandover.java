@@ -6,6 +6,7 @@ import akka.actor.typed.javadsl.ActorContext;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import org.estafette.actor.control.RegisteredWorker;
@@ -105,6 +106,11 @@ final class ModelHandover {
 
   void gone(RegisteredWorker worker) {
     unconfirmed.remove(worker);
+  }
+
+  /** The workers that have yet to confirm the model. */
+  List<PeerId> unconfirmed() {
+    return unconfirmed.stream().map(RegisteredWorker::id).toList();
   }
 
   /** Whether a worker has yet to confirm the model. */

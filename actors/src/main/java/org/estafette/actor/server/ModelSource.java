@@ -1,5 +1,6 @@
 package org.estafette.actor.server;
 
+import java.util.List;
 import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.monitor.RunControl;
 import org.estafette.actor.protocol.ServerMessage;
@@ -26,6 +27,16 @@ interface ModelSource extends AutoCloseable {
 
   /** Why the model cannot be reached at the moment; empty if it can. */
   default String absence() {
+    return "";
+  }
+
+  /** The workers that owe a round, if that is known. The others may only be waiting for them. */
+  default List<PeerId> busy() {
+    return List.of();
+  }
+
+  /** What keeps training from beginning or ending, after "waiting for"; empty for nothing. */
+  default String awaited() {
     return "";
   }
 

@@ -147,6 +147,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
   private final ValidationScheduler validations;
   private final CheckpointScheduler checkpoints;
   private final ScriptEndings scripts;
+  private final RunWaits waits;
   private final UpdateSink sink;
 
   /** Why the run ends; empty until then. */
@@ -250,6 +251,12 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
             pauses,
             setup.config().workers().awaitNodes(),
             setup.config().network().gateway().awaitsMachines());
+    this.waits =
+        new RunWaits(
+            new RunWaits.Parts(workers, model, pauses, gate, scripts, requests, checkpoints),
+            log,
+            setup.config().network().gateway().machines(),
+            System::nanoTime);
     checkpoints.startInterval();
     setup.faults().serving(context.getSelf()::tell);
     runDueWork();
@@ -319,6 +326,9 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
         model.tick();
         if (ending.isEmpty()) {
           gains.update(setup.log().clock().getAsDouble(), workers.all(), model::whyUnused);
+          waits.whileTraining();
+        } else {
+          waits.whileEnding(validatesLast() && validations.inProgress());
         }
       }
       case ServerMessage.LinkReport m -> links.on(m);
@@ -652,7 +662,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     if (!model.absence().isEmpty()) {
       return "there is nothing new to save";
     }
-    if (ending.equals(FINISHED) && !savedLast) {
+    if (ending.equals(FINISHED) && (!validatedLast || validations.inProgress())) {
       return "saving the final model without its last validation";
     }
     UnpushedSteps lost = monitor.now().unpushed();
@@ -679,13 +689,22 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     model.end(reason);
   }
 
-  /** Validates the final model if the budget is used up, saves it, and completes the result. */
+  private boolean validatesLast() {
+    return ending.equals(FINISHED) && !interrupted;
+  }
+
+  /** Saves the final model, validates it if the budget is used up, and completes the result. */
   private void conclude() {
     if (over || !model.ended()) {
       return;
     }
     ServerState last = model.last();
-    if (ending.equals(FINISHED) && !interrupted) {
+    // First, because a validation may take long, or hang with the machine that computes it.
+    if (!checkpoints.inProgress() && !savedLast && last != null) {
+      savedLast = true;
+      checkpoints.write(last);
+    }
+    if (validatesLast()) {
       if (!validations.inProgress() && !validatedLast && last != null) {
         validatedLast = true;
         if (scoring != null) {
@@ -694,13 +713,10 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
         validations.start(last, true);
       }
       if (validations.inProgress()) {
-        return; // The final checkpoint includes the final validation's time.
+        return;
       }
     }
-    if (!checkpoints.inProgress() && !savedLast && last != null) {
-      savedLast = true;
-      checkpoints.write(last);
-    }
+
     if (!checkpoints.inProgress() && scripts.conclude(last)) {
       over = true;
       workers.dismissAll(ending);

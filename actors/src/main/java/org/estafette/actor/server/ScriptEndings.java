@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.estafette.actor.config.WorkersSection;
 import org.estafette.actor.control.RegisteredWorker;
+import org.estafette.actor.monitor.WorkerMachines;
 import org.estafette.actor.protocol.ModelPurpose;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
@@ -113,6 +114,23 @@ final class ScriptEndings {
       return;
     }
     handover.send(state, waiting.release(), ModelPurpose.RELEASE);
+  }
+
+  /** What holds up the scripts, after "waiting for"; empty for nothing. */
+  String awaited(WorkerMachines machines) {
+    if (handover.inProgress()) {
+      return machines.names(handover.unconfirmed())
+          + " to receive the model for the code after the script's loop";
+    }
+    if (patience != null && !patienceOver) {
+      return waiting.missing(configured.count())
+          + " more of the run's --workers to join, because the others are out of data";
+    }
+    return workers.all().isEmpty() && !waiting.isEmpty() && !validations.inProgress()
+        ? "the script of "
+            + machines.names(waiting.all().stream().map(RegisteredWorker::id).toList())
+            + " to end, or to begin its next epoch"
+        : "";
   }
 
   private boolean awaitsOthers() {

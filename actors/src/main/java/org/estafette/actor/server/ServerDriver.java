@@ -169,6 +169,14 @@ final class ServerDriver implements ModelSource {
   }
 
   @Override
+  public List<PeerId> busy() {
+    return server.state().workers().stream()
+        .filter(w -> w.live() && !w.waiting() && w.busySteps() > 0)
+        .map(w -> PeerId.worker(w.slot()))
+        .toList();
+  }
+
+  @Override
   public void ownData(PeerId worker, boolean own) {
     server.ownData(worker, own);
   }

@@ -17,6 +17,7 @@ final class StartGate {
   private final PauseController pauses;
   private final int nodes;
   private final String name;
+  private long present;
   private boolean awaitsNodes;
   private boolean awaitsMachines;
 
@@ -40,10 +41,25 @@ final class StartGate {
    * @param node tells the nodes of the workers apart
    */
   void joined(Collection<RegisteredWorker> workers, Function<RegisteredWorker, ?> node) {
-    if (awaitsNodes && workers.stream().map(node).distinct().count() >= nodes) {
+    if (!awaitsNodes) {
+      return;
+    }
+    present = workers.stream().map(node).distinct().count();
+    if (present >= nodes) {
       awaitsNodes = false;
       open(workers);
     }
+  }
+
+  /** The nodes that it lacks, after "waiting for". The gateway names the paired machines. */
+  String awaited() {
+    return awaitsNodes && pauses.pausedBy(name)
+        ? "more nodes to join: the run has "
+            + present
+            + " of "
+            + nodes
+            + " (workers.await-nodes); `estafette resume` begins without the others"
+        : "";
   }
 
   void machinesJoined(Collection<RegisteredWorker> workers) {

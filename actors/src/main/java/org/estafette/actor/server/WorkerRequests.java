@@ -4,11 +4,14 @@ import akka.actor.Cancellable;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Consumer;
 import org.estafette.actor.control.RegisteredWorker;
+import org.estafette.actor.monitor.WorkerMachines;
 import org.estafette.actor.protocol.ModelPurpose;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.ServerMessage.Evaluated;
+import org.estafette.actor.record.NumberFormats;
 import org.estafette.actor.transport.TensorPort;
 import org.estafette.algorithm.GlobalModel;
 import org.estafette.algorithm.Header;
@@ -34,7 +37,11 @@ final class WorkerRequests implements AutoCloseable {
   private long lastId;
 
   private record Request(
-      long id, RegisteredWorker asked, Consumer<@Nullable Evaluated> then, Cancellable timeout) {}
+      long id,
+      RegisteredWorker asked,
+      Duration limit,
+      Consumer<@Nullable Evaluated> then,
+      Cancellable timeout) {}
 
   WorkerRequests(
       ActorContext<ServerMessage> context,
@@ -58,8 +65,10 @@ final class WorkerRequests implements AutoCloseable {
   long await(RegisteredWorker worker, Duration extra, Consumer<@Nullable Evaluated> then) {
     long id = ++lastId;
     Duration limit = timeout.plus(extra);
-    Evaluated none = failed(worker, id, "no answer within " + limit);
-    request = new Request(id, worker, then, context.scheduleOnce(limit, context.getSelf(), none));
+    Evaluated none =
+        failed(worker, id, "no answer within " + NumberFormats.duration(limit.toSeconds()));
+    request =
+        new Request(id, worker, limit, then, context.scheduleOnce(limit, context.getSelf(), none));
     return id;
   }
 
@@ -76,6 +85,22 @@ final class WorkerRequests implements AutoCloseable {
 
   private static Evaluated failed(RegisteredWorker worker, long id, String why) {
     return Evaluated.failed(worker.id().slot(), worker.incarnation(), id, why);
+  }
+
+  /** The id of the newest request. */
+  long lastId() {
+    return lastId;
+  }
+
+  /** Whose answer is due, after "waiting for"; empty if nobody's. */
+  String awaited(WorkerMachines machines) {
+    Request r = request;
+    return r == null
+        ? ""
+        : machines.names(List.of(r.asked().id()))
+            + ", which validates and has "
+            + NumberFormats.duration(r.limit().toSeconds())
+            + " for each answer";
   }
 
   /** A worker has answered. */

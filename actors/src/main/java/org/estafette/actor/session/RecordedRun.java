@@ -73,6 +73,7 @@ public final class RecordedRun implements AutoCloseable {
                   ? new FencedMetrics(
                       folder.checkpoints(), checkpoints::claimedGeneration, System::nanoTime, sink)
                   : sink);
+      monitor.activity().showWaitsOn(messages);
       checkpoints.spare(monitor.doubts()::goodVersions);
       if (parts.budget().estimated()) {
         monitor.budgetIsEstimated();

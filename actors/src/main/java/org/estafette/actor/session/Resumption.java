@@ -1,6 +1,7 @@
 package org.estafette.actor.session;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.function.Consumer;
 import org.estafette.actor.checkpoint.CheckpointException;
 import org.estafette.actor.checkpoint.CheckpointStore;
@@ -10,7 +11,10 @@ import org.estafette.actor.control.Origin;
 import org.estafette.actor.feed.StepBudget;
 import org.estafette.actor.monitor.RunStatus;
 import org.estafette.actor.monitor.SavedCounters;
+import org.estafette.actor.record.Metric;
+import org.estafette.actor.record.MetricsLog;
 import org.estafette.actor.record.RunFolder;
+import org.estafette.actor.record.Summary;
 import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.algorithm.server.ServerState;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +41,7 @@ public record Resumption(
     StoredCheckpoint from = newest(folder, checkpoints, notices);
     ServerState state = checkpoints.read(from);
     budget.measured(state.localSteps(), state.tokens());
-    if (state.finished() && state.localSteps() >= budget.steps()) {
+    if (state.finished() && state.localSteps() >= budget.steps() && hasSummary(folder, state)) {
       throw new ConfigException(
           "the run in "
               + folder.path()
@@ -47,7 +51,34 @@ public record Resumption(
               + (budget.byEpochs() ? "a larger --epochs N" : "--tokens N")
               + " --resume");
     }
-    return new Resumption(from, state, checkpoints.counters(from));
+    SavedCounters counters = checkpoints.counters(from);
+    return new Resumption(
+        from,
+        state,
+        counters != null && state.finished() ? afterValidation(folder, state, counters) : counters);
+  }
+
+  /** A run that was killed during its last validation has its final model, but no results yet. */
+  private static boolean hasSummary(RunFolder folder, ServerState state) throws IOException {
+    return Files.exists(folder.summary())
+        && Summary.read(folder.summary()).modelVersion() >= state.version();
+  }
+
+  /** The final model is validated after it is saved, and that point is to stay on the curve. */
+  private static SavedCounters afterValidation(
+      RunFolder folder, ServerState state, SavedCounters saved) throws IOException {
+    double[] seconds = {saved.seconds()};
+    if (Files.exists(folder.metrics())) {
+      MetricsLog.read(
+          folder.metrics(),
+          metric -> {
+            if (metric instanceof Metric.ProgressPoint point
+                && point.version() == state.version()) {
+              seconds[0] = Math.max(saved.seconds(), point.seconds());
+            }
+          });
+    }
+    return saved.at(seconds[0]);
   }
 
   /**

@@ -4,6 +4,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.estafette.actor.record.LongWait;
 
 /**
  * The training threads of a node. A thread may outlive its actor, because a step is cancelled only
@@ -45,7 +46,11 @@ public final class TrainingThreads {
     scoring.forEach(ScoringThread::end);
     boolean ended = true;
     for (Thread t : Stream.concat(running.stream(), scoring.stream()).toList()) {
-      try {
+      String what =
+          t instanceof TrainingThread script && script.afterLoop()
+              ? "the code after the script's loop to end"
+              : "a step or validation on this machine to end";
+      try (var _ = LongWait.during(what, System.err::println)) {
         t.join(Math.max(1, TimeUnit.NANOSECONDS.toMillis(until - System.nanoTime())));
         while (t.isAlive() && t instanceof TrainingThread training && training.afterLoop()) {
           t.join(100);

@@ -20,15 +20,22 @@ import org.estafette.actor.checkpoint.ServerGenerations;
 import org.estafette.actor.cli.client.ManagementFile;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.record.Summary;
+import org.estafette.actor.record.WorkerMachine;
 import org.estafette.actor.run.RunBuilder;
 import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TinyRuns;
 import org.estafette.actor.session.RecordedRun;
 import org.estafette.actor.session.Resumption;
+import org.estafette.algorithm.Decision;
+import org.estafette.algorithm.Header;
+import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.data.ReadProgress;
+import org.estafette.algorithm.server.Server;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -137,5 +144,75 @@ final class RunEndTest {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  @Test
+  void aRunThatWasKilledInItsLastValidationShouldBeResumedForItsResults() throws IOException {
+    simulate("tokens", "640");
+    String[] resume = {
+      "train", "--resume", "--out", folder().path().toString(), "--set", "management.enabled=false"
+    };
+    assertThat(InProcessCli.call(resume).err()).contains("has finished");
+    Summary whole = Summary.read(folder().summary());
+    Files.delete(folder().summary());
+
+    InProcessCli.Result result = InProcessCli.call(resume);
+
+    assertThat(result.status()).as(result.err()).isZero();
+    assertThat(Summary.read(folder().summary()))
+        .extracting(Summary::tokens, Summary::validationLoss)
+        .containsExactly(whole.tokens(), whole.validationLoss());
+  }
+
+  @Test
+  void stepsOnOtherDataShouldBeCountedOverAResume() throws IOException {
+    RunFolder folder = RunFolder.createAt(folder().path());
+    try (RunParts parts = TinyRuns.parts(TinyRuns.text(dir))) {
+      folder.writeConfig(ConfigReader.render(parts.config()));
+      StateCheckpoints checkpoints = RecordedRun.checkpoints(folder, parts);
+      RunMonitor first = new RunMonitor(parts.config().tokens(), _ -> {});
+      push(first, 0, "laptop", true, 3);
+      try (Server server = parts.servers().newServer(1, parts.model().initialParameters())) {
+        assertThat(checkpoints.write(server.state(), first.counters()).resolve("run.json"))
+            .as("what earlier releases parse strictly")
+            .content()
+            .doesNotContain("laptop");
+      }
+      Resumption from = Resumption.read(folder, checkpoints, parts.budget(), _ -> {});
+      try (RecordedRun run = RecordedRun.open(folder, parts, checkpoints, from, _ -> {}, _ -> {})) {
+        run.monitor().resume(96, 3, 1);
+        push(run.monitor(), 0, "mini", false, 15);
+        push(run.monitor(), 1, "laptop", true, 2);
+        run.finish(null);
+      }
+      Summary summary = Summary.read(folder.summary());
+      ByteArrayOutputStream said = new ByteArrayOutputStream();
+      SummaryPrinter.print(
+          new PrintStream(said, true, StandardCharsets.UTF_8),
+          folder,
+          parts.config(),
+          summary,
+          null,
+          false);
+
+      assertThat(summary.otherDataSteps()).isEqualTo(Map.of("laptop", 5L));
+      assertThat(said.toString(StandardCharsets.UTF_8))
+          .contains(
+              "5 of 20 steps (25.0 %) were not on the run's data, but on the --data of laptop");
+    }
+  }
+
+  private static void push(RunMonitor monitor, int slot, String host, boolean ownData, int steps) {
+    PeerId worker = PeerId.worker(slot);
+    monitor.machines().registered(worker, new WorkerMachine(host, "1 core", "TLS", ownData, false));
+    monitor.decided(
+        1,
+        new Decision.Applied(
+            new Header(1, worker, 1, 1, 1, 0, 1),
+            new RoundReport(steps, 32L * steps, 1, 2, 0),
+            0,
+            1,
+            1,
+            false));
   }
 }

@@ -25,9 +25,9 @@ final class TrialRunnerTest {
         new SweepPlan(missing, List.of(), List.of("seed=1,2"), 1, false, Goal.LOSS, Budget.DEFAULT);
     try (SweepFolder folder = SweepFolder.create(dir.resolve("sweep"), plan, null)) {
       TrialRunner runner = new TrialRunner(folder, plan);
-      assertThatThrownBy(() -> runner.run(1, Map.of())).isInstanceOf(IOException.class);
+      assertThatThrownBy(() -> runner.run(1, Map.of(), () -> {})).isInstanceOf(IOException.class);
       runner.stop();
-      assertThat(runner.run(1, Map.of())).isEmpty();
+      assertThat(runner.run(1, Map.of(), () -> {})).isEmpty();
     }
   }
 }

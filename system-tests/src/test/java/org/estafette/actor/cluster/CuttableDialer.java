@@ -3,6 +3,7 @@ package org.estafette.actor.cluster;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -16,6 +17,7 @@ final class CuttableDialer implements Dialer {
   private final Dialer dialer;
   private final Set<Wire> wires = ConcurrentHashMap.newKeySet();
   private volatile boolean down;
+  private final Set<String> swallowed = ConcurrentHashMap.newKeySet();
   private volatile Duration delay = Duration.ZERO;
 
   CuttableDialer(Dialer dialer) {
@@ -35,6 +37,11 @@ final class CuttableDialer implements Dialer {
   /** Makes each piece of a tensor take that long to send. */
   void slow(Duration perPiece) {
     delay = perPiece;
+  }
+
+  /** Never sends the control messages with that name. */
+  void swallow(String name) {
+    swallowed.add(name);
   }
 
   /** Whether new connections fail. */
@@ -98,7 +105,11 @@ final class CuttableDialer implements Dialer {
       } catch (InterruptedException e) {
         throw new InterruptedIOException();
       }
-      if (!silent) {
+      String head =
+          StandardCharsets.ISO_8859_1
+              .decode(message.slice(message.position(), Math.min(32, message.remaining())))
+              .toString();
+      if (!silent && swallowed.stream().noneMatch(head::contains)) {
         socket.send(message);
       }
     }

@@ -227,4 +227,54 @@ final class NodeValidationTest {
       assertThat(curve().getLast().tokens()).isEqualTo(run.coordinator.now().tokens());
     }
   }
+
+  @Test
+  void theFinalModelShouldBeSavedWhileItsValidationHangs() throws Exception {
+    try (InvitingRun run = withMuteValidator()) {
+      await()
+          .atMost(Duration.ofSeconds(60))
+          .until(() -> run.coordinator.view().status().checkpoint() != null);
+
+      assertThat(run.coordinator.now().tokens()).isEqualTo(640);
+      assertThat(run.coordinator.view().status().checkpoint().version())
+          .isEqualTo(run.coordinator.now().version());
+      assertThat(run.coordinator.result()).isNotDone();
+      run.coordinator.stop(RunActor.INTERRUPTED);
+      assertThat(run.coordinator.result().get().checkpoint()).exists();
+    }
+  }
+
+  @Test
+  @Tag("nightly")
+  void aRunShouldSayWhoseValidationItWaitsFor() throws Exception {
+    try (InvitingRun run = withMuteValidator()) {
+      Queue<String> screen = new ConcurrentLinkedQueue<>();
+      run.monitor.activity().showWaitsOn(screen::add);
+
+      await()
+          .atMost(Duration.ofSeconds(60))
+          .untilAsserted(() ->
+              assertThat(screen)
+                  .anyMatch(line ->
+                      line.matches(
+                          ".*for worker-0 .*which validates.*the final model is saved.*")));
+    }
+  }
+
+  private InvitingRun withMuteValidator() throws Exception {
+    InvitingRun run =
+        fromScratch(
+            "workers.count",
+            "1",
+            "tokens",
+            "640",
+            "checkpoint.every",
+            "1h",
+            "workers.await-nodes",
+            "2");
+    run.join("guest", 1).network().swallow("Evaluated");
+    await().atMost(Duration.ofSeconds(60)).until(() -> run.worker("guest").isPresent());
+    run.coordinator.control().resume("test").toCompletableFuture().get();
+    return run;
+  }
 }

@@ -1,11 +1,14 @@
 package org.estafette.actor.monitor;
 
 import java.util.function.Consumer;
+import org.slf4j.LoggerFactory;
 
 /** What a run does besides training, in a word such as "validating", or "". Thread-safe. */
 public final class Activity {
   private String word = "";
   private Consumer<String> viewer = ignored -> {};
+
+  private volatile Consumer<String> waits = ignored -> {};
 
   Activity() {}
 
@@ -19,5 +22,16 @@ public final class Activity {
   public synchronized void showOn(Consumer<String> display) {
     viewer = display;
     display.accept(word);
+  }
+
+  /** Shows and logs a line that says what the run is waiting for. */
+  public void reportWait(String line) {
+    LoggerFactory.getLogger(Activity.class).info("{}", line.strip());
+    waits.accept(line);
+  }
+
+  /** Sets where these lines are shown. */
+  public void showWaitsOn(Consumer<String> screen) {
+    waits = screen;
   }
 }

@@ -272,6 +272,11 @@ public final class LiveRun implements RunView, Consumer<Metric> {
     awaited = what;
   }
 
+  /** What was last given to {@link #awaiting}. */
+  public synchronized String awaited() {
+    return awaited;
+  }
+
   /** A checkpoint has been written. */
   public synchronized void checkpoint(RunStatus.CheckpointStatus written) {
     checkpoint = written;

@@ -46,4 +46,18 @@ public record SavedCounters(
     return new SavedCounters(
         seconds, trainingSeconds, pushes, staleness, restarts, exchanges, wasted, doubts, steps);
   }
+
+  /** A copy whose clocks have gone on to that second. */
+  public SavedCounters at(double later) {
+    return new SavedCounters(
+        later,
+        trainingSeconds + later - seconds,
+        pushes,
+        staleness,
+        restarts,
+        exchanges,
+        wasted,
+        doubts,
+        otherDataSteps);
+  }
 }

@@ -1,9 +1,11 @@
 package org.estafette.actor.monitor;
 
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.estafette.actor.record.WorkerLink;
 import org.estafette.actor.record.WorkerMachine;
 import org.estafette.algorithm.PeerId;
@@ -11,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The machine and the link of each worker. Thread-safe. */
 public final class WorkerMachines {
+  private static final int NAMED = 4;
+
   private final Map<PeerId, WorkerMachine> machines = new HashMap<>();
   private final Map<PeerId, WorkerLink> links = new HashMap<>();
 
@@ -36,6 +40,20 @@ public final class WorkerMachines {
     SortedMap<String, WorkerLink> named = new TreeMap<>(LiveRun.BY_SLOT);
     links.forEach((worker, link) -> named.put(worker.toString(), link));
     return named.isEmpty() ? null : named;
+  }
+
+  /** For a message, such as "worker-0, worker-1 (laptop)". */
+  public synchronized String names(Collection<PeerId> workers) {
+    String first =
+        workers.stream().sorted().limit(NAMED).map(this::name).collect(Collectors.joining(", "));
+    return workers.size() <= NAMED ? first : first + " and " + (workers.size() - NAMED) + " more";
+  }
+
+  private String name(PeerId worker) {
+    WorkerMachine machine = machines.get(worker);
+    return machine == null || machine.local()
+        ? worker.toString()
+        : worker + " (" + machine.host() + ")";
   }
 
   synchronized @Nullable WorkerMachine machine(PeerId worker) {

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.estafette.actor.config.PlainCause;
+import org.estafette.actor.record.LongWait;
 import org.estafette.device.Cancellation;
 import org.estafette.platform.Platform;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,10 @@ public final class EngineProcess implements AutoCloseable {
   private final String name;
   private final StartingProcess starting;
   private final Path output;
+
+  /** By the kind of request, because a step takes much longer than the requests around it. */
+  private final Map<String, LongWait> waits = new HashMap<>();
+
   private volatile @Nullable ProcessLink link;
   private @Nullable JsonNode greeting;
 
@@ -78,7 +83,10 @@ public final class EngineProcess implements AutoCloseable {
    */
   public JsonNode greeting() {
     if (greeting == null) {
-      try {
+      // Like a download, this may happen in any command, whose output must stay clean.
+      try (var _ =
+          LongWait.during(
+              starting + " to start; its output is in " + output, System.err::println)) {
         link = starting.connect();
         greeting = link().receive(PATIENCE_SECONDS);
       } catch (ProcessFailure e) {
@@ -103,9 +111,13 @@ public final class EngineProcess implements AutoCloseable {
       throw failure;
     }
     greeting();
+    LongWait wait =
+        waits.computeIfAbsent(
+            String.valueOf(request.get("op")),
+            _ -> new LongWait(System::nanoTime, System.err::println));
     try {
       if (abandoned) {
-        long bytes = awaitAnswer().path("bytes").asLong();
+        long bytes = awaitAnswer(wait).path("bytes").asLong();
         link().receive(Arena.ofAuto().allocate(bytes), PATIENCE_SECONDS);
       }
       Map<String, Object> line = new HashMap<>(request);
@@ -114,7 +126,7 @@ public final class EngineProcess implements AutoCloseable {
       for (MemorySegment part : data) {
         link().send(part, PATIENCE_SECONDS);
       }
-      JsonNode answer = awaitAnswer();
+      JsonNode answer = awaitAnswer(wait);
       long bytes = answer.path("bytes").asLong();
       if (bytes != 0 && bytes != into.byteSize()) {
         throw new IOException("sent " + bytes + " bytes (expected " + into.byteSize() + ")");
@@ -126,15 +138,17 @@ public final class EngineProcess implements AutoCloseable {
     }
   }
 
-  private JsonNode awaitAnswer() throws IOException {
+  private JsonNode awaitAnswer(LongWait wait) throws IOException {
     abandoned = true;
     for (double waited = 0; !link().awaitMessage(POLL_SECONDS); waited += POLL_SECONDS) {
       Cancellation.check();
+      wait.working(this, starting + " to answer; its output is in " + output);
       if (waited > PATIENCE_SECONDS) {
         throw ProcessLink.hangs(waited);
       }
     }
     abandoned = false;
+    wait.working(this, "");
     return link().receive(PATIENCE_SECONDS);
   }
 

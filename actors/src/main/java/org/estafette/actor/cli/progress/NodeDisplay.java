@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import org.estafette.actor.record.LongWait;
 import org.estafette.actor.record.NumberFormats;
 import org.estafette.actor.record.PlainText;
 import org.estafette.actor.worker.WorkerListener;
@@ -43,6 +44,7 @@ public final class NodeDisplay implements WorkerListener, AutoCloseable {
   /** The workers of which it has said that the run does not use them. */
   private final Set<PeerId> unused = new HashSet<>();
 
+  private final LongWait step;
   private String run = "";
   private NodeTotals totals = new NodeTotals();
   private long countedAt;
@@ -69,6 +71,7 @@ public final class NodeDisplay implements WorkerListener, AutoCloseable {
     this.line = line;
     this.colour = colour;
     this.nanos = nanos;
+    this.step = new LongWait(nanos, this::message);
     this.countedAt = nanos.getAsLong();
     this.printedAt = countedAt;
     this.printedWait = countedAt - 1;
@@ -227,6 +230,8 @@ public final class NodeDisplay implements WorkerListener, AutoCloseable {
 
   /** Shows the progress if that is due; returns false once the display is closed. */
   synchronized boolean tick() {
+    step.working(
+        totals.steps(), !closed && phase == Phase.TRAINING ? "this machine to finish a step" : "");
     if (!closed && !hosting.isEmpty()) {
       showHosting();
     }

@@ -1,0 +1,117 @@
+package org.estafette.actor.server;
+
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import org.estafette.actor.control.EventLog;
+import org.estafette.actor.control.PauseController;
+import org.estafette.actor.control.RegisteredWorker;
+import org.estafette.actor.monitor.RunMonitor;
+import org.estafette.actor.monitor.WorkerMachines;
+import org.estafette.actor.record.LongWait;
+import org.estafette.algorithm.PeerId;
+
+/**
+ * Says on the coordinator's screen for whom a run is waiting, and why. Whatever else holds up
+ * training shows as a step that does not come. Used by the actor's thread.
+ */
+final class RunWaits {
+  /** The parts of the run's actor that can wait. */
+  record Parts(
+      WorkerRegistry workers,
+      ModelSource model,
+      PauseController pauses,
+      StartGate gate,
+      ScriptEndings scripts,
+      WorkerRequests requests,
+      CheckpointScheduler checkpoints) {}
+
+  private final Parts run;
+  private final EventLog log;
+  private final WorkerMachines machines;
+  private final boolean admitsPaired;
+  private final LongWait obstacle;
+  private final LongWait step;
+  private final LongWait answer;
+  private final LongWait disk;
+
+  /**
+   * @param admitsPaired whether the run has {@code gateway.machines}
+   */
+  RunWaits(Parts run, EventLog log, boolean admitsPaired, LongSupplier nanos) {
+    Consumer<String> screen = log.monitor().activity()::reportWait;
+    this.run = run;
+    this.log = log;
+    this.machines = log.monitor().machines();
+    this.admitsPaired = admitsPaired;
+    this.obstacle = new LongWait(nanos, screen);
+    this.step = new LongWait(nanos, screen);
+    this.answer = new LongWait(nanos, screen);
+    this.disk = new LongWait(nanos, screen);
+  }
+
+  /** Called every few seconds until the run begins to end. */
+  void whileTraining() {
+    boolean paused = run.pauses().paused();
+    String blocked =
+        paused
+            ? run.gate().awaited()
+            : first(run.model().awaited(), run.scripts().awaited(machines), missingWorkers());
+    obstacle.waiting(blocked);
+    RunMonitor.Snapshot now = log.monitor().now().withUnpushed();
+    step.working(
+        List.of(now.localSteps(), now.version(), now.updates().pushes().refusals()),
+        paused || !blocked.isEmpty() ? "" : nextStep());
+    answer.working(run.requests().lastId(), run.requests().awaited(machines));
+    disk.working(run.checkpoints().savedVersion(), checkpoint());
+  }
+
+  /**
+   * Called every few seconds from then on.
+   *
+   * @param validating whether the end waits for a validation
+   */
+  void whileEnding(boolean validating) {
+    String blocked = first(run.model().awaited(), checkpoint());
+    if (blocked.isEmpty() && validating) {
+      obstacle.waiting(
+          "validation",
+          first(run.requests().awaited(machines), "the validation on this machine")
+              + (run.checkpoints().hasFailed() ? "; " : "; the final model is saved, and ")
+              + "Ctrl+C ends the run without its validation");
+    } else {
+      obstacle.waiting(first(blocked, run.scripts().awaited(machines)));
+    }
+  }
+
+  private String missingWorkers() {
+    if (!run.workers().present().isEmpty()) {
+      return "";
+    }
+    String ofDivision = log.live().awaited();
+    if (!ofDivision.isEmpty()) {
+      return "the machines that training needs: " + ofDivision;
+    }
+    return "a worker to join, as the run has none"
+        + (admitsPaired
+            ? "; on a paired machine, `estafette node` must be running, and its screen says what it"
+                + " does"
+            : "");
+  }
+
+  private String nextStep() {
+    List<PeerId> busy = run.model().busy();
+    List<PeerId> awaited =
+        busy.isEmpty() ? run.workers().all().stream().map(RegisteredWorker::id).toList() : busy;
+    return awaited.isEmpty() ? "" : "the next step or push of " + machines.names(awaited);
+  }
+
+  private String checkpoint() {
+    return run.checkpoints().inProgress() ? "a checkpoint to be written to the run's folder" : "";
+  }
+
+  private static String first(String... texts) {
+    return Stream.of(texts).filter(text -> !text.isEmpty()).findFirst().orElse("");
+  }
+}
