@@ -8,6 +8,7 @@ import java.util.concurrent.ExecutionException;
 import org.estafette.actor.checkpoint.ServerGenerations;
 import org.estafette.actor.cli.client.RefusedException;
 import org.estafette.actor.cli.client.UnreachableException;
+import org.estafette.actor.cluster.Shortage;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.discovery.PortInUseException;
@@ -81,13 +82,7 @@ final class FailureHandler implements CommandLine.IExecutionExceptionHandler {
   }
 
   private static boolean diskFull(Throwable t) {
-    return diskFull(String.valueOf(t.getMessage()));
-  }
-
-  /** Java has only the system's words for it: those of Linux, macOS or an English Windows. */
-  static boolean diskFull(String message) {
-    return message.matches(
-        "(?s).*(No space left on device|Dis[kc] quota exceeded|not enough space on the disk).*");
+    return Shortage.isFullDisk(String.valueOf(t.getMessage()));
   }
 
   private static String message(Throwable t, ExitStatus status, CommandLine command) {

@@ -15,6 +15,7 @@ import org.estafette.actor.cli.progress.NodeDisplay;
 import org.estafette.actor.cluster.LocalFacts;
 import org.estafette.actor.cluster.RejoinLoop;
 import org.estafette.actor.cluster.RouteRequest;
+import org.estafette.actor.cluster.Shortage;
 import org.estafette.actor.cluster.WorkerRole;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
@@ -351,7 +352,13 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
         throw e;
       }
       plan.notices().accept("  lost      " + e.getMessage());
-      return WaitingNode.LOST.code();
+      return NextAttempt.LOST.code();
+    } catch (RuntimeException e) {
+      if (waitingParent == null || Shortage.behind(e).isEmpty()) {
+        throw e;
+      }
+      plan.notices().accept("  no room   " + e.getMessage());
+      return NextAttempt.NO_ROOM.code();
     }
   }
 

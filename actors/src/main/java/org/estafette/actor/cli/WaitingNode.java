@@ -18,6 +18,7 @@ import org.estafette.actor.invitation.GivenInvitation;
 import org.estafette.actor.invitation.Invitation;
 import org.estafette.actor.invitation.Pairing;
 import org.estafette.actor.record.PlainText;
+import org.estafette.actor.worker.ErrorFeedbackFile;
 import org.estafette.cache.UserCache;
 import org.estafette.platform.Machine;
 import org.estafette.platform.Platform;
@@ -31,20 +32,9 @@ import org.slf4j.LoggerFactory;
  * GPU, and a run that crashes its node does not end the waiting.
  */
 final class WaitingNode {
-  /** The status with which a node says that it has lost its run, which may still be there. */
-  static final ExitStatus LOST = ExitStatus.UNREACHABLE;
 
   private static final Logger LOG = LoggerFactory.getLogger(WaitingNode.class);
   private static final Duration INTERVAL = Duration.ofSeconds(2);
-  private static final int MAX_CRASHES = 3;
-  private static final Duration STABLE = Duration.ofMinutes(10);
-
-  /**
-   * So many nodes that give up at once, though the run answers, show a cause such as a full disk.
-   */
-  private static final int MAX_QUICK_LOSSES = 5;
-
-  private static final Duration QUICK = Duration.ofSeconds(20);
 
   private final Path file;
   private final String place;
@@ -63,6 +53,23 @@ final class WaitingNode {
   }
 
   private record Found(long run, Pairing pairing) {}
+
+  /**
+   * The run of the last node.
+   *
+   * @param ended when that node did, by {@link System#nanoTime}
+   * @param pause as {@link NextAttempt.Decision#pause}
+   * @param limits that the node had; with others, the run may fit
+   */
+  private record Last(long run, long ended, @Nullable Duration pause, Map<String, String> limits) {
+    static final Last NONE = new Last(0, 0, null, Map.of());
+
+    /** As {@link Greeting#skipped}. */
+    long skipped(Pairing now) {
+      boolean due = pause != null && System.nanoTime() - ended >= pause.toNanos();
+      return due || !limits.equals(now.limits()) ? 0 : run;
+    }
+  }
 
   /**
    * @param file has the pairing. It is read again and again, so that its owner can change it.
@@ -99,42 +106,34 @@ final class WaitingNode {
    * @throws JoinException if this machine has been removed
    */
   void run() throws IOException, InterruptedException {
-    long skipped = 0;
-    long last = 0;
-    int losses = 0;
-    int crashes = 0;
-    screen.accept(
-        "  waiting   for a run with --machines at " + stored().own().addresses().getFirst());
-    for (Found found; (found = next(skipped)) != null; last = found.run()) {
-      long began = System.nanoTime();
-      int status = takePart(found.pairing());
-      long took = System.nanoTime() - began;
-      boolean anew = found.run() != last;
-      losses = anew || took > QUICK.toNanos() ? 0 : losses;
-      crashes = anew || took > STABLE.toNanos() ? 0 : crashes;
-      // Ctrl+C may have ended a node that was just starting before it has reached this process.
-      if (leaving.await(100, TimeUnit.MILLISECONDS)) {
-        return;
-      }
-      if (status == LOST.code() && ++losses < MAX_QUICK_LOSSES) {
-        screen.accept("  waiting   for this run or the next");
-        leaving.await(Supervisor.backoffSeconds(losses, 2), TimeUnit.SECONDS);
-      } else if (isCrash(status) && ++crashes < MAX_CRASHES) {
-        screen.accept("  lost      the node has ended with status " + status + "; joining again");
-      } else {
-        skipped = found.run();
-        screen.accept("  waiting   for the next run");
-      }
+    try {
+      takePartInEach();
+    } finally {
+      ErrorFeedbackFile.deleteOrphans();
     }
   }
 
-  /** With any other status, the node has finished, or has said why it cannot take part. */
-  private static boolean isCrash(int status) {
-    return status != ExitStatus.OK.code()
-        && status != ExitStatus.INTERRUPTED.code()
-        && status != ExitStatus.JOIN.code()
-        && status != LOST.code()
-        && !ExitStatus.isPermanent(status);
+  private void takePartInEach() throws IOException, InterruptedException {
+    Last last = Last.NONE;
+    NextAttempt attempts = new NextAttempt();
+    screen.accept(
+        "  waiting   for a run with --machines at " + stored().own().addresses().getFirst());
+    for (Found found; (found = next(last)) != null; ) {
+      if (found.run() != last.run()) {
+        attempts = new NextAttempt();
+        ErrorFeedbackFile.deleteOrphans();
+      }
+      long began = System.nanoTime();
+      int status = takePart(found.pairing());
+      long ended = System.nanoTime();
+      // Ctrl+C may have ended a node that was just starting before it has reached this process.
+      if (leaving.await(100, TimeUnit.MILLISECONDS)) {
+        break;
+      }
+      NextAttempt.Decision decision = attempts.after(status, Duration.ofNanos(ended - began));
+      last = new Last(found.run(), ended, decision.pause(), found.pairing().limits());
+      screen.accept(decision.line());
+    }
   }
 
   private Pairing stored() throws IOException {
@@ -143,7 +142,7 @@ final class WaitingNode {
   }
 
   /** Null if this machine is leaving. */
-  private @Nullable Found next(long skipped) throws IOException {
+  private @Nullable Found next(Last last) throws IOException {
     synchronized (this) {
       asking = Thread.currentThread();
     }
@@ -152,9 +151,9 @@ final class WaitingNode {
       while (found == null && leaving.getCount() > 0) {
         Pairing pairing = stored();
         try {
-          found = await(pairing, pairing, skipped);
+          found = await(pairing, pairing, last);
         } catch (NotAdmittedException e) {
-          found = withoutLine(pairing, skipped);
+          found = withoutLine(pairing, last);
         }
       }
       return found;
@@ -174,10 +173,10 @@ final class WaitingNode {
   }
 
   /** The coordinator may have registered the secret while its answer was lost. */
-  private @Nullable Found withoutLine(Pairing pairing, long skipped)
+  private @Nullable Found withoutLine(Pairing pairing, Last last)
       throws IOException, InterruptedException {
     try {
-      return await(pairing, pairing.confirmedAt(pairing.own().addresses().getFirst()), skipped);
+      return await(pairing, pairing.confirmedAt(pairing.own().addresses().getFirst()), last);
     } catch (NotAdmittedException e) {
       throw JoinException.permanent(
           "the coordinator has removed this machine or its line"
@@ -189,21 +188,23 @@ final class WaitingNode {
   }
 
   /** Asks until there is a run; null if the file no longer has what was read from it. */
-  private @Nullable Found await(Pairing read, Pairing as, long skipped)
+  private @Nullable Found await(Pairing read, Pairing as, Last last)
       throws IOException, InterruptedException {
     Invitation replaces = as.replaces();
-    Greeting greeting =
-        new Greeting(
-            LocalFacts.hostName(),
-            as.line() == null ? "" : as.own().hash(),
-            replaces == null ? "" : replaces.secret(),
-            skipped,
-            as.earlierLines(),
-            place);
+    boolean swept = false;
     NoRunNotices notices = new NoRunNotices(System::nanoTime, screen);
     try (HttpsDialer dialer = dialer(as)) {
       while (read.equals(stored())) {
         long next = System.nanoTime() + INTERVAL.toNanos();
+        long skipped = last.skipped(read);
+        Greeting greeting =
+            new Greeting(
+                LocalFacts.hostName(),
+                as.line() == null ? "" : as.own().hash(),
+                replaces == null ? "" : replaces.secret(),
+                skipped,
+                as.earlierLines(),
+                place);
         try {
           Greeting.Answer answer = greeting.send(dialer);
           notices.answered();
@@ -220,6 +221,10 @@ final class WaitingNode {
           throw e;
         } catch (IOException e) {
           notices.failed(e);
+        }
+        if (!swept) { // Not sooner: a node that joins its run again at once takes its buffers over.
+          swept = true;
+          ErrorFeedbackFile.deleteOrphans();
         }
         if (leaving.await(next - System.nanoTime(), TimeUnit.NANOSECONDS)) {
           throw new InterruptedException();

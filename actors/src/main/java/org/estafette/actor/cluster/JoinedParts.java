@@ -314,7 +314,8 @@ final class JoinedParts {
     } catch (UnreadableDataException e) {
       throw new ConfigException(
           e.getMessage()
-              + (files.ownData() ? "" : "; on this node, give its location with --data PATH"));
+              + (files.ownData() ? "" : "; on this node, give its location with --data PATH"),
+          e);
     }
   }
 

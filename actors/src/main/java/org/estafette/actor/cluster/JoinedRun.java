@@ -10,6 +10,7 @@ import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.files.FileSource;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.run.RunParts;
+import org.estafette.actor.worker.ErrorFeedbackFile;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,6 +67,9 @@ public final class JoinedRun implements AutoCloseable {
       stamps = stamps(files);
       reusable &= former != null && former.equals(stamps);
     }
+    if (before != null && before.run() != found.run()) {
+      ErrorFeedbackFile.delete(before.run()); // Its coordinator may have been killed.
+    }
     if (!reusable) {
       close(); // First, because there may not be memory for both.
     }
@@ -119,6 +123,14 @@ public final class JoinedRun implements AutoCloseable {
       return files == null ? "" : files.stamps();
     } catch (IOException e) {
       return null; // Loading tries harder, and explains a failure.
+    }
+  }
+
+  /** The node with that key ends. If it has lost its run, nobody else frees its shared memory. */
+  void abandon(String key) {
+    RunDescription last = run;
+    if (last != null && lostAt != null) {
+      ErrorFeedbackFile.deleteOfNode(last.run(), key);
     }
   }
 

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -158,6 +159,10 @@ public final class RejoinLoop implements AutoCloseable {
           giveUp(loss);
           return;
         }
+      }
+    } finally {
+      if (rejoins()) { // Otherwise its parent starts a successor, or cleans up.
+        plan.joined().abandon(plan.offer().key());
       }
     }
   }
@@ -318,7 +323,7 @@ public final class RejoinLoop implements AutoCloseable {
     }
     return switch (why) {
       case JoinException e -> e.isPermanent();
-      case ConfigException e -> true;
+      case ConfigException e -> !Shortage.behind(e).equals(Optional.of(Shortage.DISK));
       // The media driver's folder may be missing only until the coordinator is restarted.
       case ChannelException e -> false;
       case PortInUseException e -> true;

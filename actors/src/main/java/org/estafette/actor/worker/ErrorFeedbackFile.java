@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
 import org.estafette.algorithm.codec.PersistentMemory;
 import org.estafette.channel.ChannelConfig;
 import org.estafette.channel.ShmCheck;
@@ -168,21 +169,42 @@ public final class ErrorFeedbackFile implements PersistentMemory {
     }
   }
 
+  /**
+   * Deletes the files of all dead workers. Only a process without workers may call this, because
+   * looking at a lock that it holds itself would release it.
+   */
+  public static void deleteOrphans() {
+    files("").stream().filter(ErrorFeedbackFile::isOrphan).forEach(ErrorFeedbackFile::delete);
+  }
+
+  /** Deletes the files of a node that has lost its run, and does not come back. */
+  public static void deleteOfNode(long run, String key) {
+    Pattern ofWorker =
+        Pattern.compile(
+            Pattern.quote(path(prefix(run) + key).toString())
+                + "(-[0-9]+)?("
+                + Pattern.quote(NEW)
+                + ")?");
+    files(prefix(run)).stream()
+        .filter(file -> ofWorker.matcher(file.toString()).matches())
+        .forEach(ErrorFeedbackFile::delete);
+  }
+
   private void deleteOld() {
     Path own = path(prefix(run));
     for (Path old : files("")) {
       if (!old.getFileName().toString().startsWith(own.getFileName().toString())
-          && abandoned(old)) {
+          && System.currentTimeMillis() - old.toFile().lastModified() > MAX_AGE.toMillis()
+          && isOrphan(old)) {
         delete(old);
       }
     }
   }
 
-  private static boolean abandoned(Path old) {
+  private static boolean isOrphan(Path old) {
     try (FileChannel opened = FileChannel.open(old, StandardOpenOption.WRITE);
         FileLock lock = opened.tryLock()) {
-      long age = System.currentTimeMillis() - Files.getLastModifiedTime(old).toMillis();
-      return lock != null && age > MAX_AGE.toMillis();
+      return lock != null;
     } catch (IOException | OverlappingFileLockException e) {
       return false;
     }

@@ -3,6 +3,7 @@ package org.estafette.actor.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
@@ -10,6 +11,7 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.device.DeviceLostException;
 import org.junit.jupiter.api.Test;
@@ -59,5 +61,14 @@ final class RejoinLoopTest {
       node.leave();
       assertThat(returned.get(60, TimeUnit.SECONDS)).isTrue();
     }
+  }
+
+  @Test
+  void aNodeThatStaysShouldOutlastAFullDiskButNoWrongSetting() {
+    IOException full = new IOException("No space left on device");
+
+    assertThat(RejoinLoop.isPermanent(new ConfigException("cannot keep the files", full)))
+        .isFalse();
+    assertThat(RejoinLoop.isPermanent(new ConfigException("unknown key"))).isTrue();
   }
 }

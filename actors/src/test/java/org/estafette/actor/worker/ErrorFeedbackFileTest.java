@@ -79,4 +79,17 @@ class ErrorFeedbackFileTest {
     assertThat(new ErrorFeedbackFile(RUN, "huge").allocate(1L << 50)).isNull();
     assertThat(files()).isEmpty();
   }
+
+  @Test
+  void aNodeThatGivesUpShouldDeleteOnlyTheFilesOfItsOwnWorkers() throws IOException {
+    for (String key : List.of("mini", "mini-1", "mini-b")) {
+      ErrorFeedbackFile errors = new ErrorFeedbackFile(RUN, key);
+      make(errors, 1);
+      errors.publish();
+    }
+
+    ErrorFeedbackFile.deleteOfNode(RUN, "mini");
+
+    assertThat(files()).singleElement().asString().endsWith("mini-b");
+  }
 }

@@ -101,13 +101,13 @@ final class FileCache {
   private ConfigException refusal(IOException cause) throws InterruptedIOException {
     Retries.checkInterrupt();
     return switch (cause) {
-      case NoRoomException.BeyondBound e -> beyondBound(e.needed, e.busy);
-      case NoRoomException.BeyondDisk e -> beyondDisk(e.needed, e.free);
+      case NoRoomException.BeyondBound e -> beyondBound(e.needed, e.busy, e);
+      case NoRoomException.BeyondDisk e -> beyondDisk(e.needed, e.free, e);
       default -> unusable(cause);
     };
   }
 
-  private ConfigException beyondBound(long needed, long busy) {
+  private ConfigException beyondBound(long needed, long busy, IOException cause) {
     return new ConfigException(
         "the files to fetch have "
             + Sizes.bytes(needed)
@@ -116,10 +116,11 @@ final class FileCache {
             + Sizes.bytes(bound)
             + "); allow more with --set files.cache-size="
             + Math.ceilDiv(needed + busy, 1_000_000_000)
-            + "GB, or bring copies with --base and --data");
+            + "GB, or bring copies with --base and --data",
+        cause);
   }
 
-  private ConfigException beyondDisk(long needed, long free) {
+  private ConfigException beyondDisk(long needed, long free, IOException cause) {
     return new ConfigException(
         "the disk of "
             + folder
@@ -129,7 +130,8 @@ final class FileCache {
             + Sizes.bytes(needed)
             + " for the files to fetch); free some, or set "
             + UserCache.VARIABLE
-            + " to a folder on another disk");
+            + " to a folder on another disk",
+        cause);
   }
 
   ConfigException unusable(IOException cause) {

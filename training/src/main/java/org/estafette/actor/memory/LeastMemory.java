@@ -72,18 +72,18 @@ public record LeastMemory(WorkerNeed worker) {
             : new MemoryNeed(host, worker.base() + worker.device());
     MemoryNeed room = machine.room(config);
     boolean limited = config.device().memory() > 0;
+    MemoryEstimate least = new MemoryEstimate(Footprint.NONE, need, room, limited);
     return new ConfigException(
         String.format(
             Locale.ROOT,
             "1 worker needs at least %s, so nothing was fetched; %s%s",
-            new MemoryEstimate(Footprint.NONE, need, room, limited).shortage(),
-            limited && need.host() > room.host()
+            least.shortage(),
+            least.exceedsLimit()
                 ? "raise that limit"
                 : need.host() > room.host() || config.device().automatic()
                     ? "the run needs a machine with more memory"
                     : "the run needs a GPU with more memory, or --device cpu",
-            config.typed("stages.count")
-                ? ", or leave out --stages to hold only some layers"
-                : ""));
+            config.typed("stages.count") ? ", or leave out --stages to hold only some layers" : ""),
+        new MemoryPlan.Shortage(false, least));
   }
 }

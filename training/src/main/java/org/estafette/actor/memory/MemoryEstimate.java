@@ -53,6 +53,11 @@ public final class MemoryEstimate {
             + " that are free there)";
   }
 
+  /** Whether the run needs more than {@code compute.memory} allows. */
+  boolean exceedsLimit() {
+    return limited && need.host() > room.host();
+  }
+
   private String hostRoom() {
     return describe(room, limited);
   }

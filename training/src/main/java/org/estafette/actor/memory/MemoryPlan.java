@@ -87,10 +87,17 @@ public final class MemoryPlan {
     private static final long serialVersionUID = 1L;
 
     private final boolean layerFits;
+    private final boolean ofLimit;
 
-    Shortage(boolean layerFits) {
+    Shortage(boolean layerFits, MemoryEstimate least) {
       super("too little memory", null, false, false);
       this.layerFits = layerFits;
+      this.ofLimit = least.exceedsLimit();
+    }
+
+    /** Whether {@code compute.memory} is too low, so that freeing memory would not help. */
+    public boolean ofLimit() {
+      return ofLimit;
     }
 
     /** Whether the machine could be a stage. */
@@ -285,7 +292,7 @@ public final class MemoryPlan {
       boolean limited = config.device().memory() > 0;
       text.append(limited ? "; raise that limit" : "; the run needs a machine with more memory");
     }
-    return new ConfigException(text.toString(), new Shortage(!stages.isEmpty()));
+    return new ConfigException(text.toString(), new Shortage(!stages.isEmpty(), estimate(least)));
   }
 
   /** A container with little memory may see all cores of a large machine. */

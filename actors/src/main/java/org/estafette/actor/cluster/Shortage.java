@@ -1,0 +1,32 @@
+package org.estafette.actor.cluster;
+
+import java.util.Optional;
+import org.estafette.actor.memory.MemoryPlan;
+import org.estafette.cache.NoRoomException;
+
+/** What a machine lacks for a run now, but may have later without anybody restarting its node. */
+public enum Shortage {
+  DISK,
+  MEMORY;
+
+  /** The shortage that has caused a failure, if any. A limit that the owner has set is none. */
+  public static Optional<Shortage> behind(Throwable failure) {
+    for (Throwable t = failure; t != null; t = t.getCause()) {
+      if (t instanceof MemoryPlan.Shortage memory) {
+        return memory.ofLimit() ? Optional.empty() : Optional.of(MEMORY);
+      }
+      if (t instanceof NoRoomException.BeyondDisk
+          || (t instanceof NoRoomException.BeyondBound cache && cache.busy > 0)
+          || isFullDisk(String.valueOf(t.getMessage()))) {
+        return Optional.of(DISK);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Java has only the system's words for it: those of Linux, macOS or an English Windows. */
+  public static boolean isFullDisk(String message) {
+    return message.matches(
+        "(?s).*(No space left on device|Dis[kc] quota exceeded|not enough space on the disk).*");
+  }
+}
