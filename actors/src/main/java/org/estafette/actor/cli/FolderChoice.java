@@ -40,18 +40,22 @@ final class FolderChoice {
       complete.run();
       return OpenedRun.fresh(options.readNew(), options.out, options::readWithData);
     }
+    RunFolder folder = resumed(options);
+    options.openModel(folder.config());
+    return OpenedRun.resumed(folder, options.readWithBase(folder.config()));
+  }
+
+  /** The folder that {@code --resume} continues. */
+  static RunFolder resumed(TrainingOptions options) throws IOException {
     Path path =
         options.out != null
             ? options.out
             : newest(Path.of(options.read(null).output().runFolder()));
-    RunFolder folder;
     try {
-      folder = RunFolder.open(path);
+      return RunFolder.open(path);
     } catch (IOException e) {
       throw new ConfigException("--resume: " + e.getMessage());
     }
-    options.openModel(folder.config());
-    return OpenedRun.resumed(folder, options.readWithBase(folder.config()));
   }
 
   /**

@@ -50,6 +50,10 @@ final class HostCommand implements Callable<Integer> {
   @Option(names = "--engine")
   @Nullable String engine;
 
+  /** The arguments that resume the run, which only the launcher knows. */
+  @Option(names = "--resume-with")
+  @Nullable String resumeWith;
+
   @Option(names = "--plain")
   boolean plain;
 
@@ -72,7 +76,8 @@ final class HostCommand implements Callable<Integer> {
       own.put("engine", engine);
     }
     ServerProcess process =
-        new ServerProcess(run, id, join, 0, driver, List.of(role), own, plain, json, verbose);
+        new ServerProcess(
+            run, id, join, 0, driver, List.of(role), own, resumeWith, plain, json, verbose);
     try {
       return process.run(InterruptHandler::onTermination, node -> {});
     } catch (ServerProcess.OutdatedException e) {

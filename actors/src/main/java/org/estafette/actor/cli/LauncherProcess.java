@@ -5,6 +5,7 @@ import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -36,29 +37,34 @@ final class LauncherProcess {
    * Returns when the run has ended.
    *
    * @param stages that take the place of the run's workers; null if there are none
-   * @param standby number of standby processes besides the one with the server
+   * @param launch with the number of standby processes besides the one with the server
    * @param program the user's training program; empty if workers train in their JVM
+   * @param repeated as {@link TrainCommand#repeated}
    * @return the run's exit status
    */
   static int start(
       OpenedRun run,
       @Nullable LocalStages stages,
-      int standby,
-      boolean processes,
+      Launch launch,
       boolean nodesOnly,
       List<String> program,
+      List<String> repeated,
       boolean plain,
       boolean json,
       boolean verbose,
       PrintStream out)
       throws Exception {
     RunConfig config = run.config();
-    check(config, standby, processes);
+    int standby = Objects.requireNonNull(launch.standby());
+    check(config, standby, launch.processes());
     RunFolder folder = run.begin();
     int status = ExitStatus.UNEXPECTED.code();
     try {
+      launch.write(folder);
       status =
-          start(folder, config, stages, standby, nodesOnly, program, plain, json, verbose, out);
+          start(
+              folder, config, stages, standby, nodesOnly, program, repeated, plain, json, verbose,
+              out);
       return status;
     } finally {
       if (status != ExitStatus.OK.code() && status != ExitStatus.INTERRUPTED.code()) {
@@ -74,6 +80,7 @@ final class LauncherProcess {
       int standby,
       boolean nodesOnly,
       List<String> program,
+      List<String> repeated,
       boolean plain,
       boolean json,
       boolean verbose,
@@ -92,7 +99,15 @@ final class LauncherProcess {
             new ServerChildren(
                 folder,
                 options(
-                    config, folder, id, node.address(), driver.directory(), plain, json, verbose),
+                    config,
+                    folder,
+                    id,
+                    node.address(),
+                    driver.directory(),
+                    repeated,
+                    plain,
+                    json,
+                    verbose),
                 out::println,
                 node::down);
         WorkerChildren workers =
@@ -137,6 +152,7 @@ final class LauncherProcess {
       long id,
       String join,
       Path driver,
+      List<String> repeated,
       boolean plain,
       boolean json,
       boolean verbose) {
@@ -168,6 +184,7 @@ final class LauncherProcess {
     if (verbose) {
       options.add("--verbose");
     }
+    options.add("--resume-with=" + SummaryPrinter.resumeArguments(folder, repeated));
     return options;
   }
 

@@ -3,7 +3,6 @@ package org.estafette.actor.cli;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
-import java.util.List;
 import org.estafette.actor.checkpoint.StoredCheckpoint;
 import org.estafette.actor.cli.client.ManagementFile;
 import org.estafette.actor.config.RunConfig;
@@ -69,12 +68,12 @@ final class ServerOutput {
   }
 
   /** Prints how to resume a run that has failed, unless another server has taken it over. */
-  void failed(StateCheckpoints checkpoints, List<String> program) {
+  void failed(StateCheckpoints checkpoints, String resumeWith) {
     try {
       StoredCheckpoint newest = checkpoints.latest().checkpoint();
       if (newest != null && checkpoints.isNewestServer()) {
         out.println("  model     " + newest.folder());
-        SummaryPrinter.resumption(out, folder, program);
+        SummaryPrinter.resumption(out, resumeWith);
       }
     } catch (IOException e) {
       // The failure itself is reported next, and must not be hidden.
@@ -84,16 +83,15 @@ final class ServerOutput {
   /**
    * Prints the summary and returns the exit status.
    *
-   * @param program the user's training program, for the advice on how to resume; empty if there is
-   *     none
+   * @param resumeWith the arguments that resume the run
    * @throws RunFailedException if the run has neither finished nor been stopped
    */
-  int end(RunResult ended, Summary summary, List<String> program) throws IOException {
+  int end(RunResult ended, Summary summary, String resumeWith) throws IOException {
     SummaryPrinter.print(out, folder, config, summary, ended.checkpoint(), ended.finished());
     // Steps of examples may fall a few tokens short of the budget; only privacy ends a run early.
     boolean complete = ended.finished() && !Privacy.of(config).contains(Privacy.NOISE);
-    if (ended.checkpoint() != null && !complete) {
-      SummaryPrinter.resumption(out, folder, config, summary, program);
+    if (ended.checkpoint() != null && !complete && summary.tokens() < config.tokens()) {
+      SummaryPrinter.resumption(out, resumeWith);
     }
     if (json) {
       System.out.println(summary.toJson());

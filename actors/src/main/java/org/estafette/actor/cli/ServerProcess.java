@@ -1,8 +1,10 @@
 package org.estafette.actor.cli;
 
+import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -39,6 +41,7 @@ import org.jspecify.annotations.Nullable;
  * @param driver directory of the shared media driver; null to start its own
  * @param roles of this node in the cluster, besides that of a server
  * @param overrides settings for this node only
+ * @param resumeWith the arguments that resume the run; null if no launcher has told them
  */
 record ServerProcess(
     Path run,
@@ -48,6 +51,7 @@ record ServerProcess(
     @Nullable Path driver,
     List<String> roles,
     Map<String, String> overrides,
+    @Nullable String resumeWith,
     boolean plain,
     boolean json,
     boolean verbose) {
@@ -101,12 +105,19 @@ record ServerProcess(
         }
         summary = takeover.record().finish(ended.checkpoint());
       }
-      // Only the launcher knows the command of a user's program.
       return output.end(
-          ended,
-          summary,
-          EngineKind.of(config) == EngineKind.SCRIPT ? List.of("PROGRAM") : List.of());
+          ended, summary, resumeWith != null ? resumeWith : asRecorded(folder, config));
     }
+  }
+
+  /** The folder does not keep the command of a user's program, which may hold secrets. */
+  private static String asRecorded(RunFolder folder, RunConfig config) throws IOException {
+    Launch launch = Launch.of(folder);
+    List<String> words = new ArrayList<>(launch.options());
+    if (EngineKind.of(config) == EngineKind.SCRIPT && !launch.nodesOnly()) {
+      words.addAll(List.of("--", "PROGRAM"));
+    }
+    return SummaryPrinter.resumeArguments(folder, words);
   }
 
   /** Waits until this process has the server (true) or the run has ended elsewhere (false). */

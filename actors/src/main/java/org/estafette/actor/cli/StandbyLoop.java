@@ -98,6 +98,7 @@ final class StandbyLoop {
               null,
               List.of("standby"),
               overrides,
+              null,
               true,
               false,
               false);

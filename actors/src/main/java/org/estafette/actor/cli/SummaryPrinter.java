@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.plan.EngineKind;
 import org.estafette.actor.plan.Privacy;
@@ -21,6 +22,7 @@ import org.estafette.actor.record.Summary;
 import org.estafette.actor.record.WorkerDoubt;
 import org.estafette.actor.record.WorkerLosses;
 import org.estafette.format.model.ModelFolder;
+import org.estafette.platform.Platform;
 import org.jspecify.annotations.Nullable;
 
 /** Prints the end of a run: its results, where they are, and what can be done with them. */
@@ -169,21 +171,21 @@ final class SummaryPrinter {
     }
   }
 
-  /**
-   * Prints the command that resumes a run that ended early.
-   *
-   * @param program the user's training program; empty for none
-   */
-  static void resumption(
-      PrintStream out, RunFolder folder, RunConfig config, Summary s, List<String> program) {
-    if (s.tokens() < config.tokens()) {
-      resumption(out, folder, program);
-    }
+  /** Prints the command that resumes a run that ended early. */
+  static void resumption(PrintStream out, String arguments) {
+    out.println("  resume    " + command() + " " + arguments);
   }
 
-  static void resumption(PrintStream out, RunFolder folder, List<String> program) {
-    String own = program.isEmpty() ? "" : " -- " + String.join(" ", program);
-    out.println("  resume    " + command() + " train --resume --out " + folder.path() + own);
+  /**
+   * The arguments of that command, for a shell.
+   *
+   * @param repeated as {@link TrainCommand#repeated}
+   */
+  static String resumeArguments(RunFolder folder, List<String> repeated) {
+    return Stream.concat(
+            Stream.of("train", "--resume", "--out", folder.path().toString()), repeated.stream())
+        .map(SummaryPrinter::quoted)
+        .collect(Collectors.joining(" "));
   }
 
   /** Prints each worker's share of the steps; of many workers, the largest and the smallest. */
@@ -314,7 +316,15 @@ final class SummaryPrinter {
   }
 
   private static String quoted(String word) {
-    return word.contains(" ") ? "\"" + word + "\"" : word;
+    boolean windows = Platform.current().os() == Platform.Os.WINDOWS;
+    if (!windows && word.matches("(?s).*[\"$`\\\\!].*")) {
+      return "'"
+          + word.replace("'", "'\\''")
+          + "'"; // A shell reads these within double quotes too.
+    }
+    return word.matches("[^\\s\"'&|;<>()*?\\[\\]{}#]+")
+        ? word
+        : "\"" + word.replace("\"", "\\\"") + "\"";
   }
 
   private static String prompt(RunConfig config) {

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -15,6 +16,7 @@ import org.estafette.actor.checkpoint.StoredCheckpoint;
 import org.estafette.actor.cli.progress.ProgressDisplay;
 import org.estafette.actor.cluster.Coordinator;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.GatewaySection;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.feed.DataUse;
@@ -73,6 +75,11 @@ import picocli.CommandLine.Option;
       "  estafette train --workers 2 -- python3 train.py    PyTorch",
     })
 final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
+  /**
+   * A run chooses these keys anew at each start if they have their defaults, unless they are typed.
+   */
+  private static final Set<String> PINNED_BY_TYPING = Set.of("cluster.host", "channel.mtu");
+
   @Mixin TrainingOptions options = new TrainingOptions();
   private final TrainingProgram program = new TrainingProgram();
 
@@ -81,8 +88,13 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
 
   @Option(
       names = "--nodes-only",
-      description = "No local workers: all `workers.count` workers join with `estafette node`.")
-  boolean nodesOnly;
+      description =
+          "No local workers: all `workers.count` workers join with `estafette node`. A resumed run"
+              + " keeps this, unless you give --nodes-only=false.")
+  @Nullable Boolean askedNodesOnly;
+
+  /** Also true if this machine turns out to be unable to compute the model. */
+  private boolean nodesOnly;
 
   @Option(
       names = "--invite",
@@ -174,7 +186,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
    * @param typed those of {@code --set}
    * @param section {@code cluster} or {@code gateway}: whose address nodes are given
    */
-  private MachineSetup setUp(List<String> typed, String section) throws IOException {
+  MachineSetup setUp(List<String> typed, String section) throws IOException {
     List<String> set = new ArrayList<>(typed);
     if (invite) {
       set.add("gateway.enabled=true");
@@ -246,6 +258,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
     if (!dryRun) {
       EngineOffer.enable(out, options.plain, true);
     }
+    recallLaunch(out::println);
     List<String> typed = options.set;
     MachineSetup setup = setUp(typed, invite ? "gateway" : "cluster");
     if (!invite
@@ -292,10 +305,10 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
       return LauncherProcess.start(
           program.given() ? probeModel(run, out) : settled(setup, out),
           setup.stages(),
-          standby,
-          processes,
+          launch(),
           nodesOnly,
           program.command,
+          repeated(),
           options.plain,
           options.json,
           verbose,
@@ -315,6 +328,61 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
         throw e;
       }
     }
+  }
+
+  /** Keeps what decides who trains. The other options of a launch do not change the result. */
+  void recallLaunch(Consumer<String> screen) throws IOException {
+    if (options.resume) {
+      Launch earlier = Launch.of(FolderChoice.resumed(options));
+      if (askedNodesOnly == null && earlier.nodesOnly()) {
+        askedNodesOnly = true;
+        screen.accept(
+            "  note      the run keeps --nodes-only; with --nodes-only=false, this machine trains"
+                + " too");
+      }
+      List<String> omitted = launch().omitted(earlier);
+      if (!omitted.isEmpty()) {
+        screen.accept(
+            "  note      the run goes on without "
+                + String.join(" ", omitted)
+                + ", which it had before; add that to --resume to keep it");
+      }
+    }
+    nodesOnly = launch().nodesOnly();
+  }
+
+  Launch launch() {
+    return new Launch(Boolean.TRUE.equals(askedNodesOnly), processes, standby);
+  }
+
+  /** What the command that resumes this run must repeat, because the configuration lacks it. */
+  List<String> repeated() {
+    List<String> words = new ArrayList<>(launch().options());
+    if (options.plain) {
+      words.add("--plain");
+    }
+    if (options.json) {
+      words.add("--json");
+    }
+    if (verbose) {
+      words.add("--verbose");
+    }
+    TrainingOptions.parse(options.set)
+        .forEach((key, value) -> {
+          if (PINNED_BY_TYPING.contains(ConfigReader.currentName(key))
+              && value
+                  .replace("\"", "")
+                  .equals(
+                      ConfigReader.reference()
+                          .getString("estafette." + ConfigReader.currentName(key)))) {
+            words.add("--set=" + key + "=" + value.replace("\"", ""));
+          }
+        });
+    if (program.given()) {
+      words.add("--");
+      words.addAll(program.command);
+    }
+    return words;
   }
 
   /** A resumed run has less to do than a trial would say. */
@@ -424,6 +492,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
     RunConfig config = parts.config();
     StateCheckpoints checkpoints = RecordedRun.checkpoints(folder, parts);
     Resumption resumed = options.resume ? resume(folder, checkpoints, parts.budget(), out) : null;
+    launch().write(folder);
     long began = System.nanoTime();
     boolean elsewhere = processes || nodesOnly;
     int workers = config.workers().count();
@@ -441,6 +510,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
       time.ifPresent(display::message);
       Coordinator.Plan plan = run.plan(elsewhere ? 0 : workers, elsewhere ? workers : 0);
       RunResult ended;
+      String resumeWith = SummaryPrinter.resumeArguments(folder, repeated());
       ServerOutput output = new ServerOutput(folder, config, out, options.json);
       try (Coordinator coordinator = Coordinator.start(plan);
           WorkerChildren children =
@@ -487,14 +557,14 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
         // A run that could not even start would fail again.
         if (run.monitor().now().version() > (resumed == null ? 0 : resumed.from().version())) {
           display.close();
-          output.failed(checkpoints, program.command);
+          output.failed(checkpoints, resumeWith);
         }
         throw e;
       } finally {
         output.withdraw();
       }
       display.close();
-      return output.end(ended, run.finish(ended.checkpoint()), program.command);
+      return output.end(ended, run.finish(ended.checkpoint()), resumeWith);
     }
   }
 
