@@ -206,6 +206,8 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
     if (keys != null) {
       overrides.put("security.keys", TrainingOptions.absolute(keys));
     }
+    ConfigReader.read(
+        null, overrides); // A paired machine would otherwise find out at its next run.
     if (!JoinTarget.isGiven(join, overrides, System.getenv()) && Files.exists(Pairing.file())) {
       return asPaired(null);
     }

@@ -115,6 +115,7 @@ final class WorkerOptions {
       overrides.put("device", TrainingOptions.quoted(device));
     }
     if (memory != null) {
+      Processors.checkMemory(memory);
       overrides.put("compute.memory", memory);
     }
     if (threads != null) {

@@ -167,7 +167,7 @@ public final class Gateway implements AutoCloseable {
       Handshake.send(control, ControlCodec.FROM_GATEWAY, new LinkMessage.Welcome(ticket));
       begin(
           hello.node(),
-          new GuestSession(host, hello.node(), caller.invitation(), control, bulk.get(), tick));
+          new GuestSession(host, hello, caller.invitation(), control, bulk.get(), tick));
     } finally {
       tickets.remove(ticket);
     }
@@ -197,8 +197,7 @@ public final class Gateway implements AutoCloseable {
   private synchronized void begin(String node, GuestSession session) {
     GuestSession before = sessions.put(node, session);
     if (before != null) {
-      // A guest that dials again has left its old link, and never reads this.
-      before.refuse(WorkerMessage.Replaced.explain(node), true);
+      before.giveWayTo(session);
     }
     session
         .link()

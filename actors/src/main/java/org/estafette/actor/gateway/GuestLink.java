@@ -3,6 +3,7 @@ package org.estafette.actor.gateway;
 import akka.actor.typed.ActorSystem;
 import java.io.IOException;
 import java.net.ProtocolException;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -49,6 +50,7 @@ public final class GuestLink implements Tunnel, AutoCloseable {
   private final CompletableFuture<Void> firstLink = new CompletableFuture<>();
   private final Thread thread;
   private final Backoff redials;
+  private final long instance = new SecureRandom().nextLong() | 1;
   private volatile @Nullable RunProxy proxy;
   private volatile @Nullable TensorPort port;
   private volatile String runOver = "";
@@ -268,7 +270,9 @@ public final class GuestLink implements Tunnel, AutoCloseable {
     MessageSocket bulk = null;
     try {
       Handshake.send(
-          control, ControlCodec.FROM_GUEST, new LinkMessage.Hello(plan.run().run(), plan.node()));
+          control,
+          ControlCodec.FROM_GUEST,
+          new LinkMessage.Hello(plan.run().run(), plan.node(), instance));
       bulk = dialer.connect();
       switch (Handshake.receive(control, ControlCodec.FROM_GATEWAY)) {
         case LinkMessage.Welcome m ->

@@ -34,6 +34,7 @@ final class GuestSession implements SocketLink.Side {
 
   private final Host host;
   private final String node;
+  private final long instance;
   private final String invitation;
   private final SocketLink link;
   private final Endpoint endpoint;
@@ -78,18 +79,19 @@ final class GuestSession implements SocketLink.Side {
   }
 
   /**
-   * @param node the guest's key
+   * @param hello with which the guest has opened the link
    * @param invitation id of the one that it has shown
    */
   GuestSession(
       Host host,
-      String node,
+      LinkMessage.Hello hello,
       String invitation,
       MessageSocket control,
       MessageSocket bulk,
       Duration tick) {
     this.host = host;
-    this.node = node;
+    this.node = hello.node();
+    this.instance = hello.instance();
     this.invitation = invitation;
     this.link = new SocketLink(this, control, bulk, tick);
     GuestRoutes routes = host.port().guests();
@@ -109,6 +111,19 @@ final class GuestSession implements SocketLink.Side {
 
   SocketLink link() {
     return link;
+  }
+
+  /** Ends this session for a new one with the same key. */
+  void giveWayTo(GuestSession next) {
+    String dialed = "it has dialed again, as after sleep or a new address";
+    String replaced = WorkerMessage.Replaced.explain(node);
+    // A guest that dials again has left its old link, and never reads this.
+    link.finish(
+        new LinkMessage.Refused(replaced, true), instance != next.instance ? replaced : dialed);
+    ended(
+        instance != next.instance
+            ? replaced
+            : instance == 0 ? dialed + ", or a second node has its --key" : dialed);
   }
 
   /** Takes the guest's workers out of the run at once, and tells it why. */

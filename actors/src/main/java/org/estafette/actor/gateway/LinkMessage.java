@@ -27,8 +27,9 @@ sealed interface LinkMessage {
    * Opens the socket for control messages.
    *
    * @param node the guest's key; it replaces an earlier guest with that key
+   * @param instance random, and the same for all links of one guest; 0 from earlier releases
    */
-  record Hello(long run, String node) implements FromGuest {}
+  record Hello(long run, String node, long instance) implements FromGuest {}
 
   /** Answers {@link Hello}; the guest is to open its second socket with this ticket. */
   record Welcome(String ticket) implements FromGateway {}

@@ -65,7 +65,11 @@ final class MemberMonitor {
     static final Cause LEFT = new Cause("left gracefully", true);
     static final Cause UNREACHABLE = new Cause("its node cannot be reached", false);
 
-    static final Cause REPLACED = new Cause("another worker registered with its key", false);
+    static final Cause REPLACED =
+        new Cause(
+            "it has joined again, as after a restart or a new address, or a second node has its"
+                + " --key",
+            false);
 
     static Cause died(int status) {
       return new Cause("its process died (status " + status + ")", false);

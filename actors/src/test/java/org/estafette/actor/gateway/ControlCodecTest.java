@@ -83,7 +83,8 @@ final class ControlCodecTest {
   void whatANewerReleaseAddsShouldBeIgnored() throws ProtocolException {
     record Hello(long run, String node, String added) {}
     record Added(int slot) {}
-    assertThat(read(new Hello(7, "laptop", "more"))).contains(new LinkMessage.Hello(7, "laptop"));
+    assertThat(read(new Hello(7, "laptop", "more")))
+        .contains(new LinkMessage.Hello(7, "laptop", 0));
     assertThat(read(new Added(1))).isEmpty();
   }
 

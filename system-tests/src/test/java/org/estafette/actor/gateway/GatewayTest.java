@@ -47,6 +47,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What the run's actor gets to see of a guest that sends whatever it likes. */
 @Timeout(120)
@@ -104,7 +106,7 @@ final class GatewayTest {
     Caller caller = new Caller("id", InetAddress.getLoopbackAddress());
     gateway.accept(caller, control.otherEnd());
     gateway.accept(caller, bulk.otherEnd());
-    tell(0, new LinkMessage.Hello(RUN, "laptop"));
+    tell(0, new LinkMessage.Hello(RUN, "laptop", 1));
     tell(1, new LinkMessage.Enrol("laptop", false, null));
     String ticket = next(LinkMessage.Welcome.class).ticket();
     Handshake.send(bulk, ControlCodec.FROM_GUEST, new LinkMessage.Attach(ticket));
@@ -276,5 +278,24 @@ final class GatewayTest {
         new LinkMessage.ToNeighbour(0, new WorkerMessage.NeighbourPull(RUN, 4, 2, 1, 1, 0, 0, 1)));
     tell(0, new LinkMessage.ToNeighbour(0, own));
     neighbour.expectMessage(PATIENCE, own);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, it has dialed again", "3, another node has joined with the same key"})
+  void aGuestWithANewAddressShouldBeToldFromAnotherWithItsKey(long instance, String why)
+      throws IOException {
+    link(Duration.ofMinutes(1));
+    Pipe newControl = new Pipe();
+    Pipe newBulk = new Pipe();
+    Caller caller = new Caller("id", InetAddress.getLoopbackAddress());
+    gateway.accept(caller, newControl.otherEnd());
+    gateway.accept(caller, newBulk.otherEnd());
+
+    Handshake.send(
+        newControl, ControlCodec.FROM_GUEST, new LinkMessage.Hello(RUN, "laptop", instance));
+    var welcome = (LinkMessage.Welcome) Handshake.receive(newControl, ControlCodec.FROM_GATEWAY);
+    Handshake.send(newBulk, ControlCodec.FROM_GUEST, new LinkMessage.Attach(welcome.ticket()));
+
+    assertGone(why);
   }
 }

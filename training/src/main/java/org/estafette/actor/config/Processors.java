@@ -81,13 +81,17 @@ public record Processors(
                   + " (docs/memory.md).")
           .or("auto")
           .in(Scope.MACHINE);
+
+  /** No run fits into less, so a smaller number was meant to have a unit. */
+  private static final String SIZE = "a size of at least 1MB with its unit, for example 6GB";
+
   private static final Option<Optional<Long>> MEMORY =
       Option.bytes(
               "compute.memory",
               "1GB",
               "Main memory that the run may plan with on this machine; \"auto\" for what is"
                   + " available (docs/memory.md).")
-          .where("a size above 0, for example 6GB", bytes -> bytes > 0)
+          .where(SIZE, bytes -> bytes >= 1_000_000)
           .or("auto")
           .in(Scope.MACHINE);
 
@@ -106,6 +110,15 @@ public record Processors(
         v.get(THREADS).orElse(0),
         v.get(MEMORY).orElse(0L),
         Engine.named(v.get(ENGINE)));
+  }
+
+  /**
+   * @throws ConfigException if this is no value for {@code --memory}
+   */
+  public static void checkMemory(String given) {
+    if (MEMORY.read(given) == null) {
+      throw new ConfigException("--memory " + given + " (expected " + SIZE + ", or auto)");
+    }
   }
 
   /** Whether the choice of the device is ours. */

@@ -46,6 +46,8 @@ class ProcessorsTest {
     "compute.threads, 0",
     "compute.threads, many",
     "compute.memory, 0",
+    "compute.memory, 4",
+    "compute.memory, 4096",
     "compute.memory, much"
   })
   void nonsenseIsRefused(String key, String value) {
