@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -85,6 +86,9 @@ final class ResumedOptionsTest {
   private static final List<String> OTHERS =
       List.of("--resume", "--out", "--dry-run", "--help", "--version");
 
+  /** The configurations without an example, which most rows share. */
+  private static final Map<String, RunConfig> WITHOUT = new HashMap<>();
+
   @TempDir static Path inputs;
   @TempDir Path dir;
 
@@ -136,17 +140,25 @@ final class ResumedOptionsTest {
   @ParameterizedTest
   @FieldSource("KEPT")
   void theRunsFolderShouldKeep(String row) throws IOException {
-    RunConfig without = config(row.replaceFirst("[^|]*\\|?", ""));
+    String needs = row.replaceFirst("[^|]*\\|?", "");
+    if (!WITHOUT.containsKey(needs)) {
+      WITHOUT.put(needs, config(needs));
+    }
     RunConfig begun = config(row.replace("|", ""));
     RunFolder.createAt(dir).writeConfig(ConfigReader.render(begun));
 
     assertThat(values(config("--resume")))
         .containsExactlyInAnyOrderEntriesOf(values(begun))
-        .isNotEqualTo(values(without));
+        .isNotEqualTo(values(WITHOUT.get(needs)));
   }
 
   private static Map<String, ConfigValue> values(RunConfig config) {
-    return config.source().getConfig("estafette").entrySet().stream()
+    return config
+        .source()
+        .getConfig("estafette")
+        .withoutPath("model.digest") // A new run records it only when its model is open.
+        .entrySet()
+        .stream()
         .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
   }
 
