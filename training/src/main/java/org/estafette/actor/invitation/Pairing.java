@@ -52,7 +52,8 @@ public record Pairing(
     Invitation replaces = null;
     List<String> earlier = new ArrayList<>();
     if (former != null && former.isWith(line)) {
-      replaces = former.line == null ? former.own : former.replaces;
+      // Even with a line left, its secret may be registered: the answer can get lost.
+      replaces = former.replaces == null ? former.own : former.replaces;
       earlier.addAll(former.earlierLines);
       earlier.add(former.lineId);
     }

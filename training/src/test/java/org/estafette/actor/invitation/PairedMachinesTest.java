@@ -230,4 +230,13 @@ final class PairedMachinesTest {
     assertThat(desktop.seen())
         .containsEntry("a", new PairedMachines.Seen(1, "cpu", null, List.of(), List.of()));
   }
+
+  @Test
+  void aSecretWhoseConfirmationWasLostShouldBeReplacedToo() throws IOException {
+    Pairing unconfirmed = Pairing.with(line, null);
+    register(unconfirmed, "laptop");
+    register(Pairing.with(newLine(), unconfirmed), "laptop");
+
+    assertThat(desktop.machines()).extracting(Issued::label).containsExactly("laptop");
+  }
 }
