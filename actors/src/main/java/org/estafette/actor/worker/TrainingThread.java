@@ -130,7 +130,7 @@ final class TrainingThread extends Thread {
       Lease start,
       List<Lease> moments) {
     this.registration = registration;
-    tasks.add(new Train(registration, round, order, overlapped, start, moments));
+    offer(new Train(registration, round, order, overlapped, start, moments));
     gate.wakeUp();
   }
 
@@ -141,7 +141,7 @@ final class TrainingThread extends Thread {
    * @param overlapped the round after it; null to wait
    */
   void endOverlap(int registration, long round, @Nullable TrainOrder overlapped, Lease base) {
-    tasks.add(new EndOverlap(registration, round, overlapped, base));
+    offer(new EndOverlap(registration, round, overlapped, base));
   }
 
   /**
