@@ -206,8 +206,10 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
     if (keys != null) {
       overrides.put("security.keys", TrainingOptions.absolute(keys));
     }
-    ConfigReader.read(
-        null, overrides); // A paired machine would otherwise find out at its next run.
+    if (standby == null) {
+      // A paired machine would otherwise learn of a wrong setting only at its next run.
+      ConfigReader.read(null, overrides);
+    }
     if (!JoinTarget.isGiven(join, overrides, System.getenv()) && Files.exists(Pairing.file())) {
       return asPaired(null);
     }

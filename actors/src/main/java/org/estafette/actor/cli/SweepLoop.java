@@ -135,7 +135,7 @@ final class SweepLoop {
       long recorded = folder.run(number).metrics().toFile().length();
       wait.working(
           recorded,
-          plan.real()
+          plan.real() && recorded > 0
               ? "trial " + number + " to move on; " + output + " says what it is waiting for"
               : "");
     };
