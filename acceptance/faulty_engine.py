@@ -77,6 +77,8 @@ def patch() -> None:
         formats.update(tensor["format"] for tensor in request.get("tensors", []))
         if [op, seen[op]] == faults.get("dies_at") and (first or faults.get("again")):
             os.kill(os.getpid(), signal.SIGKILL)
+        if [op, seen[op]] == faults.get("hangs_at"):
+            os.kill(os.getpid(), signal.SIGSTOP)
         handle(self, request)
 
     def faulty_compute(self: LanguageModel, step: Any) -> Any:

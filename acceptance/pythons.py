@@ -39,6 +39,7 @@ class Faulty:
     """A Python whose engine has faults.
 
     dies_at: a request and its number, at which the first process gets SIGKILL; all with `again`.
+    hangs_at: the same for SIGSTOP, in every process.
     never_starts: every process ends at once.
     broken_library: the module whose import fails.
     wrong_by: a factor on its losses.

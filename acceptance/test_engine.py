@@ -368,6 +368,22 @@ def test_a_killed_engine_is_replaced(
 
 
 @nightly
+def test_the_final_model_is_saved_while_the_engine_of_a_validating_node_hangs(
+    tune: FineTune, host: Hosts
+) -> None:
+    train = host(python=False).start(*tune.train, *invitation())
+    node = host(hangs_at=["score", 2]).start(*join_line(train))
+    train.until(lambda: "100.0 %" in train.screen, "its last step")
+    train.until(lambda: "the final model is saved" in train.screen, "it says why", timeout=60)
+    assert re.search(r"waiting   for worker-0 \(.*\), which validates", train.screen), train
+    node.until(lambda: re.search("for the PyTorch engine .* to answer", node.screen), "it says why")
+    saved = max(tune.run.path.glob("checkpoints/version-*"))
+    train.signal(signal.SIGINT)
+    assert_says(train.wait(), "without its last validation")
+    assert tune.run.model() == saved and tune.run.summary()["tokens"] == announced_tokens(train)
+
+
+@nightly
 def test_training_goes_on_if_every_validation_kills_the_engine(tune: FineTune, host: Hosts) -> None:
     train = host(dies_at=["score", 1], again=True).run(*tune.train)
     assert_says(train, "validation failed", "was killed", "validation not measured")

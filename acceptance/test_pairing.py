@@ -347,6 +347,198 @@ def test_a_node_after_twenty_runs_is_as_after_the_first(network: Network) -> Non
     assert after[1][1] <= after[0][1]
 
 
+def until_said(command: Command, pattern: str) -> None:
+    command.until(lambda: re.search(pattern, command.screen), f"it says {pattern}", timeout=90)
+
+
+def listed(desktop: Desktop) -> list[str]:
+    rows = desktop.machine.run("machines").stdout
+    return re.findall(r"^  (\S+) .* [0-9a-f]{8}$", rows, re.MULTILINE)
+
+
+@pytest.mark.nightly
+def test_an_outdated_copy_gives_way_and_own_data_is_counted(network: Network) -> None:
+    desktop, laptop = Desktop(network.add("desktop")), network.add("laptop")
+    copy = samples.write_text(laptop.folder / "copy.txt", seed=1)
+    node = pair(laptop, desktop.invite(), "--data", copy)
+    for _ in range(2):
+        train = desktop.train(*SHORT, "--machines").wait()
+        assert "; the run's data" in train.screen and "were not on" not in train.screen, train
+        until_idle(node)
+    assert node.screen.count("fetched   the data") == 1 and "an earlier run's" in node.screen
+
+    samples.write_text(copy, seed=99)
+    train = desktop.train(*SHORT, "--machines").wait()
+    assert "20 of 20 steps (100.0 %) were not on the run's data" in train.screen, train
+    assert desktop.run.summary()["other_data_steps"] == {"laptop": 20}
+
+
+@pytest.mark.nightly
+def test_no_line_that_a_removed_machine_has_had_admits_it(network: Network) -> None:
+    desktop, laptop = Desktop(network.add("desktop")), network.add("laptop")
+    lines = [desktop.invite(), desktop.invite()]
+    desktop.train(*ENDLESS, "--machines")
+    for line in lines:
+        until_said(pair(laptop, line), "paired    as laptop\n  joining")
+        laptop.close()
+    desktop.machine.run("machines", "remove", "laptop")
+    time.sleep(2)  # The run reads the register once a second.
+    for line in lines:
+        assert "has removed" in laptop.start(*line).wait(CANNOT_JOIN, timeout=30).screen
+
+    brief = desktop.invite("--expires", "1s")
+    desktop.invite()
+    desktop.invite("--expires", "never")
+    time.sleep(1)
+    assert "the line has expired" in laptop.run(*brief, status=CANNOT_JOIN).screen
+    shown = desktop.machine.run("machines").stdout
+    assert [shown.count(s) for s in ("expired on", "machines until", "machines;")] == [1, 1, 1]
+
+
+@pytest.mark.nightly
+def test_twins_are_reported_and_each_can_be_paired(network: Network) -> None:
+    desktop = Desktop(network.add("desktop"))
+    laptop, clone = network.add("laptop"), network.add("clone")
+    original = pair(laptop, desktop.invite(), "--threads", 1)
+    train = desktop.train(*ENDLESS, "--machines")
+    desktop.until_pushed(laptop)
+    shutil.copytree(laptop.home / ".config", clone.home / ".config")
+    pair(clone, ["node"])
+    desktop.until_pushed(clone)
+    desktop.stop()
+    reports = train.screen, desktop.machine.run("machines").stdout
+
+    clone.close()
+    pair(clone, desktop.invite())
+    until_said(desktop.train(*ENDLESS, "--machines"), "clone is paired now")
+    assert listed(desktop) == ["laptop", "clone"], (reports, original.screen)
+    assert all("2 machines (clone, laptop) use the secret of laptop" in r for r in reports)
+    desktop.until_pushed(laptop, clone)
+    assert "once had the secret" in desktop.machine.run("machines", "remove", "clone").stdout
+    assert listed(desktop) == ["laptop"]
+
+
+@pytest.mark.nightly
+def test_both_sides_say_why_they_wait_after_a_new_certificate(network: Network) -> None:
+    desktop, laptop = Desktop(network.add("desktop")), network.add("laptop")
+    node = pair(laptop, desktop.invite())
+    shutil.rmtree(desktop.machine.home / ".config")
+    desktop.invite()
+    train = desktop.train(*SHORT, "--machines")
+    until_said(node, "another certificate .* a new line")
+    until_said(train, "waiting   for a worker to join")
+    desktop.machine.cut()
+    until_said(node, "waiting   for the coordinator to answer: .*10.77.0.1")
+
+
+@pytest.mark.nightly
+@pytest.mark.parametrize("options, said", [
+    ("--set workers.await-nodes=3", "more nodes to join: the run has 2 of 3"),
+    ("--set strategy=gossip --set workers.count=3", "all of its --workers 3, and has 2"),
+    ("--set strategy=sync", r"the next step or push of worker-\d \(mini\) \("),
+])
+def test_a_run_says_for_whom_it_waits(network: Network, options: str, said: str) -> None:
+    desktop = Desktop(network.add("desktop"))
+    laptop, mini = network.add("laptop"), network.add("mini")
+    line = desktop.invite()
+    for machine in laptop, mini:
+        pair(machine, line, "--threads", 1)
+    train = desktop.train(*ENDLESS, "--machines", *options.split())
+    if "sync" in options:
+        desktop.until_pushed(laptop, mini)
+        mini.sleep()
+    until_said(train, said)
+
+
+@pytest.mark.nightly
+def test_two_runs_that_start_at_once_take_turns(network: Network) -> None:
+    desktop, laptop = Desktop(network.add("desktop")), network.add("laptop")
+    line = desktop.invite()
+    late = desktop.train(*SHORT, "--machines")
+    until_said(late, "can join at port")
+    late.signal(signal.SIGSTOP)  # It has found the port free, and is seconds from taking it.
+    first = desktop.train(*ENDLESS, "--machines")
+    until_said(first, "dashboard")
+    pair(laptop, line)
+    desktop.until_pushed(laptop)
+    late.signal(signal.SIGCONT)
+    until_said(late, "another run or program has port 25444")
+    desktop.stop()
+    assert "port 25444 is free now" in late.wait().screen
+
+
+@pytest.mark.nightly
+def test_a_machine_joins_when_its_disk_has_room_again(network: Network) -> None:
+    desktop, laptop = Desktop(network.add("desktop")), network.add("laptop")
+    files = laptop.home / ".cache/estafette/files"
+    files.mkdir(parents=True)
+    homes.shell(laptop, f"mount -t tmpfs -o size=100k tmpfs {files}")
+    node = pair(laptop, desktop.invite())
+    train = desktop.train(*SHORT, "--machines")
+    until_said(train, "failed to join: laptop: the disk")
+    homes.shell(laptop, f"mount -o remount,size=2g {files}")
+    until_said(node, "(?s)waiting   for room on this machine.*joined")
+    train.wait()
+
+
+@pytest.mark.nightly
+def test_a_killed_coordinator_leaves_nothing_in_shared_memory(network: Network) -> None:
+    desktop, laptop = Desktop(network.add("desktop")), network.add("laptop")
+    node = pair(laptop, desktop.invite(), "--set", "cluster.rejoin-within=2s")
+    shared = Path(f"/proc/{node.process.pid}/root/dev/shm")
+    desktop.train(*ENDLESS, "--machines", "--set", "exchange.codec=1-bit")
+    desktop.until_pushed(laptop)
+    assert list(shared.iterdir())
+    desktop.machine.signal(signal.SIGKILL)
+    until_said(node, "waiting   for this run or the next")
+    node.until(lambda: not list(shared.iterdir()), f"{os.listdir(shared)} are gone", timeout=30)
+
+
+@pytest.mark.nightly
+def test_a_resumed_run_leaves_the_steps_to_its_nodes_as_before(network: Network) -> None:
+    desktop, laptop = Desktop(network.add("desktop")), network.add("laptop")
+    pair(laptop, desktop.invite(), "--workers", 1)
+    first = desktop.train(*ENDLESS, "--machines")
+    desktop.until_pushed(laptop)
+    desktop.stop()
+    desktop.command = desktop.machine.start("train", "--resume", "--out", desktop.run.path)
+    desktop.until_pushed(laptop)
+    desktop.stop()
+    assert len(desktop.run.summary()["worker_steps"]) == 1, desktop.command
+    for train in first, desktop.command:
+        assert f"train --resume --out {desktop.run.path} --nodes-only\n" in train.screen
+
+
+@pytest.mark.nightly
+def test_a_machine_with_a_new_address_is_not_taken_for_another(network: Network) -> None:
+    desktop, laptop = Desktop(network.add("desktop")), network.add("laptop")
+    pair(laptop, desktop.invite())
+    train = desktop.train(*ENDLESS, "--machines")
+    desktop.until_pushed(laptop)
+    laptop.change_address()
+    until_said(train, "rejoined")
+    assert "another node" not in train.screen, train
+
+
+@pytest.mark.nightly
+def test_a_limit_without_its_unit_is_not_stored(network: Network) -> None:
+    desktop, laptop = Desktop(network.add("desktop")), network.add("laptop")
+    refused = laptop.start(*desktop.invite(), "--memory", 4).wait(2, timeout=30)
+    assert "--memory 4 (expected a size" in refused.screen
+    assert not (laptop.home / ".config").exists()
+
+
+@pytest.mark.nightly
+def test_a_machine_gets_no_test_split_of_plain_text(network: Network) -> None:
+    desktop, laptop = Desktop(network.add("desktop")), network.add("laptop")
+    pair(laptop, desktop.invite())
+    (folder := desktop.machine.folder / "set").mkdir()
+    samples.write_text(folder / "train.txt", seed=7)
+    samples.write_text(folder / "test.txt", seed=8)
+    desktop.train(*SHORT, "--machines", "--data", folder).wait()
+    assert [file.stat().st_size for file in laptop.home.glob(".cache/**/test.txt")] == [0]
+
+
 @pytest.mark.nightly
 def test_the_guide_on_waiting_machines(network: Network, reader: Reader) -> None:
     reader.sit_at(network.add("desktop"), network.add("laptop"))
