@@ -33,6 +33,8 @@ CHECKOUT = ["conf", "docs", "python"]
 TOLERANCE = 0.05
 
 BLOCK = re.compile(r"^(.*)\n+```(\w*)\n((?s:.*?))^```$", re.MULTILINE)
+#: Whether a wait is long enough to be reported depends on the machine.
+WAIT = re.compile(r" +waiting +for .* so far\)$")
 NUMBER = re.compile(r"\d+(?:[.,]\d+)*")
 
 
@@ -69,7 +71,7 @@ def same_line(shown: str, printed: str, exact: bool) -> bool:
 
 def difference(shown: list[str], output: str, exact: bool = False) -> str | None:
     """Where the output first differs from the lines shown; None if it fits them."""
-    printed = [line for line in output.splitlines() if line.strip()]
+    printed = [line for line in output.splitlines() if line.strip() and not WAIT.match(line)]
     positions = {0}  # How many printed lines the shown lines so far can stand for.
     for line in filter(str.strip, shown):
         if line.strip() == "…":

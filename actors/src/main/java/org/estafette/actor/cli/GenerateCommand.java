@@ -24,6 +24,7 @@ import org.estafette.actor.engine.torch.TorchSearch;
 import org.estafette.actor.engine.torch.TorchText;
 import org.estafette.actor.machine.EngineChoice;
 import org.estafette.actor.machine.WorkerDevices;
+import org.estafette.actor.model.VocabularyCheck;
 import org.estafette.algorithm.model.Generator;
 import org.estafette.algorithm.model.GrowingReader;
 import org.estafette.algorithm.model.Sampling;
@@ -164,6 +165,8 @@ final class GenerateCommand implements Callable<Integer> {
     boolean bytes = tokenizer instanceof ByteTokenizer;
     String start = prompt.isEmpty() && bytes ? BYTE_PROMPT : prompt;
     int[] text = chat ? new int[0] : beginning(tokenizer, start);
+    int rows = folder.form().vocabulary();
+    VocabularyCheck.checkPrompt(text, rows, tokenizer);
     int seen = chat ? context : Math.clamp((long) text.length + tokens, 1, context);
     PrintStream out = new PrintStream(System.out, false, StandardCharsets.UTF_8);
 
@@ -182,7 +185,10 @@ final class GenerateCommand implements Callable<Integer> {
         AnswerParser parser = new AnswerParser(tokenizer);
         talk(
             conversation,
-            input -> answer(model.generator(paths, input), seen, parser, input, out),
+            input -> {
+              VocabularyCheck.checkPrompt(input, rows, tokenizer);
+              return answer(model.generator(paths, input), seen, parser, input, out);
+            },
             out);
       }
     }

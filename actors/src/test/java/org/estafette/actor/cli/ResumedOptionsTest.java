@@ -60,6 +60,7 @@ final class ResumedOptionsTest {
           "--site @/site.json | " + TABLE,
           "--loss noisy-softmax",
           "--score exact",
+          "--answer-tokens 99 | --score exact",
           "--workers 7",
           "--stages 2",
           "--paths 2x2",

@@ -8,13 +8,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.estafette.actor.config.ConfigReader;
-import org.estafette.actor.config.DataSection;
 import org.estafette.actor.config.EvaluationSection;
 import org.estafette.actor.config.MethodKind;
 import org.estafette.actor.config.RunConfig;
-import org.estafette.algorithm.data.DatasetProvider;
-import org.estafette.algorithm.data.DatasetRequest;
-import org.estafette.algorithm.data.Partition;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.format.data.ChatData;
 import org.estafette.format.data.TextProvider;
@@ -138,19 +134,6 @@ public final class ChatSettings {
     if (!hasText(config)) {
       return Optional.empty();
     }
-    DataSection data = config.data();
-    DatasetProvider provider = MethodKind.DATA.provider(data.kind());
-    return ChatData.open(
-        new DatasetRequest(
-            Map.of("path", data.path()),
-            1,
-            config.model().context(),
-            config.seed(),
-            new Partition.Iid(),
-            MethodKind.DATA.values(data.kind(), provider),
-            progress,
-            notices,
-            measuring,
-            config.output().runFolder()));
+    return ChatData.open(DataSettings.request(config, measuring, progress, notices));
   }
 }

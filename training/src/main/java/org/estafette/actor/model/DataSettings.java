@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.estafette.actor.config.DataSection;
@@ -82,6 +83,12 @@ public final class DataSettings {
   }
 
   private static DatasetRequest request(RunConfig config, boolean measuring) {
+    return request(config, measuring, ReadProgress.NONE, _ -> {});
+  }
+
+  /** For a look at the data of a run, before it is divided into shards. */
+  static DatasetRequest request(
+      RunConfig config, boolean measuring, ReadProgress progress, Consumer<String> notices) {
     DataSection data = config.data();
     return new DatasetRequest(
         Map.of("path", data.path()),
@@ -90,8 +97,8 @@ public final class DataSettings {
         config.seed(),
         new Partition.Iid(),
         MethodKind.DATA.values(data.kind(), MethodKind.DATA.provider(data.kind())),
-        ReadProgress.NONE,
-        _ -> {},
+        progress,
+        notices,
         measuring,
         config.output().runFolder());
   }

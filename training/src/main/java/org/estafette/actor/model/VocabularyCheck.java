@@ -70,6 +70,20 @@ public final class VocabularyCheck {
                 : "use the model's own tokenizer"));
   }
 
+  /**
+   * @throws ConfigException if a prompt has a token without a row
+   */
+  public static void checkPrompt(int[] prompt, int rows, Tokenizer tokenizer) {
+    List<Integer> lacking = IntStream.of(prompt).filter(t -> t >= rows).distinct().boxed().toList();
+    if (!lacking.isEmpty()) {
+      throw new ConfigException(
+          "the prompt has "
+              + AdapterSettings.names(lacking, tokenizer)
+              + ", which only the tokenizer knows (expected tokens for which the model has a row);"
+              + " keep such tokens out of the prompt and the chat template");
+    }
+  }
+
   private static BitSet used(Dataset data) {
     if (data instanceof TokenDataset text) {
       return text.usedTokens();
