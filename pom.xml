@@ -557,7 +557,6 @@
           <version>3.16.0</version>
           <configuration>
             <release>25</release>
-            <fork>true</fork>
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
             <compilerArgs>
