@@ -87,7 +87,7 @@ class HttpsDialerTest {
     GatewayAddress refusing = refusing();
     Dialer dialer = dialer(Map.of(), stranger, refusing);
     assertThatThrownBy(dialer::connect)
-        .isExactlyInstanceOf(IOException.class)
+        .isExactlyInstanceOf(NoGatewayException.class)
         .hasMessageContaining(stranger + ": another certificate")
         .hasMessageContaining(refusing + ": connection refused")
         .hasMessageNotContaining(port.invitation.secret());
@@ -116,7 +116,7 @@ class HttpsDialerTest {
     first.close();
     kept(new TestPort(system, TestPort.UNHURRIED, Invitations.inMemory(), first.port.port()));
     assertThatThrownBy(dialer::connect)
-        .isExactlyInstanceOf(IOException.class)
+        .isExactlyInstanceOf(NoGatewayException.class)
         .hasMessageContaining("another certificate");
   }
 

@@ -87,7 +87,7 @@ class NginxTest {
       assertThatThrownBy(dialer::connect).hasMessageContaining("does not pass WebSockets");
       port.close();
       assertThatThrownBy(dialer::connect)
-          .isExactlyInstanceOf(IOException.class)
+          .isExactlyInstanceOf(NoGatewayException.class)
           .hasMessageContaining("a proxy answered 502");
     }
   }
