@@ -25,7 +25,7 @@ import oracle
 import samples
 import tiny_models
 from joining import join_line, until_pushed, worker_of
-from launcher import Estafette, Output, settings
+from launcher import ROOT, Estafette, Output, settings
 from machines import Network
 from pretrained import Pretrained
 from pythons import Faulty, with_python, without_python
@@ -146,6 +146,34 @@ def test_a_node_trains_and_validates_for_a_coordinator_without_python(
     assert_says(node.wait(), "through PyTorch", "agrees with the reference")
     assert len(machine.faulty.starts()) == 1 and not machine.faulty.alive()
     tune.assert_whole(train)
+
+
+@nightly
+def test_reasoning_gets_room_beyond_the_context_in_both_engines_and_on_a_node(
+    host: Hosts, resident: Resident, tmp_path: Path
+) -> None:
+    def data(name: str, answer: str) -> list[object]:
+        files = [tmp_path / f"{name}-{i}.jsonl" for i in range(2)]
+        for file in files:
+            file.write_text(json.dumps({"prompt": "Peru?", "completion": answer}) + "\n")
+        return ["--data", files[0], "--validation", files[1], "--batch", 1]
+
+    reasoning = (ROOT / "docs/data/alice.txt").read_text()[2000:2550]
+    thinker = tmp_path / "thinker"
+    resident.run(
+        "simulate", "--model", samples.STORIES, *data("said", f"<think>{reasoning}</think>Lima"),
+        "--lr", 0.005, "--epochs", 120, "--workers", 1, "--out", thinker)
+    tune = ["train", "--model", thinker, *data("short", "Lima"), "--lora", "--context", 48,
+            "--epochs", 4, "--score", "exact"]
+    for engine in ("java", "torch"):
+        resident.run(*tune, "--engine", engine, "--out", tmp_path / engine)
+    train = host(python=False).start(
+        *tune, "--engine", "torch", "--nodes-only", *invitation(), "--out", tmp_path / "node")
+    host().start(*join_line(train), "--engine", "torch")
+    assert_says(train.wait(), "validating on")
+    for run in ("java", "torch", "node"):
+        before = RunFolder(tmp_path / run).summary()["fine_tune"]["score"]["before"]
+        assert (before["value"], before["unended"]) == (1, 0), run
 
 
 @nightly

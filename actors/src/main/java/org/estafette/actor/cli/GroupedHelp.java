@@ -31,7 +31,7 @@ final class GroupedHelp {
           group(
               "Data and loss",
               "--validation --fields --chat-template --skip-bad-records --tokenizer --loss"
-                  + " --score"),
+                  + " --score --answer-tokens"),
           group(
               "More machines",
               "--machines --invite --host --port --nodes-only --keys --join --regions"),

@@ -104,6 +104,14 @@ public final class AnswerParser {
         reasoning, parts.open(), result, block + result, result, parts.messages());
   }
 
+  /**
+   * As {@link #parse}, but the prompt opens no reasoning if the expected answer closes none. A
+   * model that has learned from such data answers at once.
+   */
+  public ParsedAnswer parseLike(int[] expected, int[] prompt, int[] answer) {
+    return parse(parse(prompt, expected).reasoningOpen() ? new int[0] : prompt, answer);
+  }
+
   /** The header of such a message is kept, because it names the tool. */
   private boolean isCall(String message) {
     return calls.isPresent() && calls.get().begins(message);

@@ -62,7 +62,8 @@ final class TurnLayout {
       header = empty.close().removedFromStart(empty.open().removedFromStart(header));
     }
     this.textHeader = new Markup(header);
-    this.textFooter = new Markup(Specimens.after(TEXT, written.plain()));
+    this.textFooter =
+        new Markup(Specimens.after(TEXT, following.contains(TEXT) ? following : written.plain()));
     this.messageStart =
         new Markup(
             following.contains(TEXT) ? textHeader.removedFromEnd(between.substring(closed)) : "");

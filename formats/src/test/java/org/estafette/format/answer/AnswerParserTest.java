@@ -106,6 +106,14 @@ final class AnswerParserTest {
   }
 
   @Test
+  void anAnswerShouldCloseItsPromptsReasoningOnlyIfTheDataDoes() {
+    use("qwen3_5_think");
+    int[] bare = tokenizer.encode("Lima");
+    assertThat(parser.parseLike(bare, prompt, bare).result()).isEqualTo("Lima");
+    assertThat(parser.parseLike(tokenizer.encode("</think>Lima"), prompt, bare).result()).isEmpty();
+  }
+
+  @Test
   void anArgumentWithoutQuotesShouldHaveTheTypeOfItsSchema() {
     use("glm4moe");
     ParsedAnswer answer =

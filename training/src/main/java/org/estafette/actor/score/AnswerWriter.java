@@ -104,8 +104,9 @@ record AnswerWriter(AnswerParser parser, int context, int limit) {
     }
 
     Answer answer() {
-      return new Answer(
-          right.question(), right.expected(), parser.parse(prompt, tokens), tokens, ended);
+      ParsedAnswer written =
+          ended ? parser.parseLike(right.tokens(), prompt, tokens) : parser.parse(prompt, tokens);
+      return new Answer(right.question(), right.expected(), written, tokens, ended);
     }
   }
 

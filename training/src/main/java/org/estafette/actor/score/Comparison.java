@@ -60,7 +60,9 @@ record Comparison(
   @Override
   public boolean isRight(Answer answer) {
     Object given = value.apply(answer.written().result());
-    return given != null && answer.accepted().stream().map(ofExpected).anyMatch(given::equals);
+    return given != null
+        && !answer.written().reasoningOpen()
+        && answer.accepted().stream().map(ofExpected).anyMatch(given::equals);
   }
 
   @Override

@@ -188,7 +188,7 @@ public final class Scoring {
 
   private Answer asExpected(Question question) {
     int[] tokens = parser.untilStop(question.answer());
-    ParsedAnswer parsed = parser.parse(question.prompt(), tokens);
+    ParsedAnswer parsed = parser.parseLike(tokens, question.prompt(), tokens);
     return new Answer(question, parsed, parsed, tokens, true);
   }
 

@@ -87,7 +87,8 @@ final class ChosenQuestion {
     if (excess > 0) {
       question = "…" + question.substring(question.offsetByCodePoints(0, excess));
     }
-    return new HeldOutQuestion(question, parser.parse(prompt, expected).shown(), before);
+    return new HeldOutQuestion(
+        question, parser.parseLike(expected, prompt, expected).shown(), before);
   }
 
   /** The likeliest answer, ending in "…" if it is cut off after {@code limit} tokens or fewer. */
@@ -105,7 +106,7 @@ final class ChosenQuestion {
       answer = greedy(generator, prompt, most);
     }
     lastWasCut = answer.length == most;
-    String shown = parser.parse(prompt, answer).shown();
+    String shown = parser.parseLike(expected, prompt, answer).shown();
     // The last character may still lack some bytes.
     return lastWasCut ? shown.replaceFirst("\uFFFD+$", "").strip() + " …" : shown;
   }

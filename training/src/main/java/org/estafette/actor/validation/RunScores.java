@@ -72,7 +72,7 @@ final class RunScores {
         before = null;
         FlatVector parameters = parts.model().initialParameters();
         try {
-          before = new Saved(questions.checksum(), measure(questions, parameters, "before"));
+          before = new Saved(questions.checksum(), measure(questions, parameters, "before.jsonl"));
         } finally {
           Pages.release(parameters);
         }
@@ -81,22 +81,22 @@ final class RunScores {
   }
 
   void measureFinal(ModelAt model) {
-    attempt(questions -> after = measure(questions, model.dense(), "after"));
+    attempt(questions -> after = measure(questions, model.dense(), "after.jsonl"));
   }
 
-  private TaskScore measure(Scoring questions, FlatVector parameters, String when) {
+  private TaskScore measure(Scoring questions, FlatVector parameters, String file) {
     List<Answer> answers =
         scorer.with(parameters, loaded -> questions.answers(loaded.generator(), _ -> {}));
-    keep(Marked.notYet(answers), when);
+    keep(Marked.notYet(answers), file);
     Marked marked = questions.mark(answers, line -> output.add(told(line)));
-    keep(marked, when);
+    keep(marked, file);
     return marked.score(questions.leftOut());
   }
 
-  private void keep(Marked answers, String when) {
+  private void keep(Marked answers, String file) {
     try {
       if (keepsAnswers) {
-        AnswerFile.write(Files.createDirectories(folder).resolve(when + ".jsonl"), answers);
+        AnswerFile.write(Files.createDirectories(folder).resolve(file), answers);
       }
     } catch (IOException e) {
       LOG.warn("the answers are not written to {}, training continues: {}", folder, e.toString());
