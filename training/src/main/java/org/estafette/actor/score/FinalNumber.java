@@ -15,6 +15,9 @@ final class FinalNumber {
   /** Characters on each side of a number that decide whether it stands alone. */
   private static final int REACH = 40;
 
+  /** The "x = " that may stand before a number. */
+  private static final String NAMED = "(?:\\p{L} ?= ?)?";
+
   /** GSM8K's mark, unless it begins a heading, or words. */
   private static final Pattern ANNOUNCEMENT =
       Pattern.compile(
@@ -22,31 +25,49 @@ final class FinalNumber {
               + "(?:(?:about|approximately) |\\p{L} ?= ?)?");
 
   private static final Pattern FORMULA_BEFORE =
-      Pattern.compile(
-          "(?:[+*/^±√<>≤≥≠]|[<>!]=|\\S ?-|\\\\[a-zA-Z]+|\\b(?:sqrt|log|ln|sin|cos|tan|not)"
-              + "|(?:more|less|greater|fewer) than) ?[({\\[]* ?\\z"
-              + "|(?:[(\\[]-?[\\d.]+, |}, ?|\\d:|[\\d%] |\\w[(\\[]|[}\\]]\\{|_\\{?|\\)\\(?)\\z");
+      anyOf(
+          "(?:[+*/^±√<>≤≥≠]|[<>!]=|\\S ?-|\\\\[a-zA-Z]+) ?[({\\[]* ?\\z", // x + 1, \sqrt{3}
+          "\\b(?:sqrt|log|ln|sin|cos|tan) ?[({\\[]* ?\\z",
+          "\\b(?:not|half of|(?:more|less|greater|fewer) than) \\z",
+          "(?:[(\\[]-?[\\d.]+, |}, ?)\\z", // (3, 3)
+          "(?:\\d:|[\\d%] )\\z", // 4:30, 1 2
+          "(?:\\w[(\\[]|-\\(|\\||[}\\]]\\{|_\\{?|\\)\\(?)\\z"); // f(3), -(5), \frac{x}{2}
 
   /** An equation such as "2x + y = 0" that is all of a text or a box is itself the answer. */
   private static final Pattern EQUATION_BEFORE =
       Pattern.compile(
-          "(?:\\A|⟦)(?=[^=]*[-+^/])(?=[^=]*[a-cx-z])(?:[-+*/^()\\d.\\s]|[a-z]{1,2}(?![a-z]))++="
-              + " ?\\z");
+          "(?:\\A|⟦)(?=[^=]*[-+^/])(?=[^=]*[a-cx-z])"
+              + "(?:[-+*/^()\\d.\\s]|[a-z]{1,2}(?![a-z]))++= ?\\z");
 
   private static final Pattern FORMULA_AFTER =
-      Pattern.compile(
-          "[)}]*"
-              + " ?(?:[+*^±√π<>≤≥]|\\.?\\\\[a-zA-Z]|(?:pi|sqrt|squared|cubed|dozen|thousand|million)\\b|[-/]"
-              + " ?[\\d(\\\\]|- [a-z]\\b|/[a-cnx-z]\\b|or"
-              + " (?:more|less|fewer)\\b)|[a-cikMnx-z]{1,2}\\b(?<!in|cc)|:\\d| \\d|\\(|}\\{");
+      anyOf(
+          "[)}]* ?(?:[+*^±√π<>≤≥]|\\.?\\\\[a-zA-Z])", // 1 + x, 3\pi
+          "[)}]* ?(?:[-/] ?[\\d(\\\\]|- [a-z]\\b|/[a-cnx-z]\\b)", // 3-4 and 3/x, but not 3/h
+          " ?(?:pi|sqrt|squared|cubed|dozen|thousand|million|or (?:more|less|fewer))\\b",
+          " (?:and a half|halves|thirds|fourths|fifths|tenths)\\b",
+          "[a-cikMnx-z]{1,2}\\b(?<!in|cc)", // 2x and 5k, but not 5kg
+          ":\\d| \\d|\\(|}\\{");
 
   /** Between two numbers that are both offered. */
   private static final Pattern CHOICE =
-      Pattern.compile(
-          "(?i)(?:[^\\s\\d]* ?\\p{L}*[,.?]? \\(?(?:or(?: maybe| perhaps| possibly)?|maybe|perhaps)"
-              + "|⟧?,? (?:and|to|plus|times|over|out of|divided by)| :) (?:\\p{L} ?= ?)?⟦?"
-              + "|⟧[,; ]*⟦|[,;] ?\\p{L}{1,2} ?= ?");
+      anyOf(
+          "(?i)[^\\s\\d]* ?\\p{L}*[,.?]? \\(?(?:(?:or|maybe|perhaps|possibly) )+" + NAMED + "⟦?",
+          "(?i)⟧?,? (?:and|to|plus|times|over|out of|divided by|:) " + NAMED + "⟦?",
+          "⟧[,; ]*⟦",
+          "[,;] ?\\p{L}{1,2} ?= ?"); // a = 4, b = 5
 
+  /** Between the parts of one quantity, as in "2 hours 30 minutes" or "5 feet and 3 inches". */
+  private static final Pattern COMPOUND =
+      anyOf(
+          "(?i) ?(?:year|month|week|day|hour|hr|h|minute|min)s?(?: and)? ?",
+          "(?i) ?(?:dollar|euro|pound|lb|kg|meter|metre|km|m|feet|foot|ft|°)s?(?: and)? ?");
+
+  /** Before a number that only qualifies the one before it, as in "18 eggs in 3 days". */
+  private static final Pattern QUALIFIER =
+      Pattern.compile("[\\p{L} ]* (?:(?:in|for|per|after|over|every|on|at) |[(\\[][\\p{L} ]*)");
+
+  private static final Pattern RETRACTION =
+      Pattern.compile("(?is)\\b(?:no,|wait,|actually\\b).{0,200}\\d");
   private static final Pattern LIST = Pattern.compile(" ?[,;] ?");
   private static final Pattern BRACKET = Pattern.compile("[)\\]}]");
   private static final Pattern WORD = Pattern.compile(" \\p{L}");
@@ -66,6 +87,18 @@ final class FinalNumber {
   static Optional<Numeral> of(String text, boolean ended) {
     FinalNumber in = new FinalNumber(MathText.plain(text));
     return in.choose(ended).filter(in::standsAlone).map(in.numerals::get);
+  }
+
+  /** Stricter, because a wrong reading of an expected answer would make wrong answers right. */
+  static Optional<Numeral> ofExpected(String text) {
+    FinalNumber in = new FinalNumber(MathText.plain(text));
+    return in.choose(true)
+        .filter(index -> in.standsAlone(index) && !QUALIFIER.matcher(in.gap(index - 1)).matches())
+        .map(in.numerals::get);
+  }
+
+  private static Pattern anyOf(String... patterns) {
+    return Pattern.compile("(?:" + String.join(")|(?:", patterns) + ")");
   }
 
   private Optional<Integer> choose(boolean ended) {
@@ -107,7 +140,9 @@ final class FinalNumber {
     String rest = text.substring(numerals.get(index).end());
     boolean solution = rest.contains("=") && !rest.matches("(?s)(?: \\p{L}+)?(?:[.,!\\n]| \\().*");
     boolean steps = text.startsWith("1. ", at) && rest.contains("2. ");
-    return solution || steps ? Optional.empty() : Optional.of(index);
+    return solution || steps || RETRACTION.matcher(rest).find()
+        ? Optional.empty()
+        : Optional.of(index);
   }
 
   private List<Integer> startingIn(int from, int to) {
@@ -144,6 +179,7 @@ final class FinalNumber {
     }
     // "On day 3, 5 apples are left" is no list.
     return CHOICE.matcher(gap).matches()
+        || COMPOUND.matcher(gap).matches()
         || (LIST.matcher(gap).matches()
             && (!isFollowedBy(WORD, numerals.get(index + 1))
                 || LIST.matcher(gap(index - 1)).matches()));

@@ -22,13 +22,14 @@ final class MathText {
     }
   }
 
-  /** Unicode's normalisation would join these to the digits before them. */
-  private static final List<Rule> SMALL_DIGITS =
+  /** Before boxes are found, and before Unicode's normalisation joins small digits to others. */
+  private static final List<Rule> EARLY_RULES =
       List.of(
           new Rule("[⁻⁰¹²³⁴-⁹]++", "^$0"),
           new Rule("[₀-₉]++", "_$0"),
           new Rule("(?<=\\d)[¼-¾⅐-⅞]", " $0"),
-          new Rule("，", ", "));
+          new Rule("，", ", "),
+          new Rule("\\\\boxed (-?\\d[\\d.]*+)", "\\\\boxed{$1}"));
 
   private static final List<Rule> RULES =
       List.of(
@@ -55,6 +56,7 @@ final class MathText {
           new Rule("\\\\(?:text[a-z]*|math[a-z]+|mbox|boldsymbol)\\s*\\{([^{}]*+)}", "$1"),
           new Rule("\\^\\{\\\\circ}|\\^\\\\circ|\\\\degree", "°"),
           new Rule("\\\\%", "%"),
+          new Rule("\\\\(?:mu|Omega|therefore)", " "),
           new Rule("(?<=\\p{Sc})(\\d[\\d.,]{0,20})[kK]\\b", "$1 thousand"),
           new Rule("(?<=\\p{Sc})(\\d[\\d.,]{0,20})[mM]\\b", "$1 million"),
           new Rule("(?<=\\p{Sc})(\\d[\\d.,]{0,20})(?:B|bn)\\b", "$1 billion"),
@@ -72,7 +74,7 @@ final class MathText {
   private MathText() {}
 
   static String plain(String text) {
-    String normal = Normalizer.normalize(applied(SMALL_DIGITS, text), Normalizer.Form.NFKC);
+    String normal = Normalizer.normalize(applied(EARLY_RULES, text), Normalizer.Form.NFKC);
     StringBuilder ascii = new StringBuilder();
     normal
         .codePoints()

@@ -17,6 +17,6 @@ final class SameNumber implements Judge.Check {
   }
 
   private static Stream<Numeral> accepted(Answer answer) {
-    return answer.accepted().stream().flatMap(text -> FinalNumber.of(text, true).stream());
+    return answer.accepted().stream().flatMap(text -> FinalNumber.ofExpected(text).stream());
   }
 }

@@ -71,6 +71,7 @@ final class JudgeTest {
         .isEqualTo("1110");
     assertThat(marks(number, "-4", "x = −4", "3-4")).isEqualTo("10");
     assertThat(number.lack(answer("none", ""))).startsWith("no number");
+    assertThat(number.lack(answer("18 eggs in 3 days", ""))).startsWith("no number");
     assertThat(number.lack(answer("3:30", ""))).startsWith("no number");
     assertThat(marks(number, "50%", "50", "0.5", "1/2", "0.5 %", "5000%")).isEqualTo("11100");
   }
