@@ -8,6 +8,7 @@ import static org.estafette.format.answer.Specimens.VALUE;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -28,8 +29,14 @@ public final class CallFormat {
   private static final String OBJECT =
       "{\"name\": \"" + TOOL + "\", \"arguments\": " + SPECIMEN.arguments() + "}";
   private static final String TAGGED =
-      "<function=%s><parameter=%s>%s</parameter><parameter=%s>%s</parameter></function>"
-          .formatted(TOOL, KEY, VALUE, NUMBER_KEY, NUMBER);
+      String.format(
+          Locale.ROOT,
+          "<function=%s><parameter=%s>%s</parameter><parameter=%s>%s</parameter></function>",
+          TOOL,
+          KEY,
+          VALUE,
+          NUMBER_KEY,
+          NUMBER);
 
   /** The forms in which data spells calls out in its messages, the strictest first. */
   public static final List<CallFormat> USUAL =

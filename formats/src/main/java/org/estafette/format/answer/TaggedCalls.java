@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -31,8 +32,12 @@ record TaggedCalls(Pattern opening, Markup closing, boolean typed) implements Ca
       return Optional.empty();
     }
     String opening =
-        "\\s*+%s(?<key>[^<>\"]++)(?:(?<text>%s)|%s)"
-            .formatted(beforeKey.regex(), beforeText.regex(), beforeOther.regex());
+        String.format(
+            Locale.ROOT,
+            "\\s*+%s(?<key>[^<>\"]++)(?:(?<text>%s)|%s)",
+            beforeKey.regex(),
+            beforeText.regex(),
+            beforeOther.regex());
     return Optional.of(
         new TaggedCalls(
             Pattern.compile(opening),

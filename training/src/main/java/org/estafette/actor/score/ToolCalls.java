@@ -2,6 +2,7 @@ package org.estafette.actor.score;
 
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -116,7 +117,7 @@ final class ToolCalls implements Judge.Check {
     Set<String> names = new HashSet<>(called);
     names.addAll(tools(answer).names());
     String any = names.stream().map(Pattern::quote).collect(Collectors.joining("|", "(?:", ")"));
-    return Pattern.compile(pattern.formatted(names.isEmpty() ? "(?!)" : any));
+    return Pattern.compile(String.format(Locale.ROOT, pattern, names.isEmpty() ? "(?!)" : any));
   }
 
   private static ToolSchemas tools(Answer answer) {
