@@ -16,6 +16,7 @@ import org.estafette.actor.model.ChatSettings;
 import org.estafette.actor.model.DataSettings;
 import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.session.OpenedRun;
+import org.estafette.notice.Notice;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -166,6 +167,10 @@ public final class TrainingConfig {
 
   void report(Progress now) {
     progress.accept(now);
+  }
+
+  void report(Notice notice) {
+    report(notice.line());
   }
 
   void report(String message) {

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 @SuppressWarnings("ImmutableEnumChecker") // The lists are unmodifiable.
 enum MavenModule {
   TOPOLOGY(List.of("topology")),
-  NATIVE(List.of("platform", "cache", "memory", "kernel", "device", "channel")),
+  NATIVE(List.of("platform", "notice", "cache", "memory", "kernel", "device", "channel")),
   ALGORITHMS(List.of("algorithm", "simulation", "history", "fault"), TOPOLOGY, NATIVE),
   FORMATS(List.of("format"), ALGORITHMS),
   METHODS(List.of("methods", "algorithm.peer.gossip"), FORMATS),

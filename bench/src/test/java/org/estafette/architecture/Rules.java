@@ -48,6 +48,7 @@ final class Rules {
           .and(not(resideInAPackage("org.estafette.methods.format..")));
   private static final String[] NATIVE = {
     "org.estafette.platform..",
+    "org.estafette.notice..",
     "org.estafette.cache..",
     "org.estafette.memory..",
     "org.estafette.kernel..",

@@ -18,6 +18,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
 import org.estafette.platform.Flock;
 
 /**
@@ -135,7 +137,7 @@ public final class Cache {
     return Files.createDirectories(fetched()).resolve("lock");
   }
 
-  private Flock lock(Consumer<String> notices) throws IOException {
+  private Flock lock(Consumer<Notice> notices) throws IOException {
     Path file = lockFile();
     Flock soon = CacheLock.tryFor(file, PATIENCE);
     return soon != null
@@ -143,7 +145,9 @@ public final class Cache {
         : CacheLock.await(
             file,
             () ->
-                notices.accept("cache     waiting for another process, which has locked " + file));
+                notices.accept(
+                    Notice.of(
+                        Label.CACHE, "waiting for another process, which has locked " + file)));
   }
 
   /**
@@ -163,7 +167,7 @@ public final class Cache {
    * @return ends that
    * @throws NoRoomException if they do not fit
    */
-  public Runnable reserve(List<Claim> claims, Consumer<String> notices) throws IOException {
+  public Runnable reserve(List<Claim> claims, Consumer<Notice> notices) throws IOException {
     List<Runnable> uses = new ArrayList<>();
     Runnable release = () -> uses.forEach(Runnable::run);
     try (Flock _ = lock(notices)) {
@@ -192,14 +196,14 @@ public final class Cache {
   }
 
   /** Refuses what {@link #reserve} would refuse, but removes nothing. */
-  public void checkRoom(List<Claim> claims, Consumer<String> notices) throws IOException {
+  public void checkRoom(List<Claim> claims, Consumer<Notice> notices) throws IOException {
     try (Flock _ = lock(notices)) {
       toRemove(claims);
     }
   }
 
   /** Goes back within the bound, after something was added whose size was not known before. */
-  public void trim(Consumer<String> notices) throws IOException {
+  public void trim(Consumer<Notice> notices) throws IOException {
     try (Flock _ = lock(notices)) {
       List<Listed> all = inventory.entries(false);
       long total = all.stream().mapToLong(Listed::bytes).sum();
@@ -297,7 +301,7 @@ public final class Cache {
   /**
    * @param fetching whether fetched files that stay are an error, since they would pile up
    */
-  private static void evict(List<Listed> chosen, boolean fetching, Consumer<String> notices)
+  private static void evict(List<Listed> chosen, boolean fetching, Consumer<Notice> notices)
       throws IOException {
     long freed = 0;
     for (Listed old : chosen) {
@@ -309,14 +313,17 @@ public final class Cache {
           throw e;
         }
         notices.accept(
-            "caution   cannot remove " + old.entry().path() + " (" + UserCache.reason(e) + ")");
+            Notice.caution(
+                "cannot remove " + old.entry().path() + " (" + UserCache.reason(e) + ")"));
       }
     }
     if (freed > 0) {
       notices.accept(
-          "cache     removed "
-              + Sizes.bytes(freed)
-              + " that no run uses, to make room; see `estafette cache`");
+          Notice.of(
+              Label.CACHE,
+              "removed "
+                  + Sizes.bytes(freed)
+                  + " that no run uses, to make room; see `estafette cache`"));
     }
   }
 
@@ -346,7 +353,7 @@ public final class Cache {
   }
 
   /** Removes the chosen entries, unless they are in use. */
-  public List<Cleaned> clean(Predicate<CacheEntry> chosen, Consumer<String> notices)
+  public List<Cleaned> clean(Predicate<CacheEntry> chosen, Consumer<Notice> notices)
       throws IOException {
     List<Cleaned> results = new ArrayList<>();
     if (list().isEmpty()) {

@@ -20,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import org.estafette.cache.Cache.Claim;
 import org.estafette.cache.Cache.Cleaned;
 import org.estafette.cache.Cache.Listed;
+import org.estafette.notice.Notices;
 import org.estafette.platform.Flock;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -90,7 +91,8 @@ final class CacheTest {
 
   private Runnable add(Cache cache, int digit, long bytes) throws IOException {
     Runnable release =
-        cache.reserve(List.of(claim(CacheKind.BASE, base(digit), bytes)), notices::add);
+        cache.reserve(
+            List.of(claim(CacheKind.BASE, base(digit), bytes)), Notices.asLines(notices::add));
     CacheFiles.write(dir.resolve(base(digit)), part -> Files.write(part, new byte[(int) bytes]));
     return release;
   }
@@ -105,7 +107,7 @@ final class CacheTest {
   /** Tokens of an earlier release, in a folder in which a run of this one has looked for others. */
   private Path tokens(int second) throws IOException {
     Claim other = claim(CacheKind.TOKENS, "runs/tokens/" + "b".repeat(20), 0);
-    cache(Long.MAX_VALUE).reserve(List.of(other), notices::add).run();
+    cache(Long.MAX_VALUE).reserve(List.of(other), Notices.asLines(notices::add)).run();
     return file("runs/tokens/" + "a".repeat(20) + "/training.bin", second);
   }
 
@@ -137,12 +139,14 @@ final class CacheTest {
   void whatIsInUseShouldStayAndMayExceedTheBound() throws IOException {
     Runnable first = add(cache(SIZE), 1, SIZE);
     Runnable large = add(cache(SIZE), 2, 5 * SIZE);
-    assertThat(cache(SIZE).clean(_ -> true, notices::add)).hasSize(2).noneMatch(Cleaned::removed);
+    assertThat(cache(SIZE).clean(_ -> true, Notices.asLines(notices::add)))
+        .hasSize(2)
+        .noneMatch(Cleaned::removed);
     large.run();
-    cache(SIZE).trim(notices::add);
+    cache(SIZE).trim(Notices.asLines(notices::add));
     assertThat(cache(SIZE).list()).extracting(Listed::bytes).containsExactly((long) SIZE);
     first.run();
-    assertThat(cache(SIZE).clean(_ -> true, notices::add))
+    assertThat(cache(SIZE).clean(_ -> true, Notices.asLines(notices::add)))
         .singleElement()
         .matches(Cleaned::removed);
     assertThat(cache(SIZE).list()).isEmpty();
@@ -152,9 +156,9 @@ final class CacheTest {
   void filesToFetchShouldOnlyBeRefusedForOtherFetchedFiles() throws IOException {
     Runnable base = add(cache(SIZE), 1, 5 * SIZE);
     Claim data = claim(CacheKind.FETCHED, "cache/files/" + "1".repeat(32), SIZE);
-    Runnable fetching = cache(SIZE).reserve(List.of(data), notices::add);
+    Runnable fetching = cache(SIZE).reserve(List.of(data), Notices.asLines(notices::add));
     Claim more = claim(CacheKind.FETCHED, "cache/files/" + "2".repeat(32), 1);
-    assertThatThrownBy(() -> cache(SIZE).reserve(List.of(more), notices::add))
+    assertThatThrownBy(() -> cache(SIZE).reserve(List.of(more), Notices.asLines(notices::add)))
         .isInstanceOfSatisfying(
             NoRoomException.BeyondBound.class, e -> assertThat(e.busy).isEqualTo(SIZE));
     base.run();
@@ -182,9 +186,11 @@ final class CacheTest {
     free = 1;
     String name = "cache/files/" + "2".repeat(32);
     List<Claim> large = List.of(claim(CacheKind.FETCHED, name, 2 * SIZE));
-    assertThatThrownBy(() -> cache(100 * SIZE).reserve(large, notices::add))
+    assertThatThrownBy(() -> cache(100 * SIZE).reserve(large, Notices.asLines(notices::add)))
         .isInstanceOf(NoRoomException.BeyondDisk.class);
-    cache(100 * SIZE).reserve(List.of(claim(CacheKind.FETCHED, name, SIZE)), notices::add).run();
+    cache(100 * SIZE)
+        .reserve(List.of(claim(CacheKind.FETCHED, name, SIZE)), Notices.asLines(notices::add))
+        .run();
     assertThat(fetched).doesNotExist();
     assertThat(base).exists();
   }
@@ -199,7 +205,7 @@ final class CacheTest {
             file("cache/cuda/driver-550/nvrtc-12/a.cubin", 1),
             file("cache/classes-mine.jsa", 1));
     add(cache(0), 1, SIZE).run();
-    assertThat(cache(0).clean(_ -> true, notices::add)).hasSize(1);
+    assertThat(cache(0).clean(_ -> true, Notices.asLines(notices::add))).hasSize(1);
     assertThat(own).allMatch(Files::exists);
   }
 
@@ -220,8 +226,8 @@ final class CacheTest {
   void aWaitForTheLockShouldBeAnnounced() throws IOException {
     Flock other = lockAsAnotherProcess();
     cache(0)
-        .trim(line -> {
-          notices.add(line);
+        .trim(notice -> {
+          notices.add(notice.line());
           other.close();
         });
     assertThat(notices).singleElement().asString().contains("waiting for another process");
@@ -243,11 +249,11 @@ final class CacheTest {
   void aPartShouldStayWhileItsLockIsTakenAndGoAfterwards() throws IOException {
     Path part = file(base(1) + ".part-1", 1);
     try (CacheLock _ = CacheLock.take(dir.resolve(base(1)), () -> {})) {
-      assertThat(cache(0).clean(_ -> true, notices::add))
+      assertThat(cache(0).clean(_ -> true, Notices.asLines(notices::add)))
           .singleElement()
           .matches(c -> c.listed().inUse());
     }
-    cache(0).clean(_ -> true, notices::add);
+    cache(0).clean(_ -> true, Notices.asLines(notices::add));
     assertThat(part.getParent()).isEmptyDirectory();
   }
 
@@ -258,10 +264,10 @@ final class CacheTest {
     try (Arena arena = Arena.ofConfined();
         FileChannel in = FileChannel.open(base)) {
       var _ = in.map(FileChannel.MapMode.READ_ONLY, 0, SIZE, arena);
-      cache(0).trim(notices::add);
+      cache(0).trim(Notices.asLines(notices::add));
       assertThat(base).exists();
     }
-    cache(0).trim(notices::add);
+    cache(0).trim(Notices.asLines(notices::add));
     assertThat(base).doesNotExist();
   }
 
@@ -303,7 +309,9 @@ final class CacheTest {
       others.add(file(name, 1));
     }
     others.add(Files.write(dir.resolve("cache/digests/" + "4".repeat(32)), new byte[10 * SIZE]));
-    assertThat(cache(0).clean(_ -> true, notices::add)).isNotEmpty().allMatch(Cleaned::removed);
+    assertThat(cache(0).clean(_ -> true, Notices.asLines(notices::add)))
+        .isNotEmpty()
+        .allMatch(Cleaned::removed);
     assertThat(others).allMatch(Files::exists);
     assertThat(cache(0).list()).isEmpty();
   }
@@ -329,7 +337,7 @@ final class CacheTest {
     Files.createSymbolicLink(dir.resolve("runs"), dir.resolve("moved"));
     assertThat(cache(0).list()).extracting(Listed::bytes).containsExactly((long) SIZE);
     assertThat(cache(0).links()).containsExactly(dir.resolve("cache/bases"));
-    cache(0).clean(_ -> true, notices::add);
+    cache(0).clean(_ -> true, Notices.asLines(notices::add));
     assertThat(fetched.getParent()).doesNotExist();
     assertThat(outside).allMatch(Files::exists);
   }
@@ -337,7 +345,7 @@ final class CacheTest {
   @Test
   void aMissingCacheShouldBeEmptyAndStayMissing() throws IOException {
     assertThat(cache(0).list()).isEmpty();
-    assertThat(cache(0).clean(_ -> true, notices::add)).isEmpty();
+    assertThat(cache(0).clean(_ -> true, Notices.asLines(notices::add))).isEmpty();
     assertThat(dir).isEmptyDirectory();
   }
 }

@@ -14,6 +14,7 @@ import org.estafette.cache.CacheEntry;
 import org.estafette.cache.CacheKind;
 import org.estafette.cache.UserCache;
 import org.estafette.format.chat.VisibleText;
+import org.estafette.notice.Notices;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -81,7 +82,7 @@ final class CacheCommand implements Callable<Integer> {
         results =
             cache.clean(
                 entry -> names.isEmpty() ? entry.kind() != CacheKind.ENGINE : isNamed(entry),
-                line -> System.err.println("  " + line));
+                Notices.printer(System.err));
       } catch (IOException e) {
         throw new ConfigException(
             "cannot clean " + cache.folder() + ": " + UserCache.reason(e) + "; nothing was removed",

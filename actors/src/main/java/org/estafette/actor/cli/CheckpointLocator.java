@@ -3,11 +3,13 @@ package org.estafette.actor.cli;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Collectors;
 import org.estafette.actor.checkpoint.CheckpointException;
 import org.estafette.actor.checkpoint.CheckpointStore;
 import org.estafette.actor.checkpoint.StoredCheckpoint;
 import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.run.StateCheckpoints;
+import org.estafette.notice.Notice;
 
 /**
  * Finds the checkpoint that a path refers to: the path itself, or the newest checkpoint of a run
@@ -29,7 +31,10 @@ final class CheckpointLocator {
               + " has no intact checkpoint"
               + (search.corrupt().isEmpty()
                   ? ""
-                  : ":\n" + String.join("\n", StateCheckpoints.reports(search))));
+                  : ":\n"
+                      + StateCheckpoints.reports(search).stream()
+                          .map(Notice::line)
+                          .collect(Collectors.joining("\n"))));
     }
     return checkpoint;
   }

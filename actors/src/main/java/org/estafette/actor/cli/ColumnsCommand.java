@@ -10,6 +10,8 @@ import org.estafette.actor.config.ConfigReader;
 import org.estafette.algorithm.method.OptionValues;
 import org.estafette.format.data.TableColumns;
 import org.estafette.format.data.TableProvider;
+import org.estafette.notice.Notice;
+import org.estafette.notice.Notices;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -53,7 +55,7 @@ final class ColumnsCommand implements Callable<Integer> {
     OptionValues values = ConfigReader.read(null, settings).data().kind().values();
     try {
       TableColumns columns =
-          TableProvider.ofSite(data.toString(), values, line -> System.err.println("  " + line));
+          TableProvider.ofSite(data.toString(), values, Notices.printer(System.err));
       System.out.println(columns.json(true));
       set.forEach(ColumnsCommand::remind);
     } catch (IllegalArgumentException e) {
@@ -65,9 +67,11 @@ final class ColumnsCommand implements Callable<Integer> {
   private static void remind(String setting) {
     if (READING.contains(ConfigReader.currentName(setting.split("=", 2)[0].strip()))) {
       System.err.println(
-          "  note      this site's `estafette node` needs it too: --set '"
-              + setting.replace("'", "'\\''")
-              + "'");
+          Notice.note(
+                  "this site's `estafette node` needs it too: --set '"
+                      + setting.replace("'", "'\\''")
+                      + "'")
+              .indented());
     }
   }
 }

@@ -8,6 +8,7 @@ import java.util.List;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.tokenizer.ChatMessage;
 import org.estafette.algorithm.tokenizer.Tokenizer;
+import org.estafette.notice.Notice;
 import org.estafette.platform.Platform;
 
 /** A chat with a model, formatted by its chat template. */
@@ -54,7 +55,8 @@ final class Conversation {
     while (prompt.length > room && messages.size() > kept + 1) {
       messages.subList(kept, kept + 2).clear();
       notices.println(
-          "  note      the context is full: the oldest question and answer are forgotten");
+          Notice.note("the context is full: the oldest question and answer are forgotten")
+              .indented());
       prompt = prompt();
     }
     messages.add(new ChatMessage("assistant", answer.to(prompt)));

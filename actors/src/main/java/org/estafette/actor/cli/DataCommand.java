@@ -15,7 +15,6 @@ import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.estafette.actor.cli.progress.ProgressDisplay;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.config.Notices;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.feed.Datasets;
 import org.estafette.actor.model.ChatSettings;
@@ -25,6 +24,8 @@ import org.estafette.format.chat.ChatTally;
 import org.estafette.format.chat.EncodedRecord;
 import org.estafette.format.chat.EncodedRecord.Fate;
 import org.estafette.format.data.ChatData;
+import org.estafette.notice.Notice;
+import org.estafette.notice.Notices;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -106,7 +107,7 @@ final class DataCommand {
       PrintStream notes = json ? System.err : System.out;
       ReadProgressPrinter progress = new ReadProgressPrinter(System.err, plain);
       // Data that holds no chats is opened twice.
-      Consumer<String> once = Notices.once(line -> notes.println("  " + line));
+      Consumer<Notice> once = Notices.once(Notices.printer(notes));
       try (ChatData found = ChatSettings.open(config, false, progress, once).orElse(null)) {
         if (found != null) {
           showChats(found, config.model().context());

@@ -327,7 +327,7 @@ final class DoctorCommand implements Callable<Integer> {
     try (WorkerDevices devices =
         WorkerDevices.open(
             new Processors("auto", config.device().precision()),
-            line -> print("note", "device", line.replaceFirst("^caution +", "")))) {
+            notice -> print("note", "device", notice.text()))) {
       report(true, "device", "auto selects " + devices.describe());
     }
   }

@@ -7,6 +7,7 @@ import org.estafette.actor.plan.Circumstance;
 import org.estafette.actor.plan.Facts;
 import org.estafette.actor.run.RunParts;
 import org.estafette.algorithm.data.ReadProgress;
+import org.estafette.notice.Notice;
 import picocli.CommandLine;
 
 /** What {@code train} would make of its options, for commands that measure its defaults. */
@@ -19,12 +20,12 @@ public final class DryRun {
    * @param arguments options that {@code train} shares with {@code simulate}
    * @param notices receives the cautions and notes that {@code train} would print
    */
-  public static RunParts open(List<String> arguments, Consumer<String> notices) throws IOException {
+  public static RunParts open(List<String> arguments, Consumer<Notice> notices) throws IOException {
     TrainingOptions options = new TrainingOptions();
     new CommandLine(options).parseArgs(arguments.toArray(String[]::new));
     MachineSetup setup =
         new MachineSetup(options, true, false, 0, Facts.of(Circumstance.OPEN_LENGTH));
-    SettingNotes.of(options, setup.run().config()).forEach(line -> notices.accept(line.strip()));
+    SettingNotes.of(options, setup.run().config()).forEach(notices);
     return setup.fit(ReadProgress.NONE, notices);
   }
 }

@@ -8,6 +8,8 @@ import org.estafette.actor.python.EnginePython;
 import org.estafette.actor.python.Gpus;
 import org.estafette.actor.python.Interpreter;
 import org.estafette.actor.python.TorchBuild;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
 import org.estafette.platform.Gpu;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -39,7 +41,7 @@ final class EngineCommand implements Callable<Integer> {
     if (Gpus.present().isEmpty()) {
       System.out.println("  gpu       none");
     }
-    Gpus.cautions().forEach(caution -> System.out.println("  caution   " + caution));
+    Gpus.cautions().forEach(caution -> System.out.println(Notice.caution(caution).indented()));
     EnginePython.Found found = EnginePython.find();
     found.seen().forEach(python -> System.out.println("  python    " + python.describe()));
     List<Interpreter> usable = found.usable();
@@ -82,7 +84,7 @@ final class EngineCommand implements Callable<Integer> {
       InstallPrinter printer = new InstallPrinter(System.out, false);
       install.describe().forEach(printer::line);
       if (install.isInstalled()) {
-        printer.line("ready     it is installed already");
+        printer.line(Notice.of(Label.READY, "it is installed already"));
       } else if (dryRun) {
         install.checkRoom();
       } else {

@@ -13,6 +13,8 @@ import org.estafette.actor.python.EngineInstall;
 import org.estafette.actor.python.EnginePython;
 import org.estafette.actor.record.PlainText;
 import org.estafette.format.download.Retries;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
 import org.estafette.platform.Platform;
 import org.estafette.platform.Terminal;
 import org.jspecify.annotations.Nullable;
@@ -91,7 +93,8 @@ final class EngineOffer implements BiPredicate<String, Boolean> {
     }
     Runnable resume = ProgressDisplay.pause();
     try {
-      printer.line("engine    " + PlainText.line(why, PlainText.REASON)); // It may quote a run.
+      printer.line(
+          Notice.of(Label.ENGINE, PlainText.line(why, PlainText.REASON))); // It may quote a run.
       install.describe().forEach(printer::line);
       install.checkRoom();
       if (!agrees(install)) {
@@ -100,7 +103,7 @@ final class EngineOffer implements BiPredicate<String, Boolean> {
       printer.install(install);
       return true;
     } catch (IOException e) {
-      printer.line("caution   " + String.valueOf(e.getMessage()).replace("\n", "\n            "));
+      printer.line(Notice.caution(String.valueOf(e.getMessage())).aligned());
       return false;
     } finally {
       resume.run();
@@ -117,7 +120,7 @@ final class EngineOffer implements BiPredicate<String, Boolean> {
       if (answer == null) {
         out.println();
         install.noteUnanswered();
-        printer.line("engine    not installed, since nobody has answered" + LATER);
+        printer.line(Notice.of(Label.ENGINE, "not installed, since nobody has answered" + LATER));
         return false;
       }
       if (answer.matches("y|yes") || (enterAgrees && answer.isEmpty())) {
@@ -125,7 +128,8 @@ final class EngineOffer implements BiPredicate<String, Boolean> {
       }
       if (answer.matches("n|no")) {
         install.decline();
-        printer.line("engine    not installed, and you will not be asked again" + LATER);
+        printer.line(
+            Notice.of(Label.ENGINE, "not installed, and you will not be asked again" + LATER));
         return false;
       }
     }

@@ -44,6 +44,8 @@ import org.estafette.format.data.SplitUse;
 import org.estafette.format.data.UnreadableDataException;
 import org.estafette.format.model.ModelFolder;
 import org.estafette.memory.Float32Vector;
+import org.estafette.notice.Notice;
+import org.estafette.notice.Topic;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -177,8 +179,10 @@ final class EvaluateCommand implements Callable<Integer> {
     boolean other = !config.data().paths().equals(trained);
     if (other && config.data().paths().stream().anyMatch(trained::contains)) {
       System.err.println(
-          "  caution   the run has trained on some of this data, which is measured in full; leave"
-              + " out --data to measure only what the run held out");
+          Notice.caution(
+                  "the run has trained on some of this data, which is measured in full; leave"
+                      + " out --data to measure only what the run held out")
+              .indented());
     }
     // Any other model is measured on the validation or test files of a data set, too.
     other |= data != null && DataSettings.hasHeldOutFiles(config);
@@ -536,9 +540,9 @@ final class EvaluateCommand implements Callable<Integer> {
   }
 
   /** The options of the run's transform have no effect only because this command leaves it out. */
-  private static void tell(String notice) {
-    if (!notice.contains("(needs data.transform = ")) {
-      System.err.println(notice);
+  private static void tell(Notice notice) {
+    if (notice.topic() != Topic.UNUSED_TRANSFORM) {
+      System.err.println(notice.line());
     }
   }
 

@@ -19,6 +19,8 @@ import org.estafette.algorithm.data.Example;
 import org.estafette.algorithm.data.ExampleDataset;
 import org.estafette.format.model.ModelArchitecture;
 import org.estafette.kernel.ComputeThreads;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,10 +30,6 @@ import org.slf4j.LoggerFactory;
  */
 final class ExpectedTime {
   private static final Logger LOG = LoggerFactory.getLogger(ExpectedTime.class);
-
-  static final String LABEL = "  time      ";
-
-  private static final String UNKNOWN = LABEL + "unknown before the first steps, because ";
 
   /** For the cluster's start, the JVM's warm-up and the last checkpoint. */
   private static final double START_SECONDS = 10;
@@ -65,19 +63,19 @@ final class ExpectedTime {
   }
 
   /** The line of a dry run: the time, or why it is unknown. */
-  static String ofDryRun(RunParts parts) {
+  static Notice ofDryRun(RunParts parts) {
     Optional<String> obstacle = obstacle(parts);
     if (obstacle.isPresent()) {
-      return UNKNOWN + obstacle.get();
+      return Estimate.unknown(obstacle.get()).notice();
     }
     ExpectedTime time = new ExpectedTime(parts, cost(parts));
     return time.ofToken * time.tokens() < TRIFLE && parts.budget().steps() < FEW_STEPS
-        ? LABEL + "less than a minute"
-        : time.tried(DRY_RUN_SECONDS);
+        ? Notice.of(Label.TIME, "less than a minute")
+        : time.tried(DRY_RUN_SECONDS).notice();
   }
 
   /** The line of a run that is about to start, if it is worth a trial and that tells the time. */
-  static Optional<String> ofRun(RunParts parts) {
+  static Optional<Notice> ofRun(RunParts parts) {
     // A GPU's first steps come about as soon as a trial's, and tell more.
     if (obstacle(parts).isPresent() || !parts.engine().gpus(workers(parts)).isEmpty()) {
       return Optional.empty();
@@ -87,7 +85,7 @@ final class ExpectedTime {
         time.ofToken * parts.budget().tokensPerStep() >= SLOW_STEP
             && time.ofToken * parts.config().tokens() >= LONG_RUN;
     return worth
-        ? Optional.of(time.tried(RUN_SECONDS)).filter(line -> !line.startsWith(UNKNOWN))
+        ? Optional.of(time.tried(RUN_SECONDS)).filter(Estimate::known).map(Estimate::notice)
         : Optional.empty();
   }
 
@@ -154,7 +152,7 @@ final class ExpectedTime {
     return trained + work.first() + work.during(trained, workers(parts)) + work.last();
   }
 
-  private String tried(double seconds) {
+  private Estimate tried(double seconds) {
     Engine engine = parts.engine();
     int workers = workers(parts);
     int gpus = engine.gpus(workers).size();
@@ -168,20 +166,31 @@ final class ExpectedTime {
     } catch (RuntimeException e) {
       // The run may work all the same, and says best what is wrong if it does not.
       LOG.warn("the trial of speed failed", e);
-      return UNKNOWN + "a trial failed: " + e.getMessage();
+      return Estimate.unknown("a trial failed: " + e.getMessage());
     }
     if (Double.isNaN(speed)) {
-      return UNKNOWN + "the speed of a trial did not settle; the machine may be busy";
+      return Estimate.unknown("the speed of a trial did not settle; the machine may be busy");
     }
     // Workers on one GPU or in one process take turns.
     double together =
         gpus > 0 || engine.site() == Engine.Site.PROCESS
             ? Math.max(1, gpus)
             : Math.clamp((double) ConfiguredThreads.processors() / threads, 1, workers);
-    return LABEL
-        + "about "
-        + NumberFormats.roughDuration(START_SECONDS + ofToken * tokens() / speed / together)
-        + " for the whole run on this machine, by a short trial; "
-        + (gpus > 0 ? "on a GPU that is only a rough guess" : "it may be half or twice that");
+    return new Estimate(
+        true,
+        "about "
+            + NumberFormats.roughDuration(START_SECONDS + ofToken * tokens() / speed / together)
+            + " for the whole run on this machine, by a short trial; "
+            + (gpus > 0 ? "on a GPU that is only a rough guess" : "it may be half or twice that"));
+  }
+
+  private record Estimate(boolean known, String text) {
+    static Estimate unknown(String why) {
+      return new Estimate(false, "unknown before the first steps, because " + why);
+    }
+
+    Notice notice() {
+      return Notice.of(Label.TIME, text);
+    }
   }
 }

@@ -37,6 +37,7 @@ import org.estafette.kernel.WeightFormat;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.StoredMatrix;
 import org.estafette.memory.TensorSpec;
+import org.estafette.notice.Notice;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -139,7 +140,7 @@ final class ExportCommand implements Callable<Integer> {
   }
 
   private static void caution(String text) {
-    System.err.println("  caution   " + text);
+    System.err.println(Notice.caution(text).indented());
   }
 
   private void writeGguf() throws IOException {
@@ -227,7 +228,7 @@ final class ExportCommand implements Callable<Integer> {
       tokenizer = folder.tokenizer().files();
     } else {
       System.err.println(
-          "  caution   " + folder.path() + " has no tokenizer, so the export has none");
+          Notice.caution(folder.path() + " has no tokenizer, so the export has none").indented());
     }
     Map<String, byte[]> files = new TreeMap<>(GenerationConfig.complete(tokenizer, config));
     files.put(ModelTerms.CARD, card.text(target).getBytes(StandardCharsets.UTF_8));
@@ -278,9 +279,12 @@ final class ExportCommand implements Callable<Integer> {
     Map<String, byte[]> files = found == null ? Map.of() : ProcessorFiles.in(found);
     if (files.isEmpty()) {
       System.err.println(
-          "  caution   found no processor_config.json or preprocessor_config.json in "
-              + original
-              + "; copy them from the published model if the export is to read more than text");
+          Notice.caution(
+                  "found no processor_config.json or preprocessor_config.json in "
+                      + original
+                      + "; copy them from the published model if the export is to read more than"
+                      + " text")
+              .indented());
     }
     return files;
   }

@@ -8,6 +8,8 @@ import org.estafette.actor.record.FineTuneResult;
 import org.estafette.actor.record.HeldOutQuestion;
 import org.estafette.actor.record.TaskScore;
 import org.estafette.actor.record.TaskScores;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
 import org.jspecify.annotations.Nullable;
 
 /** Prints what a fine-tune has achieved: answers and losses before and after, and any warning. */
@@ -64,8 +66,7 @@ final class FineTunePrinter {
   }
 
   static void warnings(PrintStream out, List<String> warnings) {
-    warnings.forEach(
-        text -> out.println("  warning   " + text.replace("\n", "\n" + " ".repeat(12))));
+    warnings.forEach(text -> out.println(Notice.of(Label.WARNING, text).aligned().indented()));
   }
 
   /**

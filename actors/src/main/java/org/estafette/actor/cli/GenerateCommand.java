@@ -46,6 +46,8 @@ import org.estafette.format.model.ModelFolder;
 import org.estafette.kernel.KernelWarmUp;
 import org.estafette.kernel.WeightFormat;
 import org.estafette.memory.Float32Vector;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
 import org.estafette.platform.ConsoleInput;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -234,7 +236,7 @@ final class GenerateCommand implements Callable<Integer> {
     private void load(ModelFolder folder, TorchDevices devices) throws IOException {
       closers.push(devices::close);
       if (speed) {
-        tell("device    " + devices.facts(1).get("device"));
+        tell(Notice.of(Label.DEVICE, devices.facts(1).get("device")));
       }
       generator = inTorch(devices, map(folder));
     }
@@ -248,7 +250,7 @@ final class GenerateCommand implements Callable<Integer> {
       MappedModel weights = inference.map(folder);
       closers.push(weights::close);
       if (speed) {
-        tell("base      " + weights.describe());
+        tell(Notice.of(Label.BASE, weights.describe()));
       }
       return weights;
     }
@@ -308,8 +310,8 @@ final class GenerateCommand implements Callable<Integer> {
     }
   }
 
-  private static void tell(String line) {
-    System.err.println("  " + line);
+  private static void tell(Notice notice) {
+    System.err.println(notice.indented());
   }
 
   private static int[] beginning(Tokenizer tokenizer, String start) {
@@ -339,9 +341,9 @@ final class GenerateCommand implements Callable<Integer> {
             generator, context, input, parser.stops(), new Printer(stream::next, stream::end, out));
     ParsedAnswer answer = parser.parse(input, written);
     if (written.length == tokens) {
-      tell("caution   the answer was cut off; --tokens sets the limit");
+      tell(Notice.caution("the answer was cut off; --tokens sets the limit"));
     } else if (answer.result().isEmpty()) {
-      tell("caution   the answer is empty: the model has ended its turn without a text");
+      tell(Notice.caution("the answer is empty: the model has ended its turn without a text"));
     }
     return answer.content();
   }
@@ -352,12 +354,13 @@ final class GenerateCommand implements Callable<Integer> {
     int read = Math.min(text.length, context);
     if (read < text.length) {
       tell(
-          String.format(
-              Locale.ROOT,
-              "caution   the prompt has %,d tokens, and the model's context %,d: it reads only the"
-                  + " end",
-              text.length,
-              context));
+          Notice.caution(
+              String.format(
+                  Locale.ROOT,
+                  "the prompt has %,d tokens, and the model's context %,d: it reads only the"
+                      + " end",
+                  text.length,
+                  context)));
     }
     GenerationSpeed timed = new GenerationSpeed(read, System::nanoTime);
     int[] answer =
@@ -373,8 +376,9 @@ final class GenerateCommand implements Callable<Integer> {
     printer.end();
     if (chat && read == text.length && read + answer.length > context) {
       tell(
-          "caution   the answer has outgrown the context, and lost sight of the prompt's"
-              + " beginning");
+          Notice.caution(
+              "the answer has outgrown the context, and lost sight of the prompt's"
+                  + " beginning"));
     }
     if (speed) {
       System.err.println("  speed     " + timed.describe());

@@ -14,6 +14,7 @@ import org.estafette.format.model.BaseFormat;
 import org.estafette.format.model.ModelFolder;
 import org.estafette.kernel.ComputeThreads;
 import org.estafette.kernel.WeightFormat;
+import org.estafette.notice.Notices;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -92,8 +93,6 @@ final class InferenceOptions {
   /** A folder's model in the format that was asked for, or else that its adapter was trained on. */
   MappedModel map(ModelFolder folder) throws IOException {
     return new MappedModel(
-        folder,
-        format == null ? BaseFormat.of(folder) : given(),
-        line -> System.err.println("  " + line));
+        folder, format == null ? BaseFormat.of(folder) : given(), Notices.printer(System.err));
   }
 }

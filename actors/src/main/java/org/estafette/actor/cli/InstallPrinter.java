@@ -5,6 +5,8 @@ import java.io.PrintStream;
 import org.estafette.actor.python.EngineInstall;
 import org.estafette.actor.python.Interpreter;
 import org.estafette.cache.Sizes;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
 import org.estafette.platform.Platform;
 
 /** Shows an installation: in a terminal with a line that is updated, elsewhere one now and then. */
@@ -27,27 +29,27 @@ final class InstallPrinter implements EngineInstall.Listener {
     try {
       Interpreter python = install.run(this);
       String time = Sizes.seconds((System.nanoTime() - began) / 1e9);
-      line("ready     after " + time + ": " + python.describe());
+      line(Notice.of(Label.READY, "after " + time + ": " + python.describe()));
     } finally {
       clear();
     }
   }
 
   @Override
-  public void line(String text) {
+  public void line(Notice notice) {
     clear();
-    out.println("  " + text);
+    out.println(notice.indented());
     printedAt = System.nanoTime();
   }
 
   @Override
-  public void progress(String text) {
+  public void progress(Notice notice) {
     if (!plain && Platform.current().terminal().isInteractive()) {
-      out.print(CLEAR + "  " + text);
+      out.print(CLEAR + notice.indented());
       out.flush();
       lineOpen = true;
     } else if (System.nanoTime() - printedAt >= PLAIN_NANOS) {
-      line(text);
+      line(notice);
     }
   }
 

@@ -97,7 +97,7 @@ record JoinDiagnostics(
             workers,
             0,
             settings,
-            notice -> System.out.println("     " + notice));
+            notice -> System.out.println("     " + notice.indented()));
     JoinCheck.run(plan.routed(new RouteRequest(mode, target.invitation())), listener);
   }
 }

@@ -13,6 +13,7 @@ import org.estafette.actor.session.GatewayPlan;
 import org.estafette.actor.session.InvitedRun;
 import org.estafette.format.hub.Hub;
 import org.estafette.format.hub.HubName;
+import org.estafette.notice.Notice;
 
 /** The lines that tell how other machines join a run. They are for the terminal, never a log. */
 final class JoinLines {
@@ -63,10 +64,11 @@ final class JoinLines {
         .map(location -> HubName.of(Path.of(location)))
         .filter(name -> name != null && Hub.isGated(name))
         .map(name ->
-            "  caution   "
-                + name.repository()
-                + " is gated, and its terms apply to all who join, since they get a copy from this"
-                + " run; ask them to accept the terms on its page")
+            Notice.caution(
+                    name.repository()
+                        + " is gated, and its terms apply to all who join, since they get a copy"
+                        + " from this run; ask them to accept the terms on its page")
+                .indented())
         .distinct()
         .toList();
   }

@@ -22,6 +22,7 @@ import org.estafette.actor.session.InvitedRun;
 import org.estafette.actor.session.OpenedRun;
 import org.estafette.actor.transport.ChannelSettings;
 import org.estafette.channel.SharedDriver;
+import org.estafette.notice.Notices;
 import org.estafette.platform.Platform;
 import org.jspecify.annotations.Nullable;
 
@@ -108,11 +109,11 @@ final class LauncherProcess {
                     plain,
                     json,
                     verbose),
-                out::println,
+                Notices.printer(out),
                 node::down);
         WorkerChildren workers =
             new WorkerChildren(
-                node.address(), config, folder.logs(), program, out::println, node::died)) {
+                node.address(), config, folder.logs(), program, Notices.printer(out), node::died)) {
       InterruptHandler.onFirst(() -> {
         workers.stopRestarting();
         servers.end();

@@ -9,7 +9,6 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
-import org.estafette.actor.config.Notices;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.feed.TableSettings;
 import org.estafette.actor.machine.WorkerChoice;
@@ -28,6 +27,8 @@ import org.estafette.actor.run.RunInputs;
 import org.estafette.actor.run.RunParts;
 import org.estafette.actor.session.OpenedRun;
 import org.estafette.algorithm.data.ReadProgress;
+import org.estafette.notice.Notice;
+import org.estafette.notice.Notices;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -165,12 +166,12 @@ final class MachineSetup {
   }
 
   /** As {@link #fit}, for a run that is going to train. */
-  RunParts openParts(ReadProgress progress, Consumer<String> notices) throws IOException {
+  RunParts openParts(ReadProgress progress, Consumer<Notice> notices) throws IOException {
     return open(progress, notices, !options.resume);
   }
 
   /** Opens the data and the devices, and fits the run into memory. {@link #run} may change. */
-  RunParts fit(ReadProgress progress, Consumer<String> notices) throws IOException {
+  RunParts fit(ReadProgress progress, Consumer<Notice> notices) throws IOException {
     return open(progress, notices, false);
   }
 
@@ -178,9 +179,9 @@ final class MachineSetup {
    * @param digest whether to record the digests of the stored model. That reads all its weights, so
    *     it comes after all that may refuse the run.
    */
-  private RunParts open(ReadProgress progress, Consumer<String> notices, boolean digest)
+  private RunParts open(ReadProgress progress, Consumer<Notice> notices, boolean digest)
       throws IOException {
-    Consumer<String> once = Notices.once(notices);
+    Consumer<Notice> once = Notices.once(notices);
     while (true) {
       Placement placement = placement(run.config());
       try (FittedInputs fitted = run.fit(placement, progress, once)) {
@@ -200,7 +201,7 @@ final class MachineSetup {
           throw e;
         }
         once.accept(
-            "note      no worker starts here, because this machine cannot compute the model");
+            Notice.note("no worker starts here, because this machine cannot compute the model"));
         local = false;
         choice = null;
       }
@@ -209,7 +210,7 @@ final class MachineSetup {
   }
 
   /** Whoever has asked for workers here, or lets nobody join, is told what they lack instead. */
-  private boolean leavesTrainingToNodes(ReadProgress progress, Consumer<String> notices) {
+  private boolean leavesTrainingToNodes(ReadProgress progress, Consumer<Notice> notices) {
     RunConfig config = run.config();
     boolean joinable = config.network().gateway().open() || config.listensForNodes();
     if (!local || !joinable || asksForWorkers()) {

@@ -17,6 +17,7 @@ import org.estafette.actor.invitation.PairedMachines;
 import org.estafette.actor.record.NumberFormats;
 import org.estafette.actor.record.PlainText;
 import org.estafette.actor.session.GatewayPlan;
+import org.estafette.notice.Notice;
 import org.estafette.platform.Platform;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -67,7 +68,8 @@ final class MachinesCommand implements Callable<Integer> {
     for (Issued machine : paired.machines()) {
       PairedMachines.Seen last = seen.get(machine.id());
       if (last != null && !last.twins().isEmpty()) {
-        System.out.println("  caution   " + PairedMachines.explainTwins(machine, last.twins()));
+        System.out.println(
+            Notice.caution(PairedMachines.explainTwins(machine, last.twins())).indented());
       }
     }
     printLines(paired);
@@ -188,7 +190,8 @@ final class MachinesCommand implements Callable<Integer> {
               + addresses.stream().map(GatewayAddress::toString).collect(Collectors.joining(", "))
               + (hosts.isEmpty() ? "" : ", which must lead to port " + number + " here"));
       if (former != 0 && former != number) {
-        System.out.println("  caution   earlier lines name port " + former + ", which is not used");
+        System.out.println(
+            Notice.caution("earlier lines name port " + former + ", which is not used").indented());
       }
       out.deliver(line);
       System.out.println(
@@ -260,13 +263,14 @@ final class MachinesCommand implements Callable<Integer> {
       for (Issued twin : paired.machines()) {
         if (paired.hasHad(named, twin)) {
           System.out.println(
-              "  caution   "
-                  + named.label()
-                  + " once had the secret that "
-                  + twin.label()
-                  + " uses, and may have kept a copy; a new line for "
-                  + twin.label()
-                  + " ends that secret");
+              Notice.caution(
+                      named.label()
+                          + " once had the secret that "
+                          + twin.label()
+                          + " uses, and may have kept a copy; a new line for "
+                          + twin.label()
+                          + " ends that secret")
+                  .indented());
         }
       }
       printLines(paired);

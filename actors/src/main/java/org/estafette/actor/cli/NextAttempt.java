@@ -1,6 +1,8 @@
 package org.estafette.actor.cli;
 
 import java.time.Duration;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
 import org.jspecify.annotations.Nullable;
 
 /** Decides when a paired machine asks for a run again, after its node for that run has ended. */
@@ -26,9 +28,9 @@ final class NextAttempt {
 
   /**
    * @param pause before it joins the same run again; null for never
-   * @param line for the screen
+   * @param notice for the screen
    */
-  record Decision(@Nullable Duration pause, String line) {}
+  record Decision(@Nullable Duration pause, Notice notice) {}
 
   private int losses;
   private int crashes;
@@ -53,7 +55,7 @@ final class NextAttempt {
       return ++losses < MAX_QUICK_LOSSES
           ? new Decision(
               Duration.ofSeconds(Supervisor.backoffSeconds(losses, 2)),
-              "  waiting   for this run or the next")
+              Notice.of(Label.WAITING, "for this run or the next"))
           : later("the cause above to pass");
     }
     if (isCrash(status)) {
@@ -61,17 +63,18 @@ final class NextAttempt {
       return ++crashes < MAX_CRASHES
           ? new Decision(
               Duration.ZERO,
-              "  lost      the node has ended with status " + status + "; joining again")
+              Notice.of(Label.LOST, "the node has ended with status " + status + "; joining again"))
           : later("a while, as the node has ended with status " + status + " again");
     }
-    return new Decision(null, "  waiting   for the next run");
+    return new Decision(null, Notice.of(Label.WAITING, "for the next run"));
   }
 
   private Decision later(String awaited) {
     pauseSeconds = Math.clamp(pauseSeconds * 3 / 2, FIRST_PAUSE_SECONDS, LONGEST_PAUSE_SECONDS);
     return new Decision(
         Duration.ofSeconds(pauseSeconds),
-        "  waiting   for " + awaited + "; asking this run again in " + pauseSeconds + " s");
+        Notice.of(
+            Label.WAITING, "for " + awaited + "; asking this run again in " + pauseSeconds + " s"));
   }
 
   /** With any other status, the node has finished, or has said why it cannot take part. */

@@ -6,6 +6,9 @@ import java.util.function.LongSupplier;
 import org.estafette.actor.https.NoGatewayException;
 import org.estafette.actor.https.RefusedCallException;
 import org.estafette.actor.record.LongWait;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -13,18 +16,18 @@ import org.slf4j.LoggerFactory;
 final class NoRunNotices {
   private static final Logger LOG = LoggerFactory.getLogger(NoRunNotices.class);
 
-  private final Consumer<String> screen;
+  private final Consumer<Notice> screen;
   private final LongWait silence;
   private boolean logged;
-  private String told = "";
+  private @Nullable Notice told;
 
-  NoRunNotices(LongSupplier nanos, Consumer<String> screen) {
+  NoRunNotices(LongSupplier nanos, Consumer<Notice> screen) {
     this.screen = screen;
     this.silence = new LongWait(nanos, screen);
   }
 
   void answered() {
-    tell("");
+    tell(null);
   }
 
   void failed(IOException failure) {
@@ -34,23 +37,24 @@ final class NoRunNotices {
       LOG.info("no run: {}", why);
     }
     switch (failure) {
-      case RefusedCallException _ -> tell("  refused   " + why);
+      case RefusedCallException _ -> tell(Notice.of(Label.REFUSED, why));
       case NoGatewayException e when e.finding() == NoGatewayException.Finding.PORT_CLOSED ->
-          tell("");
+          tell(null);
       case NoGatewayException e when e.finding() == NoGatewayException.Finding.OTHER_CERTIFICATE ->
           tell(
-              "  caution   a run at the coordinator's address has another certificate than this"
-                  + " machine was paired with, so it is not joined; if the coordinator was set up"
-                  + " anew, pair this machine with a new line from `estafette machines invite`");
+              Notice.caution(
+                  "a run at the coordinator's address has another certificate than this machine was"
+                      + " paired with, so it is not joined; if the coordinator was set up anew,"
+                      + " pair this machine with a new line from `estafette machines invite`"));
       default -> silence.waiting("silence", "the coordinator to answer: " + why);
     }
   }
 
-  private void tell(String line) {
+  private void tell(@Nullable Notice notice) {
     silence.waiting("");
-    if (!line.isEmpty() && !line.equals(told)) {
-      screen.accept(line);
+    if (notice != null && !notice.equals(told)) {
+      screen.accept(notice);
     }
-    told = line;
+    told = notice;
   }
 }

@@ -27,6 +27,8 @@ import org.estafette.actor.invitation.Pairing;
 import org.estafette.actor.process.ProcessShare;
 import org.estafette.actor.process.Processes;
 import org.estafette.actor.worker.WorkerListener;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
 import org.estafette.platform.Platform;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -63,9 +65,9 @@ import picocli.CommandLine.Spec;
     })
 final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
   private static final String LEAVING =
-      "  interrupted: leaving after the current round, or after cluster.leave-within";
+      "interrupted: leaving after the current round, or after cluster.leave-within";
   private static final String LEAVING_MODULES =
-      "  interrupted: leaving when the modules are saved, or after cluster.leave-within";
+      "interrupted: leaving when the modules are saved, or after cluster.leave-within";
   private static final String CONSONANTS = "bcdfghjklmnpqrstvwxz";
 
   private final TrainingProgram program = new TrainingProgram();
@@ -244,8 +246,7 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
       // A launcher shows its children's progress itself, and quotes their last lines if they fail.
       WorkerListener listener = parent == null ? display : WorkerListener.NONE;
       WorkerRole.Plan plan =
-          new WorkerRole.Plan(
-                  where, host, port, name, workers(), index, overrides, display::message)
+          new WorkerRole.Plan(where, host, port, name, workers(), index, overrides, display::show)
               .training(
                   program.given() ? run -> processes(name, log, run, overrides) : run -> null,
                   listener);
@@ -339,7 +340,7 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
             : waitingParent != null ? RejoinLoop.once(plan) : RejoinLoop.forOneRun(plan)) {
       Runnable leave =
           () -> {
-            plan.notices().accept(modules ? LEAVING_MODULES : LEAVING);
+            plan.notices().accept(Notice.plain(modules ? LEAVING_MODULES : LEAVING));
             node.leave();
           };
       // After Ctrl+C, the last checkpoint needs a module server. A waiting node passes it on.
@@ -349,19 +350,19 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
         InterruptHandler.onFirst(leave);
       }
       node.run();
-      plan.notices().accept(node.left() ? "  left the run" : "  the run is over");
+      plan.notices().accept(Notice.plain(node.left() ? "left the run" : "the run is over"));
       return node.left() ? ExitStatus.INTERRUPTED.code() : ExitStatus.OK.code();
     } catch (JoinException e) {
       if (waitingParent == null || e.isPermanent()) {
         throw e;
       }
-      plan.notices().accept("  lost      " + e.getMessage());
+      plan.notices().accept(Notice.of(Label.LOST, e.getMessage()));
       return NextAttempt.LOST.code();
     } catch (RuntimeException e) {
       if (waitingParent == null || Shortage.behind(e).isEmpty()) {
         throw e;
       }
-      plan.notices().accept("  no room   " + e.getMessage());
+      plan.notices().accept(Notice.of(Label.NO_ROOM, e.getMessage()));
       return NextAttempt.NO_ROOM.code();
     }
   }

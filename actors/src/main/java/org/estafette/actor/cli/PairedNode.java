@@ -22,6 +22,8 @@ import org.estafette.actor.invitation.Invitation;
 import org.estafette.actor.invitation.Pairing;
 import org.estafette.actor.machine.ConfiguredThreads;
 import org.estafette.cache.UserCache;
+import org.estafette.notice.Notice;
+import org.estafette.notice.Notices;
 import org.estafette.platform.Flock;
 import org.estafette.platform.Platform;
 import org.jspecify.annotations.Nullable;
@@ -66,7 +68,7 @@ final class PairedNode {
       pairing.write(file);
     }
     if (former != null && !former.isWith(pairing.own())) {
-      System.err.println("  note      this replaces the pairing with " + where(former));
+      System.err.println(Notice.note("this replaces the pairing with " + where(former)).indented());
     }
   }
 
@@ -120,7 +122,7 @@ final class PairedNode {
           }
           return new ProcessBuilder(command(key, log, limits)).inheritIO();
         };
-    WaitingNode node = new WaitingNode(file, nodes, System.out::println);
+    WaitingNode node = new WaitingNode(file, nodes, Notices.printer(System.out));
     InterruptHandler.onFirst(node::leave);
     System.out.println("  pairing   " + file + "; from now on, `estafette node` is enough");
     if (!words(pairing.limits()).isEmpty()) {
@@ -130,8 +132,10 @@ final class PairedNode {
     try (Flock alone = tryLock()) {
       if (alone == null) {
         System.out.println(
-            "  caution   another node is waiting on this machine, and has these limits from its"
-                + " next run on; both will join, unless you end one");
+            Notice.caution(
+                    "another node is waiting on this machine, and has these limits from its"
+                        + " next run on; both will join, unless you end one")
+                .indented());
       }
       node.run();
     }

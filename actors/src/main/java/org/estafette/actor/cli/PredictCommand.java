@@ -16,6 +16,7 @@ import org.estafette.actor.engine.TablePredictor;
 import org.estafette.actor.feed.TableSettings;
 import org.estafette.format.data.PredictionTable;
 import org.estafette.format.data.TableColumns;
+import org.estafette.notice.Notices;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -63,7 +64,7 @@ final class PredictCommand implements Callable<Integer> {
     RunConfig config = config(checkpoint);
     PredictionTable table =
         new PredictionTable(
-            file, columns, config.data().kind().values(), line -> System.err.println("  " + line));
+            file, columns, config.data().kind().values(), Notices.printer(System.err));
     StringWriter csv = new StringWriter();
     table.write(TablePredictor.probabilities(config, checkpoint, columns.schema(), table), csv);
     String text = csv.toString();

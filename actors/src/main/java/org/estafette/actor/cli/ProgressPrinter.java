@@ -11,12 +11,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.estafette.actor.cli.progress.ProgressDisplay;
 import org.estafette.actor.monitor.RunMonitor;
+import org.estafette.actor.record.EventTopic;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.record.NumberFormats;
 import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.record.WorkerMachine;
 import org.estafette.actor.run.TrainingOverview;
 import org.estafette.actor.server.RunResult;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,12 +37,8 @@ final class ProgressPrinter {
     if (metric instanceof Metric.FaultRecord f) {
       display.message(
           String.format(Locale.ROOT, "  fault %d %s: %s", f.id(), f.phase(), f.reason()));
-    } else if (metric instanceof Metric.RunEvent e
-        && e.kind() == Metric.RunKind.NOTE
-        && e.text().startsWith(Metric.VALIDATING)) {
-      display.message("  " + e.text());
-    } else if (metric instanceof Metric.RunEvent e && e.text().startsWith(Metric.STAGES)) {
-      display.message("  stages    " + e.text().substring(Metric.STAGES.length()));
+    } else if (metric instanceof Metric.RunEvent e && e.kind() == Metric.RunKind.NOTE) {
+      EventTopic.of(e).ifPresent(topic -> display.show(topic.notice(e)));
     }
   }
 
@@ -47,16 +46,11 @@ final class ProgressPrinter {
     showSimulated(display, metric);
     if (metric instanceof Metric.WorkerEvent e) {
       show(display, e);
-    } else if (metric instanceof Metric.RunEvent e && e.text().startsWith(Metric.NOT_JOINED)) {
-      display.event("  " + e.text());
+    } else if (metric instanceof Metric.RunEvent e
+        && EventTopic.of(e).orElse(null) == EventTopic.NOT_JOINED) {
+      display.event(EventTopic.NOT_JOINED.notice(e).indented());
     } else if (metric instanceof Metric.RunEvent e && isWorthShowing(e.kind())) {
       display.message("  run " + e.kind().json() + ": " + e.text());
-    } else if (metric instanceof Metric.RunEvent e && e.text().startsWith(Metric.INTERRUPTED)) {
-      display.message("  " + e.text());
-    } else if (metric instanceof Metric.RunEvent e && e.text().startsWith(Metric.MODULES)) {
-      display.message("  modules   " + e.text().substring(Metric.MODULES.length()));
-    } else if (metric instanceof Metric.RunEvent e && e.text().startsWith(Metric.GATEWAY)) {
-      display.message("  gateway   " + e.text().substring(Metric.GATEWAY.length()));
     }
   }
 
@@ -152,11 +146,12 @@ final class ProgressPrinter {
         OptionalDouble left = monitor.secondsLeft();
         if (!said && left.orElse(0) >= WORTH_A_LINE_SECONDS) {
           said = true;
-          display.message(
-              ExpectedTime.LABEL
-                  + "about "
-                  + NumberFormats.roughDuration(left.getAsDouble())
-                  + " more, at the speed of the last steps");
+          display.show(
+              Notice.of(
+                  Label.TIME,
+                  "about "
+                      + NumberFormats.roughDuration(left.getAsDouble())
+                      + " more, at the speed of the last steps"));
         }
         display.expect(left);
         display.update(shown.next(now, at));

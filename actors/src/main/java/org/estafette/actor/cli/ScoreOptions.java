@@ -13,7 +13,6 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.EvaluationSection;
-import org.estafette.actor.config.Notices;
 import org.estafette.actor.record.Json;
 import org.estafette.actor.record.ScoreWarnings;
 import org.estafette.actor.record.TaskScore;
@@ -24,6 +23,9 @@ import org.estafette.actor.score.Marked;
 import org.estafette.actor.score.Scoring;
 import org.estafette.algorithm.model.TextGenerator;
 import org.estafette.format.chat.VisibleText;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
+import org.estafette.notice.Notices;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -59,7 +61,8 @@ final class ScoreOptions {
   @Nullable Integer tokens;
 
   /** A function is called twice, and may print the same each time. */
-  private final Consumer<String> notices = Notices.once(line -> System.err.println(line));
+  private final Consumer<Notice> notices =
+      Notices.once(notice -> System.err.println(notice.line()));
 
   boolean isGiven() {
     return score != null;
@@ -127,7 +130,7 @@ final class ScoreOptions {
             parts.config(),
             parts.dataset(),
             Integer.MAX_VALUE,
-            System.err::println);
+            Notices.asLines(System.err::println));
     scoring.rehearse(notices);
     return scoring;
   }
@@ -152,7 +155,8 @@ final class ScoreOptions {
         AnswerFile.write(answers, Marked.notYet(written));
       }
       try {
-        Marked marked = scoring.mark(written, line -> notices.accept("function  " + line));
+        Marked marked =
+            scoring.mark(written, line -> notices.accept(Notice.of(Label.FUNCTION, line)));
         AnswerFile.write(answers, marked);
         TaskScore result = marked.score(scoring.leftOut());
         if (json) {

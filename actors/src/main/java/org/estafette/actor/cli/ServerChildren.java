@@ -14,6 +14,7 @@ import java.util.function.Consumer;
 import org.estafette.actor.checkpoint.ServerGenerations;
 import org.estafette.actor.fault.CrashInjection;
 import org.estafette.actor.record.RunFolder;
+import org.estafette.notice.Notice;
 
 /**
  * Starts the processes that may run the server, and replaces those that die. The run is over when
@@ -25,7 +26,7 @@ final class ServerChildren implements AutoCloseable {
 
   private final RunFolder folder;
   private final List<String> options;
-  private final Consumer<String> message;
+  private final Consumer<Notice> notices;
   private final Consumer<String> dead;
   private final String[] crashPoints =
       System.getProperty(CrashInjection.PROPERTY, "").split(",", -1); // one entry for each process
@@ -39,10 +40,10 @@ final class ServerChildren implements AutoCloseable {
    * @param dead called with the cluster role of a process that has died
    */
   ServerChildren(
-      RunFolder folder, List<String> options, Consumer<String> message, Consumer<String> dead) {
+      RunFolder folder, List<String> options, Consumer<Notice> notices, Consumer<String> dead) {
     this.folder = folder;
     this.options = options;
-    this.message = message;
+    this.notices = notices;
     this.dead = dead;
   }
 
@@ -63,7 +64,7 @@ final class ServerChildren implements AutoCloseable {
               start();
             }
           } catch (IOException e) {
-            message.accept("  cannot start a standby process: " + e.getMessage());
+            notices.accept(Notice.plain("cannot start a standby process: " + e.getMessage()));
           }
         });
   }
@@ -93,7 +94,7 @@ final class ServerChildren implements AutoCloseable {
       // A standby process or a superseded server. The current server's process determines the
       // result.
       if (status != ExitStatus.OK.code()) {
-        message.accept("  " + exit.describe());
+        notices.accept(Notice.plain(exit.describe()));
       }
     } else if (supervisor.ending()) {
       if (none) {
@@ -120,27 +121,28 @@ final class ServerChildren implements AutoCloseable {
   private void replace(Supervisor.Exit exit, boolean noneLeft) {
     consecutive = exit.failuresInARow(consecutive);
     if (consecutive > MAX_CONSECUTIVE_FAILURES) {
-      message.accept(
-          String.format(
-              Locale.ROOT,
-              "  %s ended with status %d, the %dth in a row: giving up",
-              exit.name(),
-              exit.status(),
-              consecutive));
+      notices.accept(
+          Notice.plain(
+              String.format(
+                  Locale.ROOT,
+                  "%s ended with status %d, the %dth in a row: giving up",
+                  exit.name(),
+                  exit.status(),
+                  consecutive)));
       finish(ExitStatus.RUN.code());
       return;
     }
     long backoff = Supervisor.backoffSeconds(consecutive, 4);
-    message.accept(
-        "  "
-            + exit.describe()
-            + (noneLeft ? "; a new one starts " : "; another stands by, a new one starts ")
-            + Supervisor.when(backoff));
+    notices.accept(
+        Notice.plain(
+            exit.describe()
+                + (noneLeft ? "; a new one starts " : "; another stands by, a new one starts ")
+                + Supervisor.when(backoff)));
     supervisor.restartAfter(
         (double) backoff,
         this::start,
         e -> {
-          message.accept("  cannot start a server process: " + e.getMessage());
+          notices.accept(Notice.plain("cannot start a server process: " + e.getMessage()));
           finish(ExitStatus.RUN.code());
         });
   }

@@ -8,6 +8,7 @@ import org.estafette.actor.cli.client.ManagementFile;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.monitor.RunView;
 import org.estafette.actor.plan.Privacy;
+import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.record.Summary;
 import org.estafette.actor.run.StateCheckpoints;
@@ -99,12 +100,10 @@ final class ServerOutput {
     if (!ended.failure().isEmpty()) {
       throw new RunFailedException("the last checkpoint could not be written: " + ended.failure());
     }
-    if (ended.finished()) {
-      return ExitStatus.OK.code();
-    }
-    if (ended.reason().equals("interrupted") || ended.stopped()) {
-      return ExitStatus.INTERRUPTED.code();
-    }
-    throw new RunFailedException("the run ended early: " + ended.reason());
+    return switch (ended.end()) {
+      case RunEnd.Finished _ -> ExitStatus.OK.code();
+      case RunEnd.Interrupted _, RunEnd.Stopped _ -> ExitStatus.INTERRUPTED.code();
+      case RunEnd.Other(String why) -> throw RunFailedException.endedEarly(why);
+    };
   }
 }

@@ -19,6 +19,7 @@ import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.discovery.HostPort;
 import org.estafette.actor.plan.EngineKind;
+import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.record.Summary;
 import org.estafette.actor.run.RunBuilder;
@@ -28,6 +29,7 @@ import org.estafette.actor.server.RunResult;
 import org.estafette.actor.session.InvitedRun;
 import org.estafette.actor.session.RecordedRun;
 import org.estafette.algorithm.data.ReadProgress;
+import org.estafette.notice.Notice;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,7 +80,7 @@ record ServerProcess(
     String host =
         HostPort.parse(join).map(HostPort::host).orElse(recorded.network().cluster().host());
     RunConfig config = InvitedRun.at(recorded, folder, host);
-    List<String> notices = new CopyOnWriteArrayList<>();
+    List<Notice> notices = new CopyOnWriteArrayList<>();
     try (RunParts parts = RunBuilder.open(config, ReadProgress.NONE, notices::add)) {
       parts.threads().divide(0);
 
@@ -92,10 +94,10 @@ record ServerProcess(
               StandbyRole.start(
                   new StandbyRole.Plan(
                       id, parts, checkpoints, join, port, driver, roles, takeover))) {
-        interrupts.accept(() -> node.stop("interrupted"));
+        interrupts.accept(() -> node.stop(RunEnd.INTERRUPTED));
         if (!standBy(node, takeover, watch)) {
           // The process that has the server reports the run's result.
-          boolean interrupted = node.result().get().reason().equals("interrupted");
+          boolean interrupted = node.result().get().end() instanceof RunEnd.Interrupted;
           return (interrupted ? ExitStatus.INTERRUPTED : ExitStatus.OK).code();
         }
         try {
@@ -147,18 +149,18 @@ record ServerProcess(
       RunParts parts,
       Takeover takeover,
       ServerOutput output,
-      List<String> notices)
+      List<Notice> notices)
       throws Exception {
     StandbyRole standby = node.role(StandbyRole.class);
     StandbyRole.TakenOver here = standby.takenOver().get();
     ProgressDisplay display = takeover.display();
-    String url = standby.manage(node, here, display::message);
+    String url = standby.manage(node, here, display::show);
     output.publish(url, here.view());
     RunConfig config = parts.config();
     // The launcher has printed the invitation.
     boolean invited = config.network().gateway().enabled();
     if (here.generation() == 1) {
-      notices.forEach(line -> display.message("  " + line));
+      notices.forEach(display::show);
       ProgressPrinter.header(display, folder, parts.overview(), verbose);
       ProgressPrinter.addresses(display, invited ? List.of() : JoinLines.of(join, config), url);
     } else if (invited) {

@@ -8,10 +8,10 @@ import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.model.BaseSettings;
 import org.estafette.format.model.ModelArchitecture;
+import org.estafette.notice.Notice;
 
 /** Says where a setting of a new run does not do what users take it to do. */
 final class SettingNotes {
-  private static final String NOTE = "  note      ";
   private static final String OPTIMIZER = "inner.optimizer";
 
   /** These optimizers take AdamW's rate, or find their own. */
@@ -21,8 +21,8 @@ final class SettingNotes {
   private SettingNotes() {}
 
   /** One line for each such key. */
-  static List<String> of(TrainingOptions options, RunConfig config) {
-    List<String> notes = new ArrayList<>();
+  static List<Notice> of(TrainingOptions options, RunConfig config) {
+    List<Notice> notes = new ArrayList<>();
     if (options.resume) {
       return notes;
     }
@@ -35,20 +35,20 @@ final class SettingNotes {
               .collect(Collectors.joining(", "));
       if (!kept.isEmpty()) {
         notes.add(
-            NOTE
-                + "model.lora.rank without --lora lacks its defaults for "
-                + kept
-                + "; --rank "
-                + config.model().lora().orElseThrow().rank()
-                + " has them");
+            Notice.note(
+                "model.lora.rank without --lora lacks its defaults for "
+                    + kept
+                    + "; --rank "
+                    + config.model().lora().orElseThrow().rank()
+                    + " has them"));
       }
     }
     if (options.userSets(OPTIMIZER) && !ownRate && keepsAdamWsRate(options, config)) {
       notes.add(
-          NOTE
-              + "inner.optimizer = "
-              + config.inner().optimizer().name()
-              + " gets the learning rate that was chosen for AdamW; --lr sets another");
+          Notice.note(
+              "inner.optimizer = "
+                  + config.inner().optimizer().name()
+                  + " gets the learning rate that was chosen for AdamW; --lr sets another"));
     }
     String architecture = BaseSettings.architecture(config);
     int positions =
@@ -57,12 +57,12 @@ final class SettingNotes {
             : ModelArchitecture.parse(architecture).positions();
     if (config.model().context() > positions) {
       notes.add(
-          NOTE
-              + "a context of "
-              + config.model().context()
-              + " tokens is longer than the "
-              + positions
-              + " that the model was made for");
+          Notice.note(
+              "a context of "
+                  + config.model().context()
+                  + " tokens is longer than the "
+                  + positions
+                  + " that the model was made for"));
     }
     return notes;
   }

@@ -26,6 +26,8 @@ import org.estafette.actor.session.Resumption;
 import org.estafette.actor.simulation.SimulatedHistory;
 import org.estafette.actor.simulation.SimulatedRun;
 import org.estafette.history.HistoryListener;
+import org.estafette.notice.Notice;
+import org.estafette.notice.Notices;
 import org.estafette.simulation.SimulationState;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -54,20 +56,23 @@ final class SimulateCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     PrintStream out = options.json ? System.err : System.out;
     OpenedRun run = FolderChoice.open(options);
-    SettingNotes.of(options, run.config()).forEach(out::println);
+    SettingNotes.of(options, run.config()).forEach(Notices.printer(out));
     try (RunInputs inputs =
-            run.openInputs(
-                new ReadProgressPrinter(out, options.plain), line -> out.println("  " + line));
+            run.openInputs(new ReadProgressPrinter(out, options.plain), Notices.printer(out));
         RunParts parts = RunBuilder.build(inputs)) {
       ConfiguredMailbox.check(parts.config());
       if (parts.config().network().gateway().open()) {
-        out.println("  caution   no effect in this run: gateway.* (needs `estafette train`)");
+        out.println(
+            Notice.caution("no effect in this run: gateway.* (needs `estafette train`)")
+                .indented());
       }
       if (parts.exchange() instanceof PathExchange paths && paths.servers() > 0) {
-        out.println("  caution   no effect in this run: paths.servers (needs `estafette train`)");
+        out.println(
+            Notice.caution("no effect in this run: paths.servers (needs `estafette train`)")
+                .indented());
       }
       if (parts.plan().engine() == EngineKind.CHAIN) {
-        parts.stages().orElseThrow().caution().ifPresent(line -> out.println("  " + line));
+        parts.stages().orElseThrow().caution().ifPresent(Notices.printer(out));
       }
       parts.threads().divide(0); // The workers take turns.
       RunFolder folder = run.with(parts).begin();
@@ -92,7 +97,7 @@ final class SimulateCommand implements Callable<Integer> {
                 parts,
                 checkpoints,
                 metric -> ProgressPrinter.showSimulated(display, metric),
-                display::message);
+                display::show);
         SimulatedHistory history = history(folder, config, out);
         SimulatedRun run =
             new SimulatedRun(
@@ -167,20 +172,18 @@ final class SimulateCommand implements Callable<Integer> {
     }
     if (options.resume) {
       // The pushes in flight, which the first part has recorded as lost, would arrive after all.
-      out.println("  caution   the history ends where this simulation was interrupted");
+      out.println(
+          Notice.caution("the history ends where this simulation was interrupted").indented());
       return null;
     }
     return new SimulatedHistory(config, folder.path());
   }
 
   private static RunFailedException endedEarly(Summary summary, RunConfig config, String why) {
-    return new RunFailedException(
-        "the run ended early, at "
-            + summary.tokens()
-            + " of "
-            + config.tokens()
-            + " tokens: "
-            + (why.isEmpty() ? "no events are left (have all workers died?)" : why));
+    return RunFailedException.endedEarly(
+        summary.tokens(),
+        config.tokens(),
+        why.isEmpty() ? "no events are left (have all workers died?)" : why);
   }
 
   private static Path save(StateCheckpoints checkpoints, SimulatedRun run) {
@@ -194,8 +197,7 @@ final class SimulateCommand implements Callable<Integer> {
   private static void resume(
       RunFolder folder, StateCheckpoints checkpoints, SimulatedRun run, PrintStream out)
       throws IOException {
-    StoredCheckpoint from =
-        Resumption.newest(folder, checkpoints, line -> out.println("  " + line));
+    StoredCheckpoint from = Resumption.newest(folder, checkpoints, Notices.printer(out));
     SimulationState state = checkpoints.readSimulation(from, run::lease);
     if (state.server().finished()) {
       throw new ConfigException(

@@ -18,6 +18,7 @@ import org.estafette.algorithm.data.CountedValidation;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
+import org.estafette.notice.Notice;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -91,10 +92,11 @@ record Solution(
     }
     if (data != other.data) {
       System.err.println(
-          "  caution   "
-              + other.path
-              + " has other validation data, and both runs are measured on the first one's; most"
-              + " generated data depends on the seed");
+          Notice.caution(
+                  other.path
+                      + " has other validation data, and both runs are measured on the first one's;"
+                      + " most generated data depends on the seed")
+              .indented());
     }
     return List.of(parameters, other.parameters);
   }

@@ -16,6 +16,7 @@ import org.estafette.actor.record.RunFolder;
 import org.estafette.format.hub.HubName;
 import org.estafette.format.model.HubModel;
 import org.estafette.format.model.ModelFolder;
+import org.estafette.notice.Notice;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the language model that a path refers to. */
@@ -47,7 +48,7 @@ final class StoredModel {
     ModelFolder folder = ModelFolder.open(found, base);
     String unused = folder.unusedTensors();
     if (unused != null) {
-      System.err.println("  caution   " + unused);
+      System.err.println(Notice.caution(unused).indented());
     }
     return folder;
   }

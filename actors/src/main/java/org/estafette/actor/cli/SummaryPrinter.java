@@ -22,6 +22,7 @@ import org.estafette.actor.record.Summary;
 import org.estafette.actor.record.WorkerDoubt;
 import org.estafette.actor.record.WorkerLosses;
 import org.estafette.format.model.ModelFolder;
+import org.estafette.notice.Notice;
 import org.estafette.platform.Platform;
 import org.jspecify.annotations.Nullable;
 
@@ -124,12 +125,15 @@ final class SummaryPrinter {
     if (more < rounding && more >= (counted ? 0 : -rounding)) {
       return;
     }
-    out.printf(
-        Locale.ROOT,
-        "  caution   trained on %,d tokens instead of the planned %,d%s%n",
-        s.tokens(),
-        planned,
-        more > 0 ? whyLonger(config) : whyShorter(config));
+    out.println(
+        Notice.caution(
+                String.format(
+                    Locale.ROOT,
+                    "trained on %,d tokens instead of the planned %,d%s",
+                    s.tokens(),
+                    planned,
+                    more > 0 ? whyLonger(config) : whyShorter(config)))
+            .indented());
   }
 
   private static String whyLonger(RunConfig config) {
@@ -221,15 +225,18 @@ final class SummaryPrinter {
     }
     // A run that has gone back to a checkpoint has counted some steps twice.
     long other = Math.min(all, hosts.values().stream().mapToLong(Long::longValue).sum());
-    out.printf(
-        Locale.ROOT,
-        "  caution   %,d of %,d steps (%s) were not on the run's data, but on the --data of %s%n",
-        other,
-        all,
-        NumberFormats.percent((double) other / all),
-        hosts.size() > LISTED_WORKERS
-            ? hosts.size() + " machines"
-            : String.join(", ", hosts.keySet()));
+    out.println(
+        Notice.caution(
+                String.format(
+                    Locale.ROOT,
+                    "%,d of %,d steps (%s) were not on the run's data, but on the --data of %s",
+                    other,
+                    all,
+                    NumberFormats.percent((double) other / all),
+                    hosts.size() > LISTED_WORKERS
+                        ? hosts.size() + " machines"
+                        : String.join(", ", hosts.keySet())))
+            .indented());
   }
 
   private static void fairnessAndPrivacy(PrintStream out, Summary s) {

@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.estafette.actor.record.LongWait;
+import org.estafette.notice.Notices;
 import org.estafette.platform.Platform;
 import org.jspecify.annotations.Nullable;
 
@@ -178,7 +179,8 @@ final class Supervisor {
     timer.shutdownNow();
     for (Process process : stop()) {
       try (var _ =
-          LongWait.during("the run's process " + process.pid() + " to end", System.err::println)) {
+          LongWait.during(
+              "the run's process " + process.pid() + " to end", Notices.printer(System.err))) {
         if (!process.waitFor(patience.getAsLong(), TimeUnit.NANOSECONDS)) {
           process.destroyForcibly();
         }

@@ -23,6 +23,7 @@ import org.estafette.actor.sweep.KeyRange;
 import org.estafette.actor.sweep.SearchSpace;
 import org.estafette.actor.sweep.SweepFolder;
 import org.estafette.actor.sweep.SweepPlan;
+import org.estafette.notice.Notice;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -175,7 +176,9 @@ final class SweepCommand implements Callable<Integer>, TrainingProgram.Owner {
             budget == null ? Budget.DEFAULT : budget);
     check(plan.space());
     if (Privacy.of(config).contains(Privacy.NOISE)) {
-      out.println("  caution   each trial spends the privacy budget anew; the sweep has no bound");
+      out.println(
+          Notice.caution("each trial spends the privacy budget anew; the sweep has no bound")
+              .indented());
     }
     Path path =
         options.out != null

@@ -16,6 +16,7 @@ import org.estafette.actor.sweep.SweepFolder;
 import org.estafette.actor.sweep.SweepPlan;
 import org.estafette.actor.sweep.SweepReport;
 import org.estafette.actor.sweep.Trial;
+import org.estafette.notice.Notice;
 
 /** Runs and records the trials of a sweep that are missing from its folder. */
 final class SweepLoop {
@@ -25,7 +26,7 @@ final class SweepLoop {
   private final List<Trial> trials;
   private final TrialRunner runner;
   private final SweepPrinter printer;
-  private final Set<String> cautions = new HashSet<>();
+  private final Set<Notice> cautions = new HashSet<>();
 
   SweepLoop(SweepFolder folder, SweepPlan plan, PrintStream out) throws IOException {
     this.folder = folder;
@@ -121,7 +122,10 @@ final class SweepLoop {
     folder.record(trials);
     printer.ended(trial, standings().best().equals(ended));
     if (same.isEmpty()) {
-      runner.cautions(number).stream().filter(cautions::add).forEach(printer::line);
+      runner.cautions(number).stream()
+          .filter(cautions::add)
+          .map(Notice::indented)
+          .forEach(printer::line);
       keepOnlyBest(candidates);
       report().write();
     }
@@ -130,7 +134,9 @@ final class SweepLoop {
   /** A real trial may wait for other machines, and says so only in its own output. */
   private Runnable watch(int number, Map<String, String> values) {
     Path output = folder.output(number);
-    LongWait wait = new LongWait(System::nanoTime, line -> printer.interject(line, number, values));
+    LongWait wait =
+        new LongWait(
+            System::nanoTime, notice -> printer.interject(notice.indented(), number, values));
     return () -> {
       long recorded = folder.run(number).metrics().toFile().length();
       wait.working(

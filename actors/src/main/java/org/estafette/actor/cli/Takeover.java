@@ -17,6 +17,7 @@ import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.server.ResumePosition;
 import org.estafette.actor.session.RecordedRun;
 import org.estafette.actor.session.Resumption;
+import org.estafette.notice.Notices;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -87,7 +88,7 @@ final class Takeover implements StandbyRole.Successor, AutoCloseable {
               + " has changed since this process read it; another process must take over");
     }
     CheckpointStore.Search search = checkpoints.latest();
-    StateCheckpoints.reports(search).forEach(line -> out.println("  " + line));
+    StateCheckpoints.reports(search).forEach(Notices.printer(out));
     StoredCheckpoint from = search.checkpoint();
     Resumption resumed =
         from == null
@@ -102,7 +103,7 @@ final class Takeover implements StandbyRole.Successor, AutoCloseable {
             checkpoints,
             resumed,
             metric -> ProgressPrinter.show(shown, metric),
-            shown::message);
+            shown::show);
     record = run;
     if (generation > 1) {
       shown.message(

@@ -10,6 +10,7 @@ import org.estafette.algorithm.tokenizer.Tokenizers;
 import org.estafette.format.data.TextReader;
 import org.estafette.format.tokenizer.BpeTrainer;
 import org.estafette.format.tokenizer.WordCounts;
+import org.estafette.notice.Notices;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -74,7 +75,7 @@ final class TokenizerCommand {
       }
       WordCounts words = new WordCounts();
       TextReader.read(data, field, new ReadProgressPrinter(System.out, false), words::add)
-          .forEach(notice -> System.out.println("  " + notice));
+          .forEach(Notices.printer(System.out));
       Map<String, byte[]> files;
       try {
         files = BpeTrainer.train(words, size);

@@ -20,7 +20,6 @@ import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.GatewaySection;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.feed.DataUse;
-import org.estafette.actor.feed.ResumedEpochs;
 import org.estafette.actor.feed.StepBudget;
 import org.estafette.actor.invitation.Invitation;
 import org.estafette.actor.monitor.WorkerStatus;
@@ -28,13 +27,13 @@ import org.estafette.actor.plan.Circumstance;
 import org.estafette.actor.plan.Facts;
 import org.estafette.actor.process.ProcessShare;
 import org.estafette.actor.process.Processes;
+import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.record.LongWait;
 import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.run.RunBuilder;
 import org.estafette.actor.run.RunInputs;
 import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.StateCheckpoints;
-import org.estafette.actor.server.RunActor;
 import org.estafette.actor.server.RunResult;
 import org.estafette.actor.session.GatewayPlan;
 import org.estafette.actor.session.InvitedRun;
@@ -44,6 +43,10 @@ import org.estafette.actor.session.RecordedRun;
 import org.estafette.actor.session.Resumption;
 import org.estafette.cache.UserCache;
 import org.estafette.kernel.KernelWarmUp;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
+import org.estafette.notice.Notices;
+import org.estafette.notice.Topic;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -258,7 +261,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
     if (!dryRun) {
       EngineOffer.enable(out, options.plain, true);
     }
-    recallLaunch(out::println);
+    recallLaunch(Notices.printer(out));
     List<String> typed = options.set;
     MachineSetup setup = setUp(typed, invite ? "gateway" : "cluster");
     if (!invite
@@ -290,11 +293,12 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
     }
     Optional<GatewayPlan> gateway =
         InvitedRun.plan(config, existing != null ? existing.path() : run.out());
-    PairedRun.check(config).ifPresent(who -> out.println("  machines  " + who));
+    PairedRun.check(config)
+        .ifPresent(who -> out.println(Notice.of(Label.MACHINES, who).indented()));
     if (config.network().gateway().machines() && gateway.isEmpty()) {
       JoinLines.terms(config).forEach(out::println);
     }
-    SettingNotes.of(options, config).forEach(out::println);
+    SettingNotes.of(options, config).forEach(Notices.printer(out));
     if (dryRun) {
       return explain(setup, gateway.map(JoinLines::of).orElse(List.of()), out);
     }
@@ -315,10 +319,9 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
           out);
     }
     try (RunParts parts =
-        setup.openParts(
-            new ReadProgressPrinter(out, options.plain), line -> out.println("  " + line))) {
+        setup.openParts(new ReadProgressPrinter(out, options.plain), Notices.printer(out))) {
       nodesOnly = !setup.local();
-      Optional<String> time = expectedTime(parts);
+      Optional<Notice> time = expectedTime(parts);
       parts.engine().prepare();
       RunFolder folder = setup.run().begin();
       try {
@@ -331,21 +334,23 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
   }
 
   /** Keeps what decides who trains. The other options of a launch do not change the result. */
-  void recallLaunch(Consumer<String> screen) throws IOException {
+  void recallLaunch(Consumer<Notice> screen) throws IOException {
     if (options.resume) {
       Launch earlier = Launch.of(FolderChoice.resumed(options));
       if (askedNodesOnly == null && earlier.nodesOnly()) {
         askedNodesOnly = true;
         screen.accept(
-            "  note      the run keeps --nodes-only; with --nodes-only=false, this machine trains"
-                + " too");
+            Notice.note(
+                "the run keeps --nodes-only; with --nodes-only=false, this machine trains"
+                    + " too"));
       }
       List<String> omitted = launch().omitted(earlier);
       if (!omitted.isEmpty()) {
         screen.accept(
-            "  note      the run goes on without "
-                + String.join(" ", omitted)
-                + ", which it had before; add that to --resume to keep it");
+            Notice.note(
+                "the run goes on without "
+                    + String.join(" ", omitted)
+                    + ", which it had before; add that to --resume to keep it"));
       }
     }
     nodesOnly = launch().nodesOnly();
@@ -386,7 +391,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
   }
 
   /** A resumed run has less to do than a trial would say. */
-  private Optional<String> expectedTime(RunParts parts) {
+  private Optional<Notice> expectedTime(RunParts parts) {
     return options.resume ? Optional.empty() : ExpectedTime.ofRun(parts);
   }
 
@@ -401,11 +406,10 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
     }
     Runnable endDryRun = UserCache.beginDryRun();
     try (RunParts parts =
-            setup.fit(
-                new ReadProgressPrinter(out, options.plain), line -> out.println("  " + line));
+            setup.fit(new ReadProgressPrinter(out, options.plain), Notices.printer(out));
         ProgressDisplay display = ProgressDisplay.of(out, true, parts.config().tokens())) {
       ProgressPrinter.header(display, parts.overview(), true);
-      display.message(ExpectedTime.ofDryRun(parts));
+      display.show(ExpectedTime.ofDryRun(parts));
       parts.memory().orElseThrow().lines().forEach(line -> display.message("  " + line));
       gateway.forEach(display::message);
     } finally {
@@ -419,17 +423,17 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
    * the notices itself, but cannot know what a resume has changed, or how the run fits here.
    */
   private OpenedRun settled(MachineSetup setup, PrintStream out) throws IOException {
-    Consumer<String> notices =
-        line -> {
-          if (line.startsWith(ResumedEpochs.CAUTION) || line.startsWith("memory ")) {
-            out.println("  " + line);
+    Consumer<Notice> notices =
+        notice -> {
+          if (notice.topic() == Topic.RESUMED_EPOCHS || notice.label() == Label.MEMORY) {
+            out.println(notice.indented());
           }
         };
     try (RunParts parts = setup.openParts(new ReadProgressPrinter(out, options.plain), notices)) {
       nodesOnly = !setup.local();
-      out.println("  compute   " + parts.threads().describe());
-      out.println("  memory    " + parts.memory().orElseThrow().describe());
-      expectedTime(parts).ifPresent(out::println);
+      out.println(Notice.of(Label.COMPUTE, parts.threads().describe()).indented());
+      out.println(Notice.of(Label.MEMORY, parts.memory().orElseThrow().describe()).indented());
+      expectedTime(parts).ifPresent(Notices.printer(out));
       return setup.run();
     }
   }
@@ -451,7 +455,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
                   config,
                   DataUse.of(config),
                   new ReadProgressPrinter(out, options.plain),
-                  line -> out.println("  " + line),
+                  Notices.printer(out),
                   here ? trainers : null);
           RunParts parts = RunBuilder.build(inputs)) {
         parts.threads().divide(nodesOnly ? 0 : workers);
@@ -481,11 +485,13 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
       return config;
     }
     InterruptHandler.onFirst(trainers::stopLaunching);
-    out.println("  waiting   until " + trainers + " joins; its output is in " + folder.logs());
+    out.println(
+        Notice.of(Label.WAITING, "until " + trainers + " joins; its output is in " + folder.logs())
+            .indented());
     return TrainingProgram.fetchModel(trainers, config, folder);
   }
 
-  private int train(RunFolder folder, RunParts built, Optional<String> time, PrintStream out)
+  private int train(RunFolder folder, RunParts built, Optional<Notice> time, PrintStream out)
       throws Exception {
     Optional<InvitedRun> invited = InvitedRun.prepare(built.config(), folder);
     RunParts parts = invited.map(InvitedRun::config).map(built::listeningAs).orElse(built);
@@ -504,10 +510,10 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
                 checkpoints,
                 resumed,
                 metric -> ProgressPrinter.show(display, metric),
-                display::message)) {
+                display::show)) {
       // Before the start, which takes seconds.
       ProgressPrinter.header(display, folder, parts.overview(), verbose);
-      time.ifPresent(display::message);
+      time.ifPresent(display::show);
       Coordinator.Plan plan = run.plan(elsewhere ? 0 : workers, elsewhere ? workers : 0);
       RunResult ended;
       String resumeWith = SummaryPrinter.resumeArguments(folder, repeated());
@@ -519,13 +525,13 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
                   config,
                   folder.logs(),
                   program.command,
-                  display::message,
+                  display::show,
                   coordinator::died)) {
         coordinator.processes(children::kill);
         InterruptHandler.onFirst(() -> {
           children.stopRestarting(); // Ctrl+C in a terminal reaches the child processes, too.
           parts.engine().stopLaunching();
-          coordinator.stop("interrupted");
+          coordinator.stop(RunEnd.INTERRUPTED);
         });
         String seeds = config.network().cluster().join();
         try (var _ =
@@ -533,7 +539,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
                 seeds.isEmpty()
                     ? "the run's cluster to start"
                     : "a cluster to answer at " + seeds + " (--join)",
-                display::message)) {
+                display::show)) {
           CompletableFuture.anyOf(coordinator.begun(), coordinator.result()).get();
         }
         output.publish(coordinator.management(), coordinator.view());
@@ -543,10 +549,11 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
                 .map(i -> JoinLines.of(coordinator.address(), i, folder, config))
                 .orElseGet(() -> JoinLines.of(coordinator.address(), config)),
             coordinator.management());
-        children.onLastFinished(() -> coordinator.stop(RunActor.FINISHED));
+        children.onLastFinished(() -> coordinator.stop(RunEnd.FINISHED));
         children.onNoneAble(() -> {
           if (coordinator.view().workers().stream().noneMatch(WorkerStatus::live)) {
-            coordinator.stop("no worker's process can start, for the reason above");
+            coordinator.stop(
+                new RunEnd.Other("no worker's process can start, for the reason above"));
           }
         });
         if (processes && !nodesOnly) {
@@ -571,8 +578,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
   private static Resumption resume(
       RunFolder folder, StateCheckpoints checkpoints, StepBudget budget, PrintStream out)
       throws IOException {
-    Resumption resumed =
-        Resumption.read(folder, checkpoints, budget, line -> out.println("  " + line));
+    Resumption resumed = Resumption.read(folder, checkpoints, budget, Notices.printer(out));
     StoredCheckpoint from = resumed.from();
     out.println("  resumed from " + from.folder() + ", version " + from.version());
     return resumed;

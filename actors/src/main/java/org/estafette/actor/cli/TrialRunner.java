@@ -12,10 +12,13 @@ import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.estafette.actor.cluster.Shortage;
+import org.estafette.actor.monitor.Divergence;
 import org.estafette.actor.record.Summary;
 import org.estafette.actor.sweep.SweepFolder;
 import org.estafette.actor.sweep.SweepPlan;
 import org.estafette.actor.sweep.Trial;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
 import org.estafette.platform.Platform;
 
 /**
@@ -102,10 +105,11 @@ final class TrialRunner {
   }
 
   /** The cautions that a trial has printed, such as that a key has no effect. */
-  List<String> cautions(int number) throws IOException {
+  List<Notice> cautions(int number) throws IOException {
     return new String(Files.readAllBytes(folder.output(number)), StandardCharsets.UTF_8)
         .lines()
-        .filter(line -> line.startsWith("  caution "))
+        .map(Notice::parseIndented)
+        .filter(notice -> notice.label() == Label.CAUTION)
         .toList();
   }
 
@@ -113,16 +117,12 @@ final class TrialRunner {
     if (exit.status() == ExitStatus.USAGE.code()) {
       return Trial.State.REFUSED;
     }
-    return exit.cause().contains(" diverged") ? Trial.State.DIVERGED : Trial.State.FAILED;
+    return Divergence.findIn(exit.cause()).isPresent() ? Trial.State.DIVERGED : Trial.State.FAILED;
   }
 
   /** Without the advice to resume, which is for a run of its own. */
   private static String why(Exit exit) {
-    return state(exit) == Trial.State.DIVERGED
-        ? exit.cause()
-            .replaceFirst("^the run ended early[:,] ", "")
-            .replaceFirst("(?s) \\(NaN.*", "")
-        : exit.cause();
+    return Divergence.findIn(exit.cause()).map(RunFailedException::detailsOf).orElse(exit.cause());
   }
 
   /** Where the trial's values may be the cause, a dry run without them decides. */

@@ -20,6 +20,8 @@ import org.estafette.actor.invitation.Pairing;
 import org.estafette.actor.record.PlainText;
 import org.estafette.actor.worker.ErrorFeedbackFile;
 import org.estafette.cache.UserCache;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
 import org.estafette.platform.Machine;
 import org.estafette.platform.Platform;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +41,7 @@ final class WaitingNode {
   private final Path file;
   private final String place;
   private final Nodes nodes;
-  private final Consumer<String> screen;
+  private final Consumer<Notice> screen;
   private final CountDownLatch leaving = new CountDownLatch(1);
 
   // Guarded by this object.
@@ -74,7 +76,7 @@ final class WaitingNode {
   /**
    * @param file has the pairing. It is read again and again, so that its owner can change it.
    */
-  WaitingNode(Path file, Nodes nodes, Consumer<String> screen) {
+  WaitingNode(Path file, Nodes nodes, Consumer<Notice> screen) {
     this.file = file;
     Machine machine = Platform.current().machine();
     // Containers share their kernel's boot, but not the folder.
@@ -117,7 +119,9 @@ final class WaitingNode {
     Last last = Last.NONE;
     NextAttempt attempts = new NextAttempt();
     screen.accept(
-        "  waiting   for a run with --machines at " + stored().own().addresses().getFirst());
+        Notice.of(
+            Label.WAITING,
+            "for a run with --machines at " + stored().own().addresses().getFirst()));
     for (Found found; (found = next(last)) != null; ) {
       if (found.run() != last.run()) {
         attempts = new NextAttempt();
@@ -132,7 +136,7 @@ final class WaitingNode {
       }
       NextAttempt.Decision decision = attempts.after(status, Duration.ofNanos(ended - began));
       last = new Last(found.run(), ended, decision.pause(), found.pairing().limits());
-      screen.accept(decision.line());
+      screen.accept(decision.notice());
     }
   }
 
@@ -210,10 +214,11 @@ final class WaitingNode {
           notices.answered();
           if (answer.run() != skipped) {
             if (as.line() != null) {
-              screen.accept("  paired    as " + PlainText.line(answer.name(), PlainText.NAME));
+              screen.accept(
+                  Notice.of(Label.PAIRED, "as " + PlainText.line(answer.name(), PlainText.NAME)));
             }
             if (answer.caution() != null) {
-              screen.accept("  caution   " + PlainText.line(answer.caution(), PlainText.REASON));
+              screen.accept(Notice.caution(PlainText.line(answer.caution(), PlainText.REASON)));
             }
             return new Found(answer.run(), keep(read, read.confirmedAt(dialer.answeredAt())));
           }

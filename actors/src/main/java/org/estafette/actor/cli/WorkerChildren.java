@@ -17,6 +17,8 @@ import org.estafette.actor.feature.regions.RegionPlacement;
 import org.estafette.actor.machine.ConfiguredThreads;
 import org.estafette.actor.memory.LocalStages;
 import org.estafette.device.Devices;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +34,7 @@ final class WorkerChildren implements AutoCloseable {
   private final RunConfig config;
   private final Path logs;
   private final List<String> program;
-  private final Consumer<String> message;
+  private final Consumer<Notice> notices;
   private final ObjIntConsumer<String> died;
   private final Supervisor supervisor = new Supervisor();
   private final Set<Integer> unable = new HashSet<>();
@@ -54,14 +56,14 @@ final class WorkerChildren implements AutoCloseable {
       RunConfig config,
       Path logs,
       List<String> program,
-      Consumer<String> message,
+      Consumer<Notice> notices,
       ObjIntConsumer<String> died) {
     this.died = died;
     this.join = join;
     this.config = config;
     this.logs = logs;
     this.program = program;
-    this.message = message;
+    this.notices = notices;
   }
 
   /**
@@ -125,7 +127,7 @@ final class WorkerChildren implements AutoCloseable {
     }
     died.accept(exit.name(), exit.status());
     if (exit.status() == ExitStatus.INTERRUPTED.code()) {
-      message.accept("  " + exit.child() + " was asked to end; it is not replaced");
+      notices.accept(Notice.plain(exit.child() + " was asked to end; it is not replaced"));
       return;
     }
     Double downtime = exit.downtime();
@@ -138,7 +140,8 @@ final class WorkerChildren implements AutoCloseable {
     }
     int consecutive = exit.failuresInARow(failures);
     long backoff = Supervisor.backoffSeconds(consecutive, 2);
-    message.accept("  " + exit.describe() + "; its replacement starts " + Supervisor.when(backoff));
+    notices.accept(
+        Notice.plain(exit.describe() + "; its replacement starts " + Supervisor.when(backoff)));
     showCause(ExitCause.of(exit.status(), output(index), offset), output(index));
     restart(index, consecutive, (double) backoff);
     if (consecutive >= REFUSED_STARTS && ExitStatus.isPermanent(exit.status())) {
@@ -157,8 +160,8 @@ final class WorkerChildren implements AutoCloseable {
   private void showCause(List<String> cause, Path output) {
     if (!cause.equals(shownCause)) {
       shownCause = cause;
-      cause.forEach(line -> message.accept("            " + line));
-      message.accept("            all of its output is in " + output);
+      cause.forEach(line -> notices.accept(Notice.of(Label.CONTINUED, line)));
+      notices.accept(Notice.of(Label.CONTINUED, "all of its output is in " + output));
     }
   }
 
@@ -166,7 +169,7 @@ final class WorkerChildren implements AutoCloseable {
     supervisor.restartAfter(
         seconds,
         () -> start(index, failures),
-        e -> message.accept("  " + key(index) + " cannot be restarted: " + e.getMessage()));
+        e -> notices.accept(Notice.plain(key(index) + " cannot be restarted: " + e.getMessage())));
   }
 
   /** Kills a worker's process for an injected fault; see {@link Supervisor#kill}. */

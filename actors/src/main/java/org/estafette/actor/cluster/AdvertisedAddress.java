@@ -7,6 +7,7 @@ import org.estafette.actor.discovery.HostPort;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.discovery.LocalAddress;
 import org.estafette.actor.discovery.LookupException;
+import org.estafette.notice.Notice;
 
 /** Finds the address of this machine that the cluster can reach. */
 final class AdvertisedAddress {
@@ -19,7 +20,7 @@ final class AdvertisedAddress {
    *
    * @throws JoinException if none was found within the timeout
    */
-  static String find(AddressSource source, Duration timeout, Consumer<String> notices) {
+  static String find(AddressSource source, Duration timeout, Consumer<Notice> notices) {
     long began = System.nanoTime();
     String lastReported = "";
     while (true) {
@@ -39,7 +40,7 @@ final class AdvertisedAddress {
         throw JoinException.temporary("no node to join via " + source + ": " + why);
       }
       if (!why.equals(lastReported)) {
-        notices.accept("waiting for an address to join: " + why);
+        notices.accept(Notice.plain("waiting for an address to join: " + why));
         lastReported = why;
       }
       try {

@@ -22,6 +22,8 @@ import org.estafette.actor.discovery.HostPort;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.discovery.LookupException;
 import org.estafette.actor.discovery.ProbeResult;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -242,7 +244,7 @@ final class ClusterSearch {
     if (!m.text().equals(lastReported)) {
       lastReported = m.text();
       context.getLog().warn("not joined yet: {}", lastReported);
-      plan.notices().accept("  waiting   " + lastReported.replace("\n", "\n            "));
+      plan.notices().accept(Notice.of(Label.WAITING, lastReported).aligned());
     }
     return null;
   }

@@ -26,12 +26,12 @@ import org.estafette.actor.monitor.RunControl;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.monitor.RunView;
 import org.estafette.actor.protocol.NodeFacts;
+import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.server.ResumePosition;
-import org.estafette.actor.server.RunActor;
 import org.estafette.actor.server.RunResult;
 import org.estafette.actor.transport.TensorPort;
 import org.estafette.actor.worker.ErrorFeedbackFile;
@@ -260,7 +260,7 @@ public final class Coordinator extends Role implements AutoCloseable {
                   new ModuleHost.Setup(ConfiguredModules.localKey(i), config, facts, room, _ -> {}))
               .ended()
               .exceptionally(failure -> {
-                stop("a module server has failed: " + failure.getMessage());
+                stop(new RunEnd.Other("a module server has failed: " + failure.getMessage()));
                 return "";
               });
     }
@@ -271,7 +271,7 @@ public final class Coordinator extends Role implements AutoCloseable {
   void terminated(Terminated worker) {
     if (regionServers.contains(worker.getRef())) {
       if (worker instanceof ChildFailed failed) {
-        stop("the server of a region has failed: " + failed.cause());
+        stop(new RunEnd.Other("the server of a region has failed: " + failed.cause()));
       }
       return;
     }
@@ -279,14 +279,14 @@ public final class Coordinator extends Role implements AutoCloseable {
     anyFailed |= worker instanceof ChildFailed;
     if (plan.stages().isPresent()) {
       if (endedWorkers == plan.stages().get().hosts() && !othersHaveLayers()) {
-        stop("all stages have ended; see the log for why");
+        stop(new RunEnd.Other("all stages have ended; see the log for why"));
       }
     } else if (endedWorkers == plan.localWorkers() && plan.moreWorkers() == 0) {
       // A user's training process may simply have run out of data.
       stop(
           plan.parts().engine().runsPrograms() && !anyFailed
-              ? RunActor.FINISHED
-              : "all workers have ended; see the log for why");
+              ? RunEnd.FINISHED
+              : new RunEnd.Other("all workers have ended; see the log for why"));
     }
   }
 
@@ -327,11 +327,11 @@ public final class Coordinator extends Role implements AutoCloseable {
 
   /** Asks the run to checkpoint and end; {@link #result} follows. */
   @Override
-  public void stop(String reason) {
+  public void stop(RunEnd end) {
     if (hasSeeds && !begun.isDone()) {
-      server.result.complete(new RunResult(reason, null, "")); // It may never start.
+      server.result.complete(new RunResult(end, null, "")); // It may never start.
     } else {
-      tell(new ServerMessage.StopRun(reason));
+      tell(new ServerMessage.StopRun(end));
     }
   }
 

@@ -43,6 +43,7 @@ import org.estafette.actor.invitation.PairedMachines;
 import org.estafette.actor.protocol.ProtocolVersions;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.protocol.ServerMessage;
+import org.estafette.actor.record.EventTopic;
 import org.estafette.actor.record.LongWait;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.server.RunResult;
@@ -352,7 +353,7 @@ final class GatewayRole extends Role {
 
   /** For the coordinator's screen. */
   private void note(String text) {
-    serving.resultNow().log().event(Metric.RunKind.NOTE, Metric.GATEWAY + text);
+    serving.resultNow().log().event(Metric.RunKind.NOTE, EventTopic.GATEWAY.text(text));
   }
 
   /** The other machines at which a server may take over. */

@@ -20,9 +20,12 @@ import org.estafette.actor.https.Dialer;
 import org.estafette.actor.https.NotAdmittedException;
 import org.estafette.actor.protocol.ProtocolVersions;
 import org.estafette.actor.protocol.RunDescription;
+import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.server.RunResult;
 import org.estafette.actor.transport.TensorPort;
 import org.estafette.actor.wire.UpdateCodec;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
 import org.estafette.platform.Platform;
 import org.estafette.platform.SleepInhibitor;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +49,7 @@ final class GuestNode implements JoinedNode {
 
   // Used by the guardian's thread only.
   private final NodeActors workers = new NodeActors();
-  private @Nullable String leaving;
+  private @Nullable RunEnd leaving;
 
   private GuestNode(WorkerRole.Plan plan, Dialer dialer, RunDescription run) {
     RunConfig own = ConfigReader.read(null, plan.overrides());
@@ -73,7 +76,7 @@ final class GuestNode implements JoinedNode {
     link.outcome()
         .whenComplete((reason, failure) -> {
           if (reason != null) {
-            stop(reason);
+            stop(RunEnd.parse(reason));
           } else {
             fail(Objects.requireNonNull(failure));
           }
@@ -109,7 +112,7 @@ final class GuestNode implements JoinedNode {
     if (!unused.isEmpty()) {
       plan.notices()
           .accept(
-              "  note      a guest opens no port, and does not use " + String.join(", ", unused));
+              Notice.note("a guest opens no port, and does not use " + String.join(", ", unused)));
     }
     return new GuestNode(plan, dialer, run);
   }
@@ -172,11 +175,12 @@ final class GuestNode implements JoinedNode {
       fail(failure);
       return;
     }
-    String reason =
+    RunEnd end =
         link.runOver().isEmpty()
-            ? Objects.requireNonNullElse(leaving, "the workers of this node have ended")
-            : link.runOver();
-    result.complete(new RunResult(reason, null, ""));
+            ? Objects.requireNonNullElse(
+                leaving, new RunEnd.Other("the workers of this node have ended"))
+            : RunEnd.parse(link.runOver());
+    result.complete(new RunResult(end, null, ""));
   }
 
   private void fail(Throwable cause) {
@@ -193,12 +197,12 @@ final class GuestNode implements JoinedNode {
 
   /** Submits the rounds in progress, waiting no longer than {@code cluster.leave-within}. */
   @Override
-  public void stop(String reason) {
+  public void stop(RunEnd end) {
     system.tell(() -> {
       if (leaving != null) {
         return;
       }
-      leaving = reason;
+      leaving = end;
       if (workers.anyRunning()) {
         workers.leave();
         guardian.resultNow().scheduleOnce(leaveWithin, system, this::conclude);
@@ -216,7 +220,7 @@ final class GuestNode implements JoinedNode {
 
   @Override
   public void close() {
-    result.complete(new RunResult("this node has left", null, ""));
+    result.complete(new RunResult(new RunEnd.Other("this node has left"), null, ""));
     awake.close();
     loader.interrupt();
     link.close();
@@ -247,12 +251,12 @@ final class GuestNode implements JoinedNode {
     @Override
     public void lost(String why) {
       plan.joined().lost();
-      plan.notices().accept("  lost      " + why + "; dialing again");
+      plan.notices().accept(Notice.of(Label.LOST, why + "; dialing again"));
     }
 
     @Override
-    public void waiting(String line) {
-      plan.notices().accept(line);
+    public void waiting(Notice notice) {
+      plan.notices().accept(notice);
     }
 
     @Override

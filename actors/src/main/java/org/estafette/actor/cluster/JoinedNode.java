@@ -1,6 +1,7 @@
 package org.estafette.actor.cluster;
 
 import java.util.concurrent.CompletableFuture;
+import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.server.RunResult;
 
 /** A node that takes part in a run, as a member of its cluster or as a guest. */
@@ -9,7 +10,7 @@ public interface JoinedNode extends AutoCloseable {
   CompletableFuture<RunResult> result();
 
   /** Asks the node to end; {@link #result} follows. */
-  void stop(String reason);
+  void stop(RunEnd end);
 
   @Override
   void close();

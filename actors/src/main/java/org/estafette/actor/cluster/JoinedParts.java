@@ -11,7 +11,6 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
-import org.estafette.actor.config.Notices;
 import org.estafette.actor.config.PlainCause;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.discovery.JoinException;
@@ -45,6 +44,9 @@ import org.estafette.actor.run.RunParts;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.format.chat.VisibleText;
 import org.estafette.format.data.UnreadableDataException;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
+import org.estafette.notice.Notices;
 import org.jspecify.annotations.Nullable;
 
 /** Opens the model and the data of a run on a node that joins it. */
@@ -148,11 +150,11 @@ final class JoinedParts {
   }
 
   private static RunConfig config(
-      RunDescription run, WorkerRole.Plan plan, Consumer<String> notices) {
+      RunDescription run, WorkerRole.Plan plan, Consumer<Notice> notices) {
     List<String> unknown = new ArrayList<>();
     RunConfig config;
     try {
-      config = ConfigReader.parse(run.config(), plan.overrides(), unknown::add, cautions(notices));
+      config = ConfigReader.parse(run.config(), plan.overrides(), unknown::add, notices);
     } catch (ConfigException e) {
       throw unknown.isEmpty() && !run.versions().isNamedLater()
           ? e
@@ -161,20 +163,17 @@ final class JoinedParts {
     } finally {
       unknown.forEach(key ->
           notices.accept(
-              "  note      the coordinator's release "
-                  + run.release()
-                  + " has a key that this release does not know and ignores: "
-                  + key));
+              Notice.note(
+                  "the coordinator's release "
+                      + run.release()
+                      + " has a key that this release does not know and ignores: "
+                      + key)));
     }
     if (TableSettings.apply(config) && config.typed("data.path")) {
       config =
           ConfigReader.parse(run.config(), TableSettings.forOtherFile(plan.overrides()), _ -> {});
     }
     return plan.access().route().invitation() == null ? config : InvitedFiles.confine(config);
-  }
-
-  private static Consumer<String> cautions(Consumer<String> notices) {
-    return caution -> notices.accept("  caution   " + caution);
   }
 
   private static RunParts load(
@@ -210,12 +209,12 @@ final class JoinedParts {
     try {
       if (processes == null) {
         Optional.ofNullable(parts.engine().facts().get("core"))
-            .ifPresent(core -> plan.notices().accept("  core      " + core));
+            .ifPresent(core -> plan.notices().accept(Notice.of(Label.CORE, core)));
         if (parts.engine().site() != Engine.Site.CPU) {
-          plan.notices().accept("  device    " + parts.engine().facts().get("device"));
+          plan.notices().accept(Notice.of(Label.DEVICE, parts.engine().facts().get("device")));
         }
-        plan.notices().accept("  compute   " + parts.threads().describe());
-        plan.notices().accept("  memory    " + parts.memory().orElseThrow().describe());
+        plan.notices().accept(Notice.of(Label.COMPUTE, parts.threads().describe()));
+        plan.notices().accept(Notice.of(Label.MEMORY, parts.memory().orElseThrow().describe()));
       }
       parts.engine().prepare();
       return parts;
@@ -239,7 +238,7 @@ final class JoinedParts {
 
   private static NodeFiles obtain(
       RunDescription run, RunConfig config, @Nullable FileSource source, WorkerRole.Plan plan) {
-    Consumer<String> notices = plan.notices();
+    Consumer<Notice> notices = plan.notices();
     try {
       if (source == null) {
         return NodeFiles.unchecked(config, notices);
@@ -255,14 +254,7 @@ final class JoinedParts {
         Set<String> implied = new HashSet<>(TableSettings.forOtherFile(Map.of()).keySet());
         implied.removeAll(plan.overrides().keySet());
         RunConfig asInRun =
-            ConfigReader.withRunsData(
-                files.config(),
-                run.config(),
-                caution -> {
-                  if (implied.stream().noneMatch(caution::startsWith)) {
-                    cautions(notices).accept(caution);
-                  }
-                });
+            ConfigReader.withRunsData(files.config(), run.config(), implied, notices);
         return new NodeFiles(asInRun, null, files.release());
       } catch (RuntimeException e) {
         files.release().run();
@@ -291,7 +283,7 @@ final class JoinedParts {
       boolean validates) {
     RunConfig config = files.config();
     Placement placement = placement(config, plan, validates);
-    Consumer<String> notices = Notices.once(line -> plan.notices().accept("  " + line));
+    Consumer<Notice> notices = Notices.once(plan.notices());
     try {
       RunData run = files.run();
       // With its own data, each worker has a share, and only the open data tells how many fit.

@@ -13,6 +13,8 @@ import org.estafette.actor.files.StageFiles;
 import org.estafette.actor.https.NotAdmittedException;
 import org.estafette.actor.plan.EngineKind;
 import org.estafette.actor.protocol.RunDescription;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,7 +57,9 @@ record JoinedStage(
   }
 
   private NodeWork forLackOfMemory(StageFiles files) {
-    plan.notices().accept("  memory    is too short for the whole model, so this node is a stage");
+    plan.notices()
+        .accept(
+            Notice.of(Label.MEMORY, "is too short for the whole model, so this node is a stage"));
     return open(files);
   }
 
@@ -69,7 +73,7 @@ record JoinedStage(
     }
     if (ChainSettings.overruled(config, ConfigReader.parse(run.config(), Map.of(), _ -> {}))) {
       plan.notices()
-          .accept("  note      this node is a stage, and the run decides how many a chain has");
+          .accept(Notice.note("this node is a stage, and the run decides how many a chain has"));
     }
   }
 
@@ -85,7 +89,7 @@ record JoinedStage(
 
   private NodeWork open(StageFiles files) {
     if (config.typed("data.path") || config.typed("data.validation")) {
-      plan.notices().accept("  note      a stage reads no data, so it does not use this node's");
+      plan.notices().accept(Notice.note("a stage reads no data, so it does not use this node's"));
     }
     return plan.joined()
         .host(run, () -> new NodeStage(StageParts.open(config, files, ownDriver, plan.notices())));

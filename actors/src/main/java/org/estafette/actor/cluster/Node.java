@@ -20,6 +20,7 @@ import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.discovery.PortInUseException;
 import org.estafette.actor.manage.ManagedNode;
 import org.estafette.actor.manage.Management;
+import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.server.RunResult;
 import org.jspecify.annotations.Nullable;
 
@@ -191,8 +192,8 @@ public final class Node implements JoinedNode {
 
   /** Asks the roles to end; {@link #result} follows. */
   @Override
-  public void stop(String reason) {
-    roles.forEach(role -> role.stop(reason));
+  public void stop(RunEnd end) {
+    roles.forEach(role -> role.stop(end));
   }
 
   /**

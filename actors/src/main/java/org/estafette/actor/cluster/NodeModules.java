@@ -13,6 +13,8 @@ import org.estafette.actor.protocol.NodeFacts;
 import org.estafette.actor.transport.TensorPort;
 import org.estafette.actor.wire.Payloads;
 import org.estafette.memory.Layout;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
 import org.jspecify.annotations.Nullable;
 
 /** A node as a module server. It opens no file of the run, and carries only packets. */
@@ -52,7 +54,8 @@ final class NodeModules implements NodeWork {
   public int start(
       ActorContext<?> context, WorkerRole.Plan plan, long run, TensorPort port, NodeFacts facts) {
     long room = ConfiguredModules.room(config);
-    plan.notices().accept("  memory    offers " + ConfiguredModules.size(room) + " for modules");
+    plan.notices()
+        .accept(Notice.of(Label.MEMORY, "offers " + ConfiguredModules.size(room) + " for modules"));
     ModuleHost started =
         ModuleHost.start(
             context.getSystem(),

@@ -8,6 +8,8 @@ import org.estafette.actor.fault.NodeFaults;
 import org.estafette.actor.files.FileSource;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.transport.TensorPort;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
 import org.jspecify.annotations.Nullable;
 
 /** What a node's roles have opened for a run. */
@@ -28,7 +30,7 @@ record NodeResources(long run, NodeWork work, TensorPort port) implements AutoCl
       @Nullable FileSource files,
       Consumer<String> lost) {
     MemberRoute.Found route = MemberRoute.find(system, run, plan.access().route(), own);
-    plan.notices().accept("  route     " + route.text());
+    plan.notices().accept(Notice.of(Label.ROUTE, route.text()));
     NodeWork work = JoinedParts.work(run, plan, files, !run.server().onThisMachine());
     return withPort(
         run.run(),

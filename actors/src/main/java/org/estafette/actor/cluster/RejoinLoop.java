@@ -22,9 +22,11 @@ import org.estafette.actor.discovery.PortInUseException;
 import org.estafette.actor.discovery.PortProbe;
 import org.estafette.actor.files.Backoff;
 import org.estafette.actor.invitation.Invitation;
-import org.estafette.actor.server.RunActor;
+import org.estafette.actor.protocol.RunEnd;
 import org.estafette.channel.ChannelException;
 import org.estafette.device.DeviceLostException;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,13 +52,13 @@ public final class RejoinLoop implements AutoCloseable {
   /**
    * How an attempt ended.
    *
-   * @param reason why the run is over, if there was no failure
+   * @param end why the run is over, if there was no failure
    */
-  private record Ending(String reason, @Nullable RuntimeException failure) {
-    static final Ending LEFT = new Ending("", null);
+  private record Ending(@Nullable RunEnd end, @Nullable RuntimeException failure) {
+    static final Ending LEFT = new Ending(null, null);
 
     static Ending failed(RuntimeException why) {
-      return new Ending("", why);
+      return new Ending(null, why);
     }
 
     boolean lostContact() {
@@ -64,7 +66,7 @@ public final class RejoinLoop implements AutoCloseable {
     }
 
     boolean interrupted() {
-      return reason.equals(RunActor.INTERRUPTED);
+      return end instanceof RunEnd.Interrupted;
     }
   }
 
@@ -114,7 +116,7 @@ public final class RejoinLoop implements AutoCloseable {
     try (JoinedRun joined = plan.joined();
         RouteChoice route = new RouteChoice(plan)) {
       Ending loss = null;
-      String told = "";
+      Notice told = null;
       Backoff pauses = new Backoff(PAUSE);
       while (true) {
         long began = System.nanoTime();
@@ -135,7 +137,7 @@ public final class RejoinLoop implements AutoCloseable {
         if (!wasLost || loss == null) {
           loss = last;
         }
-        String news = describe(last);
+        Notice news = describe(last);
         // While the gateway does not answer, each attempt says so itself.
         boolean repeated = wasLost && (news.equals(told) || (invited && last.lostContact()));
         if (!repeated && !overdue()) {
@@ -201,23 +203,26 @@ public final class RejoinLoop implements AutoCloseable {
         || (failure instanceof ChannelException && wasLost);
   }
 
-  private String describe(Ending ending) {
+  private Notice describe(Ending ending) {
     RuntimeException failure = ending.failure();
     Invitation invitation = plan.access().route().invitation();
     if (stays && failure == null && invitation != null && !invitation.isPairing()) {
-      return "  the run is over; waiting for a resume, as this invitation is for no other run"
-          + " (`estafette machines invite` makes one for all)";
+      return Notice.plain(
+          "the run is over; waiting for a resume, as this invitation is for no other run"
+              + " (`estafette machines invite` makes one for all)");
     }
     if (stays) {
       return failure == null
-          ? "  the run is over; waiting for the next"
-          : "  lost      " + failure.getMessage() + "; waiting for this run or the next";
+          ? Notice.plain("the run is over; waiting for the next")
+          : Notice.of(Label.LOST, failure.getMessage() + "; waiting for this run or the next");
     }
     return failure == null
-        ? "  waiting   the coordinator was interrupted; this node rejoins if the run is resumed"
-            + " within "
-            + limit()
-        : "  lost      " + failure.getMessage() + "; trying to rejoin for up to " + limit();
+        ? Notice.of(
+            Label.WAITING,
+            "the coordinator was interrupted; this node rejoins if the run is resumed"
+                + " within "
+                + limit())
+        : Notice.of(Label.LOST, failure.getMessage() + "; trying to rejoin for up to " + limit());
   }
 
   private String limit() {
@@ -292,7 +297,7 @@ public final class RejoinLoop implements AutoCloseable {
           return Ending.LEFT;
         }
       }
-      return new Ending(started.result().get().reason(), null);
+      return new Ending(started.result().get().end(), null);
     } catch (ExecutionException e) {
       return Ending.failed(
           e.getCause() instanceof RuntimeException why
@@ -339,7 +344,7 @@ public final class RejoinLoop implements AutoCloseable {
         searching.interrupt();
       }
       if (node != null) {
-        node.stop(RunActor.INTERRUPTED);
+        node.stop(RunEnd.INTERRUPTED);
       }
     }
   }

@@ -5,6 +5,7 @@ import akka.actor.typed.javadsl.ActorContext;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.estafette.actor.protocol.RunEnd;
 
 /**
  * Something that a {@link Node} does. The node calls these methods in the order in which they stand
@@ -33,7 +34,7 @@ abstract class Role {
   void workerDied(String key, int status) {}
 
   /** See {@link Node#stop}. */
-  void stop(String reason) {}
+  void stop(RunEnd end) {}
 
   /**
    * For how long the server has not touched the run's heartbeat file; empty if this role cannot

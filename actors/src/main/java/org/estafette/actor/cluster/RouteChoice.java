@@ -15,6 +15,8 @@ import org.estafette.actor.https.HttpsDialer;
 import org.estafette.actor.https.NotAdmittedException;
 import org.estafette.actor.invitation.Invitation;
 import org.estafette.actor.invitation.NodeKeys;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -81,7 +83,7 @@ final class RouteChoice implements AutoCloseable {
             });
       }
       case AsGuest guest -> {
-        plan.notices().accept("  route     " + guest.describe());
+        plan.notices().accept(Notice.of(Label.ROUTE, guest.describe()));
         yield new RoutedNode.Attempt(
             GuestNode.start(guestPlan(), guest.dialer()),
             failure -> {
@@ -136,7 +138,7 @@ final class RouteChoice implements AutoCloseable {
           throw JoinException.temporary(why);
         }
         if (!why.equals(lastReported)) {
-          plan.notices().accept("  waiting   " + why);
+          plan.notices().accept(Notice.of(Label.WAITING, why));
           lastReported = why;
         }
       }
@@ -189,7 +191,7 @@ final class RouteChoice implements AutoCloseable {
       String reason = String.valueOf(change.getMessage());
       Invitation invitation = change.invitation();
       if (invitation == null) {
-        plan.notices().accept("  route     joining again, because " + reason);
+        plan.notices().accept(Notice.of(Label.ROUTE, "joining again, because " + reason));
         return member;
       }
       Dialer gateway = dial(invitation);

@@ -2,6 +2,7 @@ package org.estafette.actor.cluster;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.server.RunResult;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +27,7 @@ final class RoutedNode implements JoinedNode {
 
   // Guarded by the lock. The node is null between two attempts.
   private @Nullable JoinedNode node;
-  private @Nullable String stopped;
+  private @Nullable RunEnd stopped;
   private boolean starting;
 
   private RoutedNode(Attempt first) {
@@ -102,11 +103,11 @@ final class RoutedNode implements JoinedNode {
   }
 
   @Override
-  public void stop(String reason) {
+  public void stop(RunEnd end) {
     synchronized (lock) {
-      stopped = reason;
+      stopped = end;
       if (node != null) {
-        node.stop(reason);
+        node.stop(end);
       } else if (starting) {
         thread.interrupt();
       }
@@ -116,12 +117,12 @@ final class RoutedNode implements JoinedNode {
   @Override
   public void close() {
     synchronized (lock) {
-      stopped = "closed";
+      stopped = new RunEnd.Other("closed");
       if (starting) {
         thread.interrupt();
       }
     }
-    result.complete(new RunResult("closed", null, ""));
+    result.complete(new RunResult(new RunEnd.Other("closed"), null, ""));
     boolean interrupted = false;
     while (thread.isAlive()) {
       try {

@@ -33,6 +33,7 @@ import org.estafette.actor.monitor.RunControl;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.monitor.RunView;
 import org.estafette.actor.protocol.RunDescription;
+import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.run.PausableClock;
 import org.estafette.actor.run.RunParts;
@@ -215,7 +216,13 @@ final class ServerRole extends Role {
       chains.begin(
           guardian,
           new Chains.Setup(
-              run, parts, port, hosts, drivers, log, why -> tell(new ServerMessage.StopRun(why))));
+              run,
+              parts,
+              port,
+              hosts,
+              drivers,
+              log,
+              why -> tell(new ServerMessage.StopRun(new RunEnd.Other(why)))));
     }
     if (faults != null) {
       faults.reach(hosts, chains);

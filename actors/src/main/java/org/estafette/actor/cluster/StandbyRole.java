@@ -25,6 +25,7 @@ import org.estafette.actor.exchange.PortPlan;
 import org.estafette.actor.monitor.RunControl;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.monitor.RunView;
+import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.StateCheckpoints;
@@ -32,6 +33,7 @@ import org.estafette.actor.server.ResumePosition;
 import org.estafette.actor.server.RunResult;
 import org.estafette.actor.worker.TrainingThreads;
 import org.estafette.algorithm.server.ServerState;
+import org.estafette.notice.Notice;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -148,7 +150,7 @@ public final class StandbyRole extends Role {
     guardian.spawn(
         FailoverNotice.standby(why -> {
           if (!takenOver.isDone()) {
-            endStandby(why);
+            endStandby(RunEnd.parse(why));
           }
         }),
         "standby");
@@ -178,7 +180,7 @@ public final class StandbyRole extends Role {
   /** Called on the server's thread, before workers can register. */
   private Behavior<ServerMessage> takeOver(ActorSystem<?> at, ActorContext<Runnable> guardian) {
     if (plan.successor().over()) {
-      endStandby("the run is over");
+      endStandby(new RunEnd.Other("the run is over"));
     }
     if (server.result.isDone()) {
       return Behaviors.stopped();
@@ -219,29 +221,29 @@ public final class StandbyRole extends Role {
    * @return its URL; null if there is none
    * @throws PortInUseException if its port is in use and the run is new
    */
-  public @Nullable String manage(Node node, TakenOver run, Consumer<String> notices) {
+  public @Nullable String manage(Node node, TakenOver run, Consumer<Notice> notices) {
     try {
       return server.manage(node, run.view(), run.control(), new TrainingThreads(), 0);
     } catch (PortInUseException e) {
       if (run.generation() == 1) {
         throw e;
       }
-      notices.accept("  no dashboard: " + e.getMessage());
+      notices.accept(Notice.plain("no dashboard: " + e.getMessage()));
       return null;
     }
   }
 
   /** Stops the run if its server is here; otherwise leaves the cluster. */
   @Override
-  void stop(String reason) {
+  void stop(RunEnd end) {
     if (takenOver.isDone()) {
-      server.tell(new ServerMessage.StopRun(reason));
+      server.tell(new ServerMessage.StopRun(end));
     } else {
-      endStandby(reason);
+      endStandby(end);
     }
   }
 
-  private void endStandby(String reason) {
-    server.result.complete(new RunResult(reason, null, ""));
+  private void endStandby(RunEnd end) {
+    server.result.complete(new RunResult(end, null, ""));
   }
 }

@@ -11,6 +11,8 @@ import org.estafette.actor.discovery.HostPort;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.transport.TensorPort;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -138,10 +140,12 @@ final class TensorWatch implements AutoCloseable {
         && ++silentChecks == SILENT_CHECKS) {
       plan.notices()
           .accept(
-              "  waiting   no tensor has arrived for a minute; unless the run is paused or waits"
-                  + " for workers, open this node's UDP port "
-                  + port.endpoint().udp()
-                  + " (channel.port pins it)");
+              Notice.of(
+                  Label.WAITING,
+                  "no tensor has arrived for a minute; unless the run is paused or waits"
+                      + " for workers, open this node's UDP port "
+                      + port.endpoint().udp()
+                      + " (channel.port pins it)"));
     }
   }
 

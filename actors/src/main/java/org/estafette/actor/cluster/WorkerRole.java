@@ -23,8 +23,11 @@ import org.estafette.actor.invitation.Invitation;
 import org.estafette.actor.manage.ManagedNode;
 import org.estafette.actor.process.Processes;
 import org.estafette.actor.protocol.RunDescription;
+import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.server.RunResult;
 import org.estafette.actor.worker.WorkerListener;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
 import org.estafette.platform.Platform;
 import org.estafette.platform.SleepInhibitor;
 import org.jspecify.annotations.Nullable;
@@ -58,7 +61,7 @@ public final class WorkerRole extends Role {
       Access access,
       Offer offer,
       Map<String, String> overrides,
-      Consumer<String> notices,
+      Consumer<Notice> notices,
       JoinedRun joined) {
     /**
      * How it reaches the run.
@@ -99,7 +102,7 @@ public final class WorkerRole extends Role {
         int workers,
         int firstIndex,
         Map<String, String> overrides,
-        Consumer<String> notices) {
+        Consumer<Notice> notices) {
       this(
           new Access(join, host, port, RouteRequest.DEFAULT),
           new Offer(key, workers, firstIndex, run -> null, WorkerListener.NONE, false),
@@ -258,7 +261,7 @@ public final class WorkerRole extends Role {
             checks ->
                 ManagedNode.worker(checks, checks, ManagementLocator.follow(node.system())::get));
     if (url != null) {
-      plan.notices().accept("  manage    " + url);
+      plan.notices().accept(Notice.of(Label.MANAGE, url));
     }
   }
 
@@ -272,13 +275,14 @@ public final class WorkerRole extends Role {
     if (joining instanceof ChildFailed failed) {
       result.completeExceptionally(failed.cause());
     } else {
-      result.complete(new RunResult("the workers of this node have ended", null, ""));
+      result.complete(
+          new RunResult(new RunEnd.Other("the workers of this node have ended"), null, ""));
     }
   }
 
   /** Submits the rounds in progress, waiting no longer than {@code cluster.leave-within}. */
   @Override
-  void stop(String reason) {
+  void stop(RunEnd end) {
     actor.thenAccept(joining -> joining.tell(new NodeMessage.Leave()));
   }
 
@@ -330,7 +334,7 @@ public final class WorkerRole extends Role {
 
   /** The run is over, for this reason. */
   void over(String reason) {
-    result.complete(new RunResult(reason, null, ""));
+    result.complete(new RunResult(RunEnd.parse(reason), null, ""));
   }
 
   void failed(Throwable why) {

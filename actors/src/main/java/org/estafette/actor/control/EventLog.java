@@ -3,6 +3,7 @@ package org.estafette.actor.control;
 import org.estafette.actor.monitor.LiveRun;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.monitor.RunStatus;
+import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.run.PausableClock;
 
@@ -21,9 +22,9 @@ public record EventLog(RunMonitor monitor, LiveRun live, PausableClock clock) {
     event(Metric.RunKind.CHECKPOINT_FAILED, why);
   }
 
-  public void stopping(String reason) {
+  public void stopping(RunEnd end) {
     event(
         Metric.RunKind.STOPPING,
-        reason.equals("finished") ? "finished: the budget is used up" : reason);
+        end instanceof RunEnd.Finished ? "finished: the budget is used up" : end.reason());
   }
 }

@@ -27,6 +27,7 @@ import org.estafette.actor.transport.TensorPort;
 import org.estafette.actor.transport.Tunnel;
 import org.estafette.actor.wire.UpdateCodec;
 import org.estafette.channel.SendOutcome;
+import org.estafette.notice.Notice;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -75,7 +76,7 @@ public final class GuestLink implements Tunnel, AutoCloseable {
     void back();
 
     /** A line that says why there still is none. */
-    default void waiting(String line) {}
+    default void waiting(Notice notice) {}
   }
 
   /** Starts to dial in the background. The workers of {@code system} then find the run. */

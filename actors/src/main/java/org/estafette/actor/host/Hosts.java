@@ -6,8 +6,10 @@ import akka.actor.typed.javadsl.ActorContext;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -46,6 +48,7 @@ public final class Hosts implements PacketSender {
   private static final int REMEMBERED = 1024;
 
   private final TensorPort port;
+  private final Set<String> chains = new HashSet<>();
   private final Callbacks calls;
   private final PacketEnd packets;
   private final Map<HostPurpose, Listener> listeners = new EnumMap<>(HostPurpose.class);
@@ -186,6 +189,16 @@ public final class Hosts implements PacketSender {
   /** Sends a host away for good; it ends with this reason. */
   public synchronized void refuse(int host, String why) {
     remove(live.get(host), why, false, false);
+  }
+
+  /** Records that the worker with this key is a chain, whose stages compute its steps. */
+  public synchronized void addChain(String workerKey) {
+    chains.add(workerKey);
+  }
+
+  /** Whether the worker with this key is a chain. */
+  public synchronized boolean isChain(String workerKey) {
+    return chains.contains(workerKey);
   }
 
   /** Lets the faults of messages that name a worker act on this host's packets; null for none. */

@@ -13,6 +13,8 @@ import org.estafette.actor.transport.TensorPort;
 import org.estafette.algorithm.Packet;
 import org.estafette.algorithm.PacketSender;
 import org.estafette.algorithm.path.ModuleServer;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
 import org.jspecify.annotations.Nullable;
 
 /** A module server as a host of the run. It takes the outer steps on the host's thread. */
@@ -30,7 +32,7 @@ public final class ModuleHost {
    * @param notices receives lines for the user
    */
   public record Setup(
-      String key, RunConfig config, NodeFacts facts, long memoryBytes, Consumer<String> notices) {}
+      String key, RunConfig config, NodeFacts facts, long memoryBytes, Consumer<Notice> notices) {}
 
   private ModuleHost(Setup setup) {
     this.setup = setup;
@@ -142,7 +144,7 @@ public final class ModuleHost {
 
     private void show(String next) {
       state = next;
-      setup.notices().accept("  modules   this server " + next);
+      setup.notices().accept(Notice.of(Label.MODULES, "this server " + next));
     }
   }
 }

@@ -451,7 +451,7 @@ public sealed interface ServerMessage {
   record ModulesChanged(boolean overdue) implements ServerMessage {}
 
   /** Ends the run: writes a checkpoint, then notifies the workers. */
-  record StopRun(String reason) implements ServerMessage {}
+  record StopRun(RunEnd end) implements ServerMessage {}
 
   /** A request from {@code ActorRunControl}, answered through its future. Within this JVM only. */
   sealed interface Command extends ServerMessage {

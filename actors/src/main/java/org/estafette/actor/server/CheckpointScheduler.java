@@ -18,6 +18,7 @@ import org.estafette.actor.fault.CrashInjection;
 import org.estafette.actor.monitor.RunControl.Reply;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.monitor.SavedCounters;
+import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.algorithm.ModelState;
@@ -195,7 +196,7 @@ final class CheckpointScheduler {
   }
 
   /** The run's result, including the outcome of the latest checkpoint. */
-  RunResult result(String reason) {
-    return new RunResult(reason, newest, failure);
+  RunResult result(RunEnd end) {
+    return new RunResult(end, newest, failure);
   }
 }

@@ -18,6 +18,7 @@ import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.method.ConfiguredPeers;
 import org.estafette.actor.monitor.RunControl;
 import org.estafette.actor.monitor.RunMonitor;
+import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.algorithm.Decision;
@@ -57,7 +58,7 @@ final class MeanModel implements ModelSource {
   private long lastRequestId;
   private long budget;
   private boolean finished;
-  private String ending = "";
+  private @Nullable RunEnd ending;
 
   /** The pending request for parameters; null if there is none. */
   private @Nullable ParameterCollection collection;
@@ -134,7 +135,7 @@ final class MeanModel implements ModelSource {
   public void left(RegisteredWorker worker) {
     rounds.remove(worker.id().slot());
     paces.left(worker.id());
-    if (ending.isEmpty()) {
+    if (ending == null) {
       peers.left(worker);
     }
     if (collection != null) {
@@ -156,7 +157,7 @@ final class MeanModel implements ModelSource {
 
   @Override
   public String awaited() {
-    if (!ending.isEmpty()) {
+    if (ending != null) {
       return collection == null
           ? ""
           : "the parameters of "
@@ -195,7 +196,7 @@ final class MeanModel implements ModelSource {
 
   private void onMixed(ServerMessage.Mixed m) {
     PeerId worker = PeerId.worker(m.slot());
-    boolean counts = ending.isEmpty() || m.round() <= lastRound;
+    boolean counts = ending == null || m.round() <= lastRound;
     if (!counts || !workers.holds(worker, m.incarnation())) {
       return;
     }
@@ -221,7 +222,7 @@ final class MeanModel implements ModelSource {
   }
 
   private void onRefused(ServerMessage.NeighbourRefused m) {
-    if (ending.isEmpty()) {
+    if (ending == null) {
       Header h =
           new Header(
               setup.start().run(),
@@ -237,7 +238,7 @@ final class MeanModel implements ModelSource {
 
   private void onRewired(ServerMessage.Rewired m) {
     PeerId worker = PeerId.worker(m.slot());
-    if (ending.isEmpty() && workers.holds(worker, m.incarnation())) {
+    if (ending == null && workers.holds(worker, m.incarnation())) {
       List<PeerId> neighbours = m.neighbours().stream().map(PeerId::worker).toList();
       setup
           .log()
@@ -260,7 +261,7 @@ final class MeanModel implements ModelSource {
       context.getLog().warn("no parameters received from slots {}", collection.missing());
       collection.skipMissing();
       closeCollection();
-    } else if (ending.isEmpty()) {
+    } else if (ending == null) {
       peers.onTimer(timer);
     }
   }
@@ -300,7 +301,7 @@ final class MeanModel implements ModelSource {
    * @param idle whether the workers take no more steps, so that they answer at once
    */
   private void gather(boolean last, boolean idle) {
-    boolean stopped = last && !ending.equals(RunActor.FINISHED);
+    boolean stopped = last && !(ending instanceof RunEnd.Finished);
     boolean now = idle || stopped || pausable.paused() || ConfiguredPeers.asynchronous(config);
     ParameterCollection c = new ParameterCollection(++lastRequestId, !now, workers.all());
     collection = c;
@@ -336,12 +337,12 @@ final class MeanModel implements ModelSource {
     collection = null;
     outdated = false;
     pausable.cancel(GATHER);
-    if (!ending.isEmpty()) {
+    if (ending != null) {
       lastRound = -1;
       if (setup.parts().engine().scores()) {
-        workers.dismiss(ending);
+        workers.dismiss(ending.reason());
       }
-      if (ending.equals(RunActor.FINISHED)) {
+      if (ending instanceof RunEnd.Finished) {
         RunMonitor.Snapshot now = monitor.now();
         decided(new Decision.Finished(now.version(), now.localSteps(), now.tokens()));
       }
@@ -428,8 +429,8 @@ final class MeanModel implements ModelSource {
   }
 
   @Override
-  public void end(String reason) {
-    ending = reason;
+  public void end(RunEnd end) {
+    ending = end;
     if (collection != null) {
       collection.close();
       collection = null;
@@ -437,13 +438,13 @@ final class MeanModel implements ModelSource {
     if (peers.started()) {
       gather(true, false);
     } else {
-      workers.dismiss(reason);
+      workers.dismiss(end.reason());
     }
   }
 
   @Override
   public boolean ended() {
-    return !ending.isEmpty() && collection == null;
+    return ending != null && collection == null;
   }
 
   @Override

@@ -19,6 +19,7 @@ import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.monitor.Newest;
 import org.estafette.actor.protocol.NodeFacts;
 import org.estafette.actor.protocol.ServerMessage;
+import org.estafette.actor.record.EventTopic;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.record.PlainText;
 import org.estafette.actor.record.WorkerMachine;
@@ -210,7 +211,7 @@ final class MemberMonitor {
 
   private void notJoined(String who, String why) {
     LOG.info("{} failed to join: {}", who, why);
-    log.event(Metric.RunKind.MEMBER, Metric.NOT_JOINED + who + ": " + why);
+    log.event(Metric.RunKind.MEMBER, EventTopic.NOT_JOINED.text(who + ": " + why));
   }
 
   /**

@@ -3,6 +3,7 @@ package org.estafette.actor.server;
 import java.util.List;
 import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.monitor.RunControl;
+import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.server.ServerState;
@@ -108,7 +109,7 @@ interface ModelSource extends AutoCloseable {
   }
 
   /** Ends training and dismisses the workers, unless they may still have to evaluate the model. */
-  void end(String reason);
+  void end(RunEnd end);
 
   /** Whether {@link #last} is available, after {@link #end}. */
   boolean ended();

@@ -20,8 +20,10 @@ import org.estafette.actor.module.ModuleMap;
 import org.estafette.actor.module.ModuleServers;
 import org.estafette.actor.monitor.RunControl.Reply;
 import org.estafette.actor.monitor.RunMonitor;
+import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
+import org.estafette.actor.record.EventTopic;
 import org.estafette.actor.record.Metric;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.path.ModuleStore;
@@ -312,7 +314,7 @@ final class ModuleDriver implements ModelSource {
 
   private void say(String text) {
     context.getLog().info("modules: {}", text);
-    setup.log().event(Metric.RunKind.NOTE, Metric.MODULES + text);
+    setup.log().event(Metric.RunKind.NOTE, EventTopic.MODULES.text(text));
   }
 
   /** The server may be left half changed, but nothing can be read from a store that is lost. */
@@ -422,18 +424,18 @@ final class ModuleDriver implements ModelSource {
   }
 
   @Override
-  public void end(String reason) {
+  public void end(RunEnd end) {
     ended = true;
     setup.log().live().awaiting("");
     ServerDriver driver = driver();
     if (driver != null) {
-      guarded(() -> driver.end(reason));
+      guarded(() -> driver.end(end));
     } else {
       servers.lose("the run is ending");
     }
     registrations.values().stream()
         .filter(m -> workers.find(m.worker()) == null)
-        .forEach(m -> m.worker().tell(new WorkerMessage.RunOver(reason)));
+        .forEach(m -> m.worker().tell(new WorkerMessage.RunOver(end.reason())));
   }
 
   /** The summary must not count what is lost. */

@@ -14,6 +14,7 @@ import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.monitor.RunControl.Reply;
 import org.estafette.actor.monitor.UnpushedSteps;
 import org.estafette.actor.protocol.RegionRole;
+import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.actor.record.Metric;
@@ -402,10 +403,10 @@ final class RegionDriver implements ModelSource {
   }
 
   @Override
-  public void end(String reason) {
+  public void end(RunEnd end) {
     ending = true;
-    global.end(reason);
-    WorkerMessage over = new WorkerMessage.RunOver(reason);
+    global.end(end);
+    WorkerMessage over = new WorkerMessage.RunOver(end.reason());
     for (Region region : regions.values()) {
       region.waitingServers.values().forEach(w -> w.registration().worker().tell(over));
       region.waitingWorkers.values().forEach(w -> w.registration().worker().tell(over));

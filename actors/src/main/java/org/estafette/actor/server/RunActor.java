@@ -37,8 +37,10 @@ import org.estafette.actor.monitor.RunControl.Reply;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.monitor.UnpushedSteps;
 import org.estafette.actor.protocol.RunDescription;
+import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
+import org.estafette.actor.record.EventTopic;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.record.PlainText;
 import org.estafette.actor.run.RunParts;
@@ -119,15 +121,6 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     }
   }
 
-  /** The reason given when a run has used up its token budget. */
-  public static final String FINISHED = "finished";
-
-  /** The reason given for a run that was ended by a signal, such as that of Ctrl+C. */
-  public static final String INTERRUPTED = "interrupted";
-
-  /** Prefix of the reason given for a run that was stopped by a command. */
-  public static final String STOPPED_BY = "stopped by ";
-
   private final Setup setup;
   private final RunMonitor monitor;
   private final EventLog log;
@@ -150,8 +143,8 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
   private final RunWaits waits;
   private final UpdateSink sink;
 
-  /** Why the run ends; empty until then. */
-  private String ending = "";
+  /** Why the run ends; null until then. */
+  private @Nullable RunEnd ending;
 
   /** The budget of local steps as derived from training processes' reports; 0 until then. */
   private long measuredBudget;
@@ -324,7 +317,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
       case ServerMessage.PingDue m -> {
         links.pingAll(model::whyUnused);
         model.tick();
-        if (ending.isEmpty()) {
+        if (ending == null) {
           gains.update(setup.log().clock().getAsDouble(), workers.all(), model::whyUnused);
           waits.whileTraining();
         } else {
@@ -349,7 +342,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
       case ServerMessage.FreezeServer m -> setup.faults().freeze(m.seconds());
       case ServerMessage.CrashServer m -> setup.faults().crash();
       case ServerMessage.MailboxFailed m -> throw m.cause();
-      case ServerMessage.StopRun m -> stop(m.reason());
+      case ServerMessage.StopRun m -> stop(m.end());
       default -> model.on(message);
     }
     runDueWork();
@@ -359,22 +352,22 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
   /** After each message: starts any work that has become due. */
   private void runDueWork() {
     model.advance();
-    if (ending.isEmpty()) {
+    if (ending == null) {
       setup.faults().version(monitor.now().version());
       if (model.finished() || tokensUsedUp() || scripts.completed()) {
-        end(FINISHED);
+        end(RunEnd.FINISHED);
       } else if (!monitor.divergenceReason().isEmpty()) {
-        end(monitor.divergenceReason());
+        end(new RunEnd.Other(monitor.divergenceReason()));
       }
     }
     if (scoring != null) {
       scoring.advance();
     }
-    if (ending.isEmpty()) {
+    if (ending == null) {
       scripts.advance();
       validateAndSave();
     } else {
-      conclude();
+      conclude(ending);
     }
   }
 
@@ -422,8 +415,8 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
   // Workers.
 
   private void register(ServerMessage.Register m) {
-    if (!ending.isEmpty()) {
-      m.worker().tell(new WorkerMessage.RunOver(ending));
+    if (ending != null) {
+      m.worker().tell(new WorkerMessage.RunOver(ending.reason()));
       return;
     }
     if (workers.wasReplaced(m.worker()) || !model.admits(m)) {
@@ -474,7 +467,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     PeerId id = PeerId.worker(m.slot());
     boolean complete =
         workers.present().stream()
-            .anyMatch(w -> w.id().equals(id) && (w.guest() || w.key().startsWith("chain-")));
+            .anyMatch(w -> w.id().equals(id) && (w.guest() || setup.hosts().isChain(w.key())));
     gone(id, m.incarnation(), MemberMonitor.Cause.reported(m, complete));
   }
 
@@ -505,7 +498,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     if (workers.present().stream().noneMatch(w -> w.endpoint().equals(worker.endpoint()))) {
       setup.port().forget(worker.endpoint());
     }
-    if (ending.isEmpty()) {
+    if (ending == null) {
       getContext().getLog().info("{} (incarnation {}) is gone: {}", id, incarnation, cause.text());
     }
     if (trained) {
@@ -596,8 +589,8 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
   // Commands.
 
   private void command(ServerMessage.Command command) {
-    if (!ending.isEmpty()) {
-      String detail = "the run is ending: " + ending;
+    if (ending != null) {
+      String detail = "the run is ending: " + ending.reason();
       boolean stop = command instanceof ServerMessage.StopNow;
       command.reply().complete(stop ? new Reply.Done(detail) : new Reply.Conflict(detail));
       return;
@@ -608,7 +601,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
       case ServerMessage.CheckpointNow m -> checkpoint(m);
       case ServerMessage.StopNow m -> {
         m.reply().complete(new Reply.Done("stopping after a final checkpoint"));
-        end(STOPPED_BY + m.by());
+        end(new RunEnd.Stopped(m.by()));
       }
       case ServerMessage.ReleaseWorker m -> m.reply().complete(model.release(m));
       case ServerMessage.Change m ->
@@ -650,19 +643,19 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
   // Shutdown.
 
   /** Someone who interrupts a run does not want to wait for its last validation either. */
-  private void stop(String reason) {
-    if (reason.equals(INTERRUPTED) && !interrupted) {
+  private void stop(RunEnd end) {
+    if (end instanceof RunEnd.Interrupted && !interrupted) {
       interrupted = true;
-      log.event(Metric.RunKind.NOTE, Metric.INTERRUPTED + whatAnInterruptDoes());
+      log.event(Metric.RunKind.NOTE, EventTopic.INTERRUPTED.text(whatAnInterruptDoes()));
     }
-    end(reason);
+    end(end);
   }
 
   private String whatAnInterruptDoes() {
     if (!model.absence().isEmpty()) {
       return "there is nothing new to save";
     }
-    if (ending.equals(FINISHED) && (!validatedLast || validations.inProgress())) {
+    if (ending instanceof RunEnd.Finished && (!validatedLast || validations.inProgress())) {
       return "saving the final model without its last validation";
     }
     UnpushedSteps lost = monitor.now().unpushed();
@@ -674,27 +667,27 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
         + " of unfinished rounds";
   }
 
-  private void end(String reason) {
-    if (!ending.isEmpty()) {
+  private void end(RunEnd end) {
+    if (ending != null) {
       return;
     }
-    ending = reason;
+    ending = end;
     pauses.over();
     setup.faults().ending();
-    log.stopping(reason);
+    log.stopping(end);
     links.pingAll(); // For the summary; the answers come while the last checkpoint is written.
-    if (scoring != null && reason.equals(FINISHED)) {
+    if (scoring != null && end instanceof RunEnd.Finished) {
       scoring.finished();
     }
-    model.end(reason);
+    model.end(end);
   }
 
   private boolean validatesLast() {
-    return ending.equals(FINISHED) && !interrupted;
+    return ending instanceof RunEnd.Finished && !interrupted;
   }
 
   /** Saves the final model, validates it if the budget is used up, and completes the result. */
-  private void conclude() {
+  private void conclude(RunEnd end) {
     if (over || !model.ended()) {
       return;
     }
@@ -719,10 +712,10 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
 
     if (!checkpoints.inProgress() && scripts.conclude(last)) {
       over = true;
-      workers.dismissAll(ending);
-      setup.hosts().end(ending);
-      setup.log().live().ended(ending);
-      setup.ending().result().complete(checkpoints.result(ending));
+      workers.dismissAll(end.reason());
+      setup.hosts().end(end.reason());
+      setup.log().live().ended(end.reason());
+      setup.ending().result().complete(checkpoints.result(end));
     }
   }
 

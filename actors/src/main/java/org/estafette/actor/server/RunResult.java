@@ -1,23 +1,29 @@
 package org.estafette.actor.server;
 
 import java.nio.file.Path;
+import org.estafette.actor.protocol.RunEnd;
 import org.jspecify.annotations.Nullable;
 
 /**
  * How a run ended.
  *
- * @param reason {@link RunActor#FINISHED}, or why it ended before its token budget was used up
+ * @param end why it ended
  * @param checkpoint the last checkpoint; null if none could be written
  * @param failure why the last checkpoint could not be written; empty if it was
  */
-public record RunResult(String reason, @Nullable Path checkpoint, String failure) {
+public record RunResult(RunEnd end, @Nullable Path checkpoint, String failure) {
   /** Whether the run used up its budget. */
   public boolean finished() {
-    return reason.equals(RunActor.FINISHED);
+    return end instanceof RunEnd.Finished;
   }
 
   /** Whether somebody stopped it by a command. */
   public boolean stopped() {
-    return reason.startsWith(RunActor.STOPPED_BY);
+    return end instanceof RunEnd.Stopped;
+  }
+
+  /** Why the run ended, in words. */
+  public String reason() {
+    return end.reason();
   }
 }

@@ -11,6 +11,7 @@ import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.monitor.WorkerMachines;
 import org.estafette.actor.record.LongWait;
 import org.estafette.algorithm.PeerId;
+import org.estafette.notice.Notice;
 
 /**
  * Says on the coordinator's screen for whom a run is waiting, and why. Whatever else holds up
@@ -40,7 +41,7 @@ final class RunWaits {
    * @param admitsPaired whether the run has {@code gateway.machines}
    */
   RunWaits(Parts run, EventLog log, boolean admitsPaired, LongSupplier nanos) {
-    Consumer<String> screen = log.monitor().activity()::reportWait;
+    Consumer<Notice> screen = log.monitor().activity()::reportWait;
     this.run = run;
     this.log = log;
     this.machines = log.monitor().machines();

@@ -25,6 +25,7 @@ import org.estafette.actor.protocol.ServerMessage.Evaluated;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.actor.protocol.WorkerMessage.ForScorer;
 import org.estafette.actor.protocol.WorkerMessage.UnloadScorer;
+import org.estafette.actor.record.EventTopic;
 import org.estafette.actor.record.Metric;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Lease;
@@ -187,7 +188,7 @@ final class ScoringNodes implements NodeScorer.Nodes {
   private void note(String text) {
     if (!text.equals(lastNote)) {
       lastNote = text;
-      log.event(Metric.RunKind.NOTE, Metric.VALIDATING + " " + text);
+      log.event(Metric.RunKind.NOTE, EventTopic.VALIDATING.text(text));
     }
   }
 

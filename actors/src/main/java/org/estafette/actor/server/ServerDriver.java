@@ -17,6 +17,7 @@ import org.estafette.actor.feature.paths.PathExchange;
 import org.estafette.actor.mailbox.MailboxRegistry;
 import org.estafette.actor.mailbox.UpdateMessageQueue;
 import org.estafette.actor.monitor.RunControl.Reply;
+import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.algorithm.Decision;
@@ -384,9 +385,9 @@ final class ServerDriver implements ModelSource {
   }
 
   @Override
-  public void end(String reason) {
+  public void end(RunEnd end) {
     if (setup.parts().engine().scores()) {
-      workers.dismiss(reason);
+      workers.dismiss(end.reason());
     }
     closeRound();
   }

@@ -6,18 +6,20 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.estafette.actor.record.Metric;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
 
 /**
  * Warns once if two workers report exactly the same loss for their first round: from the same
  * parameters, only the same batches give it. Among many rounds, some would agree by chance.
  */
 final class IdenticalLosses implements Consumer<Metric> {
-  private final Consumer<String> warn;
+  private final Consumer<Notice> warn;
   private final Set<String> workers = new HashSet<>();
   private final Map<Double, String> reporters = new HashMap<>();
   private boolean warned;
 
-  IdenticalLosses(Consumer<String> warn) {
+  IdenticalLosses(Consumer<Notice> warn) {
     this.warn = warn;
   }
 
@@ -37,12 +39,13 @@ final class IdenticalLosses implements Consumer<Metric> {
     if (other != null) {
       warned = true;
       warn.accept(
-          "  warning   "
-              + other
-              + " and "
-              + worker
-              + " report identical losses, so they seem to train on the same batches (expected"
-              + " each its own: for batch in worker.share(loader))");
+          Notice.of(
+              Label.WARNING,
+              other
+                  + " and "
+                  + worker
+                  + " report identical losses, so they seem to train on the same batches (expected"
+                  + " each its own: for batch in worker.share(loader))"));
     }
   }
 

@@ -10,7 +10,6 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigReader;
-import org.estafette.actor.config.Notices;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.feature.privacy.PrivateResume;
 import org.estafette.actor.feature.privacy.PrivateRun;
@@ -26,6 +25,8 @@ import org.estafette.actor.run.RunInputs;
 import org.estafette.actor.run.RunParts;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.format.data.UnreadableDataException;
+import org.estafette.notice.Notice;
+import org.estafette.notice.Notices;
 import org.estafette.platform.Platform;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -89,7 +90,7 @@ public record OpenedRun(
    * Opens the data and the devices, and plans the run. It must {@link #begin} {@link #with} the
    * configuration of the parts that are built from them, which has what follows from the data.
    */
-  public RunInputs openInputs(ReadProgress progress, Consumer<String> notices)
+  public RunInputs openInputs(ReadProgress progress, Consumer<Notice> notices)
       throws UnreadableDataException {
     DataUse use =
         previousConfig == null
@@ -101,9 +102,9 @@ public record OpenedRun(
   }
 
   /** The same on the best device into which the run fits. */
-  public FittedInputs fit(Placement placement, ReadProgress progress, Consumer<String> notices)
+  public FittedInputs fit(Placement placement, ReadProgress progress, Consumer<Notice> notices)
       throws UnreadableDataException {
-    Consumer<String> once = Notices.once(notices);
+    Consumer<Notice> once = Notices.once(notices);
     FittedInputs.Opener opener =
         FittedInputs.orFlushed(
             device -> on(device).openInputs(progress, once),

@@ -27,6 +27,7 @@ import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.algorithm.model.Score;
 import org.estafette.device.HostMemory;
+import org.estafette.notice.Notice;
 import org.estafette.platform.Platform;
 import org.jspecify.annotations.Nullable;
 
@@ -47,7 +48,7 @@ public final class RecordedRun implements AutoCloseable {
       @Nullable Resumption resumed,
       boolean fenced,
       Consumer<Metric> listener,
-      Consumer<String> messages)
+      Consumer<Notice> notices)
       throws IOException {
     this.folder = folder;
     this.parts = parts;
@@ -60,7 +61,7 @@ public final class RecordedRun implements AutoCloseable {
               parts.config().output().tensorboard(),
               folder,
               () -> System.currentTimeMillis() / 1e3,
-              why -> messages.accept("  " + why));
+              why -> notices.accept(Notice.plain(why)));
       Consumer<Metric> sink =
           board.after(metric -> {
             metrics.append(metric);
@@ -73,13 +74,13 @@ public final class RecordedRun implements AutoCloseable {
                   ? new FencedMetrics(
                       folder.checkpoints(), checkpoints::claimedGeneration, System::nanoTime, sink)
                   : sink);
-      monitor.activity().showWaitsOn(messages);
+      monitor.activity().showWaitsOn(notices);
       checkpoints.spare(monitor.doubts()::goodVersions);
       if (parts.budget().estimated()) {
         monitor.budgetIsEstimated();
       }
       if (parts.budget().measuresTokens()) { // The scripts choose their batches themselves.
-        monitor.follow(new IdenticalLosses(messages));
+        monitor.follow(new IdenticalLosses(notices));
       }
       PrivateRun.start(
           folder,
@@ -88,7 +89,7 @@ public final class RecordedRun implements AutoCloseable {
           parts.budget(),
           !fenced,
           StateCheckpoints::simulated,
-          line -> messages.accept("  " + line));
+          notices);
       monitor.reportPrivacy(parts.privacy().epsilon());
       if (resumed != null && resumed.counters() != null) {
         monitor.restoreCounters(resumed.counters());
@@ -107,7 +108,7 @@ public final class RecordedRun implements AutoCloseable {
    *
    * @param resumed the state to resume from; null for a new run
    * @param listener receives each metric once it is written, on the thread that decides on updates
-   * @param messages receives warnings about the recording itself
+   * @param notices receives warnings about the recording itself
    * @throws IOException if they cannot be written
    */
   public static RecordedRun open(
@@ -116,9 +117,9 @@ public final class RecordedRun implements AutoCloseable {
       StateCheckpoints checkpoints,
       @Nullable Resumption resumed,
       Consumer<Metric> listener,
-      Consumer<String> messages)
+      Consumer<Notice> notices)
       throws IOException {
-    return new RecordedRun(folder, parts, checkpoints, resumed, true, listener, messages);
+    return new RecordedRun(folder, parts, checkpoints, resumed, true, listener, notices);
   }
 
   /** Like {@link #open}, for a simulation: no other server can take over, so nothing is fenced. */
@@ -127,9 +128,9 @@ public final class RecordedRun implements AutoCloseable {
       RunParts parts,
       StateCheckpoints checkpoints,
       Consumer<Metric> listener,
-      Consumer<String> messages)
+      Consumer<Notice> notices)
       throws IOException {
-    return new RecordedRun(folder, parts, checkpoints, null, false, listener, messages);
+    return new RecordedRun(folder, parts, checkpoints, null, false, listener, notices);
   }
 
   /** The store for the checkpoints of a run. */

@@ -17,6 +17,7 @@ import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.record.Summary;
 import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.algorithm.server.ServerState;
+import org.estafette.notice.Notice;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +37,7 @@ public record Resumption(
    * @throws ConfigException if the run has nothing left to do
    */
   public static Resumption read(
-      RunFolder folder, StateCheckpoints checkpoints, StepBudget budget, Consumer<String> notices)
+      RunFolder folder, StateCheckpoints checkpoints, StepBudget budget, Consumer<Notice> notices)
       throws IOException {
     StoredCheckpoint from = newest(folder, checkpoints, notices);
     ServerState state = checkpoints.read(from);
@@ -87,7 +88,7 @@ public record Resumption(
    * @throws CheckpointException if there is none
    */
   public static StoredCheckpoint newest(
-      RunFolder folder, StateCheckpoints checkpoints, Consumer<String> notices) throws IOException {
+      RunFolder folder, StateCheckpoints checkpoints, Consumer<Notice> notices) throws IOException {
     CheckpointStore.Search search = checkpoints.latest();
     StateCheckpoints.reports(search).forEach(notices);
     StoredCheckpoint newest = search.checkpoint();

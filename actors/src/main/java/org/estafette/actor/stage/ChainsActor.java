@@ -26,6 +26,7 @@ import org.estafette.actor.feature.stages.ConfiguredStages;
 import org.estafette.actor.host.HostInfo;
 import org.estafette.actor.host.Hosts;
 import org.estafette.actor.protocol.WorkerMessage;
+import org.estafette.actor.record.EventTopic;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.record.PlainText;
 import org.estafette.actor.worker.WorkerListener;
@@ -422,6 +423,7 @@ final class ChainsActor extends AbstractBehavior<ChainsActor.Message> {
                 ChainLines.facts(chain),
                 listener)
             .training(encoder -> stages.newTrainer(chain.plan, chain.number, encoder, chain.link));
+    hosts.addChain(chain.key());
     chain.worker = WorkerSpawner.start(getContext(), worker, chain.key() + "-" + chain.plan.id());
     getContext().watch(chain.worker);
   }
@@ -495,7 +497,7 @@ final class ChainsActor extends AbstractBehavior<ChainsActor.Message> {
 
   private void say(String line) {
     if (!over) {
-      setup.log().event(Metric.RunKind.NOTE, Metric.STAGES + line);
+      setup.log().event(Metric.RunKind.NOTE, EventTopic.STAGES.text(line));
     }
   }
 }

@@ -5,12 +5,14 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.estafette.actor.record.NumberFormats;
 import org.estafette.algorithm.model.LayerRange;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
 
 /** Tells the user of a stage host's machine what it does. Thread-safe. */
 final class StageProgress {
   private static final String IDLE = "waiting for the coordinator to give it layers";
 
-  private final Consumer<String> notices;
+  private final Consumer<Notice> notices;
   private final Consumer<String> line;
   private final LongSupplier nanos;
   private boolean joined;
@@ -24,14 +26,14 @@ final class StageProgress {
    * @param notices receives lines that stay
    * @param line shows the present state; empty for none
    */
-  StageProgress(Consumer<String> notices, Consumer<String> line, LongSupplier nanos) {
+  StageProgress(Consumer<Notice> notices, Consumer<String> line, LongSupplier nanos) {
     this.notices = notices;
     this.line = line;
     this.nanos = nanos;
   }
 
   synchronized void registered(String route) {
-    notices.accept((joined ? "  rejoined  " : "  joined    ") + "as a stage, over " + route);
+    notices.accept(Notice.of(joined ? Label.REJOINED : Label.JOINED, "as a stage, over " + route));
     joined = true;
     line.accept(IDLE);
   }
@@ -41,13 +43,15 @@ final class StageProgress {
     loadingSince = nanos.getAsLong();
     training = false;
     line.accept(""); // A download needs the last line.
-    notices.accept("  stage     " + stage + " in a chain of " + stages + ": loading " + range);
+    notices.accept(
+        Notice.of(Label.STAGE, stage + " in a chain of " + stages + ": loading " + range));
   }
 
   synchronized void loaded() {
     training = true;
     double seconds = (nanos.getAsLong() - loadingSince) / 1e9;
-    notices.accept(String.format(Locale.ROOT, "  loaded    %s in %.1f s", layers, seconds));
+    notices.accept(
+        Notice.of(Label.LOADED, String.format(Locale.ROOT, "%s in %.1f s", layers, seconds)));
     line.accept("waiting for the other stages");
   }
 
@@ -76,25 +80,27 @@ final class StageProgress {
 
   synchronized void hangs(long seconds) {
     notices.accept(
-        "  hangs     this stage has not finished a layer for "
-            + seconds
-            + " s (workers.timeout), so the run drops it; check this machine's GPU and disk, and"
-            + " start the node again");
+        Notice.of(
+            Label.HANGS,
+            "this stage has not finished a layer for "
+                + seconds
+                + " s (workers.timeout), so the run drops it; check this machine's GPU and disk,"
+                + " and start the node again"));
   }
 
   synchronized void recovered() {
-    notices.accept("  stage     it computes again");
+    notices.accept(Notice.of(Label.STAGE, "it computes again"));
   }
 
   synchronized void lost(String why) {
-    notices.accept("  lost      its place in the run: " + why);
+    notices.accept(Notice.of(Label.LOST, "its place in the run: " + why));
     line.accept("waiting for the coordinator");
   }
 
   synchronized void ended() {
     line.accept("");
     if (joined) {
-      notices.accept("  computed  " + NumberFormats.count(tokens) + " tokens as a stage");
+      notices.accept(Notice.of(Label.COMPUTED, NumberFormats.count(tokens) + " tokens as a stage"));
     }
   }
 }

@@ -9,6 +9,7 @@ import org.estafette.actor.protocol.HostPurpose;
 import org.estafette.actor.protocol.NodeFacts;
 import org.estafette.actor.transport.TensorPort;
 import org.estafette.actor.worker.WorkerListener;
+import org.estafette.notice.Notice;
 
 /**
  * What a stage host needs.
@@ -27,7 +28,7 @@ public record StageSetup(
     StageParts parts,
     TensorPort port,
     StageThreads threads,
-    Consumer<String> notices,
+    Consumer<Notice> notices,
     WorkerListener listener) {
   /** A guest's host outlasts its link, whereas a member starts a new one when it rejoins. */
   Host.Setup host() {

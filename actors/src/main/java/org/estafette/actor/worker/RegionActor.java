@@ -13,6 +13,8 @@ import org.estafette.actor.protocol.RegionRole;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.actor.run.PausableClock;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -83,7 +85,9 @@ final class RegionActor extends AbstractBehavior<WorkerMessage> {
         return Behaviors.stopped();
       }
       case WorkerMessage.Replaced m -> {
-        setup.notices().accept("  region    " + WorkerMessage.Replaced.explain(setup.key()));
+        setup
+            .notices()
+            .accept(Notice.of(Label.REGION, WorkerMessage.Replaced.explain(setup.key())));
         return Behaviors.stopped();
       }
       case WorkerMessage.Stop m -> onStop();
@@ -142,7 +146,7 @@ final class RegionActor extends AbstractBehavior<WorkerMessage> {
       pausable.resume();
     }
     generation = m.generation();
-    setup.notices().accept("  region    this node is the server of " + setup.name());
+    setup.notices().accept(Notice.of(Label.REGION, "this node is the server of " + setup.name()));
     exchange = new RegionExchange(getContext(), setup, m, run, pausable, inbox, clock);
     exchange.start();
   }

@@ -7,6 +7,7 @@ import org.estafette.actor.feature.regions.ConfiguredRegions;
 import org.estafette.actor.protocol.NodeFacts;
 import org.estafette.actor.run.RunParts;
 import org.estafette.actor.transport.TensorPort;
+import org.estafette.notice.Notice;
 
 /**
  * What the actor of a region's server needs.
@@ -28,7 +29,7 @@ public record RegionSetup(
     Exchange encoders,
     TensorPort port,
     NodeFacts facts,
-    Consumer<String> notices) {
+    Consumer<Notice> notices) {
   /**
    * Takes from a node's parts those that it needs.
    *
@@ -41,7 +42,7 @@ public record RegionSetup(
       RunParts parts,
       TensorPort port,
       NodeFacts facts,
-      Consumer<String> notices) {
+      Consumer<Notice> notices) {
     return new RegionSetup(
         node + "-server-" + name,
         name,

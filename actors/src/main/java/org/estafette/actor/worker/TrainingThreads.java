@@ -5,6 +5,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.estafette.actor.record.LongWait;
+import org.estafette.notice.Notices;
 
 /**
  * The training threads of a node. A thread may outlive its actor, because a step is cancelled only
@@ -50,7 +51,7 @@ public final class TrainingThreads {
           t instanceof TrainingThread script && script.afterLoop()
               ? "the code after the script's loop to end"
               : "a step or validation on this machine to end";
-      try (var _ = LongWait.during(what, System.err::println)) {
+      try (var _ = LongWait.during(what, Notices.printer(System.err))) {
         t.join(Math.max(1, TimeUnit.NANOSECONDS.toMillis(until - System.nanoTime())));
         while (t.isAlive() && t instanceof TrainingThread training && training.afterLoop()) {
           t.join(100);

@@ -22,6 +22,8 @@ import org.estafette.actor.run.RunParts;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.format.model.PretrainedModelsTest;
 import org.estafette.format.model.TinyFolders;
+import org.estafette.notice.Notice;
+import org.estafette.notice.Notices;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -76,7 +78,8 @@ final class HyperparameterOptionsTest {
   }
 
   private RunParts open(String line, Consumer<String> notices) throws IOException {
-    try (RunInputs inputs = FolderChoice.open(parse(line)).openInputs(ReadProgress.NONE, notices)) {
+    try (RunInputs inputs =
+        FolderChoice.open(parse(line)).openInputs(ReadProgress.NONE, Notices.asLines(notices))) {
       return RunBuilder.build(inputs);
     }
   }
@@ -245,7 +248,8 @@ final class HyperparameterOptionsTest {
           --model MODEL --rank 4                          |
           """)
   void aKeyThatMeansLessThanItSeemsShouldGetOneLine(String line, String note) throws IOException {
-    List<String> notes = SettingNotes.of(parse(line), read(line));
+    List<String> notes =
+        SettingNotes.of(parse(line), read(line)).stream().map(Notice::indented).toList();
 
     assertThat(notes).hasSize(note == null ? 0 : 1).allMatch(said -> said.contains(note));
   }

@@ -15,6 +15,7 @@ import org.estafette.actor.run.RunInputs;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.format.model.PretrainedModelsTest;
 import org.estafette.format.model.TinyFolders;
+import org.estafette.notice.Notices;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,7 +45,7 @@ final class OrdinaryInputTest {
             "--set=data.cache=" + dir.resolve("cache"));
     options.openModel();
     try (RunInputs inputs =
-        FolderChoice.open(options).openInputs(ReadProgress.NONE, notices::add)) {
+        FolderChoice.open(options).openInputs(ReadProgress.NONE, Notices.asLines(notices::add))) {
       return inputs.plan().config();
     }
   }

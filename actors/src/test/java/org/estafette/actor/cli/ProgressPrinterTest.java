@@ -7,6 +7,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.util.List;
 import org.estafette.actor.cli.progress.ProgressDisplay;
+import org.estafette.actor.record.EventTopic;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.record.WorkerMachine;
 import org.junit.jupiter.api.Test;
@@ -43,7 +44,7 @@ final class ProgressPrinterTest {
         new WorkerMachine("10.0.0.7:2551", null, null, null, false));
     ProgressPrinter.show(
         display,
-        new Metric.RunEvent(1, Metric.RunKind.MEMBER, Metric.NOT_JOINED + "pi: no memory"));
+        new Metric.RunEvent(1, Metric.RunKind.MEMBER, EventTopic.NOT_JOINED.text("pi: no memory")));
     assertThat(lines())
         .containsExactly(
             "  worker-2 (laptop) joined: 8 cores, 32 GB; over TLS; its own data",

@@ -17,6 +17,7 @@ import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.run.TinyRuns;
 import org.estafette.format.model.TinyFolders;
+import org.estafette.notice.Notices;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
@@ -191,9 +192,9 @@ final class ResumedOptionsTest {
     List<String> screen = new ArrayList<>();
 
     TrainCommand bare = train("--resume");
-    bare.recallLaunch(screen::add);
+    bare.recallLaunch(Notices.asLines(screen::add));
     TrainCommand local = train("--resume --nodes-only=false --processes --standby=2");
-    local.recallLaunch(screen::add);
+    local.recallLaunch(Notices.asLines(screen::add));
 
     assertThat(bare.launch().nodesOnly()).isTrue();
     assertThat(local.launch().nodesOnly()).isFalse();

@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.estafette.actor.discovery.JoinException;
+import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.server.RunResult;
 import org.junit.jupiter.api.Test;
 
@@ -29,8 +30,8 @@ class RoutedNodeTest {
     }
 
     @Override
-    public void stop(String reason) {
-      result.complete(new RunResult(reason, null, ""));
+    public void stop(RunEnd end) {
+      result.complete(new RunResult(end, null, ""));
     }
 
     @Override
@@ -47,7 +48,7 @@ class RoutedNodeTest {
           return new RoutedNode.Attempt(second, NONE);
         };
     try (RoutedNode node = RoutedNode.follow(new RoutedNode.Attempt(first, next))) {
-      second.stop("over");
+      second.stop(new RunEnd.Other("over"));
       first.result.completeExceptionally(new RouteChange("no UDP", null));
       assertThat(node.result().get(30, TimeUnit.SECONDS).reason()).isEqualTo("over");
     }
@@ -81,7 +82,7 @@ class RoutedNodeTest {
     try (RoutedNode node = RoutedNode.follow(new RoutedNode.Attempt(first, slow))) {
       first.result.completeExceptionally(new RouteChange("no UDP", null));
       starting.await();
-      node.stop("interrupted");
+      node.stop(RunEnd.INTERRUPTED);
       assertThat(node.result().get(30, TimeUnit.SECONDS).reason()).isEqualTo("interrupted");
     }
     assertThat(second.closed).isEqualTo(1);

@@ -28,6 +28,7 @@ import org.estafette.actor.monitor.LiveRun;
 import org.estafette.actor.monitor.RunControl;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.protocol.NodeFacts;
+import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.actor.run.PausableClock;
@@ -193,10 +194,11 @@ final class MeanModelTest {
     ActorRef<ServerMessage> runActor = runActor(null);
     PlayedWorker one = new PlayedWorker(runActor, "one");
     PlayedWorker two = new PlayedWorker(runActor, "two");
-    runActor.tell(new ServerMessage.StopRun("enough"));
+    runActor.tell(new ServerMessage.StopRun(new RunEnd.Other("enough")));
     one.answersWithNothing();
     two.answersWithNothing();
-    assertThat(result.get(20, TimeUnit.SECONDS)).isEqualTo(new RunResult("enough", null, ""));
+    assertThat(result.get(20, TimeUnit.SECONDS))
+        .isEqualTo(new RunResult(new RunEnd.Other("enough"), null, ""));
     TestProbe.create(system).expectTerminated(runActor, TIMEOUT);
   }
 
@@ -215,7 +217,7 @@ final class MeanModelTest {
     CompletableFuture<RunControl.Reply> asked = new CompletableFuture<>();
     runActor.tell(new ServerMessage.CheckpointNow("a test", asked));
     one.answers();
-    runActor.tell(new ServerMessage.StopRun("enough"));
+    runActor.tell(new ServerMessage.StopRun(new RunEnd.Other("enough")));
     assertThat(one.awaited(WorkerMessage.RunOver.class).reason()).isEqualTo("enough");
     stopped.countDown();
     RunResult ending = result.get(20, TimeUnit.SECONDS);

@@ -4,13 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.estafette.notice.Notices;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class IdenticalLossesTest {
   private final List<String> warnings = new ArrayList<>();
-  private final IdenticalLosses losses = new IdenticalLosses(warnings::add);
+  private final IdenticalLosses losses = new IdenticalLosses(Notices.asLines(warnings::add));
 
   @Test
   void shouldWarnOnceOfFirstRoundsWithTheSameLoss() {

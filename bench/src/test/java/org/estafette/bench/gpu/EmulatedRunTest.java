@@ -48,6 +48,7 @@ import org.estafette.device.FrozenMatrix;
 import org.estafette.device.cuda.EmulatedProvider;
 import org.estafette.device.cuda.Emulation;
 import org.estafette.memory.StoredWeights;
+import org.estafette.notice.Notices;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -89,7 +90,8 @@ class EmulatedRunTest {
   }
 
   private String describe(String device) {
-    try (WorkerDevices devices = WorkerDevices.open(new Processors(device, null), notices::add)) {
+    try (WorkerDevices devices =
+        WorkerDevices.open(new Processors(device, null), Notices.asLines(notices::add))) {
       return devices.describe();
     }
   }
@@ -112,7 +114,8 @@ class EmulatedRunTest {
     Set<Saving> savings = Set.of(Saving.BATCH, Saving.RECOMPUTE);
     Placement placement = new Placement(new WorkerChoice(1, ""), true, false, 0, savings, savings);
     try (FittedInputs fitted =
-        OpenedRun.fresh(config, null).fit(placement, ReadProgress.NONE, notices::add)) {
+        OpenedRun.fresh(config, null)
+            .fit(placement, ReadProgress.NONE, Notices.asLines(notices::add))) {
       return RunBuilder.build(fitted.inputs(), fitted.machine(), Map.of());
     }
   }

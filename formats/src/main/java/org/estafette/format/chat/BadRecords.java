@@ -3,6 +3,9 @@ package org.estafette.format.chat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
+import org.estafette.notice.Topic;
 
 /** The records that cannot be trained on, so that a user hears of all of them at once. */
 final class BadRecords {
@@ -57,13 +60,17 @@ final class BadRecords {
   }
 
   /** Lines about those that were left out. */
-  List<String> notices() {
-    List<String> lines = new ArrayList<>();
+  List<Notice> notices() {
+    List<Notice> lines = new ArrayList<>();
     if (count > 0) {
-      lines.add(String.format(Locale.ROOT, "caution   bad records that are left out: %,d", count));
+      lines.add(
+          Notice.caution(String.format(Locale.ROOT, "bad records that are left out: %,d", count))
+              .about(Topic.SKIPPED_RECORDS));
     }
     for (Bad bad : first.subList(0, Math.min(first.size(), MAX_LISTED_IF_SKIPPED))) {
-      lines.add("          " + bad.file() + ", " + bad.position() + ": " + bad.reason());
+      String where = bad.file() + ", " + bad.position();
+      lines.add(
+          Notice.of(Label.CONTINUED, where + ": " + bad.reason()).about(Topic.SKIPPED_RECORDS));
     }
     return lines;
   }

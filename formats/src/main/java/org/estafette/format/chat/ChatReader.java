@@ -14,6 +14,9 @@ import java.util.stream.Stream;
 import org.estafette.algorithm.data.Example;
 import org.estafette.algorithm.tokenizer.Tokenizer;
 import org.estafette.format.tokenizer.ChatTokenizer;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
+import org.estafette.notice.Topic;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes the records of a data set, and keeps what the user should know about them. */
@@ -307,94 +310,106 @@ public final class ChatReader {
   }
 
   /** Lines about the records so far. */
-  public List<String> notices() {
-    List<String> lines = new ArrayList<>();
-    String read =
-        "chats     " + shapes.stream().map(String::valueOf).collect(Collectors.joining(", "));
+  public List<Notice> notices() {
+    List<Notice> lines = new ArrayList<>();
+    String read = shapes.stream().map(String::valueOf).collect(Collectors.joining(", "));
     if (templated) {
       lines.add(
-          read
-              + switch (tokenizer.origin()) {
-                case MODEL -> ", in the model's chat template";
-                case USER -> ", in the given chat template";
-                case DEFAULT -> ", in a plain chat template, because the model has none";
-                case NONE -> "";
-              });
+          Notice.of(
+              Label.CHATS,
+              read
+                  + switch (tokenizer.origin()) {
+                    case MODEL -> ", in the model's chat template";
+                    case USER -> ", in the given chat template";
+                    case DEFAULT -> ", in a plain chat template, because the model has none";
+                    case NONE -> "";
+                  }));
     }
     if (untemplated) {
       boolean chosen = tokenizer.origin() == ChatTokenizer.Origin.NONE;
       lines.add(
-          read
-              + " as plain text"
-              + (chosen ? "" : "; --fields prompt makes chats of such records"));
+          Notice.of(
+              Label.CHATS,
+              read
+                  + " as plain text"
+                  + (chosen ? "" : "; --fields prompt makes chats of such records")));
     }
     if (names.formerRules()) {
-      lines.add("note      the chats are read as by earlier releases (data.chat-rules = 1)");
+      lines.add(Notice.note("the chats are read as by earlier releases (data.chat-rules = 1)"));
     }
     if (untemplated && tokenizer.origin() == ChatTokenizer.Origin.MODEL) {
-      lines.add("caution   the model has a chat template, and these records are not put into it");
+      lines.add(
+          Notice.caution("the model has a chat template, and these records are not put into it"));
     }
     count(
         withUsualNames,
-        "note      records that lack the fields of data.fields, and are read by the usual names",
+        Notice.note("records that lack the fields of data.fields, and are read by the usual names"),
         lines);
     if (!unusedFields.isEmpty()) {
-      lines.add("chats     unused fields: " + VisibleText.listed(unusedFields));
+      lines.add(Notice.of(Label.CHATS, "unused fields: " + VisibleText.listed(unusedFields)));
     }
     if (!restored.isEmpty()) {
       lines.add(
-          "note      the chat template leaves out "
-              + VisibleText.listed(restored)
-              + " once a chat goes on; each answer is learned as the model will be asked for it");
+          Notice.note(
+              "the chat template leaves out "
+                  + VisibleText.listed(restored)
+                  + " once a chat goes on; each answer is learned as the model will be asked for"
+                  + " it"));
     }
     count(
         divided,
-        "note      chats that make several examples, because the template rewrites earlier turns",
+        Notice.note(
+            "chats that make several examples, because the template rewrites earlier turns"),
         lines);
     if (!leftOut.isEmpty()) {
-      lines.add("caution   the chat template leaves out " + VisibleText.listed(leftOut));
+      lines.add(Notice.caution("the chat template leaves out " + VisibleText.listed(leftOut)));
     }
     if (templated && encoder.endOfTurn().isEmpty()) {
       lines.add(
-          "caution   the chat template ends an answer with no special token of this tokenizer, so"
-              + " the model will not learn to stop");
+          Notice.caution(
+              "the chat template ends an answer with no special token of this tokenizer, so"
+                  + " the model will not learn to stop"));
     }
     count(
         listedAnswers,
-        "caution   records with a list of answers, of which the first is learned and a score"
-            + " accepts any",
+        Notice.caution(
+            "records with a list of answers, of which the first is learned and a score"
+                + " accepts any"),
         lines);
     count(
         emptyAnswers,
-        "caution   chats with an empty answer, which teaches the model to say nothing",
+        Notice.caution("chats with an empty answer, which teaches the model to say nothing"),
         lines);
     count(
         spelledEnds,
-        "caution   chats with "
-            + VisibleText.of(encoder.endOfTurn())
-            + " in a message, which the model reads as the end of a turn",
+        Notice.caution(
+            "chats with "
+                + VisibleText.of(encoder.endOfTurn())
+                + " in a message, which the model reads as the end of a turn"),
         lines);
     count(
         markedAsBad,
-        "caution   records that are left out, because their label or weight marks them as bad",
+        Notice.caution("records that are left out, because their label or weight marks them as bad")
+            .about(Topic.SKIPPED_RECORDS),
         lines);
     count(
         labelledZero,
-        "caution   records with the label 0, which are learned unless you add --fields label",
+        Notice.caution("records with the label 0, which are learned unless you add --fields label"),
         lines);
     if (!ignoredMarks.isEmpty()) {
       lines.add(
-          "caution   records are learned in full, whatever they have in "
-              + VisibleText.listed(ignoredMarks)
-              + "; only 0 or 1 on a chat or an answer has an effect");
+          Notice.caution(
+              "records are learned in full, whatever they have in "
+                  + VisibleText.listed(ignoredMarks)
+                  + "; only 0 or 1 on a chat or an answer has an effect"));
     }
     lines.addAll(bad.notices());
     return lines;
   }
 
-  private static void count(long count, String what, List<String> lines) {
+  private static void count(long count, Notice what, List<Notice> lines) {
     if (count > 0) {
-      lines.add(String.format(Locale.ROOT, "%s: %,d", what, count));
+      lines.add(what.withText(String.format(Locale.ROOT, "%s: %,d", what.text(), count)));
     }
   }
 }

@@ -9,6 +9,8 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.estafette.algorithm.data.Example;
 import org.estafette.format.chat.EncodedRecord.Fate;
+import org.estafette.notice.Notice;
+import org.estafette.notice.Topic;
 
 /** Counts records by what becomes of them, and their tokens. */
 public final class ChatTally {
@@ -76,8 +78,8 @@ public final class ChatTally {
   }
 
   /** A line for each kind of record that is not trained on as it is. */
-  public List<String> notices() {
-    List<String> lines = new ArrayList<>();
+  public List<Notice> notices() {
+    List<Notice> lines = new ArrayList<>();
     String tooLong =
         String.format(Locale.ROOT, "the context of %,d tokens (model.context)", context);
     add(Fate.CUT, "cut", "to " + tooLong, lines);
@@ -87,17 +89,19 @@ public final class ChatTally {
     return lines;
   }
 
-  private void add(Fate fate, String done, String why, List<String> lines) {
+  private void add(Fate fate, String done, String why, List<Notice> lines) {
     if (count(fate) > 0) {
       lines.add(
-          String.format(
-              Locale.ROOT,
-              "caution   %s %,d of %,d examples %s; the first is in %s",
-              done,
-              count(fate),
-              records,
-              why,
-              firstPlaces.get(fate)));
+          Notice.caution(
+                  String.format(
+                      Locale.ROOT,
+                      "%s %,d of %,d examples %s; the first is in %s",
+                      done,
+                      count(fate),
+                      records,
+                      why,
+                      firstPlaces.get(fate)))
+              .about(fate == Fate.CUT ? Topic.GENERAL : Topic.SKIPPED_RECORDS));
     }
   }
 }

@@ -33,6 +33,10 @@ import org.estafette.format.chat.HeldOutExamples;
 import org.estafette.format.chat.Question;
 import org.estafette.format.chat.RawRecord;
 import org.estafette.format.tokenizer.ChatTokenizer;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
+import org.estafette.notice.Notices;
+import org.estafette.notice.Topic;
 
 /** The data of a run if it consists of chats, completions or preferences; held in memory. */
 public final class ChatData implements AutoCloseable {
@@ -131,7 +135,7 @@ public final class ChatData implements AutoCloseable {
       return !request.measuring() || corpus.isMostlyRecords();
     }
     return !textField.isEmpty()
-        && new ChatFiles(corpus, names).holdChats(textField, request.notices());
+        && new ChatFiles(corpus, names).holdChats(textField, Notices.asLines(request.notices()));
   }
 
   private static FieldNames names(DatasetRequest request) {
@@ -158,7 +162,7 @@ public final class ChatData implements AutoCloseable {
 
   /** Reads everything, and tells the request's notices what was found. */
   Dataset dataset() throws UnreadableDataException {
-    sources.notices().forEach(request.notices());
+    sources.notices().forEach(this::report);
     List<List<List<Example>>> read = new ArrayList<>();
     for (TextSources.Part part : parts) {
       // The examples of one record are held out together.
@@ -177,7 +181,7 @@ public final class ChatData implements AutoCloseable {
         throw withoutExamples(parts.get(i).corpus());
       }
     }
-    notices().forEach(request.notices());
+    notices().forEach(this::report);
     Examples examples = split(read);
     checkHeldOut(examples);
     return new ExampleDataset(examples, reader.tokenizer(), request);
@@ -194,15 +198,14 @@ public final class ChatData implements AutoCloseable {
       copies += trained.contains(HeldOutExamples.key(examples.validation().get(i), 0)) ? 1 : 0;
     }
     if (copies > 0) {
-      request
-          .notices()
-          .accept(
+      report(
+          Notice.caution(
               String.format(
                   Locale.ROOT,
-                  "caution   %,d of %,d validation examples are also in the training data, so the"
+                  "%,d of %,d validation examples are also in the training data, so the"
                       + " validation loss is too good; remove them from one of the two",
                   copies,
-                  examples.validation().size() / sides));
+                  examples.validation().size() / sides)));
     }
   }
 
@@ -241,8 +244,8 @@ public final class ChatData implements AutoCloseable {
   private UnreadableDataException withoutExamples(CorpusStream corpus) {
     List<String> reasons =
         notices().stream()
-            .filter(line -> line.contains("left out") || line.startsWith(" "))
-            .map(line -> line.replaceFirst("^(caution)? +", ": "))
+            .filter(notice -> notice.topic() == Topic.SKIPPED_RECORDS)
+            .map(notice -> ": " + notice.text())
             .toList();
     List<String> files = corpus.files().stream().map(DocumentCandidate::name).toList();
     return new UnreadableDataException(
@@ -259,12 +262,12 @@ public final class ChatData implements AutoCloseable {
    * @param each receives the records for training, and then those for validation
    */
   public ChatTally inspect(Consumer<EncodedRecord> each) throws UnreadableDataException {
-    sources.notices().forEach(request.notices());
+    sources.notices().forEach(this::report);
     for (TextSources.Part part : parts) {
       read(part.corpus(), each.andThen(tally::add));
     }
     checkRecords();
-    notices().forEach(request.notices());
+    notices().forEach(this::report);
     return tally;
   }
 
@@ -314,8 +317,8 @@ public final class ChatData implements AutoCloseable {
     return questions;
   }
 
-  private List<String> notices() {
-    List<String> lines = new ArrayList<>(reader.notices());
+  private List<Notice> notices() {
+    List<Notice> lines = new ArrayList<>(reader.notices());
     lines.addAll(tally.notices());
     lines.addAll(hidden.notices());
     return lines;
@@ -342,14 +345,13 @@ public final class ChatData implements AutoCloseable {
             });
     encode(batch).forEach(each);
     request.progress().on(corpus.size(), corpus.size(), tally.records());
-    corpus.notices().forEach(request.notices());
+    corpus.notices().forEach(this::report);
     if (!skipped.isEmpty()) {
-      request
-          .notices()
-          .accept("files     leaving out what holds no chats: " + SplitFiles.listed(skipped));
+      report(
+          Notice.of(Label.FILES, "leaving out what holds no chats: " + SplitFiles.listed(skipped)));
     }
     if (bytes[0] >= byteLimit) {
-      request.notices().accept("chats     read only the first records, limited by data.max-bytes");
+      report(Notice.of(Label.CHATS, "read only the first records, limited by data.max-bytes"));
     }
   }
 
@@ -423,5 +425,9 @@ public final class ChatData implements AutoCloseable {
   @Override
   public void close() throws UnreadableDataException {
     sources.close();
+  }
+
+  private void report(Notice notice) {
+    request.notices().accept(notice.line());
   }
 }

@@ -11,6 +11,7 @@ import java.util.function.Consumer;
 import org.estafette.format.chat.FieldNames;
 import org.estafette.format.chat.JsonValues;
 import org.estafette.format.chat.RawRecord;
+import org.estafette.notice.Notice;
 
 /** Reads the files of a corpus as records of chats. */
 final class ChatFiles {
@@ -44,7 +45,7 @@ final class ChatFiles {
    *
    * @param notices is told if they could be read as chats, too
    */
-  boolean holdChats(String textField, Consumer<String> notices) {
+  boolean holdChats(String textField, Consumer<Notice> notices) {
     if (!corpus.isMostlyRecords()) {
       return false;
     }
@@ -52,10 +53,11 @@ final class ChatFiles {
       Beginning first = beginning(file, textField);
       if (first.text && !first.chats.isEmpty()) {
         notices.accept(
-            "note      the records are read as the text in \""
-                + textField
-                + "\"; to learn only the answers in them, add --fields "
-                + first.chats);
+            Notice.note(
+                "the records are read as the text in \""
+                    + textField
+                    + "\"; to learn only the answers in them, add --fields "
+                    + first.chats));
       }
       if (first.text || !first.chats.isEmpty()) {
         return !first.text;

@@ -20,6 +20,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.estafette.format.data.TableColumns.Column;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
 
 /** Finds out which columns of a table hold numbers, which categories, and which nothing of use. */
 final class ColumnSurvey {
@@ -54,7 +56,7 @@ final class ColumnSurvey {
    *
    * @param training the rows whose numbers count in means and deviations
    */
-  TableColumns describe(int label, IntPredicate training, Consumer<String> notices)
+  TableColumns describe(int label, IntPredicate training, Consumer<Notice> notices)
       throws UnreadableDataException {
     List<String> classes = classes(label);
     cautionIfAlike(label, classes, notices);
@@ -78,7 +80,7 @@ final class ColumnSurvey {
       }
     }
     if (!reasons.isEmpty()) {
-      notices.accept("left out  " + String.join(", ", reasons));
+      notices.accept(Notice.of(Label.LEFT_OUT, String.join(", ", reasons)));
     }
     long rows = IntStream.range(0, table.rows().size()).filter(training).count();
     return new TableColumns(table.names().get(label), classes, rows, columns, leftOut, List.of());
@@ -103,7 +105,7 @@ final class ColumnSurvey {
   }
 
   /** Such a row is more often a total or a typing error than a class. */
-  private void cautionIfSingle(int label, List<String> classes, Consumer<String> notices) {
+  private void cautionIfSingle(int label, List<String> classes, Consumer<Notice> notices) {
     Map<String, Integer> rows = new HashMap<>();
     table
         .column(label)
@@ -111,10 +113,8 @@ final class ColumnSurvey {
     List<String> single = classes.stream().filter(c -> rows.getOrDefault(c, 0) == 1).toList();
     if (!single.isEmpty()) {
       notices.accept(
-          "caution   "
-              + quoted(table.nameOf(label))
-              + " has classes with a single row: "
-              + listed(single));
+          Notice.caution(
+              quoted(table.nameOf(label)) + " has classes with a single row: " + listed(single)));
     }
   }
 
@@ -204,7 +204,7 @@ final class ColumnSurvey {
     return new Column(table.names().get(column), known.length, mean, deviation, null);
   }
 
-  private Column categorical(int column, Consumer<String> notices) throws UnreadableDataException {
+  private Column categorical(int column, Consumer<Notice> notices) throws UnreadableDataException {
     List<String> categories = List.copyOf(categories(column));
     if (categories.size() > MAX_DECLARED) {
       throw new UnreadableDataException(
@@ -230,7 +230,7 @@ final class ColumnSurvey {
   }
 
   /** They stay apart, since the genotypes Aa and aa are not the same. */
-  private void cautionIfAlike(int column, List<String> categories, Consumer<String> notices) {
+  private void cautionIfAlike(int column, List<String> categories, Consumer<Notice> notices) {
     Map<String, String> seen = new HashMap<>();
     for (String category : categories) {
       String other =
@@ -240,11 +240,11 @@ final class ColumnSurvey {
               category);
       if (other != null) {
         notices.accept(
-            "caution   "
-                + quoted(table.nameOf(column))
-                + " has "
-                + listed(List.of(other, category))
-                + ", which count as different values");
+            Notice.caution(
+                quoted(table.nameOf(column))
+                    + " has "
+                    + listed(List.of(other, category))
+                    + ", which count as different values"));
         return;
       }
     }

@@ -12,6 +12,7 @@ import java.util.Set;
 import org.estafette.algorithm.data.Corpus;
 import org.estafette.algorithm.data.Document;
 import org.estafette.algorithm.data.ReadProgress;
+import org.estafette.notice.Notice;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -108,7 +109,7 @@ public final class CorpusReader {
     return readFile(path);
   }
 
-  private LoadedCorpus read(Path path, List<DocumentCandidate> candidates, List<String> found)
+  private LoadedCorpus read(Path path, List<DocumentCandidate> candidates, List<Notice> found)
       throws UnreadableDataException {
     List<DocumentCandidate> named =
         decoder == null
@@ -126,13 +127,13 @@ public final class CorpusReader {
               candidates.size(),
               selection.tally()));
     }
-    List<String> notices = new ArrayList<>(found);
+    List<Notice> notices = new ArrayList<>(found);
     notices.addAll(selection.notices(maxBytes));
     List<Document> documents = decoded(selection.documents(), notices);
     return new LoadedCorpus(new Corpus(documents), notices);
   }
 
-  private List<Document> decoded(List<Document> documents, List<String> notices) {
+  private List<Document> decoded(List<Document> documents, List<Notice> notices) {
     if (decoder == null) {
       return documents;
     }
@@ -161,7 +162,7 @@ public final class CorpusReader {
     if (content.length == 0) {
       throw new UnreadableDataException(file, "it is empty");
     }
-    List<String> notices = new ArrayList<>();
+    List<Notice> notices = new ArrayList<>();
     Document document =
         decoded(List.of(new Document(fileName(path), fileName(path), content)), notices).getFirst();
     if (size > limit) {
@@ -169,12 +170,13 @@ public final class CorpusReader {
           new Document(
               document.source(), document.name(), wholeLines(document.bytes()), document.key());
       notices.add(
-          String.format(
-              Locale.ROOT,
-              "read only the first %,d of %,d bytes: the limit is %,d bytes",
-              document.size(),
-              size,
-              limit));
+          Notice.plain(
+              String.format(
+                  Locale.ROOT,
+                  "read only the first %,d of %,d bytes: the limit is %,d bytes",
+                  document.size(),
+                  size,
+                  limit)));
     }
     progress.on(document.size(), document.size(), 1);
     return new LoadedCorpus(new Corpus(List.of(document)), notices);

@@ -18,6 +18,7 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import org.estafette.algorithm.data.TextSplit;
 import org.estafette.algorithm.data.UnicodeText;
+import org.estafette.notice.Notice;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,7 +44,7 @@ final class CorpusStream implements AutoCloseable {
   private final @Nullable ZipScanner zip;
   private final List<DocumentCandidate> files;
   private final SourceNames sources;
-  private final List<String> notices;
+  private final List<Notice> notices;
   private final Map<String, StreamedDocument> largeDocuments = new HashMap<>();
 
   private final TextFiles.Options options;
@@ -57,7 +58,7 @@ final class CorpusStream implements AutoCloseable {
   /** Names of the encodings other than Unicode that files were read in. */
   private final Set<String> converted = new TreeSet<>();
 
-  private final Map<String, List<String>> csvNotices = new TreeMap<>();
+  private final Map<String, List<Notice>> csvNotices = new TreeMap<>();
 
   private long maxBytes = Long.MAX_VALUE;
   private boolean rewritten;
@@ -74,7 +75,7 @@ final class CorpusStream implements AutoCloseable {
       TextFiles.Options options,
       @Nullable ZipScanner zip,
       List<DocumentCandidate> files,
-      List<String> notices,
+      List<Notice> notices,
       @Nullable Function<DocumentCandidate, DataFile> formats) {
     this.options = options;
     this.formats = formats;
@@ -232,39 +233,47 @@ final class CorpusStream implements AutoCloseable {
   }
 
   /** Notices for the user about the last read, one sentence each. */
-  List<String> notices() {
-    List<String> all = new ArrayList<>(notices);
-    List<String> ofCsv = csvNotices.values().stream().flatMap(List::stream).toList();
+  List<Notice> notices() {
+    List<Notice> all = new ArrayList<>(notices);
+    List<Notice> ofCsv = csvNotices.values().stream().flatMap(List::stream).toList();
     ofCsv.stream().limit(MAX_CSV_NOTICES).forEach(all::add);
     if (ofCsv.size() > MAX_CSV_NOTICES) {
-      all.add("note      and " + (ofCsv.size() - MAX_CSV_NOTICES) + " more such notes");
+      all.add(Notice.note("and " + (ofCsv.size() - MAX_CSV_NOTICES) + " more such notes"));
     }
     for (String charset : converted) {
-      all.add("text was converted from " + charset + "; set data.encoding if that is wrong");
+      all.add(
+          Notice.plain(
+              "text was converted from " + charset + "; set data.encoding if that is wrong"));
     }
     if (binaryFiles > 0) {
-      all.add(String.format(Locale.ROOT, "skipped %,d files that are not text", binaryFiles));
+      all.add(
+          Notice.plain(
+              String.format(Locale.ROOT, "skipped %,d files that are not text", binaryFiles)));
     }
     if (readAsText > 0) {
       all.add(
-          String.format(
-              Locale.ROOT,
-              "read %,d files of records as plain text, because they have no \"%s\" (data.field)",
-              readAsText,
-              field));
+          Notice.plain(
+              String.format(
+                  Locale.ROOT,
+                  "read %,d files of records as plain text, because they have no \"%s\""
+                      + " (data.field)",
+                  readAsText,
+                  field)));
     }
     if (maxBytes < Long.MAX_VALUE) {
       all.add(
-          String.format(
-              Locale.ROOT,
-              "read only %,d of %,d bytes, limited by data.max-bytes",
-              maxBytes,
-              size()));
+          Notice.plain(
+              String.format(
+                  Locale.ROOT,
+                  "read only %,d of %,d bytes, limited by data.max-bytes",
+                  maxBytes,
+                  size())));
     }
     if (recordsWithoutText > 0) {
       all.add(
-          String.format(
-              Locale.ROOT, "skipped %,d records without \"%s\"", recordsWithoutText, field));
+          Notice.plain(
+              String.format(
+                  Locale.ROOT, "skipped %,d records without \"%s\"", recordsWithoutText, field)));
     }
     return all;
   }

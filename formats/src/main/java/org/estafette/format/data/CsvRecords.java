@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.estafette.algorithm.data.UnicodeText;
+import org.estafette.notice.Notice;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -139,19 +140,19 @@ final class CsvRecords implements Records {
   }
 
   /** What the user should know about the rows so far. */
-  List<String> notices() {
-    List<String> lines = new ArrayList<>();
+  List<Notice> notices() {
+    List<Notice> lines = new ArrayList<>();
     if (hasLayout()) {
-      lines.add("note      " + file + " is read without " + form.layout());
+      lines.add(Notice.note(file + " is read without " + form.layout()));
     }
     if (firstSpaced > 0) {
       lines.add(
-          "note      "
-              + file
-              + " has cells that begin or end with a space, the first in line "
-              + firstSpaced
-              + "; these spaces are part of the text"
-              + (remedy().isEmpty() ? "" : ", but " + remedy()));
+          Notice.note(
+              file
+                  + " has cells that begin or end with a space, the first in line "
+                  + firstSpaced
+                  + "; these spaces are part of the text"
+                  + (remedy().isEmpty() ? "" : ", but " + remedy())));
     }
     return lines;
   }

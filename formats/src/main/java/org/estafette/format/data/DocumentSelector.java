@@ -8,6 +8,7 @@ import java.util.function.ToIntFunction;
 import org.estafette.algorithm.data.Document;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.random.CounterRandom;
+import org.estafette.notice.Notice;
 
 /**
  * Reads candidates until a limit is reached. If not all fit, a hash of their names decides: the
@@ -95,25 +96,28 @@ final class DocumentSelector {
   }
 
   /** One sentence for each reason why candidates were not used. */
-  List<String> notices(long maxBytes) {
-    List<String> notices = new ArrayList<>();
+  List<Notice> notices(long maxBytes) {
+    List<Notice> notices = new ArrayList<>();
     if (leftOut > 0) {
       notices.add(
-          String.format(
-              Locale.ROOT,
-              "read %,d bytes in %,d files, chosen by hash, and skipped %,d bytes in %,d files:"
-                  + " the limit is %,d bytes",
-              bytes,
-              documents.size(),
-              leftOutBytes,
-              leftOut,
-              maxBytes));
+          Notice.plain(
+              String.format(
+                  Locale.ROOT,
+                  "read %,d bytes in %,d files, chosen by hash, and skipped %,d bytes in %,d files:"
+                      + " the limit is %,d bytes",
+                  bytes,
+                  documents.size(),
+                  leftOutBytes,
+                  leftOut,
+                  maxBytes)));
     }
     if (binary > 0) {
-      notices.add(String.format(Locale.ROOT, "skipped %,d files that are not text", binary));
+      notices.add(
+          Notice.plain(String.format(Locale.ROOT, "skipped %,d files that are not text", binary)));
     }
     if (tooLarge > 0) {
-      notices.add(String.format(Locale.ROOT, "skipped %,d files of 2 GiB or more", tooLarge));
+      notices.add(
+          Notice.plain(String.format(Locale.ROOT, "skipped %,d files of 2 GiB or more", tooLarge)));
     }
     return notices;
   }

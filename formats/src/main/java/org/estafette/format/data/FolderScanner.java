@@ -12,6 +12,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.estafette.notice.Notice;
 
 /** Lists the files below a folder. */
 final class FolderScanner extends SimpleFileVisitor<Path> {
@@ -22,7 +23,7 @@ final class FolderScanner extends SimpleFileVisitor<Path> {
   private final boolean links;
   private final Set<Path> excluded;
   private final List<DocumentCandidate> found = new ArrayList<>();
-  private final List<String> notices = new ArrayList<>();
+  private final List<Notice> notices = new ArrayList<>();
 
   private FolderScanner(Path root, boolean links, Set<Path> excluded) {
     this.root = root;
@@ -56,7 +57,7 @@ final class FolderScanner extends SimpleFileVisitor<Path> {
   }
 
   /** One notice for each broken link. */
-  List<String> notices() {
+  List<Notice> notices() {
     return notices;
   }
 
@@ -82,7 +83,9 @@ final class FolderScanner extends SimpleFileVisitor<Path> {
   @Override
   public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
     if (attributes.isSymbolicLink() && links) {
-      notices.add("skipped the link " + root.relativize(file) + ": its target does not exist");
+      notices.add(
+          Notice.plain(
+              "skipped the link " + root.relativize(file) + ": its target does not exist"));
     } else if (attributes.isRegularFile() && !isHidden(name(file)) && !isExcluded(file)) {
       String name = root.relativize(file).toString().replace(File.separatorChar, '/');
       int size = (int) Math.min(attributes.size(), StreamReader.MAX_BYTES);

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import org.estafette.format.chat.RawRecord;
 import org.estafette.format.chat.VisibleText;
+import org.estafette.notice.Notice;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,15 +60,15 @@ final class HiddenCharacters {
     }
   }
 
-  List<String> notices() {
+  List<Notice> notices() {
     return counts.entrySet().stream()
         .map(e ->
-            "note      "
-                + e.getKey().words
-                + " are kept in "
-                + TableCells.count(e.getValue(), "record")
-                + ", first in "
-                + firstPlaces.get(e.getKey()))
+            Notice.note(
+                e.getKey().words
+                    + " are kept in "
+                    + TableCells.count(e.getValue(), "record")
+                    + ", first in "
+                    + firstPlaces.get(e.getKey())))
         .toList();
   }
 }

@@ -19,6 +19,8 @@ import org.estafette.format.chat.VisibleText;
 import org.estafette.format.hub.DataSetFiles;
 import org.estafette.format.hub.Hub;
 import org.estafette.format.hub.Snapshot;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +34,7 @@ public final class HubData {
 
   private final DataSetName name;
   private final SplitUse use;
-  private final List<String> notices = new ArrayList<>();
+  private final List<Notice> notices = new ArrayList<>();
   private Path folder = Path.of("");
 
   private HubData(DataSetName name, SplitUse use) {
@@ -41,7 +43,7 @@ public final class HubData {
   }
 
   /** A path as it is, or the folder of a name, whose files are fetched if need be. */
-  public static Path folder(String given, SplitUse use, Consumer<String> notices)
+  public static Path folder(String given, SplitUse use, Consumer<Notice> notices)
       throws UnreadableDataException {
     DataSetName name = DataSetName.of(given);
     if (name == null) {
@@ -49,7 +51,7 @@ public final class HubData {
     }
     HubData data = new HubData(name, use);
     data.fetch();
-    data.notices.forEach(line -> notices.accept(VisibleText.of(line)));
+    data.notices.forEach(n -> notices.accept(n.withText(VisibleText.of(n.text()))));
     return data.folder;
   }
 
@@ -111,16 +113,19 @@ public final class HubData {
     others.removeAll(roles.values());
     slices.forEach(slice -> others.remove(slice.split()));
     notices.add(
-        "data set  "
-            + name.at(files.commit().substring(0, 7))
-            + ": "
-            + String.join(" and ", whole ? roles.values() : words)
-            + (others.isEmpty() ? "" : ", without " + SplitFiles.listed(others)));
+        Notice.of(
+            Label.DATA_SET,
+            name.at(files.commit().substring(0, 7))
+                + ": "
+                + String.join(" and ", whole ? roles.values() : words)
+                + (others.isEmpty() ? "" : ", without " + SplitFiles.listed(others))));
     if (!subset.unusedKeys().isEmpty()) {
-      notices.add("caution   not used of its README's configs: " + listed(subset.unusedKeys()));
+      notices.add(
+          Notice.caution("not used of its README's configs: " + listed(subset.unusedKeys())));
     }
     if (!files.isListed()) {
-      notices.add("caution   without the Hub, it is unknown whether the cache has all its files");
+      notices.add(
+          Notice.caution("without the Hub, it is unknown whether the cache has all its files"));
     }
   }
 

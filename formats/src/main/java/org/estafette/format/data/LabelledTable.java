@@ -15,6 +15,8 @@ import java.util.function.IntPredicate;
 import org.estafette.algorithm.data.RowTable;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.format.data.TableCells.Row;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
 
 /** The rows of a file that have a label. */
 final class LabelledTable {
@@ -24,9 +26,9 @@ final class LabelledTable {
   private final CellValues values;
   private final TableOptions options;
   private final int label;
-  private final Consumer<String> notices;
+  private final Consumer<Notice> notices;
 
-  LabelledTable(Path path, TableOptions options, Consumer<String> notices)
+  LabelledTable(Path path, TableOptions options, Consumer<Notice> notices)
       throws UnreadableDataException {
     TableCells all =
         new TableReader(path, List.of(options.label()), notices).read(options.encoding());
@@ -50,13 +52,14 @@ final class LabelledTable {
     }
     if (!without.isEmpty()) {
       notices.accept(
-          "left out  "
-              + count(without.size(), "row")
-              + " of "
-              + all.shortName()
-              + " without a label, from "
-              + all.position(without.getFirst())
-              + " on");
+          Notice.of(
+              Label.LEFT_OUT,
+              count(without.size(), "row")
+                  + " of "
+                  + all.shortName()
+                  + " without a label, from "
+                  + all.position(without.getFirst())
+                  + " on"));
     }
     this.values = new CellValues(all.with(with), options);
   }

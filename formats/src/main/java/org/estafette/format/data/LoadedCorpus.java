@@ -2,6 +2,7 @@ package org.estafette.format.data;
 
 import java.util.List;
 import org.estafette.algorithm.data.Corpus;
+import org.estafette.notice.Notice;
 
 /**
  * A corpus and the notices from reading it.
@@ -9,7 +10,7 @@ import org.estafette.algorithm.data.Corpus;
  * @param corpus the texts, in order of source and name
  * @param notices for the user, such as omitted files with the reason, one sentence each
  */
-record LoadedCorpus(Corpus corpus, List<String> notices) {
+record LoadedCorpus(Corpus corpus, List<Notice> notices) {
   LoadedCorpus {
     notices = List.copyOf(notices);
   }

@@ -13,6 +13,7 @@ import java.util.Locale;
 import java.util.function.Consumer;
 import org.estafette.algorithm.method.OptionValues;
 import org.estafette.format.chat.VisibleText;
+import org.estafette.notice.Notice;
 
 /** A table whose rows a model is to label, and which is written again with the predictions. */
 public final class PredictionTable {
@@ -27,7 +28,7 @@ public final class PredictionTable {
    * @param options of {@link TableProvider}
    */
   public PredictionTable(
-      Path file, TableColumns run, OptionValues options, Consumer<String> notices)
+      Path file, TableColumns run, OptionValues options, Consumer<Notice> notices)
       throws UnreadableDataException {
     TableOptions given = new TableOptions(options);
     this.run = run;

@@ -14,6 +14,8 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.estafette.algorithm.data.TableSchema;
 import org.estafette.format.data.TableCells.Row;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
 
 /** Turns the cells of a table into the rows that a run's model reads. */
 final class RowEncoder {
@@ -31,7 +33,7 @@ final class RowEncoder {
   private final TableCells table;
   private final TableOptions options;
   private final boolean training;
-  private final Consumer<String> notices;
+  private final Consumer<Notice> notices;
 
   /**
    * @param training whether the model learns from the rows, so that an unknown column or category
@@ -42,7 +44,7 @@ final class RowEncoder {
       CellValues values,
       TableOptions options,
       boolean training,
-      Consumer<String> notices) {
+      Consumer<Notice> notices) {
     this.run = run;
     this.schema = run.schema();
     this.values = values;
@@ -85,7 +87,7 @@ final class RowEncoder {
         if (reason.isEmpty()) {
           unknown.add(name);
         } else if (!name.isEmpty() && !reason.equals(ColumnSurvey.EMPTY)) {
-          notices.accept("left out  " + quoted(name) + " (" + reason + ")");
+          notices.accept(Notice.of(Label.LEFT_OUT, quoted(name) + " (" + reason + ")"));
         }
       }
     }
@@ -110,23 +112,19 @@ final class RowEncoder {
               + ANNOUNCE);
     }
     if (!unknown.isEmpty()) {
-      notices.accept("left out  " + listed(unknown) + " (not known to the model)");
+      notices.accept(Notice.of(Label.LEFT_OUT, listed(unknown) + " (not known to the model)"));
     }
     for (String name : options.ignore()) {
       if (training
           && TableCells.find(table.names(), name) < 0
           && TableCells.find(run.leftOut(), name) < 0) {
         notices.accept(
-            "caution   " + table.shortName() + " has no column " + quoted(name) + " to ignore");
+            Notice.caution(table.shortName() + " has no column " + quoted(name) + " to ignore"));
       }
     }
     if (!absent.isEmpty()) {
       notices.accept(
-          "note      "
-              + table.shortName()
-              + " lacks "
-              + listed(absent)
-              + "; the model does without");
+          Notice.note(table.shortName() + " lacks " + listed(absent) + "; the model does without"));
     }
   }
 
@@ -143,12 +141,12 @@ final class RowEncoder {
       }
       if (far > 0) {
         notices.accept(
-            "caution   "
-                + quoted(known.name())
-                + " has "
-                + count(far, "number")
-                + " more than 100 deviations from the run's mean, and cut off there; check the"
-                + " unit");
+            Notice.caution(
+                quoted(known.name())
+                    + " has "
+                    + count(far, "number")
+                    + " more than 100 deviations from the run's mean, and cut off there; check the"
+                    + " unit"));
       }
       return;
     }
@@ -169,11 +167,12 @@ final class RowEncoder {
     }
     if (!unseen.isEmpty()) {
       notices.accept(
-          "caution   the model has not seen "
-              + listed(unseen)
-              + " in "
-              + quoted(known.name())
-              + ", so those cells count as empty");
+          Notice.caution(
+              "the model has not seen "
+                  + listed(unseen)
+                  + " in "
+                  + quoted(known.name())
+                  + ", so those cells count as empty"));
     }
   }
 

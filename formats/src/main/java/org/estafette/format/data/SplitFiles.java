@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
 
 /**
  * The names of a folder's files, by what they are for.
@@ -44,8 +46,8 @@ record SplitFiles(
   }
 
   /** Says which file is what, one line for each use. */
-  List<String> notices() {
-    List<String> lines = new ArrayList<>();
+  List<Notice> notices() {
+    List<Notice> lines = new ArrayList<>();
     add("training on", training, lines);
     add("validating on", validation, lines);
     add("leaving out the test data", test, lines);
@@ -54,13 +56,13 @@ record SplitFiles(
   }
 
   /** The line for validation data that is used whole. */
-  static List<String> validating(String path) {
+  static List<Notice> validating(String path) {
     return new SplitFiles(List.of(), List.of(path), List.of(), List.of()).notices();
   }
 
-  private static void add(String use, List<String> names, List<String> lines) {
+  private static void add(String use, List<String> names, List<Notice> lines) {
     if (!names.isEmpty()) {
-      lines.add("files     " + use + " " + listed(names));
+      lines.add(Notice.of(Label.FILES, use + " " + listed(names)));
     }
   }
 

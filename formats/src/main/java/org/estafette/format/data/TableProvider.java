@@ -27,6 +27,9 @@ import org.estafette.algorithm.data.TableDataset;
 import org.estafette.algorithm.data.UnicodeText;
 import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.method.OptionValues;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
+import org.estafette.notice.Notices;
 
 /** {@code data.kind = "table"}: labelled rows of numbers and categories, with empty cells. */
 @AutoService(DatasetProvider.class)
@@ -62,11 +65,11 @@ public final class TableProvider implements DatasetProvider {
 
   private static TableDataset read(DatasetRequest request) throws UnreadableDataException {
     TableOptions options = new TableOptions(request.values());
-    LabelledTable table = table(request.text("path", ""), options, request.notices());
+    LabelledTable table = table(request.text("path", ""), options, notices(request));
     BitSet heldOut = heldOut(request, table);
     TableColumns run =
         options.schema().isEmpty()
-            ? settle(table, heldOut, options, request.notices())
+            ? settle(table, heldOut, options, notices(request))
             : TableColumns.parse(options.schema());
     RowTable all = table.encode(run, !request.measuring());
     if (request.measuring()) {
@@ -87,7 +90,7 @@ public final class TableProvider implements DatasetProvider {
     RowTable validation =
         other == null
             ? some(all, heldOut::get)
-            : new LabelledTable(other, options, request.notices()).encode(run, false);
+            : new LabelledTable(other, options, notices(request)).encode(run, false);
     return TableDataset.of(
         run.schema(), training, validation, request.shards(), request.partition(), request.seed());
   }
@@ -99,8 +102,8 @@ public final class TableProvider implements DatasetProvider {
    */
   public static TableColumns ofRun(DatasetRequest request) throws UnreadableDataException {
     TableOptions options = new TableOptions(request.values());
-    LabelledTable table = table(request.text("path", ""), options, request.notices());
-    return settle(table, heldOut(request, table), options, request.notices());
+    LabelledTable table = table(request.text("path", ""), options, notices(request));
+    return settle(table, heldOut(request, table), options, notices(request));
   }
 
   /**
@@ -172,7 +175,7 @@ public final class TableProvider implements DatasetProvider {
    *
    * @param values of the options in {@link #methodInfo}
    */
-  public static TableColumns ofSite(String path, OptionValues values, Consumer<String> notices)
+  public static TableColumns ofSite(String path, OptionValues values, Consumer<Notice> notices)
       throws UnreadableDataException {
     TableOptions options = new TableOptions(values);
     LabelledTable table = table(path, options, notices);
@@ -181,7 +184,7 @@ public final class TableProvider implements DatasetProvider {
     return columns;
   }
 
-  private static LabelledTable table(String path, TableOptions options, Consumer<String> notices)
+  private static LabelledTable table(String path, TableOptions options, Consumer<Notice> notices)
       throws UnreadableDataException {
     if (path.isEmpty() || options.label().isEmpty()) {
       throw new IllegalArgumentException(
@@ -203,7 +206,7 @@ public final class TableProvider implements DatasetProvider {
   }
 
   private static TableColumns settle(
-      LabelledTable table, BitSet heldOut, TableOptions options, Consumer<String> notices)
+      LabelledTable table, BitSet heldOut, TableOptions options, Consumer<Notice> notices)
       throws UnreadableDataException {
     TableColumns all = table.describe(row -> !heldOut.get(row));
     List<String> names = new ArrayList<>(table.names());
@@ -219,7 +222,8 @@ public final class TableProvider implements DatasetProvider {
         lost.removeIf(name -> TableCells.find(kept, name) >= 0);
         if (!lost.isEmpty()) {
           notices.accept(
-              "left out  " + listed(lost) + " (at every site, because one leaves it out)");
+              Notice.of(
+                  Label.LEFT_OUT, listed(lost) + " (at every site, because one leaves it out)"));
         }
       } catch (IllegalArgumentException e) {
         throw new UnreadableDataException(file, 0, String.valueOf(e.getMessage()), e);
@@ -275,5 +279,9 @@ public final class TableProvider implements DatasetProvider {
       labels[i] = all.labels()[rows[i]];
     }
     return new RowTable(width, features, labels, labels);
+  }
+
+  private static Consumer<Notice> notices(DatasetRequest request) {
+    return Notices.asLines(request.notices());
   }
 }

@@ -31,6 +31,7 @@ import java.util.stream.Stream;
 import org.estafette.algorithm.data.UnicodeText;
 import org.estafette.format.GitLfs;
 import org.estafette.format.data.TableCells.Row;
+import org.estafette.notice.Notice;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,13 +56,13 @@ final class TableReader {
   private final String file;
   private final Collection<String> wanted;
   private final Set<String> wantedKeys;
-  private final Consumer<String> notices;
+  private final Consumer<Notice> notices;
   private final @Nullable Predicate<String> numeric;
 
   /**
    * @param wanted names by which the header is recognised
    */
-  TableReader(Path path, Collection<String> wanted, Consumer<String> notices) {
+  TableReader(Path path, Collection<String> wanted, Consumer<Notice> notices) {
     this(path, wanted, null, notices);
   }
 
@@ -73,7 +74,7 @@ final class TableReader {
       Path path,
       Collection<String> wanted,
       @Nullable Predicate<String> numeric,
-      Consumer<String> notices) {
+      Consumer<Notice> notices) {
     this.numeric = numeric;
     this.path = path;
     this.file = path.toString();
@@ -368,7 +369,7 @@ final class TableReader {
   }
 
   private void note(String text) {
-    notices.accept("note      " + path.getFileName() + " " + text);
+    notices.accept(Notice.note(path.getFileName() + " " + text));
   }
 
   private UnreadableDataException refusal(String reason) {

@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.estafette.algorithm.data.Document;
 import org.estafette.algorithm.data.UnicodeText;
+import org.estafette.notice.Notice;
 import org.jspecify.annotations.Nullable;
 import org.mozilla.universalchardet.UniversalDetector;
 
@@ -28,7 +29,7 @@ final class TextDecoder {
 
   private final @Nullable Charset configured;
   private final boolean composes;
-  private final List<String> notices = new ArrayList<>();
+  private final List<Notice> notices = new ArrayList<>();
 
   /**
    * @param encoding of texts that are not Unicode: the name of a charset, or {@link #AUTO}
@@ -78,7 +79,8 @@ final class TextDecoder {
         converted.merge((charset == null ? fallback : charset).name(), 1, Integer::sum);
       }
     }
-    converted.forEach((charset, files) -> notices.add(notice(charset, files, documents)));
+    converted.forEach(
+        (charset, files) -> notices.add(Notice.plain(describe(charset, files, documents))));
     return IntStream.range(0, documents.size())
         .parallel()
         .mapToObj(i -> decode(documents.get(i), charsets.get(i)))
@@ -87,11 +89,11 @@ final class TextDecoder {
   }
 
   /** One sentence for each encoding that was converted. */
-  List<String> notices() {
+  List<Notice> notices() {
     return notices;
   }
 
-  private static String notice(String charset, int files, List<Document> documents) {
+  private static String describe(String charset, int files, List<Document> documents) {
     return String.format(
         Locale.ROOT,
         "%s converted from %s%s",

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.estafette.notice.Notice;
 import org.jspecify.annotations.Nullable;
 
 /** The files at a path that hold text for training and for validation. */
@@ -11,7 +12,7 @@ final class TextFiles implements AutoCloseable {
   private final CorpusStream all;
   private final CorpusStream training;
   private final @Nullable CorpusStream validation;
-  private final List<String> notices;
+  private final List<Notice> notices;
 
   /**
    * How files are read.
@@ -28,7 +29,7 @@ final class TextFiles implements AutoCloseable {
       CorpusStream all,
       CorpusStream training,
       @Nullable CorpusStream validation,
-      List<String> notices) {
+      List<Notice> notices) {
     this.all = all;
     this.training = training;
     this.validation = validation;
@@ -61,7 +62,7 @@ final class TextFiles implements AutoCloseable {
       throws UnreadableDataException {
     FolderLayout layout = new FolderLayout(all.files(), options);
     SplitFiles splits = layout.splits().usedFor(use);
-    List<String> notices = new ArrayList<>();
+    List<Notice> notices = new ArrayList<>();
     if (Math.max(splits.training().size(), splits.validation().size()) < all.files().size()) {
       notices.addAll(splits.notices());
     }
@@ -101,7 +102,7 @@ final class TextFiles implements AutoCloseable {
   }
 
   /** Lines that say which file is what; none if all are used alike. */
-  List<String> notices() {
+  List<Notice> notices() {
     return notices;
   }
 

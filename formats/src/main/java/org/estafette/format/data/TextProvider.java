@@ -36,6 +36,8 @@ import org.estafette.cache.UserCache;
 import org.estafette.format.chat.FieldNames;
 import org.estafette.format.tokenizer.ChatTokenizer;
 import org.estafette.format.tokenizer.TokenizerFolder;
+import org.estafette.notice.Notice;
+import org.estafette.notice.Notices;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -134,11 +136,11 @@ public final class TextProvider implements DatasetProvider {
           return data.dataset();
         }
       }
-      List<Path> paths = locations(request, request.notices());
+      List<Path> paths = locations(request, notices(request));
       Path path = paths.getFirst();
       String folder = request.get(TOKENIZER);
       Tokenizer tokenizer = tokenizer(folder, request.get(RULES));
-      Path heldOut = validationLocation(request, paths, request.notices());
+      Path heldOut = validationLocation(request, paths, notices(request));
       if (request.get(RULES) == 1) {
         return inMemory(request, path, request.get(MAX_BYTES).orElse(IN_MEMORY));
       }
@@ -154,12 +156,12 @@ public final class TextProvider implements DatasetProvider {
           return dataset(request, tokenizer, mapped(request, tokens, heldOut, tokenizer));
         }
         if (!tokens.all().isEmpty()) {
-          request
-              .notices()
+          notices(request)
               .accept(
-                  "skipped "
-                      + tokens.all()
-                      + ": set data.tokenizer to the tokenizer that produced them");
+                  Notice.plain(
+                      "skipped "
+                          + tokens.all()
+                          + ": set data.tokenizer to the tokenizer that produced them"));
         }
       }
       try (TextSources texts = texts(request, paths, heldOut)) {
@@ -169,7 +171,7 @@ public final class TextProvider implements DatasetProvider {
             && Math.min(byteLimit, texts.main().textSize()) <= IN_MEMORY) {
           return inMemory(request, path, Math.min(byteLimit, IN_MEMORY));
         }
-        texts.notices().forEach(request.notices());
+        texts.notices().forEach(notices(request));
         texts.limit(byteLimit);
         if (request.get(RULES) < 3) {
           texts.parts(1).forEach(part -> part.corpus().rewrite());
@@ -184,7 +186,7 @@ public final class TextProvider implements DatasetProvider {
   /** See {@link ChatData#open}. */
   static Optional<ChatData> chats(DatasetRequest request) throws IOException {
     if (!request.text("path", "").isEmpty() && byNames(request)) {
-      List<String> fetched = new ArrayList<>();
+      List<Notice> fetched = new ArrayList<>();
       List<Path> paths = locations(request, fetched::add);
       Path heldOut = validationLocation(request, paths, fetched::add);
       boolean tokens = false;
@@ -195,7 +197,7 @@ public final class TextProvider implements DatasetProvider {
         TextSources texts = texts(request, paths, heldOut);
         try {
           if (holdChats(texts, request)) {
-            fetched.forEach(request.notices());
+            fetched.forEach(notices(request));
             Tokenizer tokenizer = tokenizer(request.get(TOKENIZER), request.get(RULES));
             return Optional.of(
                 new ChatData(request, texts, tokenizer, share(request), byteLimit(request)));
@@ -208,11 +210,11 @@ public final class TextProvider implements DatasetProvider {
       }
     }
     if (!request.get(ChatData.FIELDS).isEmpty() || !request.get(ChatData.TEMPLATE).isEmpty()) {
-      request
-          .notices()
+      notices(request)
           .accept(
-              "note      data.fields and data.chat-template have no effect: the data is read as"
-                  + " text");
+              Notice.note(
+                  "data.fields and data.chat-template have no effect: the data is read as"
+                      + " text"));
     }
     return Optional.empty();
   }
@@ -241,7 +243,7 @@ public final class TextProvider implements DatasetProvider {
   }
 
   /** Where the data is. Data sets on the Hub are fetched. */
-  private static List<Path> locations(DatasetRequest request, Consumer<String> notices)
+  private static List<Path> locations(DatasetRequest request, Consumer<Notice> notices)
       throws IOException {
     List<String> given = DataFiles.paths(request.text("path", ""));
     if (!byNames(request) && (given.size() > 1 || DataSetName.of(given.getFirst()) != null)) {
@@ -391,7 +393,7 @@ public final class TextProvider implements DatasetProvider {
 
   /** The same, fetched if it is a name, and checked against the paths of the data. */
   private static @Nullable Path validationLocation(
-      DatasetRequest request, List<Path> data, Consumer<String> notices) throws IOException {
+      DatasetRequest request, List<Path> data, Consumer<Notice> notices) throws IOException {
     if (validationLocation(request) == null) {
       return null;
     }
@@ -434,7 +436,7 @@ public final class TextProvider implements DatasetProvider {
       }
       all = files.validatedOn(heldOut, others);
     }
-    all.notices().forEach(request.notices());
+    all.notices().forEach(notices(request));
     return TokenFiles.read(all, tokenizer, validation(request), byNames(request));
   }
 
@@ -514,7 +516,7 @@ public final class TextProvider implements DatasetProvider {
     // A folder that the user names is the user's to clean, and that of fetched text goes with it.
     Cache bounding = request.get(CACHE).isEmpty() ? UserCache.get() : null;
     String data = request.text("path", "");
-    return new TokenCache(cache(request), bounding, request.notices())
+    return new TokenCache(cache(request), bounding, notices(request))
         .get(
             TokenCache.key(content),
             data.isEmpty() ? "the JDK's sources" : absolute(texts.main().path()).toString(),
@@ -526,7 +528,7 @@ public final class TextProvider implements DatasetProvider {
                   long before = tokens.documents();
                   CorpusTokenizer.run(
                       corpus, encoder, part.validation(), request.progress(), tokens);
-                  corpus.notices().forEach(request.notices());
+                  corpus.notices().forEach(notices(request));
                   if (tokens.documents() == before) {
                     throw corpus.withoutText();
                   }
@@ -571,7 +573,7 @@ public final class TextProvider implements DatasetProvider {
                     maxBytes, request.get(ENCODING), request.progress(), outputFolders(request));
     LoadedCorpus corpus = reader.read(path);
     if (!isDemonstration(request)) {
-      corpus.notices().forEach(request.notices());
+      corpus.notices().forEach(notices(request));
     }
     return request.measuring()
         ? TextDataset.forValidation(corpus.corpus(), request.sequenceLength())
@@ -588,5 +590,9 @@ public final class TextProvider implements DatasetProvider {
         TextSplit.AUTO,
         share(request),
         request.seed());
+  }
+
+  private static Consumer<Notice> notices(DatasetRequest request) {
+    return Notices.asLines(request.notices());
   }
 }

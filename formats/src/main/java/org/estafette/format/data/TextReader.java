@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.estafette.algorithm.data.ReadProgress;
+import org.estafette.notice.Notice;
 
 /** Reads all texts at a path for uses other than training a model, such as making a tokenizer. */
 public final class TextReader {
@@ -25,7 +26,7 @@ public final class TextReader {
    * @return notices for the user about the data, one sentence each
    * @throws IOException if the data cannot be read
    */
-  public static List<String> read(
+  public static List<Notice> read(
       Path path, String field, ReadProgress progress, Consumer<String> reader) throws IOException {
     TextFiles.Options options =
         new TextFiles.Options(field, TextDecoder.AUTO, Set.of(), true, CsvForm.Rules.BY_ROWS);

@@ -5,6 +5,8 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -107,11 +109,11 @@ final class TextSources implements AutoCloseable {
   }
 
   /** Lines that say which file is what. */
-  List<String> notices() {
-    List<String> lines = new ArrayList<>();
+  List<Notice> notices() {
+    List<Notice> lines = new ArrayList<>();
     for (TextFiles files : data) {
       if (data.size() > 1) {
-        lines.add("files     reading " + files.main().path());
+        lines.add(Notice.of(Label.FILES, "reading " + files.main().path()));
       }
       lines.addAll(files.notices());
     }

@@ -14,6 +14,7 @@ import org.estafette.cache.CacheEntry;
 import org.estafette.cache.CacheFiles;
 import org.estafette.cache.CacheKind;
 import org.estafette.cache.UserCache;
+import org.estafette.notice.Notice;
 import org.estafette.platform.Sha256;
 import org.jspecify.annotations.Nullable;
 
@@ -24,14 +25,14 @@ import org.jspecify.annotations.Nullable;
 final class TokenCache {
   private final Path folder;
   private final @Nullable Cache cache;
-  private final Consumer<String> notices;
+  private final Consumer<Notice> notices;
 
   /**
    * @param folder created if it does not exist
    * @param cache lists and bounds the entries; null if the folder is not its business
    * @param notices receives lines for the user
    */
-  TokenCache(Path folder, @Nullable Cache cache, Consumer<String> notices) {
+  TokenCache(Path folder, @Nullable Cache cache, Consumer<Notice> notices) {
     this.folder = folder;
     this.cache = cache;
     this.notices = notices;
@@ -72,7 +73,9 @@ final class TokenCache {
       CacheFiles.makeOnce(
           ready,
           TokenFolder::isComplete,
-          () -> notices.accept("waiting for another process to finish tokenizing the same text"),
+          () ->
+              notices.accept(
+                  Notice.plain("waiting for another process to finish tokenizing the same text")),
           _ -> {
             CacheFiles.writeFolder(ready, maker);
             trim();
@@ -102,12 +105,13 @@ final class TokenCache {
       cache.trim(notices);
     } catch (IOException e) {
       notices.accept(
-          "note      the tokens in "
-              + folder
-              + " stay until you delete them, because the cache "
-              + cache.folder()
-              + " cannot be written: "
-              + UserCache.reason(e));
+          Notice.note(
+              "the tokens in "
+                  + folder
+                  + " stay until you delete them, because the cache "
+                  + cache.folder()
+                  + " cannot be written: "
+                  + UserCache.reason(e)));
     }
   }
 }

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.estafette.notice.Notice;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param notices lines that say which file is what
  */
-record TokenSplits(List<Path> training, List<Path> validation, List<String> notices) {
+record TokenSplits(List<Path> training, List<Path> validation, List<Notice> notices) {
   private static final TokenSplits NONE = new TokenSplits(List.of(), List.of(), List.of());
 
   /** A word that begins with "val", as in valset.bin. */
@@ -81,7 +82,7 @@ record TokenSplits(List<Path> training, List<Path> validation, List<String> noti
 
   /** The same training files, with those found at another path for validation. */
   TokenSplits validatedOn(Path path, TokenSplits others) {
-    List<String> more =
+    List<Notice> more =
         others.notices.isEmpty() ? SplitFiles.validating(path.toString()) : others.notices;
     return new TokenSplits(
         training.stream().filter(file -> !isSame(file, path)).toList(),

@@ -2,6 +2,8 @@ package org.estafette.format.hub;
 
 import java.io.PrintStream;
 import java.util.Locale;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
 
 /** Shows downloads: in a terminal as one line that is updated, elsewhere as a line now and then. */
 final class DownloadProgress {
@@ -25,9 +27,9 @@ final class DownloadProgress {
   }
 
   /** Prints a line that stays. */
-  void notice(String text) {
+  void notice(Notice notice) {
     clear();
-    out.println("  " + text);
+    out.println(notice.indented());
     // A transfer begins after a notice, and the time before it is no part of its speed.
     printedAt = System.nanoTime();
     received = 0;
@@ -41,13 +43,16 @@ final class DownloadProgress {
       return;
     }
     String line =
-        String.format(
-            Locale.ROOT,
-            "  download  %s: %s of %s, %.1f MB/s",
-            file.name(),
-            size(done),
-            size(file.size()),
-            received * 1e3 / (now - printedAt));
+        Notice.of(
+                Label.DOWNLOAD,
+                String.format(
+                    Locale.ROOT,
+                    "%s: %s of %s, %.1f MB/s",
+                    file.name(),
+                    size(done),
+                    size(file.size()),
+                    received * 1e3 / (now - printedAt)))
+            .indented();
     out.print(inPlace ? "\r" + line + "\u001b[K" : line + "\n");
     out.flush();
     lineOpen = inPlace;

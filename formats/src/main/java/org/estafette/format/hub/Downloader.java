@@ -13,6 +13,8 @@ import org.estafette.format.ModelFileException;
 import org.estafette.format.download.PartialFile;
 import org.estafette.format.download.Retries;
 import org.estafette.format.download.Transfer;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
 import org.estafette.platform.Flock;
 
 /** Brings files of one commit into the cache. A file appears there only with the right hash. */
@@ -87,12 +89,13 @@ final class Downloader {
       bytes += Math.max(0, file.size() - cache.partialBytes(file));
       if (file.size() > MAX_HTTP_BYTES) {
         progress.notice(
-            String.format(
-                Locale.ROOT,
-                "note      %s has more than 50 GB, and the Hub serves such files only with Xet,"
-                    + " which Estafette lacks; if the download fails, Python's `hf download` can"
-                    + " fetch it into the same cache",
-                file.name()));
+            Notice.note(
+                String.format(
+                    Locale.ROOT,
+                    "%s has more than 50 GB, and the Hub serves such files only with Xet, which"
+                        + " Estafette lacks; if the download fails, Python's `hf download` can"
+                        + " fetch it into the same cache",
+                    file.name())));
       }
     }
     long free = cache.freeBytes();
@@ -109,18 +112,21 @@ final class Downloader {
               DownloadProgress.size(free)));
     }
     progress.notice(
-        String.format(
-            Locale.ROOT,
-            "download  %s: %s%s, %s",
-            pinned.repository(),
-            missing.getLast().name(),
-            missing.size() == 1 ? "" : " and " + (missing.size() - 1) + " more",
-            DownloadProgress.size(bytes)));
+        Notice.of(
+            Label.DOWNLOAD,
+            String.format(
+                Locale.ROOT,
+                "%s: %s%s, %s",
+                pinned.repository(),
+                missing.getLast().name(),
+                missing.size() == 1 ? "" : " and " + (missing.size() - 1) + " more",
+                DownloadProgress.size(bytes))));
   }
 
   @SuppressWarnings("try") // The lock is only held.
   private void fetch(RemoteFile file) throws IOException {
-    String waiting = "download  waiting for another program that downloads " + file.name();
+    Notice waiting =
+        Notice.of(Label.DOWNLOAD, "waiting for another program that downloads " + file.name());
     try (Flock lock = cache.lock(file, () -> progress.notice(waiting))) {
       if (!Files.exists(cache.blob(file))) {
         store(file);
@@ -189,7 +195,8 @@ final class Downloader {
 
     @Override
     public void startsAgain() {
-      progress.notice("download  " + file.name() + " has the wrong hash; starting again");
+      progress.notice(
+          Notice.of(Label.DOWNLOAD, file.name() + " has the wrong hash; starting again"));
     }
   }
 }

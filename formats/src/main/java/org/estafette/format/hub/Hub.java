@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import org.estafette.format.ModelFileException;
 import org.estafette.format.hub.HubApi.Listing;
 import org.estafette.format.hub.Snapshot.NotCachedException;
+import org.estafette.notice.Notice;
 import org.estafette.platform.Platform;
 import org.jspecify.annotations.Nullable;
 
@@ -135,7 +136,7 @@ public final class Hub {
 
   private Snapshot usedAlone(Snapshot snapshot, String reason) {
     USED_ALONE.add(snapshot.folder());
-    progress.notice("note      " + reason + ", so " + snapshot.name() + " comes from the cache");
+    progress.notice(Notice.note(reason + ", so " + snapshot.name() + " comes from the cache"));
     return snapshot;
   }
 

@@ -16,6 +16,7 @@ import java.util.function.Consumer;
 import org.estafette.format.ModelFileException;
 import org.estafette.format.download.Retries;
 import org.estafette.format.hub.HubHttp.Answer;
+import org.estafette.notice.Notice;
 import org.jspecify.annotations.Nullable;
 
 /** What the Hub is asked about a model, and what its refusals mean. */
@@ -24,7 +25,7 @@ final class HubApi implements AutoCloseable {
   private static final String RENEW = "put a valid token into HF_TOKEN, or run `hf auth login`";
 
   private final HubSettings settings;
-  private final Consumer<String> notices;
+  private final Consumer<Notice> notices;
 
   /** Made at the first request, since a model in the cache needs none. */
   private @Nullable HubHttp http;
@@ -35,7 +36,7 @@ final class HubApi implements AutoCloseable {
   /** A revision's commit, the names of its files, and whether users must accept terms. */
   record Listing(String commit, Set<String> files, boolean gated) {}
 
-  HubApi(HubSettings settings, Consumer<String> notices) {
+  HubApi(HubSettings settings, Consumer<Notice> notices) {
     this.settings = settings;
     this.notices = notices;
   }
@@ -67,7 +68,7 @@ final class HubApi implements AutoCloseable {
       tokenRefusal =
           withToken.endpoint() + " refuses your token (status " + withToken.status(first) + ")";
       if (served) {
-        notices.accept("note      " + tokenRefusal + ", so Estafette goes on without it; " + RENEW);
+        notices.accept(Notice.note(tokenRefusal + ", so Estafette goes on without it; " + RENEW));
       }
       return second;
     } finally {

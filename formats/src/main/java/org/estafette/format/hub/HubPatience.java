@@ -5,9 +5,11 @@ import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.estafette.format.download.Retries;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
 
 /** Waits for the Hub twice as long each time, or as long as it asks, and gives up after some. */
-record HubPatience(Predicate<TransferException> passing, Consumer<String> notices)
+record HubPatience(Predicate<TransferException> passing, Consumer<Notice> notices)
     implements Retries.Patience {
   private static final int ATTEMPTS = 6;
   private static final Duration FIRST_PAUSE = Duration.ofMillis(250);
@@ -16,7 +18,7 @@ record HubPatience(Predicate<TransferException> passing, Consumer<String> notice
   private static final Duration LONGEST_PAUSE = Duration.ofMinutes(5);
 
   /** Retries after every failure of the network or the server. */
-  static Retries retries(Consumer<String> notices) {
+  static Retries retries(Consumer<Notice> notices) {
     return new Retries(new HubPatience(_ -> true, notices));
   }
 
@@ -33,7 +35,7 @@ record HubPatience(Predicate<TransferException> passing, Consumer<String> notice
       throw failure;
     }
     String when = pause.toSeconds() == 0 ? "" : " in " + pause.toSeconds() + " s";
-    notices.accept("download  " + failure.getMessage() + "; trying again" + when);
+    notices.accept(Notice.of(Label.DOWNLOAD, failure.getMessage() + "; trying again" + when));
     return pause;
   }
 }

@@ -17,6 +17,7 @@ import org.estafette.format.download.PartialFile;
 import org.estafette.format.download.Retries;
 import org.estafette.format.download.Transfer;
 import org.estafette.format.hub.HubHttp.Answer;
+import org.estafette.notice.Notice;
 import org.estafette.platform.Sha256;
 
 /**
@@ -46,7 +47,7 @@ public final class PackageIndex {
   }
 
   /** Goes on with an earlier attempt. The target appears only with the right hash. */
-  public void fetch(Wheel wheel, Path target, Consumer<String> notices) throws IOException {
+  public void fetch(Wheel wheel, Path target, Consumer<Notice> notices) throws IOException {
     // uv lets a name and an equals sign stand before the address.
     String given = mirror().replaceFirst("^[\\w.-]+=", "").replaceFirst("/+$", "");
     URI index = HubSettings.address(given.isEmpty() ? "https://pypi.org/simple" : given);

@@ -24,6 +24,8 @@ import org.estafette.cache.CacheKind;
 import org.estafette.cache.NoRoomException;
 import org.estafette.cache.UserCache;
 import org.estafette.format.ModelFileException;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
 
 /**
  * Converted models, one file for each content and format, so that the processes of a machine share
@@ -38,9 +40,9 @@ final class BaseCache {
 
   private final Cache cache = UserCache.get();
   private final Path folder = cache.bases();
-  private final Consumer<String> notices;
+  private final Consumer<Notice> notices;
 
-  BaseCache(Consumer<String> notices) {
+  BaseCache(Consumer<Notice> notices) {
     this.notices = notices;
   }
 
@@ -63,15 +65,16 @@ final class BaseCache {
       throw e;
     } catch (IOException e) {
       notices.accept(
-          String.format(
-              Locale.ROOT,
-              "caution   cannot keep the %s base in %s (%s), so each process converts it into its"
-                  + " own memory; set %s to a folder with room for %s",
-              conversion.format(),
-              folder,
-              UserCache.reason(e),
-              UserCache.VARIABLE,
-              size(conversion.bytes())));
+          Notice.caution(
+              String.format(
+                  Locale.ROOT,
+                  "cannot keep the %s base in %s (%s), so each process converts it into its"
+                      + " own memory; set %s to a folder with room for %s",
+                  conversion.format(),
+                  folder,
+                  UserCache.reason(e),
+                  UserCache.VARIABLE,
+                  size(conversion.bytes()))));
       MemorySegment own = Arena.ofAuto().allocate(conversion.bytes(), 64);
       conversion.writeTo((bytes, offset) -> own.asSlice(offset).copyFrom(bytes));
       return own;
@@ -85,7 +88,7 @@ final class BaseCache {
       CacheFiles.makeOnce(
           file,
           check,
-          () -> notices.accept("base      waiting for another process to convert it"),
+          () -> notices.accept(Notice.of(Label.BASE, "waiting for another process to convert it")),
           _ -> convert(file, conversion));
       try (FileChannel in = FileChannel.open(file)) {
         return in.map(
@@ -126,9 +129,10 @@ final class BaseCache {
 
   private void convert(Path file, BaseConversion conversion) throws IOException {
     if (Files.exists(file)) {
-      notices.accept("caution   " + file + " is incomplete, and is written again");
+      notices.accept(Notice.caution(file + " is incomplete, and is written again"));
     }
-    notices.accept("base      converting it to " + conversion.format() + ", once, into " + file);
+    notices.accept(
+        Notice.of(Label.BASE, "converting it to " + conversion.format() + ", once, into " + file));
     CacheFiles.write(
         file,
         part -> {

@@ -18,6 +18,8 @@ import org.estafette.kernel.WeightKernels;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.StoredMatrix;
 import org.estafette.memory.TensorSpec;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
 
 /** Converts tensors to other formats, a few megabytes at a time, and lays them end to end. */
 final class BaseConversion {
@@ -44,14 +46,14 @@ final class BaseConversion {
 
   private final Path model;
   private final WeightFormat format;
-  private final Consumer<String> notices;
+  private final Consumer<Notice> notices;
   private final List<Entry> entries = new ArrayList<>();
   private long bytes;
 
   /**
    * @param model and {@code format} name the conversion in messages
    */
-  BaseConversion(Path model, WeightFormat format, Consumer<String> notices) {
+  BaseConversion(Path model, WeightFormat format, Consumer<Notice> notices) {
     this.model = model;
     this.format = format;
     this.notices = notices;
@@ -123,7 +125,9 @@ final class BaseConversion {
         if (System.nanoTime() - reported > PROGRESS_NANOS) {
           reported = System.nanoTime();
           notices.accept(
-              "base      " + 100 * (e.offset() + e.bytes()) / bytes + " % converted to " + format);
+              Notice.of(
+                  Label.BASE,
+                  100 * (e.offset() + e.bytes()) / bytes + " % converted to " + format));
         }
       }
     }

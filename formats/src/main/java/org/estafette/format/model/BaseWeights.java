@@ -26,6 +26,7 @@ import org.estafette.memory.Layout;
 import org.estafette.memory.StoredMatrix;
 import org.estafette.memory.StoredWeights;
 import org.estafette.memory.TensorSpec;
+import org.estafette.notice.Notice;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -212,7 +213,7 @@ public final class BaseWeights {
    * @param notices receives lines for the user
    * @throws ModelFileException if a weight is not finite in that format
    */
-  public StoredWeights open(Optional<WeightFormat> format, Consumer<String> notices)
+  public StoredWeights open(Optional<WeightFormat> format, Consumer<Notice> notices)
       throws IOException {
     format.ifPresent(wanted -> reportUnconverted(wanted, notices));
     if (!converts(format)) {
@@ -239,17 +240,18 @@ public final class BaseWeights {
     return new StoredWeights(layout, t -> Objects.requireNonNull(all.get(t.name())));
   }
 
-  private void reportUnconverted(WeightFormat format, Consumer<String> notices) {
+  private void reportUnconverted(WeightFormat format, Consumer<Notice> notices) {
     List<String> left =
         tensors.stream().filter(t -> isMatrix(t) && !fits(t, format)).map(t -> t.name()).toList();
     if (!left.isEmpty()) {
       notices.accept(
-          String.format(
-              Locale.ROOT,
-              "caution   %s needs rows of a multiple of %d weights, so these stay as stored: %s",
-              format,
-              format.block(),
-              ModelFolder.some(left)));
+          Notice.caution(
+              String.format(
+                  Locale.ROOT,
+                  "%s needs rows of a multiple of %d weights, so these stay as stored: %s",
+                  format,
+                  format.block(),
+                  ModelFolder.some(left))));
     }
   }
 }

@@ -17,6 +17,9 @@ import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.estafette.cache.CacheFiles;
 import org.estafette.cache.UserCache;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
+import org.estafette.notice.Notices;
 import org.estafette.platform.FileVersion;
 import org.estafette.platform.Sha256;
 
@@ -42,8 +45,8 @@ public final class KnownDigests {
         file,
         () -> {
           // Like a download, this may happen in any command, whose output must stay clean.
-          Consumer<String> progress =
-              Files.size(file) < SLOW ? _ -> {} : line -> System.err.println("  " + line);
+          Consumer<Notice> progress =
+              Files.size(file) < SLOW ? _ -> {} : Notices.printer(System.err);
           return compute(file, progress, System::nanoTime);
         });
   }
@@ -132,10 +135,11 @@ public final class KnownDigests {
     return UserCache.folder().resolve("digests").resolve(key);
   }
 
-  static String compute(Path file, Consumer<String> progress, LongSupplier clock)
+  static String compute(Path file, Consumer<Notice> progress, LongSupplier clock)
       throws IOException {
     long size = Files.size(file);
-    progress.accept("digest    reading " + file + ", " + BaseCache.size(size) + ", once");
+    progress.accept(
+        Notice.of(Label.DIGEST, "reading " + file + ", " + BaseCache.size(size) + ", once"));
     AtomicLong done = new AtomicLong();
     AtomicLong reported = new AtomicLong(clock.getAsLong());
     return read(
@@ -144,7 +148,8 @@ public final class KnownDigests {
           long now = clock.getAsLong();
           if (done.addAndGet(bytes) < size && now - reported.get() >= PROGRESS_NANOS) {
             reported.set(now);
-            progress.accept("digest    " + 100 * done.get() / size + " % of " + file.getFileName());
+            progress.accept(
+                Notice.of(Label.DIGEST, 100 * done.get() / size + " % of " + file.getFileName()));
           }
         });
   }

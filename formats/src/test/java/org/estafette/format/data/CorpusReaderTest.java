@@ -25,6 +25,7 @@ import org.estafette.algorithm.data.Document;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.data.TextDataset;
 import org.estafette.algorithm.data.TextOptions;
+import org.estafette.notice.Notice;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -50,6 +51,7 @@ class CorpusReaderTest {
     LoadedCorpus loaded = read(file, 115);
     assertThat(loaded.corpus().size()).isEqualTo(110);
     assertThat(loaded.notices())
+        .map(Notice::line)
         .containsExactly("read only the first 110 of 1,100 bytes: the limit is 115 bytes");
   }
 
@@ -70,7 +72,9 @@ class CorpusReaderTest {
         .containsExactlyInAnyOrder(
             "a:a/one.txt", "b:b/deep/three.txt", "b:b/two.txt", root + ":top.txt");
     assertThat(names(loaded)).isEqualTo(names(read(folder, ALL)));
-    assertThat(loaded.notices()).containsExactly("skipped 1 files that are not text");
+    assertThat(loaded.notices())
+        .map(Notice::line)
+        .containsExactly("skipped 1 files that are not text");
   }
 
   /** Hugging Face keeps a data set as links to files elsewhere. */
@@ -88,6 +92,7 @@ class CorpusReaderTest {
       LoadedCorpus loaded = read(path, ALL);
       assertThat(names(loaded)).containsExactlyInAnyOrder("a.txt", "file.txt", "folder/deep/b.txt");
       assertThat(loaded.notices())
+          .map(Notice::line)
           .containsExactly("skipped the link broken: its target does not exist");
     }
   }
@@ -128,6 +133,7 @@ class CorpusReaderTest {
     assertThat(loaded.corpus().documents().stream().map(CorpusReaderTest::text))
         .containsExactlyInAnyOrder("Grüße", "Съешь же ещё этих", more);
     assertThat(loaded.notices())
+        .map(Notice::line)
         .containsExactly(
             "2 of 3 files were converted from windows-1251; set data.encoding if that is wrong");
     assertThatIllegalArgumentException()
@@ -253,6 +259,7 @@ class CorpusReaderTest {
     assertThat(names(once)).hasSize(50).isEqualTo(names(again));
     assertThat(once.corpus().sources()).hasSize(5);
     assertThat(once.notices())
+        .map(Notice::line)
         .containsExactly(
             "read 5,000 bytes in 50 files, chosen by hash, and skipped 15,000 bytes in 150 files:"
                 + " the limit is 5,000 bytes");

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.estafette.format.hub.LocalHub;
+import org.estafette.notice.Notices;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -68,7 +69,8 @@ final class HubDataTest {
   /** For each file of the folder, its split and what it holds. */
   private List<String> fetch(String name, SplitUse use) throws IOException {
     List<String> found = new ArrayList<>();
-    try (Stream<Path> files = Files.walk(HubData.folder(name, use, notices::add))) {
+    try (Stream<Path> files =
+        Files.walk(HubData.folder(name, use, Notices.asLines(notices::add)))) {
       for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
         found.add(file.getParent().getFileName() + " " + Files.readString(file));
       }

@@ -24,6 +24,7 @@ import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.data.TableDataset;
 import org.estafette.algorithm.data.UnicodeText;
 import org.estafette.algorithm.method.OptionValues;
+import org.estafette.notice.Notices;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,7 +57,7 @@ class TableProviderTest {
   }
 
   private TableColumns describe(Path file) throws IOException {
-    return TableProvider.ofSite(file.toString(), values(), notices::add);
+    return TableProvider.ofSite(file.toString(), values(), Notices.asLines(notices::add));
   }
 
   private DatasetRequest request(Path file) {
@@ -85,7 +86,8 @@ class TableProviderTest {
   void numbersAreStandardisedCategoriesOneHotAndEmptyCellsNaN() throws IOException {
     TableColumns columns = describe(file("x,c,outcome\n1,a,no\n3,b,yes\n,?,no\n"));
     PredictionTable rows =
-        new PredictionTable(file("c,x\nb,5\nN/A,1\na,-\n"), columns, values(), notices::add);
+        new PredictionTable(
+            file("c,x\nb,5\nN/A,1\na,-\n"), columns, values(), Notices.asLines(notices::add));
 
     float none = Float.NaN;
     assertThat(rows.features()).containsExactly(3, 0, 1, -1, none, none, none, 1, 0);
@@ -232,7 +234,7 @@ class TableProviderTest {
   void predictionsKeepTheFilesFormAndHoldNoFormula() throws IOException {
     Path file = file("remark;dose;town\n=1+1;-0,5;Bern\n\"a,@b\";2;\u001b[2J\n");
     PredictionTable table =
-        new PredictionTable(file, describe(file(CLEAN)), values(), notices::add);
+        new PredictionTable(file, describe(file(CLEAN)), values(), Notices.asLines(notices::add));
     StringWriter out = new StringWriter();
     table.write(new float[] {0.25f, 0.75f, 1, 0}, out);
 
@@ -269,10 +271,12 @@ class TableProviderTest {
     TableColumns run = describe(file(CLEAN));
     for (String last : List.of("average,1,2", "Total hip replacement,1,2", "Bad Ems,,")) {
       Path file = file("town,dose,cost\nZürich,1,2\n" + last);
-      assertThat(new PredictionTable(file, run, values(), notices::add).rows()).isEqualTo(2);
+      assertThat(new PredictionTable(file, run, values(), Notices.asLines(notices::add)).rows())
+          .isEqualTo(2);
     }
     Path total = file("dose,cost\n1,2\nTotal,2");
-    assertThat(new PredictionTable(total, run, values(), notices::add).rows()).isEqualTo(1);
+    assertThat(new PredictionTable(total, run, values(), Notices.asLines(notices::add)).rows())
+        .isEqualTo(1);
   }
 
   @Test

@@ -33,6 +33,7 @@ import org.estafette.memory.Layout;
 import org.estafette.memory.StoredMatrix;
 import org.estafette.memory.StoredWeights;
 import org.estafette.memory.TensorSpec;
+import org.estafette.notice.Notices;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -68,7 +69,7 @@ final class BaseWeightsTest {
   }
 
   private StoredWeights open(Optional<WeightFormat> format) throws IOException {
-    return base().open(format, notices::add);
+    return base().open(format, Notices.asLines(notices::add));
   }
 
   private List<Path> cached() throws IOException {
@@ -137,7 +138,7 @@ final class BaseWeightsTest {
       }
     }
     Path copy = TinyFolders.model(dir.resolve("copy"), WIDE);
-    BaseWeights.unmerged(ModelFolder.open(copy)).open(Q4, notices::add);
+    BaseWeights.unmerged(ModelFolder.open(copy)).open(Q4, Notices.asLines(notices::add));
     assertThat(conversions()).isEqualTo(1);
     assertThat(cached()).hasSize(1);
 
@@ -211,11 +212,12 @@ final class BaseWeightsTest {
     assertThat(merged.asStored().get(DOWN).bytes().isMapped()).isTrue();
     assertThat(distance(merged.asStored().widen(), folder.parameters())).isZero();
 
-    Float32Vector below = BaseWeights.unmerged(folder).open(Q4, notices::add).widen();
+    Float32Vector below =
+        BaseWeights.unmerged(folder).open(Q4, Notices.asLines(notices::add)).widen();
     assertThat(distance(below, open(Q4).widen())).isZero();
     assertThat(conversions()).isEqualTo(1);
     // Each of its weights is 6/2 · 2 · 0.25² larger.
-    assertThat(distance(merged.open(Q4, notices::add).widen(), below))
+    assertThat(distance(merged.open(Q4, Notices.asLines(notices::add)).widen(), below))
         .isCloseTo(0.375, within(0.18));
   }
 
@@ -249,7 +251,7 @@ final class BaseWeightsTest {
     String large = WIDE + ", 'vocab_size': 45000, 'tie_word_embeddings': true";
     ModelFolder folder = ModelFolder.open(TinyFolders.model(dir.resolve("large"), large));
     TensorSpec table = folder.form().layout().get(TinyFolders.TABLE);
-    StoredWeights weights = BaseWeights.unmerged(folder).open(Q4, notices::add);
+    StoredWeights weights = BaseWeights.unmerged(folder).open(Q4, Notices.asLines(notices::add));
     assertThat(distance(weights.widen().view(table), folder.parameters().view(table)))
         .isLessThan(0.0023);
   }
@@ -275,7 +277,9 @@ final class BaseWeightsTest {
   void aDigestThatTakesLongShouldShowItsProgress() throws IOException {
     Path file = Files.write(dir.resolve("slow.bin"), new byte[8 << 16]);
     AtomicLong clock = new AtomicLong();
-    String digest = KnownDigests.compute(file, notices::add, () -> clock.addAndGet(3_000_000_000L));
+    String digest =
+        KnownDigests.compute(
+            file, Notices.asLines(notices::add), () -> clock.addAndGet(3_000_000_000L));
     assertThat(digest).isEqualTo(KnownDigests.of(file));
     assertThat(notices)
         .containsExactly(

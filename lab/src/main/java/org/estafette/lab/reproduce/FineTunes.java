@@ -16,11 +16,12 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
-import org.estafette.actor.config.Notices;
 import org.estafette.actor.model.BaseSettings;
 import org.estafette.actor.run.RunParts;
 import org.estafette.kernel.ComputeThreads;
 import org.estafette.lab.experiment.Experiment.Progress;
+import org.estafette.notice.Notice;
+import org.estafette.notice.Notices;
 import org.estafette.platform.Platform;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +34,7 @@ final class FineTunes implements AutoCloseable {
 
   private final MachineSpeedup.Request request;
   private final Progress progress;
-  private final Consumer<String> notices;
+  private final Consumer<Notice> notices;
   private final KeptRuns kept;
   private final Map<List<?>, FineTunePlan> plans = new HashMap<>();
   private final Map<Path, CompletableFuture<FineTuneOutcome>> runs = new HashMap<>();
@@ -52,7 +53,7 @@ final class FineTunes implements AutoCloseable {
   FineTunes(MachineSpeedup.Request request, Progress progress) {
     this.request = request;
     this.progress = progress;
-    this.notices = Notices.once(progress::line);
+    this.notices = Notices.once(Notices.asLines(progress::line));
     this.kept = new KeptRuns(request.runs());
   }
 

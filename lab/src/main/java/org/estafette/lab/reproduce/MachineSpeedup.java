@@ -15,6 +15,7 @@ import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.run.RunParts;
 import org.estafette.lab.experiment.Experiment;
 import org.estafette.lab.experiment.ExperimentResult;
+import org.estafette.notice.Notice;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +31,7 @@ public final class MachineSpeedup implements Experiment {
   @FunctionalInterface
   public interface Planner {
     /** The parts of the run with these options of {@code train}. */
-    RunParts open(List<String> arguments, Consumer<String> notices) throws IOException;
+    RunParts open(List<String> arguments, Consumer<Notice> notices) throws IOException;
   }
 
   /**

@@ -22,6 +22,7 @@ import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.FaultPlanReader;
 import org.estafette.actor.process.Python;
 import org.estafette.algorithm.Refusal;
+import org.estafette.notice.Notice;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -368,7 +369,7 @@ final class DocumentationTest {
   }
 
   private static void assertPrinted(String where, String message) {
-    for (String piece : message.split("…|%[sd]")) {
+    for (String piece : Notice.parseIndented(message).text().split("…|%[sd]")) {
       String text = piece.strip().replaceAll("^[:;(),]+|[:;(),]+$", "").strip();
       if (text.matches(".*[a-z]{2}.*")) {
         assertThat(anyOrder(text) || sources.replaceAll("%[,.0-9]*[sdf]", "%s").contains(text))

@@ -39,6 +39,7 @@ import org.estafette.actor.monitor.RunControl.Reply;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.monitor.RunState;
 import org.estafette.actor.monitor.StageStatus;
+import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.run.MachinePlanner;
 import org.estafette.actor.run.RunBuilder;
@@ -47,6 +48,7 @@ import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.TinyRuns;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.stage.StageWork;
+import org.estafette.notice.Notices;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -216,7 +218,7 @@ final class ChainsTest {
       run.awaitStages(2);
 
       int lost = run.losses().size();
-      member.stop("interrupted");
+      member.stop(RunEnd.INTERRUPTED);
       member.result().get(60, TimeUnit.SECONDS);
       assertThat(run.losses()).as("one that leaves finishes the round").hasSize(lost);
       until(() -> run.coordinator.view().status().state() == RunState.WAITING);
@@ -291,7 +293,7 @@ final class ChainsTest {
         own.put(settings[i], settings[i + 1]);
       }
       return new WorkerRole.Plan(
-          coordinator.address(), "127.0.0.1", 0, key, 0, 0, own, notices::add);
+          coordinator.address(), "127.0.0.1", 0, key, 0, 0, own, Notices.asLines(notices::add));
     }
 
     JoinedNode member(String key) {
@@ -344,7 +346,7 @@ final class ChainsTest {
     }
 
     void stop() throws Exception {
-      coordinator.stop("stopped by the test");
+      coordinator.stop(new RunEnd.Stopped("the test"));
       coordinator.result().get(60, TimeUnit.SECONDS);
     }
 

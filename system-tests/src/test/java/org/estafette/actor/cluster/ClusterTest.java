@@ -27,6 +27,7 @@ import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.discovery.PortInUseException;
 import org.estafette.actor.monitor.RunMonitor;
+import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.run.FailingModel;
@@ -34,10 +35,10 @@ import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.SlowModel;
 import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TinyRuns;
-import org.estafette.actor.server.RunActor;
 import org.estafette.actor.server.RunResult;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.memory.FlatVector;
+import org.estafette.notice.Notices;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -157,7 +158,7 @@ final class ClusterTest {
                       m instanceof Metric.WorkerEvent e
                           && e.worker().equals("worker-1")
                           && e.kind() == Metric.Kind.LOST));
-      coordinator.stop("test");
+      coordinator.stop(new RunEnd.Other("test"));
       end(coordinator);
     }
   }
@@ -221,7 +222,7 @@ final class ClusterTest {
                         m instanceof Metric.PushRecord p
                             && p.worker().equals("worker-1")
                             && p.outcome() != Metric.PushStatus.REFUSED));
-        coordinator.stop("enough");
+        coordinator.stop(new RunEnd.Other("enough"));
         assertThat(end(coordinator).reason()).isEqualTo("enough");
         node.result().get(20, TimeUnit.SECONDS);
       }
@@ -294,7 +295,7 @@ final class ClusterTest {
       assertThat(shown.tokens()).isEqualTo(32 * shown.localSteps());
       assertThat(shown.trainLoss()).isBetween(1.0, 7.0);
       assertThat(coordinator.view().status().progress().etaSeconds()).isPositive();
-      coordinator.stop(RunActor.INTERRUPTED);
+      coordinator.stop(RunEnd.INTERRUPTED);
       verified(end(coordinator));
       assertThat(said("interrupted: saving a checkpoint, without the ")).isTrue();
     }
@@ -304,9 +305,9 @@ final class ClusterTest {
   void shouldSaveTheFinalModelWhenInterruptedInAnEndlessValidation() throws Exception {
     try (RunParts parts = slowParts("score", "1e6");
         Coordinator coordinator = Coordinator.start(plan(parts, null, 1, 0))) {
-      await().atMost(Duration.ofSeconds(40)).until(() -> said(RunActor.FINISHED));
+      await().atMost(Duration.ofSeconds(40)).until(() -> said("finished"));
       assertThat(coordinator.result()).isNotDone();
-      coordinator.stop(RunActor.INTERRUPTED);
+      coordinator.stop(RunEnd.INTERRUPTED);
       RunResult ended = end(coordinator);
       assertThat(ended.finished()).isTrue();
       verified(ended);
@@ -320,7 +321,7 @@ final class ClusterTest {
     try (RunParts parts = TinyRuns.parts(text, "tokens", "100000000");
         Coordinator coordinator = Coordinator.start(plan(parts, null, 2, 0))) {
       await().atMost(Duration.ofSeconds(20)).until(() -> accepted() > 10);
-      coordinator.stop("interrupted");
+      coordinator.stop(RunEnd.INTERRUPTED);
       RunResult ended = end(coordinator);
       assertThat(ended.reason()).isEqualTo("interrupted");
       assertThat(ended.finished()).isFalse();
@@ -339,7 +340,7 @@ final class ClusterTest {
             .atMost(Duration.ofSeconds(10))
             .until(() -> coordinator.now().version() == saved.version());
         assertThat(coordinator.now().tokens()).isEqualTo(saved.tokens());
-        coordinator.stop("interrupted");
+        coordinator.stop(RunEnd.INTERRUPTED);
         assertThat(verified(end(coordinator))).isEqualTo(checkpoint.toAbsolutePath());
       }
       run++;
@@ -347,7 +348,7 @@ final class ClusterTest {
       ServerState unused = store.read(CheckpointStore.open(checkpoint));
       try (Coordinator coordinator = Coordinator.start(plan(parts, unused, 2, 0))) {
         await().atMost(Duration.ofSeconds(20)).until(() -> accepted() > 2);
-        coordinator.stop("interrupted");
+        coordinator.stop(RunEnd.INTERRUPTED);
         again = store.read(CheckpointStore.open(verified(end(coordinator))));
         assertThat(coordinator.now().restarts()).as("a resumed run has restarted nobody").isZero();
       }
@@ -445,10 +446,11 @@ final class ClusterTest {
     Queue<String> notices = new ConcurrentLinkedQueue<>();
     try (Node _ =
         WorkerRole.start(
-            new WorkerRole.Plan(address, "127.0.0.1", 0, "early", 1, 0, quiet, notices::add))) {
+            new WorkerRole.Plan(
+                address, "127.0.0.1", 0, "early", 1, 0, quiet, Notices.asLines(notices::add)))) {
       await().atMost(Duration.ofSeconds(60)).until(() -> !notices.isEmpty());
       assertThat(notices.peek())
-          .isEqualTo("  waiting   " + address + " listens, but has not answered yet");
+          .isEqualTo("waiting   " + address + " listens, but has not answered yet");
     } finally {
       NodeActorSystem.end(slow);
     }

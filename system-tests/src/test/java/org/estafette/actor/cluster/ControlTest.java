@@ -23,6 +23,7 @@ import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.monitor.RunState;
 import org.estafette.actor.monitor.RunStatus;
 import org.estafette.actor.monitor.WorkerStatus;
+import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.run.CountingModel;
 import org.estafette.actor.run.RunParts;
@@ -345,7 +346,7 @@ final class ControlTest {
     CountingModel.release(counter);
     try (RunParts parts = parts("tokens", "100000000");
         Coordinator coordinator = start(parts, 1)) {
-      coordinator.stop("at once");
+      coordinator.stop(new RunEnd.Other("at once"));
       assertThat(end(coordinator).reason()).isEqualTo("at once");
     }
   }

@@ -24,6 +24,7 @@ import org.estafette.actor.checkpoint.StoredCheckpoint;
 import org.estafette.actor.control.Origin;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.monitor.RunMonitor;
+import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.run.RunParts;
@@ -35,6 +36,7 @@ import org.estafette.actor.transport.ChannelSettings;
 import org.estafette.channel.ChannelConfig;
 import org.estafette.channel.ChannelException;
 import org.estafette.channel.SharedDriver;
+import org.estafette.notice.Notices;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -162,7 +164,7 @@ final class FailoverTest {
             .until(() ->
                 coordinator.view().status().warnings().stream()
                     .noneMatch(w -> w.contains("No space")));
-        coordinator.stop("enough");
+        coordinator.stop(new RunEnd.Other("enough"));
         assertThat(coordinator.result().get(40, TimeUnit.SECONDS).failure()).isEmpty();
       }
     }
@@ -236,7 +238,7 @@ final class FailoverTest {
         StandbyRole.TakenOver after = takenOver(standby).get();
         await().atMost(TIMEOUT).until(() -> after.view().status().pushes().accepted() > 1);
         assertThat(after.view().status().stages()).hasSize(2);
-        standby.stop("enough");
+        standby.stop(new RunEnd.Other("enough"));
         assertThat(one.result().get(40, TimeUnit.SECONDS).reason()).isEqualTo("enough");
         assertThat(other.result().get(40, TimeUnit.SECONDS).reason()).isEqualTo("enough");
       }
@@ -297,7 +299,7 @@ final class FailoverTest {
         assertThatThrownBy(() -> worker.result().get(40, TimeUnit.SECONDS))
             .hasCauseInstanceOf(JoinException.class)
             .hasMessageContaining("this node is no longer in the cluster");
-        standby.stop("enough");
+        standby.stop(new RunEnd.Other("enough"));
         RunResult ended = standby.result().get(40, TimeUnit.SECONDS);
         assertThat(ended.reason()).isEqualTo("enough");
         assertThat(CheckpointStore.verify(ended.checkpoint()).ok()).isTrue();
@@ -322,10 +324,10 @@ final class FailoverTest {
                     .manage(
                         host,
                         new StandbyRole.TakenOver(2, run.monitor(), run.view(), run.control()),
-                        notices::add))
+                        Notices.asLines(notices::add)))
             .isNull();
         assertThat(notices).singleElement().asString().contains("no dashboard");
-        host.stop("enough");
+        host.stop(new RunEnd.Other("enough"));
         assertThat(host.result().get(40, TimeUnit.SECONDS).reason()).isEqualTo("enough");
       }
     }

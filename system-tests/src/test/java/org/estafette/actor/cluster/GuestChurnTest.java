@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.history.CombinedHistory;
 import org.estafette.actor.monitor.WorkerStatus;
+import org.estafette.actor.protocol.RunEnd;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -118,7 +119,7 @@ final class GuestChurnTest {
         case 0 -> guest.network().reset();
         case 1 -> guest.network().silence();
         case 2 -> {
-          guest.node().stop("interrupted");
+          guest.node().stop(RunEnd.INTERRUPTED);
           guest.node().result().get();
           run.close(guest);
           guest = join(run, key);

@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import org.awaitility.core.ConditionFactory;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.monitor.RunControl;
+import org.estafette.actor.protocol.RunEnd;
 import org.estafette.channel.DropReason;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -148,7 +149,7 @@ final class GuestTest {
     try (InvitingRun run = run(0, "workers.count", "1")) {
       InvitingRun.Guest leaving = run.join("guest", 1);
       run.awaitRounds("guest");
-      leaving.node().stop("interrupted");
+      leaving.node().stop(RunEnd.INTERRUPTED);
       assertThat(leaving.node().result().get().reason()).isEqualTo("interrupted");
       run.close(leaving);
       soon().until(() -> run.coordinator.gateway().guests() == 0);

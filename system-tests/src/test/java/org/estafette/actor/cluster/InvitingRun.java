@@ -25,10 +25,12 @@ import org.estafette.actor.invitation.Invitation;
 import org.estafette.actor.invitation.Invitations;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.monitor.WorkerStatus;
+import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TinyRuns;
+import org.estafette.notice.Notices;
 
 /** A tiny run with a gateway on the loopback interface, and its guests, all in this JVM. */
 final class InvitingRun implements AutoCloseable {
@@ -111,7 +113,7 @@ final class InvitingRun implements AutoCloseable {
     Queue<String> notices = new ConcurrentLinkedQueue<>();
     CuttableDialer network = new CuttableDialer(HttpsDialer.of(invitation));
     WorkerRole.Plan plan =
-        new WorkerRole.Plan("test", "auto", 0, key, workers, 0, own, notices::add);
+        new WorkerRole.Plan("test", "auto", 0, key, workers, 0, own, Notices.asLines(notices::add));
     try {
       Guest guest = new Guest(key, GuestNode.start(role.apply(plan), network), network, notices);
       guests.add(guest);
@@ -151,7 +153,7 @@ final class InvitingRun implements AutoCloseable {
 
   /** Stops the run and its guests, and checks the history of them all. */
   CombinedHistory.Verdict history() throws Exception {
-    coordinator.stop("stopped by the test");
+    coordinator.stop(new RunEnd.Stopped("the test"));
     coordinator.result().get(60, TimeUnit.SECONDS);
     close();
     CombinedHistory.Verdict verdict = CombinedHistory.read(List.of(folder)).check();

@@ -23,12 +23,14 @@ import java.util.stream.Collectors;
 import org.estafette.actor.checkpoint.CheckpointStore;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.monitor.RunMonitor;
+import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TinyRuns;
 import org.estafette.actor.server.RunResult;
 import org.estafette.algorithm.server.ServerState;
+import org.estafette.notice.Notices;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -97,7 +99,9 @@ final class JoinStormTest {
     own.put("akka.loglevel", "WARNING");
     own.put("management.enabled", "false");
     RejoinLoop node =
-        new RejoinLoop(new WorkerRole.Plan(seeds, "127.0.0.1", 0, key, 1, 0, own, notices::add));
+        new RejoinLoop(
+            new WorkerRole.Plan(
+                seeds, "127.0.0.1", 0, key, 1, 0, own, Notices.asLines(notices::add)));
     nodes.add(node);
     threads.add(
         Thread.ofPlatform()
@@ -172,7 +176,7 @@ final class JoinStormTest {
         assertThat(twin.begun()).as("no second cluster was formed").isNotDone();
         // Some nodes have joined by now, others have not.
         await().atMost(LONG).until(() -> !pushed().isEmpty());
-        coordinator.stop("restart");
+        coordinator.stop(new RunEnd.Other("restart"));
         saved =
             checkpoints("checkpoints", one)
                 .read(
@@ -189,7 +193,7 @@ final class JoinStormTest {
       await().atMost(LONG).until(() -> coordinator.now().workers() == NODES);
       await().atMost(LONG).until(() -> pushed().size() == NODES);
       assertThat(TinyCluster.upMembers(coordinator)).hasSize(NODES + 1);
-      coordinator.stop("enough");
+      coordinator.stop(new RunEnd.Other("enough"));
       RunResult ended = coordinator.result().get(200, TimeUnit.SECONDS);
       ServerState end =
           checkpoints("checkpoints", one).read(CheckpointStore.open(ended.checkpoint()));

@@ -19,6 +19,7 @@ import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.monitor.RunControl;
 import org.estafette.actor.monitor.RunControl.Reply;
 import org.estafette.actor.monitor.RunState;
+import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.TinyRuns;
@@ -46,7 +47,7 @@ class ModuleServersTest {
         dir,
         2,
         metric -> {
-          if (metric instanceof Metric.RunEvent e && e.text().startsWith(Metric.MODULES)) {
+          if (metric instanceof Metric.RunEvent e && e.text().startsWith("modules: ")) {
             notes.add(e.text());
           }
         },
@@ -111,9 +112,9 @@ class ModuleServersTest {
       assertThat(reply(control.pause("test")).toString()).contains("all workers have paused");
       assertThat(reply(control.resume("test"))).isInstanceOf(Reply.Done.class);
       assertThat(reply(control.checkpoint("test"))).isInstanceOf(Reply.Conflict.class);
-      run.coordinator.stop("interrupted");
+      run.coordinator.stop(RunEnd.INTERRUPTED);
       assertThat(run.coordinator.result().get(60, TimeUnit.SECONDS))
-          .isEqualTo(new RunResult("interrupted", null, ""));
+          .isEqualTo(new RunResult(RunEnd.INTERRUPTED, null, ""));
       small.node().result().get(60, TimeUnit.SECONDS);
     }
   }
@@ -141,7 +142,7 @@ class ModuleServersTest {
       assertThat(awaitNote("holds 0-1, 1-1")).startsWith("modules: c (");
       run.awaitRounds("local-1");
 
-      a.node().stop("interrupted");
+      a.node().stop(RunEnd.INTERRUPTED);
       awaitNote("only unfinished rounds are lost");
       a.node().result().get(60, TimeUnit.SECONDS);
       assertThat(awaitNote("holds 0-0, 0-1, 1-0, 1-1")).startsWith("modules: c (");

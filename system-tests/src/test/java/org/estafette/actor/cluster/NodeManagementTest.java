@@ -23,6 +23,7 @@ import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.record.Json;
 import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.TinyRuns;
+import org.estafette.notice.Notices;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -82,11 +83,11 @@ final class NodeManagementTest {
                     1,
                     1,
                     Map.of("akka.loglevel", "WARNING", "management.port", "0"),
-                    notices::add))) {
+                    Notices.asLines(notices::add)))) {
       String run = coordinator.management();
       String worker =
           notices.stream()
-              .filter(n -> n.startsWith("  manage "))
+              .filter(n -> n.startsWith("manage "))
               .findFirst()
               .orElseThrow()
               .replaceAll(".* ", "");

@@ -15,17 +15,18 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.estafette.actor.checkpoint.StoredCheckpoint;
 import org.estafette.actor.monitor.RunControl;
 import org.estafette.actor.monitor.Validation;
+import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.record.FineTuneResult;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.StagedRuns;
 import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TinyRuns;
-import org.estafette.actor.server.RunActor;
 import org.estafette.actor.server.RunResult;
 import org.estafette.actor.validation.ModelAt;
 import org.estafette.actor.validation.Validator;
 import org.estafette.format.model.TinyFolders;
+import org.estafette.notice.Notices;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -129,9 +130,9 @@ final class NodeValidationTest {
   @Tag("nightly")
   void aRunThatWaitsForItsFirstNodeShouldObeyCtrlC() throws Exception {
     try (InvitingRun run = start(fineTune())) {
-      run.coordinator.stop(RunActor.INTERRUPTED);
+      run.coordinator.stop(RunEnd.INTERRUPTED);
 
-      assertThat(run.coordinator.result().get().reason()).isEqualTo(RunActor.INTERRUPTED);
+      assertThat(run.coordinator.result().get().end()).isEqualTo(RunEnd.INTERRUPTED);
       assertThat(notes()).noneMatch(note -> note.contains("validat"));
     }
   }
@@ -182,7 +183,7 @@ final class NodeValidationTest {
       assertThat(run.coordinator.control().checkpoint("test").toCompletableFuture().get())
           .isInstanceOf(RunControl.Reply.Done.class);
 
-      run.coordinator.stop(RunActor.FINISHED);
+      run.coordinator.stop(RunEnd.FINISHED);
 
       RunResult result = run.coordinator.result().get();
       assertThat(result.checkpoint()).exists();
@@ -239,7 +240,7 @@ final class NodeValidationTest {
       assertThat(run.coordinator.view().status().checkpoint().version())
           .isEqualTo(run.coordinator.now().version());
       assertThat(run.coordinator.result()).isNotDone();
-      run.coordinator.stop(RunActor.INTERRUPTED);
+      run.coordinator.stop(RunEnd.INTERRUPTED);
       assertThat(run.coordinator.result().get().checkpoint()).exists();
     }
   }
@@ -249,7 +250,7 @@ final class NodeValidationTest {
   void aRunShouldSayWhoseValidationItWaitsFor() throws Exception {
     try (InvitingRun run = withMuteValidator()) {
       Queue<String> screen = new ConcurrentLinkedQueue<>();
-      run.monitor.activity().showWaitsOn(screen::add);
+      run.monitor.activity().showWaitsOn(Notices.asLines(screen::add));
 
       await()
           .atMost(Duration.ofSeconds(60))

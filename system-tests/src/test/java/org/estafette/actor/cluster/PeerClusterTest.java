@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.estafette.actor.checkpoint.CheckpointStore;
 import org.estafette.actor.monitor.RunMonitor;
+import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.record.Exchanges;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.run.FailingModel;
@@ -210,7 +211,7 @@ final class PeerClusterTest {
         long survivors = rounds("worker-0");
         await().atMost(Duration.ofSeconds(20)).until(() -> rounds("worker-0") > survivors + 2);
       }
-      coordinator.stop("enough");
+      coordinator.stop(new RunEnd.Other("enough"));
       assertThat(end(coordinator).reason()).isEqualTo("enough");
     }
   }

@@ -18,6 +18,7 @@ import org.estafette.actor.monitor.RunControl;
 import org.estafette.actor.monitor.RunControl.Reply;
 import org.estafette.actor.monitor.TopologyStatus;
 import org.estafette.actor.monitor.WorkerStatus;
+import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.TinyRuns;
@@ -144,13 +145,13 @@ class RegionsTest {
           assertThat(run.coordinator.now().version()).isZero();
 
           // A server that leaves pushes what it has, long before its usual time.
-          first.stop("interrupted");
+          first.stop(RunEnd.INTERRUPTED);
           first.result().get(60, TimeUnit.SECONDS);
           await().atMost(LONG).until(() -> run.worker("second-server-us").isPresent());
           assertThat(run.coordinator.now().version()).isEqualTo(1);
           run.awaitRounds("second");
 
-          second.stop("interrupted");
+          second.stop(RunEnd.INTERRUPTED);
           second.result().get(60, TimeUnit.SECONDS);
           await()
               .atMost(LONG)

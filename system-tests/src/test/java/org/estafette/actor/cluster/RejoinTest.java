@@ -27,10 +27,11 @@ import org.estafette.actor.checkpoint.ServerGenerations;
 import org.estafette.actor.checkpoint.StoredCheckpoint;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.monitor.RunMonitor;
+import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TinyRuns;
-import org.estafette.actor.server.RunActor;
+import org.estafette.notice.Notices;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -105,7 +106,14 @@ final class RejoinTest {
     RejoinLoop loop =
         RejoinLoop.forOneRun(
             new WorkerRole.Plan(
-                coordinator.address(), "127.0.0.1", 0, key, 1, 0, own, notices::add));
+                coordinator.address(),
+                "127.0.0.1",
+                0,
+                key,
+                1,
+                0,
+                own,
+                Notices.asLines(notices::add)));
     FutureTask<Boolean> ended =
         new FutureTask<>(() -> {
           loop.run();
@@ -158,7 +166,7 @@ final class RejoinTest {
                   .containsExactly(coordinator.address()));
       awaitTraining(coordinator, 2);
 
-      coordinator.stop(RunActor.INTERRUPTED);
+      coordinator.stop(RunEnd.INTERRUPTED);
       for (Joiner node : nodes) {
         assertThat(node.ended().get(60, TimeUnit.SECONDS)).as("it ends with its run").isTrue();
         assertThat(node.said("lost")).isPositive();

@@ -33,6 +33,7 @@ import org.estafette.actor.transport.ChannelSettings;
 import org.estafette.actor.transport.TensorPort;
 import org.estafette.actor.wire.UpdateCodec;
 import org.estafette.channel.Endpoint;
+import org.estafette.notice.Notices;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -117,7 +118,7 @@ final class ReleaseCompatibilityTest {
             1,
             0,
             Map.of("akka.loglevel", "WARNING"),
-            notices::add));
+            Notices.asLines(notices::add)));
   }
 
   private static void end(ActorSystem<Void> system) throws Exception {

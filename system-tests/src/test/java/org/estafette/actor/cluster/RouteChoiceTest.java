@@ -14,6 +14,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.estafette.actor.cluster.RouteRequest.Mode;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.invitation.Invitation;
+import org.estafette.actor.protocol.RunEnd;
+import org.estafette.notice.Notices;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,7 +34,8 @@ class RouteChoiceTest {
 
   private WorkerRole.Plan plan(InvitingRun run, Mode mode, @Nullable Invitation invitation) {
     Map<String, String> own = Map.of("management.enabled", "false", "history.record", "false");
-    return new WorkerRole.Plan(run.coordinator.address(), "auto", 0, "b", 1, 0, own, notices::add)
+    return new WorkerRole.Plan(
+            run.coordinator.address(), "auto", 0, "b", 1, 0, own, Notices.asLines(notices::add))
         .routed(new RouteRequest(mode, invitation));
   }
 
@@ -48,13 +51,13 @@ class RouteChoiceTest {
         RouteChoice choice = new RouteChoice(plan(run, Mode.AUTO, run.invitation))) {
       try (JoinedNode node = choice.start(false)) {
         run.awaitRounds("b");
-        assertThat(notices).contains("  route     shared memory");
+        assertThat(notices).contains("route     shared memory");
         assertThat(run.coordinator.gateway().guests()).isZero();
         run.invitations.revoke(run.invitation.id());
         await()
             .atMost(Duration.ofSeconds(60))
             .until(() -> TinyCluster.upMembers(run.coordinator).size() == 1);
-        node.stop("the test is over");
+        node.stop(new RunEnd.Other("the test is over"));
       }
       assertThatThrownBy(() -> choice.start(false))
           .isInstanceOfSatisfying(JoinException.class, e -> assertThat(e.isPermanent()).isTrue());
@@ -68,7 +71,7 @@ class RouteChoiceTest {
         JoinedNode _ = choice.start(false)) {
       run.awaitRounds("b");
       assertThat(notices)
-          .anyMatch(line -> line.matches("  route     TLS through .*, because .*direct = never"))
+          .anyMatch(line -> line.matches("route     TLS through .*, because .*direct = never"))
           .noneMatch(line -> line.contains(run.invitation.text()));
       assertThat(doctor(plan(run, Mode.AUTO, run.invitation)))
           .containsExactly("route", "gateway", "release", "tensors", "files", "model");

@@ -17,6 +17,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.monitor.RunMonitor;
+import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.TinyRuns;
@@ -122,7 +123,7 @@ final class SecureClusterTest {
         await()
             .atMost(Duration.ofSeconds(30))
             .until(() -> accepted("worker-0") > 3 && accepted("worker-1") > 3);
-        coordinator.stop("enough");
+        coordinator.stop(new RunEnd.Other("enough"));
         assertThat(coordinator.result().get(30, TimeUnit.SECONDS).reason()).isEqualTo("enough");
         node.result().get(20, TimeUnit.SECONDS);
       }
@@ -156,7 +157,7 @@ final class SecureClusterTest {
       await().atMost(Duration.ofSeconds(30)).until(() -> accepted("worker-0") > before + 3);
       assertThat(accepted("worker-1")).isZero();
       assertThat(coordinator.result()).isNotDone();
-      coordinator.stop("enough");
+      coordinator.stop(new RunEnd.Other("enough"));
       assertThat(coordinator.result().get(30, TimeUnit.SECONDS).reason()).isEqualTo("enough");
     }
   }
@@ -169,7 +170,7 @@ final class SecureClusterTest {
         assertThat(refusal(node))
             .contains("this node speaks TLS", coordinator.address() + " does not");
       }
-      coordinator.stop("enough");
+      coordinator.stop(new RunEnd.Other("enough"));
       assertThat(coordinator.result().get(30, TimeUnit.SECONDS).reason()).isEqualTo("enough");
     }
   }

@@ -19,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import org.estafette.actor.checkpoint.CheckpointStore;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.monitor.RunMonitor;
+import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.run.CountingModel;
 import org.estafette.actor.run.RunParts;
@@ -194,7 +195,7 @@ final class SeveralHostsTest {
           .untilAsserted(() ->
               assertThat(hosts(coordinator))
                   .containsExactly("127.0.0.1", "127.0.0.2", "127.0.0.5"));
-      coordinator.stop("enough");
+      coordinator.stop(new RunEnd.Other("enough"));
       assertThat(coordinator.result().get(90, TimeUnit.SECONDS).reason()).isEqualTo("enough");
     }
   }
@@ -210,7 +211,7 @@ final class SeveralHostsTest {
         Coordinator coordinator = Coordinator.start(plan(parts, null, 2))) {
       awaitPushes("worker-0");
       awaitPushes("worker-1");
-      coordinator.stop("interrupted");
+      coordinator.stop(RunEnd.INTERRUPTED);
       RunResult ended = coordinator.result().get(90, TimeUnit.SECONDS);
       assertThat(ended.checkpoint()).isNotNull();
       saved =
@@ -230,7 +231,7 @@ final class SeveralHostsTest {
         Coordinator coordinator = Coordinator.start(plan(parts, saved, 2))) {
       awaitPushes("worker-0");
       awaitPushes("worker-1");
-      coordinator.stop("enough");
+      coordinator.stop(new RunEnd.Other("enough"));
       RunResult ended = coordinator.result().get(90, TimeUnit.SECONDS);
       ServerState again =
           parts
@@ -328,7 +329,7 @@ final class SeveralHostsTest {
                   coordinator.address(), "127.0.0.3", 0, "one", 1, 0, overrides, n -> {}))) {
         await().atMost(LONG).until(() -> CountingModel.steps(counter) > 25);
         long before = accepted("worker-0");
-        node.stop("enough");
+        node.stop(new RunEnd.Other("enough"));
         CountingModel.release(counter);
         assertThat(before).isEqualTo(2);
         node.result().get(90, TimeUnit.SECONDS);

@@ -21,6 +21,7 @@ import org.estafette.actor.control.Origin;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.monitor.WorkerStatus;
 import org.estafette.actor.protocol.NodeFacts;
+import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.actor.record.Metric;
@@ -109,7 +110,7 @@ final class WorkerMachinesTest {
 
   @AfterEach
   void end() throws Exception {
-    coordinator.stop("interrupted");
+    coordinator.stop(RunEnd.INTERRUPTED);
     coordinator.result().get();
     coordinator.close();
     parts.close();
@@ -132,7 +133,7 @@ final class WorkerMachinesTest {
   private List<String> failedToJoin() {
     return metrics.stream()
         .map(m -> m instanceof Metric.RunEvent e ? e.text() : "")
-        .filter(text -> text.startsWith(Metric.NOT_JOINED))
+        .filter(text -> text.startsWith("failed to join: "))
         .toList();
   }
 
@@ -142,7 +143,7 @@ final class WorkerMachinesTest {
     try (Node node = join("attic", Map.of("management.port", "0"), seen)) {
       awaitWorker(
           w -> w.work().rounds() >= 3 && w.link() != null && w.link().roundTripSeconds() != null);
-      node.stop("interrupted");
+      node.stop(RunEnd.INTERRUPTED);
       node.result().get();
     }
     WorkerStatus worker = awaitWorker(w -> !w.live());

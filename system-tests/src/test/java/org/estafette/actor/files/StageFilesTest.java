@@ -36,6 +36,7 @@ import org.estafette.algorithm.train.TrainedRound;
 import org.estafette.format.download.Retries;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.StoredWeights;
+import org.estafette.notice.Notices;
 import org.estafette.simulation.VirtualChain;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -91,13 +92,14 @@ class StageFilesTest {
 
   private Optional<StageFiles> files(RunConfig config) throws IOException {
     Retries retries = CoordinatorPatience.retries(disks.patience, ProtocolException.class, _ -> {});
-    return StageFiles.of(config, run, disks.cache(), retries, disks.notices::add);
+    return StageFiles.of(config, run, disks.cache(), retries, Notices.asLines(disks.notices::add));
   }
 
   private StageParts host(String... settings) throws IOException {
     RunConfig config = run.onNode(settings);
     StageParts host =
-        StageParts.open(config, files(config).orElseThrow(), false, disks.notices::add);
+        StageParts.open(
+            config, files(config).orElseThrow(), false, Notices.asLines(disks.notices::add));
     open.add(host);
     return host;
   }

@@ -24,6 +24,7 @@ import org.estafette.actor.protocol.HostOffer;
 import org.estafette.actor.protocol.HostPurpose;
 import org.estafette.actor.protocol.NodeFacts;
 import org.estafette.actor.protocol.RunDescription;
+import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.actor.transport.ChannelSettings;
@@ -145,7 +146,7 @@ final class GatewayTest {
     tell(0, new ServerMessage.Deregister(0, 1, null));
     tell(0, new ServerMessage.Deregister(3, 3, null));
     tell(0, new ServerMessage.Died("local-0", 9));
-    tell(0, new ServerMessage.StopRun("by a guest"));
+    tell(0, new ServerMessage.StopRun(new RunEnd.Other("by a guest")));
     tell(0, new ServerMessage.WorkerPaused(3, 2, 1));
     server.expectMessage(PATIENCE, new ServerMessage.WorkerPaused(3, 2, 1));
 

@@ -19,6 +19,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.estafette.algorithm.method.Scope;
 import org.estafette.format.chat.VisibleText;
+import org.estafette.notice.Notice;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -205,7 +206,7 @@ public final class ConfigReader {
       String text,
       Map<String, String> settings,
       Consumer<String> unknown,
-      Consumer<String> cautions) {
+      Consumer<Notice> cautions) {
     Config sent = fromCoordinator(text, unknown);
     Config typed = checked(settings(settings, RenamedKeys.ALL));
     Config methods = typed.withFallback(sent);
@@ -218,10 +219,12 @@ public final class ConfigReader {
    * For a node whose data has turned out to be the run's: it must be read as the run reads it.
    *
    * @param config what {@link #parse} made of the text
+   * @param implied keys that the user has not given, and so gets no caution about
    */
-  public static RunConfig withRunsData(RunConfig config, String text, Consumer<String> cautions) {
+  public static RunConfig withRunsData(
+      RunConfig config, String text, Set<String> implied, Consumer<Notice> cautions) {
     Config run = fromCoordinator(text, _ -> {});
-    return RunConfig.read(NodeSettings.forRunsData(run, config.source(), cautions));
+    return RunConfig.read(NodeSettings.forRunsData(run, config.source(), implied, cautions));
   }
 
   private static Config fromCoordinator(String text, Consumer<String> unknown) {

@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -389,22 +390,25 @@ public final class MethodKind<P extends MethodProvider> {
    * @param all the section {@code estafette}
    */
   public static @Nullable String neededBy(String key, Config all) {
-    for (MethodKind<?> kind : ALL) {
-      if (key.startsWith(kind.section() + ".")) {
-        String option = key.substring(kind.section().length() + 1);
-        List<String> users = kind.having(option);
-        String chosen = kind.registeredName(all.getString(kind.key));
-        if (kind == GRAPH && chosen.equals("auto")) {
-          chosen = "ring"; // Or "binary-tree"; neither has options.
-        }
-        if (Reference.options(kind).containsKey(option)
-            && !users.contains(chosen)
-            && kind.methods.names().contains(chosen)) {
-          return kind.key + " = " + String.join(" or ", users);
-        }
-      }
+    return ALL.stream().flatMap(kind -> kind.choiceFor(key, all).stream()).findFirst().orElse(null);
+  }
+
+  /** The choice of this kind that would give effect to an option; empty if it needs none. */
+  public Optional<String> choiceFor(String optionKey, Config all) {
+    if (!optionKey.startsWith(section() + ".")) {
+      return Optional.empty();
     }
-    return null;
+    String option = optionKey.substring(section().length() + 1);
+    List<String> users = having(option);
+    String chosen = registeredName(all.getString(key));
+    if (this == GRAPH && chosen.equals("auto")) {
+      chosen = "ring"; // Or "binary-tree"; neither has options.
+    }
+    return Reference.options(this).containsKey(option)
+            && !users.contains(chosen)
+            && methods.names().contains(chosen)
+        ? Optional.of(key + " = " + String.join(" or ", users))
+        : Optional.empty();
   }
 
   private List<String> having(String option) {

@@ -5,12 +5,14 @@ import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.Scope;
 import org.estafette.format.chat.VisibleText;
 import org.estafette.format.data.DataFiles;
+import org.estafette.notice.Notice;
 
 /**
  * Applies the {@linkplain Scope scopes} of the keys on a node that joins a run. A setting that the
@@ -89,7 +91,7 @@ final class NodeSettings {
    *
    * @throws ConfigException if it asks for other privacy than the run has
    */
-  static Config allowed(Config run, Config settings, Consumer<String> cautions) {
+  static Config allowed(Config run, Config settings, Consumer<Notice> cautions) {
     Config theirs = withDefaults(run);
     Config own = ShortForms.expand(settings, "s");
     boolean ownData = own.hasPath(DATA) || namesClass(own.withFallback(theirs));
@@ -107,7 +109,8 @@ final class NodeSettings {
   }
 
   /** A node's complete configuration with the run's values for reading the data. */
-  static Config forRunsData(Config run, Config node, Consumer<String> cautions) {
+  static Config forRunsData(
+      Config run, Config node, Set<String> implied, Consumer<Notice> cautions) {
     Config theirs = withDefaults(run);
     Config all = node;
     for (Map.Entry<String, ConfigValue> e : values(node).entrySet()) {
@@ -124,7 +127,9 @@ final class NodeSettings {
             theirs.hasPath(path)
                 ? all.withValue(path, theirs.getValue(path))
                 : all.withoutPath(path);
-        report(path, e.getValue(), theirs, OF_DATA + ", and this is the run's", cautions);
+        Consumer<Notice> shown =
+            implied.contains(path.substring(ROOT.length())) ? _ -> {} : cautions;
+        report(path, e.getValue(), theirs, OF_DATA + ", and this is the run's", shown);
       }
     }
     return all;
@@ -166,7 +171,7 @@ final class NodeSettings {
   }
 
   private static void report(
-      String path, ConfigValue given, Config run, String why, Consumer<String> cautions) {
+      String path, ConfigValue given, Config run, String why, Consumer<Notice> cautions) {
     String key = path.substring(ROOT.length());
     String theirs = run.hasPath(path) ? String.valueOf(run.getAnyRef(path)) : "none";
     String own = String.valueOf(given.unwrapped());
@@ -187,11 +192,12 @@ final class NodeSettings {
               + why
               + ", so leave it out or have the run started with it");
     }
-    cautions.accept(key + " = " + own + " is not used: " + why + "; the run has " + shown);
+    cautions.accept(
+        Notice.caution(key + " = " + own + " is not used: " + why + "; the run has " + shown));
   }
 
   /** Batch and accumulation may change only so that a step keeps its samples. */
-  private static Config withRunsStep(int step, Config own, Consumer<String> cautions) {
+  private static Config withRunsStep(int step, Config own, Consumer<Notice> cautions) {
     if (!own.hasPath(BATCH) && !own.hasPath(ACCUMULATE)) {
       return own;
     }
@@ -204,13 +210,14 @@ final class NodeSettings {
     }
     if (batch != wanted || (own.hasPath(ACCUMULATE) && accumulate != step / batch)) {
       cautions.accept(
-          "a step of this run has "
-              + step
-              + " samples on every node, so this one uses"
-              + " model.batch = "
-              + batch
-              + " and model.accumulate = "
-              + step / batch);
+          Notice.caution(
+              "a step of this run has "
+                  + step
+                  + " samples on every node, so this one uses"
+                  + " model.batch = "
+                  + batch
+                  + " and model.accumulate = "
+                  + step / batch));
     }
     String origin = own.getValue(own.hasPath(BATCH) ? BATCH : ACCUMULATE).origin().description();
     return own.withValue(BATCH, ConfigValueFactory.fromAnyRef(batch, origin))

@@ -35,6 +35,7 @@ import org.estafette.format.model.ModelFolder;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Footprint;
 import org.estafette.memory.Pages;
+import org.estafette.notice.Notice;
 
 /** The loss of a run's objective, with its options and its reference model. */
 public final class ConfiguredLoss {
@@ -54,7 +55,7 @@ public final class ConfiguredLoss {
    * @throws ConfigException if the loss cannot be made
    */
   public ConfiguredLoss(
-      RunPlan plan, Dataset dataset, Supplier<Float32Vector> initial, Consumer<String> notices) {
+      RunPlan plan, Dataset dataset, Supplier<Float32Vector> initial, Consumer<Notice> notices) {
     RunConfig config = plan.config();
     this.automatic = config.loss().automatic();
     this.choice = plan.loss();
@@ -64,7 +65,8 @@ public final class ConfiguredLoss {
     if (automatic
         && plan.objective() == Objective.CROSS_ENTROPY
         && !ConfigReader.isDefault(config, "loss.beta")) {
-      notices.accept("caution   no effect in this run: loss.beta (needs preferences as data)");
+      notices.accept(
+          Notice.caution("no effect in this run: loss.beta (needs preferences as data)"));
     }
     LossProvider.Request request =
         new LossProvider.Request(dataset, config.seed(), () -> read(config, initial), options);

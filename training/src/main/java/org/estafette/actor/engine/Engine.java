@@ -13,6 +13,7 @@ import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.train.LocalScorer;
 import org.estafette.algorithm.train.LocalTrainer;
 import org.estafette.memory.Footprint;
+import org.estafette.notice.Notice;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,7 +35,7 @@ public interface Engine extends AutoCloseable {
       RunSize size,
       boolean streamsBase,
       WorkerDevices devices,
-      Consumer<String> notices) {}
+      Consumer<Notice> notices) {}
 
   /** Where the vectors of a round lie. */
   enum Site {

@@ -13,6 +13,8 @@ import org.estafette.algorithm.model.TextLimits;
 import org.estafette.device.Device;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Footprint;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
 
 /** Makes the instances of one model, with the run's loss, that the built-in engine computes. */
 public final class JavaModels implements AutoCloseable {
@@ -133,8 +135,10 @@ public final class JavaModels implements AutoCloseable {
       setup
           .notices()
           .accept(
-              "memory    is short: activations are recomputed in the backward pass"
-                  + " (model.recompute)");
+              Notice.of(
+                  Label.MEMORY,
+                  "is short: activations are recomputed in the backward pass"
+                      + " (model.recompute)"));
     }
     return begins;
   }

@@ -3,7 +3,6 @@ package org.estafette.actor.engine;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Consumer;
-import org.estafette.actor.config.Notices;
 import org.estafette.actor.machine.DeviceCosts;
 import org.estafette.actor.model.SharedBase;
 import org.estafette.algorithm.model.FrozenBase;
@@ -21,6 +20,9 @@ import org.estafette.kernel.WeightFormat;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Footprint;
 import org.estafette.memory.StoredWeights;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
+import org.estafette.notice.Notices;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 public final class MappedModel implements AutoCloseable {
   private final ModelArchitecture form;
   private final SharedBase weights;
-  private final Consumer<String> notices;
+  private final Consumer<Notice> notices;
   private final @Nullable StoredAdapter adapter;
 
   /**
@@ -39,7 +41,7 @@ public final class MappedModel implements AutoCloseable {
    * @param format empty for that of the files
    * @param notices receives lines for the user
    */
-  public MappedModel(ModelFolder folder, Optional<WeightFormat> format, Consumer<String> notices)
+  public MappedModel(ModelFolder folder, Optional<WeightFormat> format, Consumer<Notice> notices)
       throws IOException {
     this.form = folder.form();
     this.weights = new SharedBase(BaseWeights.unmerged(folder), format, notices);
@@ -84,7 +86,9 @@ public final class MappedModel implements AutoCloseable {
   }
 
   private FrozenBase streamed(Device device) {
-    notices.accept("memory    is short, so the weights are read from disk each time they are used");
+    notices.accept(
+        Notice.of(
+            Label.MEMORY, "is short, so the weights are read from disk each time they are used"));
     return weights.streamedOn(device);
   }
 

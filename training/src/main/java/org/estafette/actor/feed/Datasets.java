@@ -21,6 +21,8 @@ import org.estafette.algorithm.data.DatasetRequest;
 import org.estafette.algorithm.data.ExampleDataset;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.format.data.UnreadableDataException;
+import org.estafette.notice.Notice;
+import org.estafette.notice.Notices;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,9 +30,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param facts for the plan, which decides on the shards
  */
-public record Datasets(Facts facts, ReadProgress progress, Consumer<String> notices) {
+public record Datasets(Facts facts, ReadProgress progress, Consumer<Notice> notices) {
   /** Opens only the data, to look at it. */
-  public static Dataset open(RunConfig config, ReadProgress progress, Consumer<String> notices)
+  public static Dataset open(RunConfig config, ReadProgress progress, Consumer<Notice> notices)
       throws UnreadableDataException {
     return new Datasets(Facts.NONE, progress, notices).open(config, null, false);
   }
@@ -79,7 +81,7 @@ public record Datasets(Facts facts, ReadProgress progress, Consumer<String> noti
                       ConfiguredMethods.partition(config),
                       MethodKind.DATA.values(data.kind(), provider),
                       progress,
-                      notices,
+                      Notices.fromLines(notices),
                       validationOnly,
                       config.output().runFolder(),
                       new Batching(ConfiguredMethods.order(config), data.packTokens()))));

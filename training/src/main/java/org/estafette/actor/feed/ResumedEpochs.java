@@ -8,17 +8,22 @@ import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.plan.SharedModelKind;
+import org.estafette.notice.Notice;
+import org.estafette.notice.Topic;
 
 /** What becomes of the epochs of a run when it is resumed. */
 public final class ResumedEpochs {
-  /** Begins the notices about a resume after which the epochs no longer hold. */
-  public static final String CAUTION = "caution   --resume with ";
 
   /** The keys that decide which samples a step has, besides the size of its batch. */
   private static final List<String> STEP_KEYS =
       List.of("seed", "model.context", "data.order", "data.pack-tokens");
 
   private ResumedEpochs() {}
+
+  /** Says what a changed setting does to the epochs. */
+  static Notice caution(String change) {
+    return Notice.caution("--resume with " + change).about(Topic.RESUMED_EPOCHS);
+  }
 
   /**
    * The configuration of a resumed run, which goes by epochs if and only if it did before.

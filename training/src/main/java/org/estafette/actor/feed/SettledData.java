@@ -19,6 +19,7 @@ import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.ExampleDataset;
 import org.estafette.algorithm.data.Examples;
 import org.estafette.format.data.UnreadableDataException;
+import org.estafette.notice.Notice;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,7 +53,7 @@ public record SettledData(RunConfig config, Dataset dataset, @Nullable RunData r
       if (dataset instanceof ExampleDataset) {
         throw new ConfigException(difference);
       }
-      opener.notices().accept("caution   " + difference);
+      opener.notices().accept(Notice.caution(difference));
     }
     return new SettledData(config, dataset);
   }
@@ -76,8 +77,9 @@ public record SettledData(RunConfig config, Dataset dataset, @Nullable RunData r
       opener
           .notices()
           .accept(
-              "  caution   the run goes by epochs, so each step on this node's data takes the place"
-                  + " of one on the run's, whose samples are left out");
+              Notice.caution(
+                  "the run goes by epochs, so each step on this node's data takes the place"
+                      + " of one on the run's, whose samples are left out"));
     }
     return new SettledData(config, dataset, run);
   }
@@ -100,9 +102,8 @@ public record SettledData(RunConfig config, Dataset dataset, @Nullable RunData r
       opener
           .notices()
           .accept(
-              ResumedEpochs.CAUTION
-                  + conflict.get().against(FeedKind.EPOCHS, config)
-                  + "; the run goes on by tokens");
+              ResumedEpochs.caution(
+                  conflict.get().against(FeedKind.EPOCHS, config) + "; the run goes on by tokens"));
       RunConfig byTokens = byTokens(config);
       return new SettledData(byTokens, opener.open(byTokens, null, false));
     }
@@ -119,7 +120,7 @@ public record SettledData(RunConfig config, Dataset dataset, @Nullable RunData r
     if (change.isPresent()) {
       opener
           .notices()
-          .accept(ResumedEpochs.CAUTION + change.get() + ": some samples are repeated or left out");
+          .accept(ResumedEpochs.caution(change.get() + ": some samples are repeated or left out"));
     }
     double epochs = asked ? config.epochs().of(size) : before.epochs().count();
     Map<String, String> kept =
@@ -138,8 +139,9 @@ public record SettledData(RunConfig config, Dataset dataset, @Nullable RunData r
       opener
           .notices()
           .accept(
-              "caution   the file's epochs do not fit its tokens or the other settings, so the run"
-                  + " goes by tokens; to choose epochs, add --epochs N");
+              Notice.caution(
+                  "the file's epochs do not fit its tokens or the other settings, so the run"
+                      + " goes by tokens; to choose epochs, add --epochs N"));
     }
     RunConfig first = overridden ? byTokens(given) : given;
     RunPlan plan = Planner.plan(first, opener.facts().with(Circumstance.OPEN_LENGTH, false));

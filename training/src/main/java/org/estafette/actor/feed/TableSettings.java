@@ -19,6 +19,8 @@ import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.format.data.TableColumns;
 import org.estafette.format.data.TableProvider;
 import org.estafette.format.data.UnreadableDataException;
+import org.estafette.notice.Notice;
+import org.estafette.notice.Notices;
 
 /**
  * The columns of a run on tables. A new run settles them once. Being part of the configuration,
@@ -68,7 +70,7 @@ public final class TableSettings {
   }
 
   /** The settings of a new run, in HOCON; none for other data. */
-  static Map<String, String> of(RunConfig config, Consumer<String> notices)
+  static Map<String, String> of(RunConfig config, Consumer<Notice> notices)
       throws UnreadableDataException {
     if (!apply(config)) {
       return Map.of();
@@ -126,7 +128,7 @@ public final class TableSettings {
     return columns;
   }
 
-  private static DatasetRequest request(RunConfig config, Consumer<String> notices) {
+  private static DatasetRequest request(RunConfig config, Consumer<Notice> notices) {
     return new DatasetRequest(
         Map.of("path", config.data().path()),
         1,
@@ -135,7 +137,7 @@ public final class TableSettings {
         new Partition.Iid(),
         config.data().kind().values(),
         ReadProgress.NONE,
-        notices,
+        Notices.fromLines(notices),
         false,
         config.output().runFolder());
   }

@@ -6,6 +6,8 @@ import java.time.Duration;
 import java.util.function.Consumer;
 import org.estafette.format.chat.VisibleText;
 import org.estafette.format.download.Retries;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
 
 /** Tries to reach the coordinator again and again, and gives up if nothing moves for some time. */
 final class CoordinatorPatience implements Retries.Patience {
@@ -13,13 +15,13 @@ final class CoordinatorPatience implements Retries.Patience {
 
   private final Duration patience;
   private final Class<? extends IOException> refusal;
-  private final Consumer<String> notices;
+  private final Consumer<Notice> notices;
   private final Pace pace = new Pace(System::nanoTime);
   private final Backoff backoff = new Backoff(FIRST_PAUSE);
   private boolean told;
 
   private CoordinatorPatience(
-      Duration patience, Class<? extends IOException> refusal, Consumer<String> notices) {
+      Duration patience, Class<? extends IOException> refusal, Consumer<Notice> notices) {
     this.patience = patience;
     this.refusal = refusal;
     this.notices = notices;
@@ -30,7 +32,7 @@ final class CoordinatorPatience implements Retries.Patience {
    * @param refusal a failure that is never tried again
    */
   static Retries retries(
-      Duration patience, Class<? extends IOException> refusal, Consumer<String> notices) {
+      Duration patience, Class<? extends IOException> refusal, Consumer<Notice> notices) {
     return new Retries(new CoordinatorPatience(patience, refusal, notices));
   }
 
@@ -43,7 +45,9 @@ final class CoordinatorPatience implements Retries.Patience {
     }
     if (pace.isDue() || !told) {
       notices.accept(
-          "  fetching  was interrupted, and will go on: " + VisibleText.messageOf(failure));
+          Notice.of(
+              Label.FETCHING,
+              "was interrupted, and will go on: " + VisibleText.messageOf(failure)));
     }
     told = true;
     if (failures == 1) {

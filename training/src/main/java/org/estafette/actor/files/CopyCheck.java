@@ -16,6 +16,8 @@ import org.estafette.cache.Sizes;
 import org.estafette.format.chat.VisibleText;
 import org.estafette.format.download.Retries;
 import org.estafette.format.model.KnownDigests;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
 
 /** Compares a copy on this disk with a part of a manifest, reading as little as it can. */
 final class CopyCheck {
@@ -50,7 +52,7 @@ final class CopyCheck {
 
   /** How the copy differs, safe to print; empty if it does not. */
   static String difference(
-      Part part, ListedPart listed, ConfiguredFiles configured, Consumer<String> notices)
+      Part part, ListedPart listed, ConfiguredFiles configured, Consumer<Notice> notices)
       throws IOException {
     try {
       LocalFiles copy = configured.list(part);
@@ -64,19 +66,20 @@ final class CopyCheck {
   }
 
   /** Tells the user how far the reading of a copy is, if it takes long. */
-  static LongConsumer progress(LocalFiles copy, Consumer<String> notices) {
+  static LongConsumer progress(LocalFiles copy, Consumer<Notice> notices) {
     Pace pace = new Pace(System::nanoTime);
     AtomicLong done = new AtomicLong();
     long total = copy.bytes();
     return bytes -> {
       if (done.addAndGet(bytes) < total && pace.isDue()) {
         notices.accept(
-            "  checking  "
-                + VisibleText.of(copy.root().toString())
-                + ": "
-                + 100 * done.get() / total
-                + " % of "
-                + Sizes.bytes(total));
+            Notice.of(
+                Label.CHECKING,
+                VisibleText.of(copy.root().toString())
+                    + ": "
+                    + 100 * done.get() / total
+                    + " % of "
+                    + Sizes.bytes(total)));
       }
     };
   }

@@ -26,6 +26,8 @@ import org.estafette.format.download.Retries;
 import org.estafette.format.download.Transfer;
 import org.estafette.format.hub.Hub;
 import org.estafette.format.model.KnownDigests;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
 import org.estafette.platform.Flock;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +45,7 @@ final class Download {
   private final CachedPart entry;
   private final FileSource source;
   private final Retries retries;
-  private final Consumer<String> notices;
+  private final Consumer<Notice> notices;
 
   Download(
       Part part,
@@ -51,7 +53,7 @@ final class Download {
       FileCache cache,
       FileSource source,
       Retries retries,
-      Consumer<String> notices) {
+      Consumer<Notice> notices) {
     this.part = part;
     this.listed = listed;
     this.cache = cache;
@@ -70,7 +72,8 @@ final class Download {
    */
   void run(@Nullable Path similar) throws IOException {
     if (!run(similar, null)) {
-      notices.accept("  files     the " + part.label + " is in the cache " + cache.folder());
+      notices.accept(
+          Notice.of(Label.FILES, "the " + part.label + " is in the cache " + cache.folder()));
     }
   }
 
@@ -103,7 +106,8 @@ final class Download {
   /** Returns whether anything had to be fetched. */
   private boolean complete(@Nullable Path similar, @Nullable FetchProgress shared)
       throws IOException {
-    String waiting = "  files     waiting for another node that fetches the " + part.label;
+    Notice waiting =
+        Notice.of(Label.FILES, "waiting for another node that fetches the " + part.label);
     try (Flock _ = entry.lockForWriting(() -> notices.accept(waiting))) {
       if (entry.isComplete(listed)) {
         return false;
@@ -217,7 +221,9 @@ final class Download {
             file,
             from -> source.open(file.sha256(), from),
             progress::add,
-            () -> notices.accept("  fetching  " + name + " again, because its SHA-256 was wrong"));
+            () ->
+                notices.accept(
+                    Notice.of(Label.FETCHING, name + " again, because its SHA-256 was wrong")));
     if (!isRight(
         index, PartialFile.fetch(transfer, entry.partial(index), target(index), retries))) {
       throw new ConfigException(

@@ -4,6 +4,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.estafette.cache.Sizes;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
 
 /** Tells in a few lines how the fetching of a part goes. Thread-safe. */
 final class FetchProgress {
@@ -13,19 +15,19 @@ final class FetchProgress {
   private final String what;
   private final long total;
   private final long before;
-  private final Consumer<String> notices;
+  private final Consumer<Notice> notices;
   private final Pace pace;
   private final AtomicLong received = new AtomicLong();
 
   /**
    * @param before the bytes of {@code total} that are there already
    */
-  FetchProgress(Part part, long total, long before, Consumer<String> notices, LongSupplier clock) {
+  FetchProgress(Part part, long total, long before, Consumer<Notice> notices, LongSupplier clock) {
     this("the " + part.label, total, before, notices, clock);
   }
 
   FetchProgress(
-      String what, long total, long before, Consumer<String> notices, LongSupplier clock) {
+      String what, long total, long before, Consumer<Notice> notices, LongSupplier clock) {
     this.what = what;
     this.total = total;
     this.before = before;
@@ -36,11 +38,12 @@ final class FetchProgress {
   void begin() {
     if (total >= ANNOUNCED_BYTES) {
       notices.accept(
-          "  fetching  "
-              + what
-              + " from the coordinator: "
-              + (before == 0 ? "" : "the last " + Sizes.bytes(total - before) + " of ")
-              + Sizes.bytes(total));
+          Notice.of(
+              Label.FETCHING,
+              what
+                  + " from the coordinator: "
+                  + (before == 0 ? "" : "the last " + Sizes.bytes(total - before) + " of ")
+                  + Sizes.bytes(total)));
     }
   }
 
@@ -49,29 +52,33 @@ final class FetchProgress {
     if (sum > 0 && before + sum < total && pace.isDue()) {
       double rate = sum / pace.seconds();
       notices.accept(
-          "  fetching  "
-              + what
-              + ": "
-              + 100 * (before + sum) / total
-              + " % of "
-              + Sizes.bytes(total)
-              + " at "
-              + Sizes.bytes((long) rate)
-              + "/s, "
-              + Sizes.seconds((total - before - sum) / rate)
-              + " left");
+          Notice.of(
+              Label.FETCHING,
+              what
+                  + ": "
+                  + 100 * (before + sum) / total
+                  + " % of "
+                  + Sizes.bytes(total)
+                  + " at "
+                  + Sizes.bytes((long) rate)
+                  + "/s, "
+                  + Sizes.seconds((total - before - sum) / rate)
+                  + " left"));
     }
   }
 
   void end() {
     double seconds = pace.seconds();
     notices.accept(
-        "  fetched   "
-            + what
-            + ": "
-            + Sizes.bytes(received.get())
-            + " in "
-            + Sizes.seconds(seconds)
-            + (seconds < 1 ? "" : ", " + Sizes.bytes((long) (received.get() / seconds)) + "/s"));
+        Notice.of(
+            Label.FETCHED,
+            what
+                + ": "
+                + Sizes.bytes(received.get())
+                + " in "
+                + Sizes.seconds(seconds)
+                + (seconds < 1
+                    ? ""
+                    : ", " + Sizes.bytes((long) (received.get() / seconds)) + "/s")));
   }
 }

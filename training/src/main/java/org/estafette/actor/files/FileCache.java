@@ -14,6 +14,7 @@ import org.estafette.cache.Sizes;
 import org.estafette.cache.UserCache;
 import org.estafette.format.download.Retries;
 import org.estafette.format.model.KnownDigests;
+import org.estafette.notice.Notice;
 import org.estafette.platform.Platform;
 
 /** What a machine has fetched from runs: a {@link CachedPart} of its cache for each content. */
@@ -64,18 +65,18 @@ final class FileCache {
    * @return ends that
    * @throws ConfigException if they do not fit; then nothing was removed
    */
-  Runnable reserve(List<ListedPart> parts, Consumer<String> notices) throws IOException {
+  Runnable reserve(List<ListedPart> parts, Consumer<Notice> notices) throws IOException {
     try {
-      return cache.reserve(claims(parts), line -> notices.accept("  " + line));
+      return cache.reserve(claims(parts), notices);
     } catch (IOException e) {
       throw refusal(e);
     }
   }
 
   /** Refuses what {@link #reserve} would refuse, but removes nothing. */
-  void checkRoom(List<ListedPart> parts, Consumer<String> notices) throws IOException {
+  void checkRoom(List<ListedPart> parts, Consumer<Notice> notices) throws IOException {
     try {
-      cache.checkRoom(claims(parts), line -> notices.accept("  " + line));
+      cache.checkRoom(claims(parts), notices);
     } catch (IOException e) {
       throw refusal(e);
     }

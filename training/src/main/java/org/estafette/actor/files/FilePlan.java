@@ -17,6 +17,7 @@ import org.estafette.format.chat.VisibleText;
 import org.estafette.format.data.DataFiles;
 import org.estafette.format.data.DataSetName;
 import org.estafette.format.hub.HubName;
+import org.estafette.notice.Notice;
 import org.jspecify.annotations.Nullable;
 
 /** Decides where a node takes each part of a run from. It fetches nothing. */
@@ -46,7 +47,7 @@ final class FilePlan {
 
   private final FileManifest manifest;
   private final FileCache cache;
-  private final Consumer<String> notices;
+  private final Consumer<Notice> notices;
   private final RunConfig given;
   private final List<Step> steps = new ArrayList<>();
   private RunConfig config;
@@ -55,7 +56,7 @@ final class FilePlan {
    * @param given the run's configuration with the node's own settings
    * @param notices is told if reading a copy takes long
    */
-  FilePlan(RunConfig given, FileManifest manifest, FileCache cache, Consumer<String> notices)
+  FilePlan(RunConfig given, FileManifest manifest, FileCache cache, Consumer<Notice> notices)
       throws IOException {
     this.given = given;
     this.config = given;

@@ -17,6 +17,7 @@ import org.estafette.cache.Sizes;
 import org.estafette.format.chat.VisibleText;
 import org.estafette.format.download.Retries;
 import org.estafette.format.hub.HubName;
+import org.estafette.notice.Notice;
 import org.estafette.platform.Sha256;
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +43,7 @@ public final class FileSurvey {
    * @param notices is told of what takes long
    */
   public static List<Finding> of(
-      RunConfig config, @Nullable FileSource source, Consumer<String> notices) {
+      RunConfig config, @Nullable FileSource source, Consumer<Notice> notices) {
     if (EngineKind.of(config) == EngineKind.CHAIN) {
       return List.of(
           new Finding(true, "a stage needs no data, and fetches its layers when it is given some"));
@@ -80,7 +81,7 @@ public final class FileSurvey {
   }
 
   static List<Finding> of(
-      RunConfig config, FileSource source, FileCache cache, Consumer<String> notices) {
+      RunConfig config, FileSource source, FileCache cache, Consumer<Notice> notices) {
     List<Finding> findings = new ArrayList<>();
     try {
       Retries none = Retries.none();

@@ -6,6 +6,8 @@ import java.util.function.Consumer;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.cache.Sizes;
 import org.estafette.format.download.Retries;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
 
 /** Asks a coordinator for its manifest until it has one. */
 final class Manifests {
@@ -13,7 +15,7 @@ final class Manifests {
 
   private Manifests() {}
 
-  static FileManifest await(FileSource source, Retries retries, Consumer<String> notices)
+  static FileManifest await(FileSource source, Retries retries, Consumer<Notice> notices)
       throws IOException {
     Pace pace = new Pace(System::nanoTime);
     while (true) {
@@ -23,9 +25,11 @@ final class Manifests {
       }
       if (pace.isDue()) {
         notices.accept(
-            "  files     the coordinator reads its files for their digests, once: "
-                + Sizes.bytes(manifest.unread())
-                + " left");
+            Notice.of(
+                Label.FILES,
+                "the coordinator reads its files for their digests, once: "
+                    + Sizes.bytes(manifest.unread())
+                    + " left"));
       }
       Retries.sleep(POLL);
     }

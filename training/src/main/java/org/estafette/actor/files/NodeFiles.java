@@ -15,6 +15,8 @@ import org.estafette.actor.files.FilePlan.Action;
 import org.estafette.actor.files.FilePlan.Step;
 import org.estafette.format.chat.VisibleText;
 import org.estafette.format.download.Retries;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,7 +50,7 @@ public record NodeFiles(RunConfig config, @Nullable RunData run, Runnable releas
       FileSource source,
       boolean sameMachine,
       Class<? extends IOException> refusal,
-      Consumer<String> notices)
+      Consumer<Notice> notices)
       throws IOException {
     FileCache cache = FileCache.ofUser(config.network().files().cacheSize());
     try {
@@ -73,10 +75,10 @@ public record NodeFiles(RunConfig config, @Nullable RunData run, Runnable releas
       boolean sameMachine,
       FileCache cache,
       Retries retries,
-      Consumer<String> notices)
+      Consumer<Notice> notices)
       throws IOException {
     if (Arrays.stream(Part.values()).noneMatch(part -> config.typed(part.setting))) {
-      List<String> cautions = onSameDisk(config, retries.get(source::stamps), sameMachine);
+      List<Notice> cautions = onSameDisk(config, retries.get(source::stamps), sameMachine);
       if (cautions != null) {
         cautions.forEach(notices);
         return new NodeFiles(config, null, () -> {});
@@ -95,7 +97,7 @@ public record NodeFiles(RunConfig config, @Nullable RunData run, Runnable releas
     for (Step step : plan.steps()) {
       if (!step.message().isEmpty()) {
         notices.accept(
-            (step.action() == Action.COPY ? "  files     " : "  note      ") + step.message());
+            Notice.of(step.action() == Action.COPY ? Label.FILES : Label.NOTE, step.message()));
       }
     }
     Runnable release = plan.toFetch().isEmpty() ? () -> {} : cache.reserve(plan.toFetch(), notices);
@@ -114,12 +116,13 @@ public record NodeFiles(RunConfig config, @Nullable RunData run, Runnable releas
   }
 
   /** For a coordinator of a release that serves no files: the node uses what it finds. */
-  public static NodeFiles unchecked(RunConfig config, Consumer<String> notices) {
+  public static NodeFiles unchecked(RunConfig config, Consumer<Notice> notices) {
     ConfiguredFiles configured = new ConfiguredFiles(config);
     if (Arrays.stream(Part.values()).anyMatch(part -> configured.isRead(part, false))) {
       notices.accept(
-          "  note      the coordinator's release serves no files, so this node reads its own"
-              + " copies, which were not checked against the run's");
+          Notice.note(
+              "the coordinator's release serves no files, so this node reads its own"
+                  + " copies, which were not checked against the run's"));
     }
     return new NodeFiles(config, null, () -> {});
   }
@@ -129,13 +132,13 @@ public record NodeFiles(RunConfig config, @Nullable RunData run, Runnable releas
    *
    * @return cautions for the user; null if it has not
    */
-  private static @Nullable List<String> onSameDisk(
+  private static @Nullable List<Notice> onSameDisk(
       RunConfig config, String stamps, boolean sameMachine) {
     if (stamps.isEmpty()) {
       return null;
     }
     ConfiguredFiles configured = new ConfiguredFiles(config);
-    List<String> cautions = new ArrayList<>();
+    List<Notice> cautions = new ArrayList<>();
     for (Part part : Part.values()) {
       String theirs = Stamps.find(part, stamps);
       if (theirs.isEmpty()) {
@@ -157,9 +160,9 @@ public record NodeFiles(RunConfig config, @Nullable RunData run, Runnable releas
           return null;
         }
         cautions.add(
-            "  caution   "
-                + VisibleText.of(files.root().toString())
-                + " has changed since the run began, and this node reads it as it is");
+            Notice.caution(
+                VisibleText.of(files.root().toString())
+                    + " has changed since the run began, and this node reads it as it is"));
       } catch (IOException e) {
         return null;
       }

@@ -17,6 +17,7 @@ import org.estafette.cache.CacheFiles;
 import org.estafette.cache.UserCache;
 import org.estafette.format.chat.VisibleText;
 import org.estafette.format.download.Retries;
+import org.estafette.notice.Notice;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,14 +36,14 @@ public final class OutdatedCopies {
   private final FileSource source;
   private final FileCache cache;
   private final Retries retries;
-  private final Consumer<String> notices;
+  private final Consumer<Notice> notices;
 
   OutdatedCopies(
       RunConfig config,
       FileSource source,
       FileCache cache,
       Retries retries,
-      Consumer<String> notices) {
+      Consumer<Notice> notices) {
     this.config = config;
     this.configured = new ConfiguredFiles(config);
     this.source = source;
@@ -59,7 +60,7 @@ public final class OutdatedCopies {
       RunConfig config,
       FileSource source,
       Class<? extends IOException> refusal,
-      Consumer<String> notices)
+      Consumer<Notice> notices)
       throws IOException {
     FileCache cache = FileCache.ofUser(config.network().files().cacheSize());
     Retries retries = CoordinatorPatience.retries(NodeFiles.PATIENCE, refusal, notices);
@@ -130,10 +131,9 @@ public final class OutdatedCopies {
     for (String finding : outdated) {
       notices.accept(
           anyOwn
-              ? "  caution   "
-                  + finding
-                  + "; this node trains on it all the same, as part of its own data"
-              : "  note      " + finding + "; this node leaves it aside, and asks for the run's");
+              ? Notice.caution(
+                  finding + "; this node trains on it all the same, as part of its own data")
+              : Notice.note(finding + "; this node leaves it aside, and asks for the run's"));
     }
     return !anyOwn && !outdated.isEmpty();
   }
@@ -160,11 +160,12 @@ public final class OutdatedCopies {
     } catch (IOException e) {
       Retries.checkInterrupt();
       notices.accept(
-          "  caution   the cache cannot record that "
-              + VisibleText.of(copy.root().toString())
-              + " is a copy ("
-              + UserCache.reason(e)
-              + "), so a run on other data may take it for this node's own");
+          Notice.caution(
+              "the cache cannot record that "
+                  + VisibleText.of(copy.root().toString())
+                  + " is a copy ("
+                  + UserCache.reason(e)
+                  + "), so a run on other data may take it for this node's own"));
     }
   }
 
@@ -195,10 +196,11 @@ public final class OutdatedCopies {
         }
       } catch (FileNotFoundException | AccessDeniedException e) {
         notices.accept(
-            "  caution   cannot tell whether "
-                + VisibleText.of(files.root().toString())
-                + " is a copy: "
-                + VisibleText.messageOf(e));
+            Notice.caution(
+                "cannot tell whether "
+                    + VisibleText.of(files.root().toString())
+                    + " is a copy: "
+                    + VisibleText.messageOf(e)));
       }
     }
     return false;

@@ -29,6 +29,8 @@ import org.estafette.memory.Layout;
 import org.estafette.memory.StoredMatrix;
 import org.estafette.memory.StoredWeights;
 import org.estafette.memory.TensorSpec;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
 
 /**
  * What a stage host fetches: the tensors of its layers, and nothing else. Each layer is an entry of
@@ -44,7 +46,7 @@ public final class StageFiles implements StageSource {
   private final FileSource source;
   private final FileCache cache;
   private final Retries retries;
-  private final Consumer<String> notices;
+  private final Consumer<Notice> notices;
   private final StageFacts facts;
   private volatile Runnable release = () -> {};
 
@@ -53,7 +55,7 @@ public final class StageFiles implements StageSource {
       FileSource source,
       FileCache cache,
       Retries retries,
-      Consumer<String> notices)
+      Consumer<Notice> notices)
       throws IOException {
     this.config = config;
     this.source = source;
@@ -73,7 +75,7 @@ public final class StageFiles implements StageSource {
       RunConfig config,
       FileSource source,
       Class<? extends IOException> refusal,
-      Consumer<String> notices)
+      Consumer<Notice> notices)
       throws IOException {
     return of(
         config,
@@ -88,7 +90,7 @@ public final class StageFiles implements StageSource {
       FileSource source,
       FileCache cache,
       Retries retries,
-      Consumer<String> notices)
+      Consumer<Notice> notices)
       throws IOException {
     try {
       return Optional.of(new StageFiles(config, source, cache, retries, notices));
@@ -184,9 +186,11 @@ public final class StageFiles implements StageSource {
         }
         if (pace.isDue()) {
           notices.accept(
-              "  files     the coordinator reads the model for its digests, once: "
-                  + Sizes.bytes(list.unread())
-                  + " left");
+              Notice.of(
+                  Label.FILES,
+                  "the coordinator reads the model for its digests, once: "
+                      + Sizes.bytes(list.unread())
+                      + " left"));
         }
         Retries.sleep(POLL);
       }
@@ -241,7 +245,8 @@ public final class StageFiles implements StageSource {
     if (fetched) {
       progress.end();
     } else {
-      notices.accept("  files     this stage's layers are in the cache " + cache.folder());
+      notices.accept(
+          Notice.of(Label.FILES, "this stage's layers are in the cache " + cache.folder()));
     }
   }
 

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.python.Gpus;
+import org.estafette.notice.Notice;
 import org.estafette.platform.Gpu;
 
 /** Tells users whose run stays on the CPU which GPU it leaves idle, and what to do. */
@@ -11,7 +12,7 @@ public final class UnusedGpus {
   private UnusedGpus() {}
 
   /** Lines for users; none unless {@code auto} has ended at the CPU. */
-  public static List<String> cautions(WorkerDevices devices, RunConfig config) {
+  public static List<Notice> cautions(WorkerDevices devices, RunConfig config) {
     if (!devices.foundNoGpu()) {
       return List.of();
     }
@@ -24,7 +25,7 @@ public final class UnusedGpus {
   }
 
   /** The same for a stage, which only the built-in engine can be. */
-  public static List<String> ofStage(WorkerDevices devices) {
+  public static List<Notice> ofStage(WorkerDevices devices) {
     return devices.foundNoGpu() ? cautions(Gpus.forTraining(), Gpus.cautions(), "") : List.of();
   }
 
@@ -32,14 +33,14 @@ public final class UnusedGpus {
    * @param usable by PyTorch
    * @param obstacles a sentence for each GPU that PyTorch cannot use either
    */
-  static List<String> cautions(List<Gpu> usable, List<String> obstacles, String remedy) {
+  static List<Notice> cautions(List<Gpu> usable, List<String> obstacles, String remedy) {
     String why =
         " is not used, because the built-in engine cannot use it here (`estafette doctor` says"
             + " why)";
     return Stream.concat(
             usable.stream().map(gpu -> "the " + gpu.describe() + why + remedy), obstacles.stream())
         .distinct()
-        .map(line -> "caution   " + line)
+        .map(Notice::caution)
         .toList();
   }
 }

@@ -16,6 +16,7 @@ import org.estafette.device.DeviceProvider.Card;
 import org.estafette.device.DeviceUse;
 import org.estafette.device.Devices;
 import org.estafette.kernel.GemmProviders;
+import org.estafette.notice.Notice;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,7 +54,7 @@ public final class WorkerDevices implements AutoCloseable {
    * @param notices receives hints for the user, one sentence each
    * @throws ConfigException if a device that the user has named is missing or fails
    */
-  public static WorkerDevices open(Processors config, Consumer<String> notices) {
+  public static WorkerDevices open(Processors config, Consumer<Notice> notices) {
     try {
       List<Choice> choices =
           Devices.named(config.names()).stream()
@@ -62,17 +63,18 @@ public final class WorkerDevices implements AutoCloseable {
       WorkerDevices devices = new WorkerDevices(config, choices);
       boolean cpu = devices.of(0).name().equals(CPU);
       if (cpu && !GemmProviders.refusal().isEmpty()) {
-        notices.accept(GemmProviders.refusal());
+        notices.accept(Notice.plain(GemmProviders.refusal()));
       }
       if (cpu
           && config.precision() == ComputePrecision.BFLOAT16
           && Devices.fastestPrecision(CPU) == ComputePrecision.FLOAT32) {
         notices.accept(
-            "compute.precision=bfloat16 needs a GPU, or oneDNN with AVX512-BF16 or AMX: this CPU"
-                + " computes in float32, and with device=cpu "
-                + GemmProviders.preferred().title()
-                + " emulates bfloat16 rounding."
-                + (Devices.gpus().isEmpty() ? " " + Devices.autoReason() : ""));
+            Notice.plain(
+                "compute.precision=bfloat16 needs a GPU, or oneDNN with AVX512-BF16 or AMX: this"
+                    + " CPU computes in float32, and with device=cpu "
+                    + GemmProviders.preferred().title()
+                    + " emulates bfloat16 rounding."
+                    + (Devices.gpus().isEmpty() ? " " + Devices.autoReason() : "")));
       }
       return devices;
     } catch (IllegalArgumentException e) {
@@ -81,7 +83,7 @@ public final class WorkerDevices implements AutoCloseable {
   }
 
   /** The first GPU that proves itself and opens, or else the CPU. */
-  private static Choice best(Processors config, Consumer<String> notices) {
+  private static Choice best(Processors config, Consumer<Notice> notices) {
     List<String> objections = new ArrayList<>();
     ComputePrecision asked = config.precision();
     Choice best =
@@ -101,7 +103,7 @@ public final class WorkerDevices implements AutoCloseable {
       }
     }
     String instead = best.gpu() == null ? "the CPU" : best.name();
-    objections.forEach(why -> notices.accept("caution   " + why + "; " + instead + " takes over"));
+    objections.forEach(why -> notices.accept(Notice.caution(why + "; " + instead + " takes over")));
     return best;
   }
 

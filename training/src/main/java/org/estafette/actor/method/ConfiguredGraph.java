@@ -9,6 +9,7 @@ import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.config.TopologySection;
 import org.estafette.algorithm.graph.GraphProvider;
 import org.estafette.algorithm.method.StrategyKind;
+import org.estafette.notice.Notice;
 import org.estafette.topology.Graph;
 import org.estafette.topology.MixingMatrix;
 import org.estafette.topology.RelayTiming;
@@ -89,12 +90,12 @@ public final class ConfiguredGraph {
    * @param notices receives warnings
    * @throws ConfigException if training cannot converge, with the reason and the remedy
    */
-  public static void check(RunConfig config, Consumer<String> notices) {
+  public static void check(RunConfig config, Consumer<Notice> notices) {
     Graph graph = graph(config);
     switch (Advisor.judge(
         new Plan(ConfiguredPeers.provider(config).graphNeeds(), graph, mixing(config, graph)))) {
       case Advice.Ok ok -> {}
-      case Advice.Warning w -> notices.accept("caution   " + w.reason() + "; " + w.remedy());
+      case Advice.Warning w -> notices.accept(Notice.caution(w.reason() + "; " + w.remedy()));
       case Advice.Refused r ->
           throw new ConfigException(
               config.strategy()

@@ -28,6 +28,8 @@ import org.estafette.format.model.ModelArchitecture;
 import org.estafette.format.model.PretrainedProvider;
 import org.estafette.format.model.UntrainedTokens;
 import org.estafette.format.tokenizer.TokenizerFolder;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
 
 /**
  * Settles what a new run's adapter trains outside the blocks: the rows of tokens, the token table
@@ -48,10 +50,10 @@ public final class AdapterSettings {
   private final ModelSection keys;
   private final Dataset data;
   private final ModelArchitecture form;
-  private final Consumer<String> notices;
+  private final Consumer<Notice> notices;
   private final Map<String, String> settings = new HashMap<>();
 
-  private AdapterSettings(RunConfig config, Dataset data, Consumer<String> notices) {
+  private AdapterSettings(RunConfig config, Dataset data, Consumer<Notice> notices) {
     this.config = config;
     this.keys = config.model();
     this.data = data;
@@ -64,7 +66,7 @@ public final class AdapterSettings {
    *
    * @throws ConfigException if {@code model.lora.tokens} cannot be followed
    */
-  public static Map<String, String> of(RunConfig config, Dataset data, Consumer<String> notices) {
+  public static Map<String, String> of(RunConfig config, Dataset data, Consumer<Notice> notices) {
     ModelSection keys = config.model();
     if (keys.lora().isEmpty() || keys.init().isEmpty()) {
       return Map.of();
@@ -94,9 +96,11 @@ public final class AdapterSettings {
       tokens = untrained();
       if (!tokens.isEmpty()) {
         notices.accept(
-            "tokens    the base model has never learned "
-                + names(tokens, data.tokenizer())
-                + ", so the run trains such rows too");
+            Notice.of(
+                Label.TOKENS,
+                "the base model has never learned "
+                    + names(tokens, data.tokenizer())
+                    + ", so the run trains such rows too"));
       }
     } else if (!ends.contains(form.head()) && (automatic || !config.typed(TOKENS))) {
       caution(
@@ -154,10 +158,12 @@ public final class AdapterSettings {
     List<Integer> left = untrained().stream().filter(token -> !trained.contains(token)).toList();
     if (!left.isEmpty()) {
       notices.accept(
-          "caution   the base model has never learned "
-              + names(left, data.tokenizer())
-              + " and this run does not train such rows, so answers may break off or never end; "
-              + remedy);
+          Notice.caution(
+              "the base model has never learned "
+                  + names(left, data.tokenizer())
+                  + " and this run does not train such rows, so answers may break off or never end;"
+                  + " "
+                  + remedy));
     }
   }
 

@@ -16,6 +16,7 @@ import org.estafette.format.data.ChatData;
 import org.estafette.format.data.TextProvider;
 import org.estafette.format.data.UnreadableDataException;
 import org.estafette.format.model.ModelArchitecture;
+import org.estafette.notice.Notice;
 
 /**
  * The settings that a new run takes from its chats. Being part of the configuration, they reach
@@ -129,7 +130,7 @@ public final class ChatSettings {
    * @throws IllegalArgumentException if a setting is wrong
    */
   public static Optional<ChatData> open(
-      RunConfig config, boolean measuring, ReadProgress progress, Consumer<String> notices)
+      RunConfig config, boolean measuring, ReadProgress progress, Consumer<Notice> notices)
       throws IOException {
     if (!hasText(config)) {
       return Optional.empty();

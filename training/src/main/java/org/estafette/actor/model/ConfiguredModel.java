@@ -34,6 +34,7 @@ import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Footprint;
 import org.estafette.memory.Layout;
 import org.estafette.memory.StoredWeights;
+import org.estafette.notice.Notice;
 import org.estafette.platform.Platform;
 import org.jspecify.annotations.Nullable;
 
@@ -78,7 +79,7 @@ public final class ConfiguredModel implements AutoCloseable {
       ModelSection keys,
       Dataset dataset,
       Device device,
-      Consumer<String> notices) {
+      Consumer<Notice> notices) {
     this.config = config;
     this.keys = keys;
     this.dataset = dataset;

@@ -21,6 +21,8 @@ import org.estafette.format.data.DataSetName;
 import org.estafette.format.data.HubData;
 import org.estafette.format.data.SplitUse;
 import org.estafette.format.data.UnreadableDataException;
+import org.estafette.notice.Notice;
+import org.estafette.notice.Notices;
 
 /**
  * The settings that tie a run to its data: the commits of data sets on the Hub, and the rules for
@@ -88,7 +90,7 @@ public final class DataSettings {
 
   /** For a look at the data of a run, before it is divided into shards. */
   static DatasetRequest request(
-      RunConfig config, boolean measuring, ReadProgress progress, Consumer<String> notices) {
+      RunConfig config, boolean measuring, ReadProgress progress, Consumer<Notice> notices) {
     DataSection data = config.data();
     return new DatasetRequest(
         Map.of("path", data.path()),
@@ -98,7 +100,7 @@ public final class DataSettings {
         new Partition.Iid(),
         MethodKind.DATA.values(data.kind(), MethodKind.DATA.provider(data.kind())),
         progress,
-        notices,
+        Notices.fromLines(notices),
         measuring,
         config.output().runFolder());
   }

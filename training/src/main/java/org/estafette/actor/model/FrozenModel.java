@@ -25,6 +25,7 @@ import org.estafette.format.model.FileDigests;
 import org.estafette.format.model.ModelArchitecture;
 import org.estafette.memory.HiddenWeights;
 import org.estafette.memory.TensorSpec;
+import org.estafette.notice.Notice;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 public record FrozenModel(
     AdapterConfig adapter, LoraLayout layout, SharedBase weights, UnaryOperator<String> modules) {
   private static final String KEPT =
-      "caution   no effect in this run: model.lora.%s (the given adapter keeps its %s)";
+      "no effect in this run: model.lora.%s (the given adapter keeps its %s)";
 
   /** The targets outside the blocks, whose matrices have other names in some families. */
   private static final Set<String> ENDS = Set.of("embed_tokens", "lm_head");
@@ -54,7 +55,7 @@ public record FrozenModel(
       ModelSpec model,
       @Nullable ModelArchitecture listed,
       UnaryOperator<String> names,
-      Consumer<String> notices) {
+      Consumer<Notice> notices) {
     LoraConfig lora = m.lora().orElseThrow();
     if (m.init().isEmpty()) {
       throw new IllegalArgumentException(
@@ -95,7 +96,7 @@ public record FrozenModel(
     } else {
       reportUnusedKeys(config, lora, adapter, notices);
       if (!ConfigReader.isDefault(config, "model.lora.targets") && !means(lora, layout, model)) {
-        notices.accept(String.format(Locale.ROOT, KEPT, "targets", "targets"));
+        notices.accept(Notice.caution(String.format(Locale.ROOT, KEPT, "targets", "targets")));
       }
     }
     if (config.typed("model.lora.tokens")
@@ -103,7 +104,8 @@ public record FrozenModel(
             .filter(own -> !Set.copyOf(own).equals(Set.copyOf(layout.tokens())))
             .isPresent()) {
       notices.accept(
-          "caution   no effect in this run: model.lora.tokens (a trained adapter keeps its rows)");
+          Notice.caution(
+              "no effect in this run: model.lora.tokens (a trained adapter keeps its rows)"));
     }
     return new FrozenModel(
         adapter,
@@ -134,7 +136,7 @@ public record FrozenModel(
   }
 
   private static void reportUnusedTargets(
-      RunConfig config, LoraConfig lora, LoraLayout layout, Consumer<String> notices) {
+      RunConfig config, LoraConfig lora, LoraLayout layout, Consumer<Notice> notices) {
     List<String> unused =
         lora.targets().stream()
             .filter(t -> !t.equals(LoraConfig.ALL))
@@ -144,19 +146,23 @@ public record FrozenModel(
     // The default has names for each family.
     if (!unused.isEmpty() && !ConfigReader.isDefault(config, "model.lora.targets")) {
       notices.accept(
-          "caution   model.lora.targets: no matrix in the model's blocks is named "
-              + String.join(" or ", unused));
+          Notice.caution(
+              "model.lora.targets: no matrix in the model's blocks is named "
+                  + String.join(" or ", unused)));
     }
   }
 
   private static void reportUnusedKeys(
-      RunConfig config, LoraConfig lora, AdapterConfig adapter, Consumer<String> notices) {
+      RunConfig config, LoraConfig lora, AdapterConfig adapter, Consumer<Notice> notices) {
     if (lora.rank() != adapter.rank()) {
       notices.accept(
-          String.format(Locale.ROOT, KEPT, "rank=" + lora.rank(), "rank of " + adapter.rank()));
+          Notice.caution(
+              String.format(
+                  Locale.ROOT, KEPT, "rank=" + lora.rank(), "rank of " + adapter.rank())));
     }
     if (lora.alpha() != adapter.alpha() && !ConfigReader.isDefault(config, "model.lora.alpha")) {
-      notices.accept(String.format(Locale.ROOT, KEPT, "alpha", "alpha of " + adapter.alpha()));
+      notices.accept(
+          Notice.caution(String.format(Locale.ROOT, KEPT, "alpha", "alpha of " + adapter.alpha())));
     }
   }
 

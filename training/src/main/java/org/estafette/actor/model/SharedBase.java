@@ -13,6 +13,7 @@ import org.estafette.format.model.BaseWeights;
 import org.estafette.kernel.WeightFormat;
 import org.estafette.memory.Footprint;
 import org.estafette.memory.StoredWeights;
+import org.estafette.notice.Notice;
 
 /**
  * A node's frozen weights, once for each device. They are opened when the first model needs them,
@@ -20,14 +21,14 @@ import org.estafette.memory.StoredWeights;
  */
 public final class SharedBase {
   private final BaseWeights files;
-  private final Consumer<String> notices;
+  private final Consumer<Notice> notices;
   private final IdentityHashMap<Device, FrozenBase> onDevices = new IdentityHashMap<>();
   private final IdentityHashMap<Device, FrozenBase> inspected = new IdentityHashMap<>();
   private final IdentityHashMap<Device, FrozenBase> streamed = new IdentityHashMap<>();
   private final Optional<WeightFormat> format;
   private final Map<Optional<WeightFormat>, StoredWeights> opened = new HashMap<>();
 
-  public SharedBase(BaseWeights files, Optional<WeightFormat> format, Consumer<String> notices) {
+  public SharedBase(BaseWeights files, Optional<WeightFormat> format, Consumer<Notice> notices) {
     this.files = files;
     this.format = format;
     this.notices = notices;

@@ -16,6 +16,7 @@ import org.estafette.algorithm.tokenizer.Tokenizer;
 import org.estafette.format.model.ModelArchitecture;
 import org.estafette.format.model.PretrainedProvider;
 import org.estafette.format.tokenizer.TokenizerFolder;
+import org.estafette.notice.Notice;
 
 /**
  * Checks that a pretrained model has a row for each token of the data. Its tokenizer may have more:
@@ -29,7 +30,7 @@ public final class VocabularyCheck {
    *
    * @throws ConfigException if the data has a token without a row
    */
-  public static void check(RunConfig config, Dataset data, Consumer<String> notices) {
+  public static void check(RunConfig config, Dataset data, Consumer<Notice> notices) {
     String architecture = BaseSettings.architecture(config);
     if (architecture.isEmpty() || !config.model().kind().name().equals(PretrainedProvider.KIND)) {
       return;
@@ -49,10 +50,8 @@ public final class VocabularyCheck {
     List<Integer> lacking = surplus.stream().filter(used(data)::get).toList();
     if (lacking.isEmpty()) {
       notices.accept(
-          "note      "
-              + sizes
-              + "; the data does not use "
-              + AdapterSettings.names(surplus, tokenizer));
+          Notice.note(
+              sizes + "; the data does not use " + AdapterSettings.names(surplus, tokenizer)));
       return;
     }
     boolean own =

@@ -1,6 +1,7 @@
 package org.estafette.actor.monitor;
 
 import java.util.function.Consumer;
+import org.estafette.notice.Notice;
 import org.slf4j.LoggerFactory;
 
 /** What a run does besides training, in a word such as "validating", or "". Thread-safe. */
@@ -8,7 +9,7 @@ public final class Activity {
   private String word = "";
   private Consumer<String> viewer = ignored -> {};
 
-  private volatile Consumer<String> waits = ignored -> {};
+  private volatile Consumer<Notice> waits = ignored -> {};
 
   Activity() {}
 
@@ -25,13 +26,13 @@ public final class Activity {
   }
 
   /** Shows and logs a line that says what the run is waiting for. */
-  public void reportWait(String line) {
-    LoggerFactory.getLogger(Activity.class).info("{}", line.strip());
-    waits.accept(line);
+  public void reportWait(Notice wait) {
+    LoggerFactory.getLogger(Activity.class).info("{}", wait.line());
+    waits.accept(wait);
   }
 
   /** Sets where these lines are shown. */
-  public void showWaitsOn(Consumer<String> screen) {
+  public void showWaitsOn(Consumer<Notice> screen) {
     waits = screen;
   }
 }

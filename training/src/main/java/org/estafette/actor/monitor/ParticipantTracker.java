@@ -73,7 +73,7 @@ final class ParticipantTracker {
         at,
         l.worker().toString(),
         why != null && why.orderly() ? Metric.Kind.LEFT : Metric.Kind.LOST,
-        (why == null ? "" : why.cause() + "; ") + "local steps lost: " + l.stepsLost(),
+        DepartureReason.of(why == null ? null : why.cause(), l.stepsLost()),
         l.incarnation(),
         l.stepsLost());
   }

@@ -11,6 +11,7 @@ import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
 import org.estafette.actor.record.BytesPerToken;
 import org.estafette.actor.record.DiscardedWork;
+import org.estafette.actor.record.EventTopic;
 import org.estafette.actor.record.Exchanges;
 import org.estafette.actor.record.FineTuneResult;
 import org.estafette.actor.record.Metric;
@@ -659,7 +660,7 @@ public final class RunMonitor {
     if (scores != null && scores.failure() != null) {
       // The user can still mend the function before the final model is scored.
       String cause = scores.failure().lines().toList().getLast().strip();
-      event(at, Metric.RunKind.NOTE, Metric.VALIDATING + " gave no score: " + cause);
+      event(at, Metric.RunKind.NOTE, EventTopic.VALIDATING.text("gave no score: " + cause));
     }
     if (first) {
       validation = result.score();
@@ -816,11 +817,7 @@ public final class RunMonitor {
     boolean others = diverged.size() < participants.live();
     return soon || others || diverged.values().stream().anyMatch(n -> n < MAX_DIVERGED_ROUNDS)
         ? ""
-        : "the last "
-            + diverged.values().stream().mapToInt(n -> n).sum()
-            + " rounds of all workers diverged (NaN, infinite or far too large updates): lower the"
-            + " learning rate (--lr), leave gradient clipping on, and start again or resume the"
-            + " run";
+        : Divergence.reason(diverged.values().stream().mapToInt(n -> n).sum());
   }
 
   /** The current counts. */

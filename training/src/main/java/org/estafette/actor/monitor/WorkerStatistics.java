@@ -108,7 +108,8 @@ final class WorkerStatistics {
           restarts.removeFirst();
         }
         restarts.add(
-            new WorkerStatus.Restart(event.seconds(), ended, cause(event.reason()), steps, null));
+            new WorkerStatus.Restart(
+                event.seconds(), ended, DepartureReason.cause(event.reason()), steps, null));
       }
       case QUARANTINED -> quarantine = event.reason();
       case RELEASED -> quarantine = "";
@@ -116,14 +117,6 @@ final class WorkerStatistics {
       case ORDINARY -> outlier = "";
       case NOTE -> {}
     }
-  }
-
-  /** Strips the count of lost steps that {@link ParticipantTracker} appends to the cause. */
-  private static String cause(String reason) {
-    int cost = reason.lastIndexOf("local steps lost: ");
-    String cause = cost < 0 ? reason : reason.substring(0, cost).strip();
-    cause = cause.endsWith(";") ? cause.substring(0, cause.length() - 1) : cause;
-    return cause.isEmpty() ? "unknown" : cause;
   }
 
   /** A worker from before the resume is no longer live. */

@@ -5,6 +5,8 @@ import java.util.function.Consumer;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.MethodKind;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
 
 /**
  * Advice at the start of a run about defaults that deserve a deliberate choice, following "A Field
@@ -13,7 +15,7 @@ import org.estafette.actor.config.RunConfig;
 public final class ConfigAdvice {
   private ConfigAdvice() {}
 
-  public static void advise(RunConfig config, Consumer<String> notices) {
+  public static void advise(RunConfig config, Consumer<Notice> notices) {
     if (config.withoutServer()) {
       return;
     }
@@ -22,11 +24,13 @@ public final class ConfigAdvice {
         && (ConfigReader.isDefault(config, "outer.rate")
             || ConfigReader.isDefault(config, "inner.rate"))) {
       notices.accept(
-          String.format(
-              Locale.ROOT,
-              "advice    outer.rule = %s: tune inner.rate and outer.rate together; the best values"
-                  + " differ from rule to rule",
-              rule));
+          Notice.of(
+              Label.ADVICE,
+              String.format(
+                  Locale.ROOT,
+                  "outer.rule = %s: tune inner.rate and outer.rate together; the best values"
+                      + " differ from rule to rule",
+                  rule)));
     }
     String partition = config.data().partition().name();
     if (config.synchronous()
@@ -34,8 +38,10 @@ public final class ConfigAdvice {
         && config.server().outer().mean()
         && (partition.equals("dirichlet") || partition.equals("by-source"))) {
       notices.accept(
-          "advice    workers with little data count as much as those with much; outer.averaging ="
-              + " tokens weights them by the number of tokens they trained on");
+          Notice.of(
+              Label.ADVICE,
+              "workers with little data count as much as those with much; outer.averaging ="
+                  + " tokens weights them by the number of tokens they trained on"));
     }
   }
 }

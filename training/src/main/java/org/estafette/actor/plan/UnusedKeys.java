@@ -18,6 +18,8 @@ import org.estafette.actor.method.ConfiguredPeers;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.ExampleDataset;
 import org.estafette.algorithm.method.StrategyKind;
+import org.estafette.notice.Notice;
+import org.estafette.notice.Topic;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -162,7 +164,7 @@ public final class UnusedKeys {
   }
 
   /** Reports one line per reason, with the keys concerned. */
-  public static void report(RunConfig config, Consumer<String> notices) {
+  public static void report(RunConfig config, Consumer<Notice> notices) {
     Config given = config.source().getConfig("estafette");
     Config reference = ConfigReader.reference().getConfig("estafette");
     Set<String> chosen = ConfigReader.chosenKeys(config);
@@ -179,19 +181,19 @@ public final class UnusedKeys {
           .filter(needs -> typed || !reference.hasPath(key) || !ConfigReader.isDefault(config, key))
           .ifPresent(needs -> unused.computeIfAbsent(needs, n -> new TreeSet<>()).add(key));
     }
-    unused.forEach((needs, keys) ->
-        notices.accept(
-            "caution   no effect in this run: "
-                + String.join(", ", keys)
-                + " (needs "
-                + needs
-                + ")"));
+    unused.forEach((needs, keys) -> {
+      String text = "no effect in this run: " + String.join(", ", keys) + " (needs " + needs + ")";
+      boolean ofTransform =
+          MethodKind.TRANSFORM.choiceFor(asOption(keys.first()), given).equals(Optional.of(needs));
+      notices.accept(
+          Notice.caution(text).about(ofTransform ? Topic.UNUSED_TRANSFORM : Topic.GENERAL));
+    });
   }
 
   /** Reports the keys that have no effect on this kind of data. */
-  public static void report(RunConfig config, Dataset data, Consumer<String> notices) {
+  public static void report(RunConfig config, Dataset data, Consumer<Notice> notices) {
     if (config.data().packTokens() > 0 && !(data instanceof ExampleDataset)) {
-      notices.accept("caution   no effect in this run: data.pack-tokens (needs chats)");
+      notices.accept(Notice.caution("no effect in this run: data.pack-tokens (needs chats)"));
     }
   }
 
@@ -207,9 +209,11 @@ public final class UnusedKeys {
         .findFirst()
         .or(() ->
             Optional.ofNullable(
-                MethodKind.neededBy(
-                    key.replaceAll("\\.(partition-|order-|transform-)?options\\.", "."),
-                    config.source().getConfig("estafette"))));
+                MethodKind.neededBy(asOption(key), config.source().getConfig("estafette"))));
+  }
+
+  private static String asOption(String key) {
+    return key.replaceAll("\\.(partition-|order-|transform-)?options\\.", ".");
   }
 
   private static boolean same(ConfigValue given, @Nullable ConfigValue reference) {

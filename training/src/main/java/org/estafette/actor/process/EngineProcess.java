@@ -14,6 +14,7 @@ import java.util.Objects;
 import org.estafette.actor.config.PlainCause;
 import org.estafette.actor.record.LongWait;
 import org.estafette.device.Cancellation;
+import org.estafette.notice.Notices;
 import org.estafette.platform.Platform;
 import org.jspecify.annotations.Nullable;
 
@@ -86,7 +87,7 @@ public final class EngineProcess implements AutoCloseable {
       // Like a download, this may happen in any command, whose output must stay clean.
       try (var _ =
           LongWait.during(
-              starting + " to start; its output is in " + output, System.err::println)) {
+              starting + " to start; its output is in " + output, Notices.printer(System.err))) {
         link = starting.connect();
         greeting = link().receive(PATIENCE_SECONDS);
       } catch (ProcessFailure e) {
@@ -114,7 +115,7 @@ public final class EngineProcess implements AutoCloseable {
     LongWait wait =
         waits.computeIfAbsent(
             String.valueOf(request.get("op")),
-            _ -> new LongWait(System::nanoTime, System.err::println));
+            _ -> new LongWait(System::nanoTime, Notices.printer(System.err)));
     try {
       if (abandoned) {
         long bytes = awaitAnswer(wait).path("bytes").asLong();

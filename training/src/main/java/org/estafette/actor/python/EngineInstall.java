@@ -15,6 +15,8 @@ import org.estafette.cache.CacheLock;
 import org.estafette.cache.Sizes;
 import org.estafette.cache.UserCache;
 import org.estafette.format.hub.PackageIndex;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
 import org.estafette.platform.Flock;
 import org.estafette.platform.Gpu;
 import org.estafette.platform.Platform;
@@ -37,10 +39,10 @@ public final class EngineInstall {
   /** Is told what happens. */
   public interface Listener {
     /** A line that stays. */
-    void line(String text);
+    void line(Notice notice);
 
     /** A line that the next one replaces. */
-    void progress(String text);
+    void progress(Notice notice);
   }
 
   private final BuildChoice choice;
@@ -91,34 +93,39 @@ public final class EngineInstall {
   }
 
   /** The build, the GPUs that it leaves out, and unless it is installed, its size. */
-  public List<String> describe() throws IOException {
-    List<String> lines = new ArrayList<>();
+  public List<Notice> describe() throws IOException {
+    List<Notice> lines = new ArrayList<>();
     String served = choice.served().stream().map(Gpu::describe).collect(Collectors.joining(", "));
     lines.add(
-        "build     "
-            + choice.build()
-            + ": PyTorch "
-            + choice.build().torch()
-            + (served.isEmpty() ? ", which computes on this machine's CPU" : " for " + served));
-    Gpus.cautions(gpus).forEach(caution -> lines.add("caution   " + caution));
+        Notice.of(
+            Label.BUILD,
+            choice.build()
+                + ": PyTorch "
+                + choice.build().torch()
+                + (served.isEmpty()
+                    ? ", which computes on this machine's CPU"
+                    : " for " + served)));
+    Gpus.cautions(gpus).forEach(caution -> lines.add(Notice.caution(caution)));
     for (Gpu gpu : Gpus.forTraining(gpus)) {
       if (!choice.served().contains(gpu)) {
-        lines.add("caution   the " + gpu.describe() + " needs another build than this one");
+        lines.add(Notice.caution("the " + gpu.describe() + " needs another build than this one"));
       }
     }
     if (isOverridden()) {
-      lines.add("caution   it is not used while " + EnginePython.VARIABLE + " is set");
+      lines.add(Notice.caution("it is not used while " + EnginePython.VARIABLE + " is set"));
     }
-    lines.add("folder    " + folder.path());
+    lines.add(Notice.of(Label.FOLDER, folder.path().toString()));
     if (!folder.isComplete()) {
       long free = free();
       lines.add(
-          "size      about "
-              + Sizes.bytes(choice.size().download())
-              + " to download, and "
-              + Sizes.bytes(choice.size().disk())
-              + " on the disk"
-              + (free > 0 ? ", which has " + Sizes.bytes(free) + " free" : ""));
+          Notice.of(
+              Label.SIZE,
+              "about "
+                  + Sizes.bytes(choice.size().download())
+                  + " to download, and "
+                  + Sizes.bytes(choice.size().disk())
+                  + " on the disk"
+                  + (free > 0 ? ", which has " + Sizes.bytes(free) + " free" : "")));
     }
     return lines;
   }
@@ -204,7 +211,8 @@ public final class EngineInstall {
               + " can name another folder",
           e);
     }
-    Runnable waiting = () -> listener.line("waiting   for another process that installs it");
+    Runnable waiting =
+        () -> listener.line(Notice.of(Label.WAITING, "for another process that installs it"));
     try (Flock _ = CacheLock.await(folder.setup().resolve("lock"), waiting)) {
       if (!isInstalled()) {
         install(listener);
@@ -236,7 +244,7 @@ public final class EngineInstall {
     makeEnvironment(uv, steps, listener);
     Path python = tools.pythonIn(folder.environment());
     installPackages(uv, python, steps, listener);
-    listener.line("checking  that the libraries can be imported");
+    listener.line(Notice.of(Label.CHECKING, "that the libraries can be imported"));
     try {
       steps.run(List.of(python.toString(), "-I", "-c", IMPORT), () -> {});
     } catch (InstallSteps.Failed e) {
@@ -259,7 +267,7 @@ public final class EngineInstall {
   }
 
   private void makeEnvironment(Uv uv, InstallSteps steps, Listener listener) throws IOException {
-    listener.line("python    fetching version " + Uv.PYTHON);
+    listener.line(Notice.of(Label.PYTHON, "fetching version " + Uv.PYTHON));
     try {
       steps.run(uv.withOwnPython(), () -> {});
     } catch (InstallSteps.Failed own) {
@@ -277,23 +285,28 @@ public final class EngineInstall {
       }
       String reason = String.valueOf(own.getMessage()).lines().toList().getLast().strip();
       listener.line(
-          "python    taking the system's, because the download has failed ("
-              + reason.replaceFirst("(?i)^(caused by|cause|error|hint): ", "")
-              + ")");
+          Notice.of(
+              Label.PYTHON,
+              "taking the system's, because the download has failed ("
+                  + reason.replaceFirst("(?i)^(caused by|cause|error|hint): ", "")
+                  + ")"));
     }
   }
 
   private void installPackages(Uv uv, Path python, InstallSteps steps, Listener listener)
       throws IOException {
     Files.write(folder.setup().resolve("constraints.txt"), choice.constraints());
-    listener.line("packages  fetching " + String.join(", ", choice.requirements()));
+    listener.line(
+        Notice.of(Label.PACKAGES, "fetching " + String.join(", ", choice.requirements())));
     String total = " of about " + Sizes.bytes(choice.size().disk()) + " unpacked";
     try {
       steps.run(
           uv.install(choice, python, "constraints.txt"),
           () ->
               listener.progress(
-                  "packages  " + Sizes.bytes(CacheFiles.bytesBelow(folder.downloads())) + total));
+                  Notice.of(
+                      Label.PACKAGES,
+                      Sizes.bytes(CacheFiles.bytesBelow(folder.downloads())) + total)));
     } catch (InstallSteps.Failed e) {
       throw new IOException(
           "the packages could not be installed:\n" + e.getMessage() + "\n" + advice(), e);

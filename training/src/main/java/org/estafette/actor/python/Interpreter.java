@@ -15,11 +15,13 @@ import org.estafette.platform.Tools;
  * @param path starts it; it may be a script that passes its arguments on
  * @param source where it was found, such as {@code VIRTUAL_ENV}
  * @param versions of those that it has among torch, transformers and peft
+ * @param runs whether it can be started, whatever libraries it has
  * @param problem why the engine cannot use it, such as "has no peft"; empty if it can
  */
-public record Interpreter(Path path, String source, Map<String, String> versions, String problem) {
+public record Interpreter(
+    Path path, String source, Map<String, String> versions, boolean runs, String problem) {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
-  private static final String BROKEN = "does not run";
+
   private static final String MARK = "estafette-has ";
 
   /** Imports none of the libraries, and nothing from the current folder. */
@@ -36,7 +38,8 @@ public record Interpreter(Path path, String source, Map<String, String> versions
     Library.ALL.forEach(library -> command.add(library.name()));
     Tools.Output output = tools.run(TIMEOUT, command);
     if (output.status() != 0) {
-      return new Interpreter(path, source, Map.of(), BROKEN + " (" + output.lastLine() + ")");
+      return new Interpreter(
+          path, source, Map.of(), false, "does not run (" + output.lastLine() + ")");
     }
     Map<String, String> versions = new HashMap<>();
     for (String line : output.lines()) {
@@ -50,12 +53,7 @@ public record Interpreter(Path path, String source, Map<String, String> versions
             .flatMap(library -> library.objection(versions.get(library.name())).stream())
             .collect(Collectors.joining(", "));
     return new Interpreter(
-        path, source, Map.copyOf(versions), objections.isEmpty() ? "" : "has " + objections);
-  }
-
-  /** Whether it can be started, whatever libraries it has. */
-  public boolean runs() {
-    return !problem.startsWith(BROKEN);
+        path, source, Map.copyOf(versions), true, objections.isEmpty() ? "" : "has " + objections);
   }
 
   boolean isUsable() {

@@ -5,6 +5,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +18,7 @@ public final class LongWait {
   private static final int GROWTH = 6;
 
   private final LongSupplier nanos;
-  private final Consumer<String> screen;
+  private final Consumer<Notice> screen;
 
   /** What stays the same for as long as the wait lasts; null if there is none. */
   private @Nullable Object subject;
@@ -33,16 +35,14 @@ public final class LongWait {
     void close();
   }
 
-  /**
-   * @param screen receives whole lines
-   */
-  public LongWait(LongSupplier nanos, Consumer<String> screen) {
+  /** Begins without a wait. */
+  public LongWait(LongSupplier nanos, Consumer<Notice> screen) {
     this.nanos = nanos;
     this.screen = screen;
   }
 
   /** Reports a wait from another thread, until the result is closed. */
-  public static Blocked during(String what, Consumer<String> screen) {
+  public static Blocked during(String what, Consumer<Notice> screen) {
     LongWait wait = new LongWait(System::nanoTime, screen);
     CountDownLatch over = new CountDownLatch(1);
     Thread.startVirtualThread(() -> {
@@ -79,11 +79,13 @@ public final class LongWait {
       due = GROWTH * (now - began);
       long seconds = TimeUnit.NANOSECONDS.toSeconds(now - began);
       screen.accept(
-          "  waiting   for "
-              + what
-              + " ("
-              + (seconds < 60 ? seconds + " s" : NumberFormats.duration(seconds))
-              + " so far)");
+          Notice.of(
+              Label.WAITING,
+              "for "
+                  + what
+                  + " ("
+                  + (seconds < 60 ? seconds + " s" : NumberFormats.duration(seconds))
+                  + " so far)"));
     }
   }
 

@@ -21,24 +21,6 @@ import org.jspecify.annotations.Nullable;
 })
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public sealed interface Metric {
-  /** How the notes on module servers begin. */
-  String MODULES = "modules: ";
-
-  /** How the notes on the gateway and its nodes begin. */
-  String GATEWAY = "gateway: ";
-
-  /** The first word of the notes that announce a long validation. */
-  String VALIDATING = "validating";
-
-  /** How the note begins that says what a run does after Ctrl+C. */
-  String INTERRUPTED = "interrupted: ";
-
-  /** How the notes begin that say who has which layers, and what a chain waits for. */
-  String STAGES = "stages: ";
-
-  /** How the event begins that says why a node has gone without starting a worker. */
-  String NOT_JOINED = "failed to join: ";
-
   /** Seconds since the run began. */
   double seconds();
 

@@ -14,6 +14,7 @@ import org.estafette.actor.model.BaseSettings;
 import org.estafette.actor.plan.EngineKind;
 import org.estafette.actor.plan.RunPlan;
 import org.estafette.format.model.ModelArchitecture;
+import org.estafette.notice.Notice;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +31,7 @@ record ChosenEngine(
   /** Chooses in two parts, so that PyTorch's imports run while the data is read. */
   static final class Search implements AutoCloseable {
     private final RunConfig config;
-    private final Consumer<String> notices;
+    private final Consumer<Notice> notices;
     private final EngineChoice choice;
     private final @Nullable TorchSearch torch;
     private @Nullable WorkerDevices devices;
@@ -38,7 +39,7 @@ record ChosenEngine(
     /**
      * @throws ConfigException if a device that the user has named is missing
      */
-    Search(RunPlan plan, Consumer<String> notices) {
+    Search(RunPlan plan, Consumer<Notice> notices) {
       this.config = plan.config();
       this.notices = notices;
       this.choice =
@@ -49,7 +50,7 @@ record ChosenEngine(
       }
       this.torch = null;
       if (!choice.reason().isEmpty()) {
-        notices.accept("note      the built-in engine computes, because " + choice.reason());
+        notices.accept(Notice.note("the built-in engine computes, because " + choice.reason()));
       }
       // Programs may use GPUs that we cannot open.
       boolean programs = EngineKind.of(config) == EngineKind.SCRIPT;

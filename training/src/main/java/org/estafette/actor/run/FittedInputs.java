@@ -14,6 +14,8 @@ import org.estafette.actor.memory.MachinePlan;
 import org.estafette.actor.memory.MemoryPlan;
 import org.estafette.actor.memory.Placement;
 import org.estafette.format.data.UnreadableDataException;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
 
 /**
  * A run's inputs on the best device into which the run fits, and how it fits. If {@code auto} has
@@ -68,7 +70,7 @@ public record FittedInputs(RunInputs inputs, MachinePlan machine) implements Aut
         MachinePlanner planner = MachinePlanner.here(inputs, placement);
         if (planner.fitsAsAsked(remote)) {
           String instead = inputs.engine().describe();
-          inputs.notices().accept("caution   " + shortage + ", so the run computes on " + instead);
+          inputs.notices().accept(Notice.caution(shortage + ", so the run computes on " + instead));
           return kept(inputs, planner.fit(remote));
         }
       } catch (ConfigException e) {
@@ -107,9 +109,10 @@ public record FittedInputs(RunInputs inputs, MachinePlan machine) implements Aut
         inputs
             .notices()
             .accept(
-                "memory    "
-                    + (inputs.plan().othersCanJoin() ? "of the nodes is unknown" : "is short")
-                    + ", so stages.schedule is flush, which needs less than stash");
+                Notice.of(
+                    Label.MEMORY,
+                    (inputs.plan().othersCanJoin() ? "of the nodes is unknown" : "is short")
+                        + ", so stages.schedule is flush, which needs less than stash"));
       }
       return flushed.open(device);
     };

@@ -32,6 +32,8 @@ import org.estafette.actor.plan.Planner;
 import org.estafette.actor.plan.RunPlan;
 import org.estafette.actor.python.EnginePython;
 import org.estafette.memory.Footprint;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
 
 /** Fits a planned run into this machine's memory: whole if it can, and otherwise in stages. */
 public final class MachinePlanner {
@@ -143,15 +145,18 @@ public final class MachinePlanner {
       inputs
           .notices()
           .accept(
-              "caution   other workers may have a more exact frozen model, and validations on this"
-                  + " node use the rounded one; `train --set model.base="
-                  + size.base().orElseThrow()
-                  + "` gives all the same");
+              Notice.caution(
+                  "other workers may have a more exact frozen model, and validations on this"
+                      + " node use the rounded one; `train --set model.base="
+                      + size.base().orElseThrow()
+                      + "` gives all the same"));
     }
     if (whole.streams(size)) {
       inputs
           .notices()
-          .accept("memory    is short, so each validation reads the frozen model from disk");
+          .accept(
+              Notice.of(
+                  Label.MEMORY, "is short, so each validation reads the frozen model from disk"));
     }
     boolean fewer = size.workers() < placement.workers().count();
     return new MachinePlan(
@@ -178,7 +183,7 @@ public final class MachinePlanner {
   private void reportSavings(RunSize wanted, RunSize size) {
     String savings = MemoryFit.describe(wanted, size);
     if (!savings.isEmpty()) {
-      inputs.notices().accept("memory    is short, so " + savings);
+      inputs.notices().accept(Notice.of(Label.MEMORY, "is short, so " + savings));
     }
   }
 
@@ -233,9 +238,11 @@ public final class MachinePlanner {
     inputs
         .notices()
         .accept(
-            "memory    is too short for the whole model, so this machine is a stage and needs"
-                + " others"
-                + (size.equals(wanted) ? "" : "; " + MemoryFit.describe(wanted, size)));
+            Notice.of(
+                Label.MEMORY,
+                "is too short for the whole model, so this machine is a stage and needs"
+                    + " others"
+                    + (size.equals(wanted) ? "" : "; " + MemoryFit.describe(wanted, size))));
     return withStages(size, stages);
   }
 

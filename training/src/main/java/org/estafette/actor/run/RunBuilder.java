@@ -47,6 +47,7 @@ import org.estafette.algorithm.server.InitialParameters;
 import org.estafette.format.data.UnreadableDataException;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Pages;
+import org.estafette.notice.Notice;
 import org.jspecify.annotations.Nullable;
 
 /** Builds what a plan has chosen. It is the only place that knows all engines and exchanges. */
@@ -59,14 +60,14 @@ public final class RunBuilder {
    * @throws UnreadableDataException if the data cannot be read
    * @throws ConfigException if the configuration cannot be used on this node
    */
-  public static RunParts open(RunConfig config, ReadProgress progress, Consumer<String> notices)
+  public static RunParts open(RunConfig config, ReadProgress progress, Consumer<Notice> notices)
       throws UnreadableDataException {
     return open(config, DataUse.of(config), progress, notices);
   }
 
   /** The same with the data for another use. */
   public static RunParts open(
-      RunConfig config, DataUse use, ReadProgress progress, Consumer<String> notices)
+      RunConfig config, DataUse use, ReadProgress progress, Consumer<Notice> notices)
       throws UnreadableDataException {
     try (RunInputs inputs = RunInputs.open(config, use, progress, notices)) {
       return build(inputs);
@@ -114,7 +115,7 @@ public final class RunBuilder {
       RunPlan plan,
       RunSize size,
       @Nullable MachinePlan machine,
-      Consumer<String> notices) {
+      Consumer<Notice> notices) {
     Deque<Runnable> opened = new ArrayDeque<>();
     RefCount users = new RefCount(() -> opened.forEach(Runnable::run));
     inputs.retain();
@@ -165,7 +166,7 @@ public final class RunBuilder {
       RunInputs inputs,
       RunConfig config,
       RunSize size,
-      Consumer<String> notices,
+      Consumer<Notice> notices,
       Deque<Runnable> opened) {
     boolean sameDigest = config.model().digest().equals(inputs.plan().config().model().digest());
     if (sameDigest && inputs.model().has(size)) {

@@ -5,6 +5,7 @@ import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.data.UnreadableDataException;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.memory.Layout;
+import org.estafette.notice.Notices;
 
 /**
  * Kept for commands that were copied from the released example {@code ParametersCommand}.
@@ -23,7 +24,7 @@ public final class RunFactory implements AutoCloseable {
   public static RunFactory open(RunConfig config, ReadProgress progress, Consumer<String> notices)
       throws UnreadableDataException {
     try {
-      return new RunFactory(RunBuilder.open(config, progress, notices));
+      return new RunFactory(RunBuilder.open(config, progress, Notices.asLines(notices)));
     } catch (org.estafette.format.data.UnreadableDataException e) {
       throw new UnreadableDataException(e);
     }

@@ -4,7 +4,6 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
-import org.estafette.actor.config.Notices;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.feature.paths.RoutedData;
 import org.estafette.actor.feature.regions.RegionPlacement;
@@ -33,6 +32,8 @@ import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.data.Routing;
 import org.estafette.cache.UserCache;
 import org.estafette.format.data.UnreadableDataException;
+import org.estafette.notice.Notice;
+import org.estafette.notice.Notices;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,7 +46,7 @@ public final class RunInputs implements AutoCloseable {
   private final ConfiguredModel model;
   private final ChosenEngine engine;
   private final @Nullable Processes processes;
-  private final Consumer<String> notices;
+  private final Consumer<Notice> notices;
   private final RefCount users = new RefCount(this::free);
   private volatile Runnable afterClose = () -> {};
 
@@ -54,7 +55,7 @@ public final class RunInputs implements AutoCloseable {
       Facts facts,
       ChosenEngine engine,
       @Nullable Processes processes,
-      Consumer<String> notices) {
+      Consumer<Notice> notices) {
     RunConfig config = data.config();
     this.model =
         new ConfiguredModel(
@@ -68,7 +69,7 @@ public final class RunInputs implements AutoCloseable {
 
   /** As the other {@code open}, for workers that train in this JVM. */
   public static RunInputs open(
-      RunConfig config, DataUse use, ReadProgress progress, Consumer<String> notices)
+      RunConfig config, DataUse use, ReadProgress progress, Consumer<Notice> notices)
       throws UnreadableDataException {
     return open(config, use, progress, notices, null);
   }
@@ -86,10 +87,10 @@ public final class RunInputs implements AutoCloseable {
       RunConfig config,
       DataUse use,
       ReadProgress progress,
-      Consumer<String> notices,
+      Consumer<Notice> notices,
       @Nullable Processes processes)
       throws UnreadableDataException {
-    Consumer<String> once = Notices.once(notices); // Data and model may be opened twice.
+    Consumer<Notice> once = Notices.once(notices); // Data and model may be opened twice.
     Facts facts =
         Facts.NONE
             .with(Circumstance.PROGRAM, processes != null)
@@ -97,7 +98,7 @@ public final class RunInputs implements AutoCloseable {
     boolean settled = use instanceof DataUse.Recorded || use instanceof DataUse.Own;
     RunPlan first = Planner.plan(config, facts.with(Circumstance.OPEN_LENGTH, !settled));
     checkMethods(first, once);
-    ConfigReader.notes(config).forEach(hint -> once.accept("note      " + hint));
+    ConfigReader.notes(config).forEach(hint -> once.accept(Notice.note(hint)));
     UnusedKeys.report(config, once);
     ConfigAdvice.advise(config, once);
     UserCache.limit(config.network().files().cacheSize());
@@ -131,7 +132,7 @@ public final class RunInputs implements AutoCloseable {
   }
 
   /** A new run chooses its own router and rows, even if its file is a copy of another run's. */
-  private static SettledData begun(SettledData read, Consumer<String> notices) {
+  private static SettledData begun(SettledData read, Consumer<Notice> notices) {
     Map<String, String> settings = AdapterSettings.of(read.config(), read.dataset(), notices);
     return RoutedData.withoutRouter(
         settings.isEmpty()
@@ -142,7 +143,7 @@ public final class RunInputs implements AutoCloseable {
   /**
    * A score that cannot work is refused before the first step, and not found out after the last.
    */
-  private static void checkScore(SettledData data, DataUse use, Consumer<String> notices) {
+  private static void checkScore(SettledData data, DataUse use, Consumer<Notice> notices) {
     RunConfig config = data.config();
     boolean typed = config.typed("evaluation.score") || config.typed("evaluation.reward");
     if (!config.output().evaluation().judge().isEmpty()
@@ -152,7 +153,7 @@ public final class RunInputs implements AutoCloseable {
   }
 
   /** Makes each method once, so that wrong options are reported before the data is read. */
-  private static void checkMethods(RunPlan plan, Consumer<String> notices) {
+  private static void checkMethods(RunPlan plan, Consumer<Notice> notices) {
     RunConfig config = plan.config();
     if (plan.exchange() == ExchangeKind.PEERS) {
       ConfiguredPeers.check(config);
@@ -204,7 +205,7 @@ public final class RunInputs implements AutoCloseable {
     return processes;
   }
 
-  Consumer<String> notices() {
+  Consumer<Notice> notices() {
     return notices;
   }
 

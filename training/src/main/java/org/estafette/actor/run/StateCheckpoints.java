@@ -45,6 +45,7 @@ import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.Lease;
+import org.estafette.notice.Notice;
 import org.estafette.simulation.SimulationState;
 import org.jspecify.annotations.Nullable;
 
@@ -402,8 +403,8 @@ public final class StateCheckpoints {
   }
 
   /** Reports on corrupt checkpoints, one line each. */
-  public static List<String> reports(CheckpointStore.Search search) {
-    return search.corrupt().stream().map(Verification::toString).toList();
+  public static List<Notice> reports(CheckpointStore.Search search) {
+    return search.corrupt().stream().map(Verification::toString).map(Notice::plain).toList();
   }
 
   /** The state in a checkpoint, in newly allocated vectors. */

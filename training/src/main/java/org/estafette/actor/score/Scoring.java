@@ -30,6 +30,8 @@ import org.estafette.format.answer.ParsedAnswer;
 import org.estafette.format.chat.Question;
 import org.estafette.format.chat.VisibleText;
 import org.estafette.format.data.ChatData;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
 import org.jspecify.annotations.Nullable;
 
 /** The held-out questions of a run's data, and the score by which answers to them are judged. */
@@ -55,7 +57,7 @@ public final class Scoring {
    * @throws ConfigException if the score does not suit the data
    */
   public Scoring(
-      String score, RunConfig config, Dataset dataset, int most, Consumer<String> notices) {
+      String score, RunConfig config, Dataset dataset, int most, Consumer<Notice> notices) {
     if (SharedModelKind.of(config) == SharedModelKind.MODULES) {
       throw new ConfigException(
           "--score with --paths (expected one model, such as a path that `checkpoint export --path"
@@ -102,11 +104,12 @@ public final class Scoring {
     }
     if (expected.size() > most) {
       notices.accept(
-          String.format(
-              Locale.ROOT,
-              "note      the score takes %,d of %,d held-out answers (evaluation.questions)",
-              most,
-              expected.size()));
+          Notice.note(
+              String.format(
+                  Locale.ROOT,
+                  "the score takes %,d of %,d held-out answers (evaluation.questions)",
+                  most,
+                  expected.size())));
       // Evenly spread, because files are often sorted by topic.
       List<Answer> usable = List.copyOf(expected);
       expected.clear();
@@ -116,7 +119,7 @@ public final class Scoring {
   }
 
   /** The scoring that a run's keys ask for. */
-  public static Scoring ofRun(RunConfig config, Dataset dataset, Consumer<String> notices) {
+  public static Scoring ofRun(RunConfig config, Dataset dataset, Consumer<Notice> notices) {
     if (config.model().init().isEmpty()) {
       throw new ConfigException(
           "--score without --model (expected a fine-tune, whose model can answer before it is"
@@ -127,8 +130,8 @@ public final class Scoring {
   }
 
   /** Has the score judge an expected answer, so that a faulty function fails before the work. */
-  public void rehearse(Consumer<String> notices) {
-    mark(expected.subList(0, 1), line -> notices.accept("function  " + line));
+  public void rehearse(Consumer<Notice> notices) {
+    mark(expected.subList(0, 1), line -> notices.accept(Notice.of(Label.FUNCTION, line)));
   }
 
   private static ConfigException noChats() {
@@ -167,7 +170,7 @@ public final class Scoring {
     };
   }
 
-  private void keepUsable(List<Answer> all, Consumer<String> notices) {
+  private void keepUsable(List<Answer> all, Consumer<Notice> notices) {
     Map<String, List<Answer>> byLack = new LinkedHashMap<>();
     for (Answer each : all) {
       boolean fits = each.question().prompt().length + each.tokens().length <= writer.context();
@@ -176,14 +179,15 @@ public final class Scoring {
     }
     byLack.forEach((lack, left) ->
         notices.accept(
-            String.format(
-                Locale.ROOT,
-                "caution   the score leaves out %,d of %,d expected answers, which have %s; the"
-                    + " first is in %s",
-                left.size(),
-                all.size(),
-                lack,
-                VisibleText.of(left.getFirst().question().place()))));
+            Notice.caution(
+                String.format(
+                    Locale.ROOT,
+                    "the score leaves out %,d of %,d expected answers, which have %s; the"
+                        + " first is in %s",
+                    left.size(),
+                    all.size(),
+                    lack,
+                    VisibleText.of(left.getFirst().question().place())))));
   }
 
   private Answer asExpected(Question question) {

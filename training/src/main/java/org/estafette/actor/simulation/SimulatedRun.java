@@ -24,6 +24,7 @@ import org.estafette.actor.method.ConfiguredFaults;
 import org.estafette.actor.method.ConfiguredMailbox;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.plan.Privacy;
+import org.estafette.actor.record.EventTopic;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.StateCheckpoints;
@@ -337,7 +338,7 @@ public final class SimulatedRun implements AutoCloseable {
   }
 
   private void noteOnStages(String line) {
-    monitor.event(now(), Metric.RunKind.NOTE, Metric.STAGES + line);
+    monitor.event(now(), Metric.RunKind.NOTE, EventTopic.STAGES.text(line));
   }
 
   private Stream<SimulatedChain> chains() {

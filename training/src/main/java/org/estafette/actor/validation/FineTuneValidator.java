@@ -9,9 +9,9 @@ import java.util.function.Consumer;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.monitor.Validation;
 import org.estafette.actor.monitor.ValidationWork;
+import org.estafette.actor.record.EventTopic;
 import org.estafette.actor.record.FineTuneResult;
 import org.estafette.actor.record.HeldOutQuestion;
-import org.estafette.actor.record.Metric;
 import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.StateCheckpoints;
@@ -99,17 +99,15 @@ final class FineTuneValidator implements Validator {
     ValidationPlan plan = plan(config);
     String data = batches.describe(plan.whole());
     if (last) {
-      return Metric.VALIDATING
-          + " the final model on "
-          + data
-          + (task.isWanted() ? ", and scoring its answers" : "");
+      return EventTopic.VALIDATING.text(
+          "the final model on " + data + (task.isWanted() ? ", and scoring its answers" : ""));
     }
     if (untrained.size() >= plan.whole()) {
       return "";
     }
     String curve =
         plan.curve() == plan.whole() ? "" : "; the curve uses " + batches.describe(plan.curve());
-    return Metric.VALIDATING + " the untrained model on " + data + curve;
+    return EventTopic.VALIDATING.text("the untrained model on " + data + curve);
   }
 
   @Override

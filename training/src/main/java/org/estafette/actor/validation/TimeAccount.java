@@ -5,7 +5,6 @@ import java.util.concurrent.atomic.DoubleAdder;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
-import org.estafette.actor.record.Metric;
 import org.estafette.actor.record.ValidationTime;
 import org.estafette.kernel.ComputeThreads;
 import org.jspecify.annotations.Nullable;
@@ -14,6 +13,8 @@ import org.jspecify.annotations.Nullable;
  * Runs validations on their share of the threads, adds up their time, and reports when they run.
  */
 final class TimeAccount {
+  private static final String VALIDATING = "validating";
+
   private final DoubleAdder all = new DoubleAdder();
   private final DoubleAdder samples = new DoubleAdder();
   private final DoubleAdder last = new DoubleAdder();
@@ -47,7 +48,7 @@ final class TimeAccount {
     long began = System.nanoTime();
     double used = processorSeconds();
     int threads = isLast ? ComputeThreads.limit() : threadsOfWorker.getAsInt();
-    activity.accept(Metric.VALIDATING);
+    activity.accept(VALIDATING);
     try (var _ = ComputeThreads.use(threads)) {
       return work.get();
     } finally {
@@ -66,7 +67,7 @@ final class TimeAccount {
     try {
       return work.get();
     } finally {
-      activity.accept(Metric.VALIDATING);
+      activity.accept(VALIDATING);
       samples.add((System.nanoTime() - began) / 1e9);
     }
   }

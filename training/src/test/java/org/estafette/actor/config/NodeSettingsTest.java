@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.estafette.algorithm.method.Scope;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,7 +31,8 @@ final class NodeSettingsTest {
   }
 
   private RunConfig onNode(String run, String own) {
-    return ConfigReader.parse(sent(run), settings(own), _ -> {}, cautions::add);
+    return ConfigReader.parse(
+        sent(run), settings(own), _ -> {}, caution -> cautions.add(caution.text()));
   }
 
   @ParameterizedTest
@@ -109,7 +111,9 @@ final class NodeSettingsTest {
   @Test
   void aCopyOfTheRunsDataShouldBeReadAsTheRunReadsIt() {
     RunConfig given = onNode("data.field=body", "data.path=copy data.field=title");
-    RunConfig node = ConfigReader.withRunsData(given, sent("data.field=body"), cautions::add);
+    RunConfig node =
+        ConfigReader.withRunsData(
+            given, sent("data.field=body"), Set.of(), caution -> cautions.add(caution.text()));
     assertThat(node.source().getString("estafette.data.field")).isEqualTo("body");
     assertThat(node.data().path()).isEqualTo("copy");
     assertThat(cautions).singleElement().asString().contains("data.field = title is not used");

@@ -21,6 +21,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.format.download.Retries;
 import org.estafette.format.model.KnownDigests;
+import org.estafette.notice.Notices;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -235,7 +236,8 @@ final class FileCacheTest {
   void shouldTellOfAnHourInFewLines() {
     AtomicLong clock = new AtomicLong();
     FetchProgress progress =
-        new FetchProgress(Part.MODEL, 9_000_000_000L, 0, disks.notices::add, clock::get);
+        new FetchProgress(
+            Part.MODEL, 9_000_000_000L, 0, Notices.asLines(disks.notices::add), clock::get);
     progress.begin();
     for (int second = 0; second < 3600; second++) {
       clock.addAndGet(1_000_000_000);
@@ -245,8 +247,8 @@ final class FileCacheTest {
     assertThat(disks.notices)
         .hasSizeLessThan(22)
         .startsWith(
-            "  fetching  the model from the coordinator: 9.0 GB",
-            "  fetching  the model: 0 % of 9.0 GB at 2.5 MB/s, 60 min left")
-        .endsWith("  fetched   the model: 9.0 GB in 60 min, 2.5 MB/s");
+            "fetching  the model from the coordinator: 9.0 GB",
+            "fetching  the model: 0 % of 9.0 GB at 2.5 MB/s, 60 min left")
+        .endsWith("fetched   the model: 9.0 GB in 60 min, 2.5 MB/s");
   }
 }

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.MethodKind;
@@ -19,6 +20,7 @@ import org.estafette.actor.run.TinyRuns;
 import org.estafette.algorithm.method.MethodProvider;
 import org.estafette.format.download.Retries;
 import org.estafette.format.model.TinyFolders;
+import org.estafette.notice.Notices;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,7 +63,12 @@ final class InvitedFilesTest {
   private RunConfig join(RunConfig node, FileSource source) throws IOException {
     Retries retries = CoordinatorPatience.retries(disks.patience, IOException.class, _ -> {});
     return NodeFiles.obtain(
-            InvitedFiles.confine(node), source, true, disks.cache(), retries, disks.notices::add)
+            InvitedFiles.confine(node),
+            source,
+            true,
+            disks.cache(),
+            retries,
+            Notices.asLines(disks.notices::add))
         .config();
   }
 
@@ -117,7 +124,7 @@ final class InvitedFilesTest {
     String text = "estafette.data { path = run.txt, validation = private.txt }";
     Map<String, String> own = Map.of("data.path", "mine.txt", "data.validation", "0.2");
     RunConfig node = InvitedFiles.confine(ConfigReader.parse(text, own, _ -> {}));
-    assertThatThrownBy(() -> ConfigReader.withRunsData(node, text, _ -> {}))
+    assertThatThrownBy(() -> ConfigReader.withRunsData(node, text, Set.of(), _ -> {}))
         .hasMessageContaining("data.validation = 0.2 for the run's data");
   }
 

@@ -80,7 +80,7 @@ final class NodeFilesTest {
     NodeFiles files = run.join();
     assertHasRunsFiles(files.config());
     assertThat(files.ownData()).isFalse();
-    assertThat(disks.notices).hasSize(3).allMatch(line -> line.startsWith("  fetched   the "));
+    assertThat(disks.notices).hasSize(3).allMatch(line -> line.startsWith("fetched   the "));
     assertThat(new String(run.manifest(), StandardCharsets.UTF_8))
         .doesNotContain(dir.toString(), "modeling.py");
 

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.estafette.actor.config.DataSection;
 import org.estafette.format.download.Retries;
+import org.estafette.notice.Notices;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,7 +34,11 @@ final class OutdatedCopiesTest {
 
   private Set<String> outdated(TwoDisks.Run run, String... settings) throws IOException {
     return new OutdatedCopies(
-            run.onNode(settings), run, disks.cache(), Retries.none(), disks.notices::add)
+            run.onNode(settings),
+            run,
+            disks.cache(),
+            Retries.none(),
+            Notices.asLines(disks.notices::add))
         .keys();
   }
 

@@ -17,6 +17,7 @@ import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.feed.RunData;
 import org.estafette.format.download.Retries;
+import org.estafette.notice.Notices;
 
 /** A coordinator's disk in the folder {@code a}, and a node's in {@code b}, with the same paths. */
 final class TwoDisks {
@@ -99,8 +100,10 @@ final class TwoDisks {
 
     private NodeFiles obtain(RunConfig own, boolean sameMachine) throws IOException {
       Retries retries =
-          CoordinatorPatience.retries(patience, ProtocolException.class, notices::add);
-      return NodeFiles.obtain(own, this, sameMachine, cache(), retries, notices::add);
+          CoordinatorPatience.retries(
+              patience, ProtocolException.class, Notices.asLines(notices::add));
+      return NodeFiles.obtain(
+          own, this, sameMachine, cache(), retries, Notices.asLines(notices::add));
     }
 
     FileManifest listed() throws IOException {

@@ -12,6 +12,8 @@ import org.estafette.actor.config.Processors;
 import org.estafette.device.ComputePrecision;
 import org.estafette.kernel.GemmBfloat16;
 import org.estafette.kernel.GemmProviders;
+import org.estafette.notice.Notice;
+import org.estafette.notice.Notices;
 import org.estafette.platform.Gpu;
 import org.junit.jupiter.api.Test;
 
@@ -19,7 +21,7 @@ class WorkerDevicesTest {
   private final List<String> notices = new ArrayList<>();
 
   private WorkerDevices open(String names, ComputePrecision precision) {
-    return WorkerDevices.open(new Processors(names, precision), notices::add);
+    return WorkerDevices.open(new Processors(names, precision), Notices.asLines(notices::add));
   }
 
   @Test
@@ -46,7 +48,7 @@ class WorkerDevicesTest {
     try (WorkerDevices devices =
         WorkerDevices.open(
             ConfigReader.read(null, Map.of("device", "cpu", "compute.precision", "auto")).device(),
-            notices::add)) {
+            Notices.asLines(notices::add))) {
       assertThat(devices.describe()).isEqualTo(units ? "cpu in bfloat16" : "cpu in float32");
       assertThat(notices).isEmpty();
     }
@@ -68,6 +70,7 @@ class WorkerDevicesTest {
         .startsWith("caution   the GTX 1660 (6 GB) is not used")
         .endsWith("; a remedy");
     assertThat(UnusedGpus.cautions(List.of(old), List.of("no driver"), ""))
+        .map(Notice::line)
         .satisfiesExactly(
             line -> assertThat(line).endsWith("says why)"),
             line -> assertThat(line).isEqualTo("caution   no driver"));

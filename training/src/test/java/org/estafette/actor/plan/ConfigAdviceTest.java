@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.estafette.actor.config.ConfigReader;
+import org.estafette.notice.Notices;
 import org.junit.jupiter.api.Test;
 
 class ConfigAdviceTest {
@@ -16,7 +17,7 @@ class ConfigAdviceTest {
       all.put(settings[i], settings[i + 1]);
     }
     List<String> lines = new ArrayList<>();
-    ConfigAdvice.advise(ConfigReader.read(null, all), lines::add);
+    ConfigAdvice.advise(ConfigReader.read(null, all), Notices.asLines(lines::add));
     return lines;
   }
 

@@ -24,6 +24,7 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.estafette.cache.Cache;
 import org.estafette.format.hub.PackageIndex;
+import org.estafette.notice.Notice;
 import org.estafette.platform.Platform;
 import org.estafette.platform.Sha256;
 import org.junit.jupiter.api.AfterEach;
@@ -120,12 +121,12 @@ final class EngineInstallTest {
         .run(
             new EngineInstall.Listener() {
               @Override
-              public void line(String text) {
-                lines.add(text);
+              public void line(Notice notice) {
+                lines.add(notice.line());
               }
 
               @Override
-              public void progress(String text) {}
+              public void progress(Notice notice) {}
             });
   }
 

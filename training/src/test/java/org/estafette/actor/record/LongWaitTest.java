@@ -4,13 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.estafette.notice.Notices;
 import org.junit.jupiter.api.Test;
 
 /** When a wait is reported, in virtual time. */
 final class LongWaitTest {
   private final List<String> lines = new ArrayList<>();
   private long seconds;
-  private final LongWait wait = new LongWait(() -> seconds * 1_000_000_000, lines::add);
+  private final LongWait wait =
+      new LongWait(() -> seconds * 1_000_000_000, Notices.asLines(lines::add));
 
   private void pass(int time, Runnable eachSecond) {
     for (int i = 0; i < time; i++, seconds++) {
@@ -27,9 +29,9 @@ final class LongWaitTest {
 
     assertThat(lines)
         .containsExactly(
-            "  waiting   for the disk (10 s so far)",
-            "  waiting   for the disk (1 min 00 s so far)",
-            "  waiting   for the disk (6 min 00 s so far)");
+            "waiting   for the disk (10 s so far)",
+            "waiting   for the disk (1 min 00 s so far)",
+            "waiting   for the disk (6 min 00 s so far)");
   }
 
   @Test
@@ -39,6 +41,6 @@ final class LongWaitTest {
 
     assertThat(lines)
         .containsExactly(
-            "  waiting   for a step (10 s so far)", "  waiting   for a step (50 s so far)");
+            "waiting   for a step (10 s so far)", "waiting   for a step (50 s so far)");
   }
 }

@@ -21,7 +21,6 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
-import org.estafette.actor.config.Notices;
 import org.estafette.actor.config.PlainCause;
 import org.estafette.actor.config.Processors;
 import org.estafette.actor.config.RunConfig;
@@ -45,6 +44,8 @@ import org.estafette.device.Devices;
 import org.estafette.format.model.ModelArchitecture;
 import org.estafette.format.model.ModelFolder;
 import org.estafette.memory.TensorSpec;
+import org.estafette.notice.Notice;
+import org.estafette.notice.Notices;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -131,7 +132,7 @@ final class EngineChoiceTest {
             0,
             Saving.allowed(config, true, server, _ -> false),
             Placement.possible(config, server));
-    Consumer<String> once = Notices.once(notices::add);
+    Consumer<Notice> once = Notices.once(Notices.asLines(notices::add));
     FittedInputs.Opener opener =
         on -> RunInputs.open(on.apply(config), DataUse.of(config), ReadProgress.NONE, once);
     try (FittedInputs fitted = FittedInputs.open(opener, placement, !server);

@@ -19,6 +19,7 @@ import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.method.ConfiguredMethods;
 import org.estafette.actor.method.ConfiguredPeers;
 import org.estafette.actor.plan.UnusedKeys;
+import org.estafette.notice.Notices;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -132,7 +133,7 @@ final class EverySettingTest {
 
   private static String cautions(RunConfig config) {
     List<String> lines = new ArrayList<>();
-    UnusedKeys.report(config, lines::add);
+    UnusedKeys.report(config, Notices.asLines(lines::add));
     return String.join("\n", lines);
   }
 

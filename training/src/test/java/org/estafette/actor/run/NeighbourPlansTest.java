@@ -19,6 +19,7 @@ import org.estafette.actor.method.ConfiguredPeers;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.peer.Neighbourhood;
+import org.estafette.notice.Notices;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,7 +36,7 @@ final class NeighbourPlansTest {
         RunBuilder.open(
             ConfigReader.read(null, TinyRuns.settings(text, settings)),
             ReadProgress.NONE,
-            notices::add)) {
+            Notices.asLines(notices::add))) {
       ConfiguredMailbox.check(parts.config());
       notices.addAll(parts.overview().facts().values());
     }

@@ -15,6 +15,7 @@ import org.estafette.actor.feed.RunData;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.train.LocalTrainer;
 import org.estafette.algorithm.train.TrainOrder;
+import org.estafette.notice.Notices;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -64,7 +65,7 @@ final class OwnDataTest {
               config,
               new DataUse.Own(2, new RunData(false, steps)),
               ReadProgress.NONE,
-              notices::add)) {
+              Notices.asLines(notices::add))) {
         assertThat(own.budget().steps()).isEqualTo(steps);
         assertThat(loss(own, 1, 0)).isPositive();
         assertThat(notices).anyMatch(line -> line.contains("the run goes by epochs"));

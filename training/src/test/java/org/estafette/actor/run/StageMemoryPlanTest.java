@@ -29,6 +29,7 @@ import org.estafette.format.model.ModelArchitecture;
 import org.estafette.format.model.ModelFolder;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
+import org.estafette.notice.Notices;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -165,7 +166,8 @@ class StageMemoryPlanTest {
       try (RunParts parts =
               StagedRuns.open(
                   dir, folder.path(), _ -> {}, "compute.memory", limit, "model.lora.rank", "0");
-          MappedModel weights = new MappedModel(folder, Optional.empty(), notices::add)) {
+          MappedModel weights =
+              new MappedModel(folder, Optional.empty(), Notices.asLines(notices::add))) {
         parts.javaEngine().newScorer(weights).close();
         assertThat(notices).hasSize(limit.equals("auto") ? 0 : 1);
       }

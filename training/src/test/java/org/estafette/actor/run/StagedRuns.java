@@ -14,6 +14,7 @@ import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.model.LayerRange;
 import org.estafette.algorithm.stage.ChainPlan;
 import org.estafette.format.model.PretrainedModelsTest;
+import org.estafette.notice.Notices;
 
 /** Fine-tunes of a trained model with five layers, on short examples. */
 public final class StagedRuns {
@@ -60,7 +61,10 @@ public final class StagedRuns {
       settings.put(more[i], more[i + 1]);
     }
     return RunBuilder.open(
-        ConfigReader.read(null, settings), DataUse.NEW, ReadProgress.NONE, notices);
+        ConfigReader.read(null, settings),
+        DataUse.NEW,
+        ReadProgress.NONE,
+        Notices.asLines(notices));
   }
 
   /** Stages on the hosts 1, 2, …, whose layers end at these. */

@@ -16,6 +16,7 @@ import org.estafette.actor.memory.Placement;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.format.data.UnreadableDataException;
 import org.estafette.memory.Footprint;
+import org.estafette.notice.Notices;
 
 /** Runs so small that a test can afford a whole cluster: a GPT of one layer on a generated text. */
 public final class TinyRuns {
@@ -72,7 +73,7 @@ public final class TinyRuns {
   public static RunParts fitted(
       RunConfig config, Placement placement, MemoryPlan.Machine machine, Consumer<String> notices) {
     try (RunInputs inputs =
-        RunInputs.open(config, DataUse.of(config), ReadProgress.NONE, notices)) {
+        RunInputs.open(config, DataUse.of(config), ReadProgress.NONE, Notices.asLines(notices))) {
       return RunBuilder.build(
           inputs, new MachinePlanner(inputs, placement, machine).fit(false), Map.of());
     } catch (UnreadableDataException e) {

@@ -23,6 +23,7 @@ import org.estafette.algorithm.privacy.PrivateMean;
 import org.estafette.algorithm.train.DeviceTrainer;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
+import org.estafette.notice.Notices;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -255,7 +256,7 @@ class PrivateRunsTest {
   void shouldSayThatAnOptionAloneProtectsNothing(String key) throws Exception {
     List<String> notices = new ArrayList<>();
     RunConfig config = ConfigReader.read(null, TinyRuns.settings(TinyRuns.text(dir), key, "0.5"));
-    RunBuilder.open(config, ReadProgress.NONE, notices::add).close();
+    RunBuilder.open(config, ReadProgress.NONE, Notices.asLines(notices::add)).close();
     assertThat(notices).anyMatch(line -> line.contains("no effect in this run: " + key));
   }
 }

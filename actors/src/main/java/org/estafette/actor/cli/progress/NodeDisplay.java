@@ -13,6 +13,7 @@ import org.estafette.actor.worker.WorkerListener;
 import org.estafette.algorithm.Outcome;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Refusal;
+import org.estafette.notice.Notice;
 import org.estafette.platform.Platform;
 import org.jspecify.annotations.Nullable;
 
@@ -71,7 +72,7 @@ public final class NodeDisplay implements WorkerListener, AutoCloseable {
     this.line = line;
     this.colour = colour;
     this.nanos = nanos;
-    this.step = new LongWait(nanos, this::message);
+    this.step = new LongWait(nanos, this::show);
     this.countedAt = nanos.getAsLong();
     this.printedAt = countedAt;
     this.printedWait = countedAt - 1;
@@ -102,6 +103,11 @@ public final class NodeDisplay implements WorkerListener, AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  /** Prints a notice as a message. */
+  public void show(Notice notice) {
+    message(notice.indented());
   }
 
   /** Prints a line that stays, above the progress. */

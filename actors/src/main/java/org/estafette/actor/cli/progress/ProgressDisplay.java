@@ -6,6 +6,7 @@ import java.util.OptionalDouble;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import org.estafette.actor.record.Metric;
+import org.estafette.notice.Notice;
 import org.estafette.platform.Platform;
 
 /** Shows the progress of a run. Thread-safe. */
@@ -24,6 +25,11 @@ public interface ProgressDisplay extends AutoCloseable {
 
   /** Prints a separate line, for example about a checkpoint that failed. */
   void message(String line);
+
+  /** Prints a notice as a message. */
+  default void show(Notice notice) {
+    message(notice.indented());
+  }
 
   /** Prints a line about a worker, unless there have been too many of late: those are counted. */
   default void event(String line) {

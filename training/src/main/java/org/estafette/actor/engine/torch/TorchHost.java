@@ -20,6 +20,8 @@ import org.estafette.device.DeviceMemoryException;
 import org.estafette.kernel.WeightFormat;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.StoredWeights;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,7 +58,7 @@ final class TorchHost implements AutoCloseable {
   private final int index;
   private final int threads;
   private final Task task;
-  private final Consumer<String> notices;
+  private final Consumer<Notice> notices;
 
   /** Fair, so that a validation gets its turn between two steps. */
   private final ReentrantLock turn = new ReentrantLock(true);
@@ -79,7 +81,7 @@ final class TorchHost implements AutoCloseable {
       int threads,
       Task task,
       Passes passes,
-      Consumer<String> notices) {
+      Consumer<Notice> notices) {
     this.devices = devices;
     this.index = index;
     this.threads = threads;
@@ -162,10 +164,10 @@ final class TorchHost implements AutoCloseable {
             Cancellation.call(() -> false, () -> in.build(task.recipe(), base, passes));
         if (!unused.isEmpty()) {
           notices.accept(
-              "note      "
-                  + unused.size()
-                  + " tensors have no part in the model's text, such as "
-                  + unused.getFirst());
+              Notice.note(
+                  unused.size()
+                      + " tensors have no part in the model's text, such as "
+                      + unused.getFirst()));
         }
         return;
       } catch (DeviceMemoryException e) {
@@ -192,12 +194,12 @@ final class TorchHost implements AutoCloseable {
               + cause.getMessage());
     }
     notices.accept(
-        "caution   "
-            + device
-            + " is out of memory, so it computes with the frozen model rounded to "
-            + task.smaller().get(roundings++)
-            + ", also when it validates, which shifts those losses; --set model.base has all"
-            + " workers do so");
+        Notice.caution(
+            device
+                + " is out of memory, so it computes with the frozen model rounded to "
+                + task.smaller().get(roundings++)
+                + ", also when it validates, which shifts those losses; --set model.base has all"
+                + " workers do so"));
   }
 
   private JsonNode ask(
@@ -234,10 +236,12 @@ final class TorchHost implements AutoCloseable {
     if (!now.equals(passes)) {
       passes = now;
       notices.accept(
-          "memory    has run out, so a step is made of passes of up to "
-              + now.tokens()
-              + " tokens"
-              + (now.recompute() ? ", and activations are recomputed" : ""));
+          Notice.of(
+              Label.MEMORY,
+              "has run out, so a step is made of passes of up to "
+                  + now.tokens()
+                  + " tokens"
+                  + (now.recompute() ? ", and activations are recomputed" : "")));
     }
   }
 

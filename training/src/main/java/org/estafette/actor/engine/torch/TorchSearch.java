@@ -20,6 +20,7 @@ import org.estafette.actor.python.Gpus;
 import org.estafette.actor.python.Interpreter;
 import org.estafette.device.DeviceMemoryException;
 import org.estafette.format.model.ModelArchitecture;
+import org.estafette.notice.Notice;
 import org.estafette.platform.Gpu;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +33,7 @@ public final class TorchSearch implements AutoCloseable {
 
   private final EngineChoice choice;
   private final Processors asked;
-  private final Consumer<String> notices;
+  private final Consumer<Notice> notices;
   private final EnginePython.Found pythons;
 
   /** Those that may still be tried, the best first. */
@@ -53,7 +54,7 @@ public final class TorchSearch implements AutoCloseable {
    * @param choice that wants PyTorch
    * @throws ConfigException if the user has named a Python that lacks the libraries
    */
-  public TorchSearch(EngineChoice choice, Processors asked, Consumer<String> notices) {
+  public TorchSearch(EngineChoice choice, Processors asked, Consumer<Notice> notices) {
     this.choice = choice;
     this.asked = asked;
     this.notices = notices;
@@ -108,7 +109,7 @@ public final class TorchSearch implements AutoCloseable {
       TorchDevice first = found.get().of(0);
       caution(first.isCpu() ? "the CPU" : first.name());
       if (asked.automatic()) {
-        Gpus.cautions().forEach(caution -> notices.accept("caution   " + caution));
+        Gpus.cautions().forEach(caution -> notices.accept(Notice.caution(caution)));
       }
     }
     return found;
@@ -137,13 +138,12 @@ public final class TorchSearch implements AutoCloseable {
     boolean onCpu = devices.gpus(1).isEmpty();
     if (missing) {
       List<String> gpus = Gpus.forTraining().stream().map(Gpu::describe).distinct().toList();
+      String why = ", because PyTorch is not installed; " + INSTALL + " gets it";
       notices.accept(
-          (onCpu
-                  ? "caution   the CPU computes and not the " + String.join(" or the ", gpus) + ","
-                  : "note      the built-in engine computes,")
-              + " because PyTorch is not installed; "
-              + INSTALL
-              + " gets it");
+          onCpu
+              ? Notice.caution(
+                  "the CPU computes and not the " + String.join(" or the ", gpus) + why)
+              : Notice.note("the built-in engine computes" + why));
     }
     caution(onCpu ? "the CPU" : "the built-in engine");
     return devices;
@@ -151,9 +151,9 @@ public final class TorchSearch implements AutoCloseable {
 
   private void caution(String instead) {
     objections.stream()
-        .map(why -> "caution   " + why.lines().findFirst().orElse(""))
+        .map(why -> why.lines().findFirst().orElse(""))
         .distinct()
-        .forEach(line -> notices.accept(line + "; " + instead + " takes over"));
+        .forEach(why -> notices.accept(Notice.caution(why + "; " + instead + " takes over")));
   }
 
   private String refusal() {
@@ -288,11 +288,11 @@ public final class TorchSearch implements AutoCloseable {
         kept.add(each);
       } else {
         notices.accept(
-            "caution   "
-                + each.device().inWords()
-                + " is not used, because another GPU has over twice as much free memory; a node of"
-                + " its own can use it, with --device "
-                + each.device().name());
+            Notice.caution(
+                each.device().inWords()
+                    + " is not used, because another GPU has over twice as much free memory; a node"
+                    + " of its own can use it, with --device "
+                    + each.device().name()));
       }
     }
     return kept;

@@ -8,6 +8,7 @@ import org.estafette.actor.engine.MappedModel;
 import org.estafette.algorithm.model.Generator;
 import org.estafette.algorithm.model.TextGenerator;
 import org.estafette.memory.Layout;
+import org.estafette.notice.Notice;
 
 /** Writes texts with a stored model in PyTorch, outside of any run. */
 public final class TorchText implements AutoCloseable {
@@ -20,7 +21,7 @@ public final class TorchText implements AutoCloseable {
    * @param context the most tokens that it reads at once
    */
   public TorchText(
-      TorchDevices devices, MappedModel weights, int context, int threads, Consumer<String> notices)
+      TorchDevices devices, MappedModel weights, int context, int threads, Consumer<Notice> notices)
       throws IOException {
     this.host =
         new TorchHost(devices, 0, threads, task(weights), new Passes(context, false), notices);

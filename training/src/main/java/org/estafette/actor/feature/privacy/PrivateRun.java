@@ -18,6 +18,8 @@ import org.estafette.actor.record.RunFolder;
 import org.estafette.algorithm.privacy.PrivacyAccount;
 import org.estafette.algorithm.privacy.PrivacyAccount.Rounds;
 import org.estafette.algorithm.privacy.PrivateMean;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
 import org.jspecify.annotations.Nullable;
 
 /** Connects a differentially private run with its account, across resumes and failovers. */
@@ -48,7 +50,7 @@ public final class PrivateRun {
       StepBudget steps,
       boolean simulated,
       Predicate<StoredCheckpoint> ofSimulation,
-      Consumer<String> notices)
+      Consumer<Notice> notices)
       throws IOException {
     noteInitialModel(config, notices);
     if (!budget.limited()) {
@@ -72,8 +74,10 @@ public final class PrivateRun {
     describe(budget, history.version(), notices);
     if (!simulated && newest != null && ofSimulation.test(newest)) {
       notices.accept(
-          "warning   the rounds so far were simulated: whoever knows the seed can remove their"
-              + " noise");
+          Notice.of(
+              Label.WARNING,
+              "the rounds so far were simulated: whoever knows the seed can remove their"
+                  + " noise"));
     }
   }
 
@@ -87,29 +91,32 @@ public final class PrivateRun {
     }
   }
 
-  private static void describe(PrivacyBudget budget, long version, Consumer<String> notices) {
+  private static void describe(PrivacyBudget budget, long version, Consumer<Notice> notices) {
     PrivateMean.Plan plan = budget.plan();
     long rounds = budget.account().rounds();
     notices.accept(
-        String.format(
-            Locale.ROOT,
-            "privacy   epsilon %.2f of %.2f spent in %d rounds%s; noise %.2f from here on",
-            budget.account().epsilon(plan.delta()),
-            plan.epsilon(),
-            rounds,
-            rounds > version ? " (" + (rounds - version) + " of them lost)" : "",
-            plan.noise()));
+        Notice.of(
+            Label.PRIVACY,
+            String.format(
+                Locale.ROOT,
+                "epsilon %.2f of %.2f spent in %d rounds%s; noise %.2f from here on",
+                budget.account().epsilon(plan.delta()),
+                plan.epsilon(),
+                rounds,
+                rounds > version ? " (" + (rounds - version) + " of them lost)" : "",
+                plan.noise())));
     if (plan.sharers() > 1) {
       notices.accept(
-          "warning   "
-              + plan.sharers()
-              + " workers train on the same data, so the same epsilon takes that many times the"
-              + " noise; avoid it with shards.choice = own and shards.count = auto");
+          Notice.of(
+              Label.WARNING,
+              plan.sharers()
+                  + " workers train on the same data, so the same epsilon takes that many times the"
+                  + " noise; avoid it with shards.choice = own and shards.count = auto"));
     }
   }
 
   /** Whether the new run has the same data is unknown, so only the user can add the two. */
-  private static void noteInitialModel(RunConfig config, Consumer<String> notices) {
+  private static void noteInitialModel(RunConfig config, Consumer<Notice> notices) {
     if (config.model().init().isEmpty()) {
       return;
     }
@@ -118,17 +125,20 @@ public final class PrivateRun {
       SavedPrivacy spent = spentOn(Files.isDirectory(init) ? init : init.resolveSibling(""));
       if (spent != null) {
         notices.accept(
-            String.format(
-                Locale.ROOT,
-                "warning   the initial model has spent epsilon %.2f for delta %.1e; %s",
-                spent.epsilon(),
-                spent.delta(),
-                config.features().privacy().differentiallyPrivate()
-                    ? "on the same data, add both to this run's, or resume its run instead"
-                    : "this run adds no noise, so its model has no such guarantee for its data"));
+            Notice.of(
+                Label.WARNING,
+                String.format(
+                    Locale.ROOT,
+                    "the initial model has spent epsilon %.2f for delta %.1e; %s",
+                    spent.epsilon(),
+                    spent.delta(),
+                    config.features().privacy().differentiallyPrivate()
+                        ? "on the same data, add both to this run's, or resume its run instead"
+                        : "this run adds no noise, so its model has no such guarantee for its"
+                            + " data")));
       }
     } catch (IOException | ConfigException e) {
-      notices.accept("note      the initial model's privacy is unknown: " + e.getMessage());
+      notices.accept(Notice.note("the initial model's privacy is unknown: " + e.getMessage()));
     }
   }
 

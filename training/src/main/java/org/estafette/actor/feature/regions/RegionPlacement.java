@@ -6,6 +6,7 @@ import java.util.function.Supplier;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.RegionsSection;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.notice.Notice;
 
 /** Says which region a worker belongs to, and which regions a machine serves. */
 public final class RegionPlacement {
@@ -111,7 +112,7 @@ public final class RegionPlacement {
    *
    * @param steps of the run
    */
-  public static Optional<String> cost(RunConfig config, long steps) {
+  public static Optional<Notice> cost(RunConfig config, long steps) {
     RegionsSection regions = config.features().regions();
     if (!regions.servers()) {
       return Optional.empty();
@@ -119,13 +120,15 @@ public final class RegionPlacement {
     int suitable = regions.pushesFor(steps, config.localSteps().count());
     return Optional.of(
         regions.pushes() > 2 * suitable
-            ? "caution   with regions.pushes = "
-                + regions.pushes()
-                + ", the regions seldom meet in a run of this length, which can raise its loss by"
-                + " 15 % or more; --set regions.pushes="
-                + suitable
-                + " suits it"
-            : "note      regions can end about 5 % above the loss of one server, so leave out"
-                + " --regions unless the link between them would hold the workers up");
+            ? Notice.caution(
+                "with regions.pushes = "
+                    + regions.pushes()
+                    + ", the regions seldom meet in a run of this length, which can raise its loss"
+                    + " by 15 % or more; --set regions.pushes="
+                    + suitable
+                    + " suits it")
+            : Notice.note(
+                "regions can end about 5 % above the loss of one server, so leave out"
+                    + " --regions unless the link between them would hold the workers up"));
   }
 }

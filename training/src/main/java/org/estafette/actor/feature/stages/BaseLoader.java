@@ -19,13 +19,15 @@ import org.estafette.format.model.BaseWeights;
 import org.estafette.format.model.Transformers;
 import org.estafette.memory.Layout;
 import org.estafette.memory.StoredWeights;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
 import org.jspecify.annotations.Nullable;
 
 /** Where a stage host takes frozen weights from: a copy on its own disk, or else the run. */
 final class BaseLoader implements StageBase.Loader {
   private final RunConfig config;
   private final StageSource source;
-  private final Consumer<String> notices;
+  private final Consumer<Notice> notices;
 
   /** Null if this machine has no copy of the run's model. */
   private final @Nullable BaseWeights copy;
@@ -43,7 +45,7 @@ final class BaseLoader implements StageBase.Loader {
       Layout whole,
       LoraLayout adapters,
       StageSource source,
-      Consumer<String> notices) {
+      Consumer<Notice> notices) {
     this.config = config;
     this.source = source;
     this.notices = notices;
@@ -56,9 +58,10 @@ final class BaseLoader implements StageBase.Loader {
     // Merging an adapter would take the memory of the whole model.
     if (m.digest().isEmpty() || (!m.adapter().isEmpty() && m.loraConfig().isEmpty())) {
       notices.accept(
-          "  note      the run's model cannot be recognised in "
-              + where
-              + ", so this stage fetches its layers");
+          Notice.note(
+              "the run's model cannot be recognised in "
+                  + where
+                  + ", so this stage fetches its layers"));
       return null;
     }
     try {
@@ -67,7 +70,7 @@ final class BaseLoader implements StageBase.Loader {
       BaseWeights weights =
           InitialModel.frozen(
               here.model(), whole, Transformers.names(), Set.copyOf(adapters.inFull()));
-      notices.accept("  files     the model is " + where);
+      notices.accept(Notice.of(Label.FILES, "the model is " + where));
       return weights;
     } catch (UncheckedIOException e) {
       String why =
@@ -82,11 +85,8 @@ final class BaseLoader implements StageBase.Loader {
             e);
       }
       notices.accept(
-          "  note      "
-              + where
-              + " is not the run's model ("
-              + why
-              + "), so this stage fetches its layers");
+          Notice.note(
+              where + " is not the run's model (" + why + "), so this stage fetches its layers"));
       return null;
     }
   }
@@ -97,7 +97,7 @@ final class BaseLoader implements StageBase.Loader {
       return source.weights(tensors);
     }
     if (mapped == null) {
-      mapped = copy.open(config.model().base(), line -> notices.accept("  " + line));
+      mapped = copy.open(config.model().base(), notices);
     }
     StoredWeights all = mapped;
     return new StoredWeights(tensors, tensor -> all.get(tensor.name()));

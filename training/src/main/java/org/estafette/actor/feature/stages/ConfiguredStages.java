@@ -27,6 +27,7 @@ import org.estafette.algorithm.stage.LayerCosts;
 import org.estafette.algorithm.stage.Schedule;
 import org.estafette.device.Device;
 import org.estafette.memory.StoredWeights;
+import org.estafette.notice.Notice;
 import org.jspecify.annotations.Nullable;
 
 /** Makes what the coordinator needs for chains of stages: their plans, drivers and local hosts. */
@@ -96,7 +97,7 @@ public final class ConfiguredStages {
   }
 
   /** A line for users if a step has too few micro-batches to keep the stages busy. */
-  public Optional<String> caution() {
+  public Optional<Notice> caution() {
     int stages = Math.max(2, config.features().stages().count());
     return schedule().weights() == Schedule.Weights.UNCHANGED
         ? microBatches(stages, false).caution(config, stages)

@@ -19,6 +19,7 @@ import org.estafette.algorithm.model.lora.LoraLayout;
 import org.estafette.device.Device;
 import org.estafette.memory.Layout;
 import org.estafette.memory.StoredWeights;
+import org.estafette.notice.Notice;
 import org.jspecify.annotations.Nullable;
 
 /** The configured model as a stage host sees it: made from the configuration, without any file. */
@@ -80,7 +81,7 @@ final class DividedModel {
   }
 
   /** Where a node takes frozen weights from; without adapters it is never asked. */
-  StageBase.Loader loader(StageSource source, Consumer<String> notices) {
+  StageBase.Loader loader(StageSource source, Consumer<Notice> notices) {
     return adapters == null
         ? source::weights
         : new BaseLoader(config, architecture, adapters, source, notices);

@@ -8,6 +8,7 @@ import org.estafette.actor.config.StagesSection;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.Example;
 import org.estafette.algorithm.data.ExampleDataset;
+import org.estafette.notice.Notice;
 
 /**
  * How a step is cut for a chain. The step keeps its samples, so a chain learns what one machine
@@ -68,21 +69,22 @@ record MicroBatches(int sequences, int length, int size) {
   }
 
   /** A line for users if that many stages, flushed after each step, would often wait. */
-  Optional<String> caution(RunConfig config, int stages) {
+  Optional<Notice> caution(RunConfig config, int stages) {
     double idle = (stages - 1.0) / (count() + stages - 1);
     if (idle < IDLE) {
       return Optional.empty();
     }
     return Optional.of(
-        String.format(
-            Locale.ROOT,
-            "caution   a step has only %d %s, so each of the %d stages waits for %.0f %% of the"
-                + " time; take larger steps with --set model.accumulate=%d, or go without a flush"
-                + " with --set stages.schedule=stash, which takes more memory",
-            count(),
-            count() == 1 ? "micro-batch" : "micro-batches",
-            stages,
-            100 * idle,
-            config.model().accumulate() * Math.ceilDiv(wanted(stages), count())));
+        Notice.caution(
+            String.format(
+                Locale.ROOT,
+                "a step has only %d %s, so each of the %d stages waits for %.0f %% of the time;"
+                    + " take larger steps with --set model.accumulate=%d, or go without a flush"
+                    + " with --set stages.schedule=stash, which takes more memory",
+                count(),
+                count() == 1 ? "micro-batch" : "micro-batches",
+                stages,
+                100 * idle,
+                config.model().accumulate() * Math.ceilDiv(wanted(stages), count()))));
   }
 }

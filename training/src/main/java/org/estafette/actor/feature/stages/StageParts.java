@@ -26,6 +26,8 @@ import org.estafette.algorithm.stage.StageNeeds;
 import org.estafette.cache.UserCache;
 import org.estafette.device.Device;
 import org.estafette.kernel.ComputeThreads;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
 
 /**
  * What a stage host opens: a device, and the frozen weights of the layers that it is given. It
@@ -90,7 +92,7 @@ public final class StageParts implements AutoCloseable {
    * @throws ConfigException if not even a layer fits, or the configuration cannot be used here
    */
   public static StageParts open(
-      RunConfig config, StageSource source, boolean ownDriver, Consumer<String> notices) {
+      RunConfig config, StageSource source, boolean ownDriver, Consumer<Notice> notices) {
     UserCache.limit(config.network().files().cacheSize());
     WorkerDevices devices = null;
     try {
@@ -99,13 +101,12 @@ public final class StageParts implements AutoCloseable {
             "--engine torch on a node that is a stage, which only the built-in engine can be"
                 + " (expected --engine auto, or --stages 1 for workers with the whole model)");
       }
-      devices = WorkerDevices.open(config.device(), line -> notices.accept("  " + line));
+      devices = WorkerDevices.open(config.device(), notices);
       if (config.device().automatic() && isTooSmall(config, devices, source.facts())) {
         String gpu = devices.gpus(1).getFirst();
         String other = devices.roomierGpu().orElse("cpu");
         devices.close();
-        notices.accept(
-            "  caution   " + gpu + " is too small for a layer; " + other + " takes over");
+        notices.accept(Notice.caution(gpu + " is too small for a layer; " + other + " takes over"));
         devices = WorkerDevices.open(new Processors(other, config.device().precision()), _ -> {});
       }
       return open(config, source, devices, ownDriver, notices);
@@ -138,7 +139,7 @@ public final class StageParts implements AutoCloseable {
       StageSource source,
       WorkerDevices devices,
       boolean ownDriver,
-      Consumer<String> notices) {
+      Consumer<Notice> notices) {
     StageFacts facts = source.facts();
     Device device = devices.of(0);
     DividedModel model = DividedModel.withoutData(config, device, facts);
@@ -160,13 +161,14 @@ public final class StageParts implements AutoCloseable {
               device.name().equals("cpu") ? "" : ", or --device cpu"));
     }
     ComputeThreads.setDefault(threads);
-    UnusedGpus.ofStage(devices).forEach(line -> notices.accept("  " + line));
+    UnusedGpus.ofStage(devices).forEach(notices);
     if (!device.name().equals("cpu")) {
-      notices.accept("  device    " + devices.describe());
+      notices.accept(Notice.of(Label.DEVICE, devices.describe()));
     }
-    notices.accept("  compute   a stage with " + ConfiguredThreads.inWords(threads));
+    notices.accept(Notice.of(Label.COMPUTE, "a stage with " + ConfiguredThreads.inWords(threads)));
     notices.accept(
-        "  memory    " + MemoryNeed.gigabytes(memory) + " for layers, of " + room.describe());
+        Notice.of(
+            Label.MEMORY, MemoryNeed.gigabytes(memory) + " for layers, of " + room.describe()));
     return new StageParts(
         config,
         new Means(device, threads, speed, memory),

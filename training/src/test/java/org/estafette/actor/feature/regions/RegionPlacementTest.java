@@ -114,10 +114,10 @@ class RegionPlacementTest {
   void shouldSayWhatRegionsCostAndWhatToSet() {
     RunConfig seldom = config("regions.pushes", "32");
 
-    assertThat(RegionPlacement.cost(seldom, 1563).orElseThrow())
+    assertThat(RegionPlacement.cost(seldom, 1563).orElseThrow().line())
         .startsWith("caution")
         .contains("--set regions.pushes=4 ");
-    assertThat(RegionPlacement.cost(seldom, 12_500).orElseThrow()).startsWith("note");
+    assertThat(RegionPlacement.cost(seldom, 12_500).orElseThrow().line()).startsWith("note");
     assertThat(RegionPlacement.cost(config("regions.names", "[]"), 1563)).isEmpty();
   }
 }

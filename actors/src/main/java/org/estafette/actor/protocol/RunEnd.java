@@ -1,0 +1,58 @@
+package org.estafette.actor.protocol;
+
+/**
+ * Why a run has ended, or a node's part in it. Messages and files carry the {@link #reason}, whose
+ * words released nodes rely on, and only {@link #parse} reads it.
+ */
+public sealed interface RunEnd {
+  /** The end of a run that has used up its budget. */
+  RunEnd FINISHED = new Finished();
+
+  /** The end by a signal, such as that of Ctrl+C. */
+  RunEnd INTERRUPTED = new Interrupted();
+
+  /** The end in words. */
+  String reason();
+
+  /** The end that has this reason. */
+  static RunEnd parse(String reason) {
+    if (reason.equals(FINISHED.reason())) {
+      return FINISHED;
+    }
+    if (reason.equals(INTERRUPTED.reason())) {
+      return INTERRUPTED;
+    }
+    return reason.startsWith(Stopped.PREFIX)
+        ? new Stopped(reason.substring(Stopped.PREFIX.length()))
+        : new Other(reason);
+  }
+
+  /** The run has used up its budget. */
+  record Finished() implements RunEnd {
+    @Override
+    public String reason() {
+      return "finished";
+    }
+  }
+
+  /** A signal has ended the run. */
+  record Interrupted() implements RunEnd {
+    @Override
+    public String reason() {
+      return "interrupted";
+    }
+  }
+
+  /** Somebody has stopped the run by a command. */
+  record Stopped(String by) implements RunEnd {
+    private static final String PREFIX = "stopped by ";
+
+    @Override
+    public String reason() {
+      return PREFIX + by;
+    }
+  }
+
+  /** The run cannot go on, or a node has left without learning how it ends. */
+  record Other(String reason) implements RunEnd {}
+}
