@@ -3,7 +3,6 @@ package org.estafette;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -14,21 +13,16 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.apiguardian.api.API;
 import org.estafette.actor.cluster.Coordinator;
-import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.machine.WorkerChoice;
-import org.estafette.actor.memory.Placement;
-import org.estafette.actor.memory.Saving;
 import org.estafette.actor.monitor.RunControl;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.record.Summary;
-import org.estafette.actor.run.FittedInputs;
-import org.estafette.actor.run.RunBuilder;
 import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.server.RunResult;
 import org.estafette.actor.session.InvitedRun;
 import org.estafette.actor.session.JvmFlags;
+import org.estafette.actor.session.MachineSetup;
 import org.estafette.actor.session.OpenedRun;
 import org.estafette.actor.session.PairedRun;
 import org.estafette.actor.session.RecordedRun;
@@ -52,7 +46,11 @@ public final class Training implements AutoCloseable {
   private volatile @Nullable RuntimeException listenerFailure;
 
   private Training(
-      TrainingConfig config, RunParts parts, RunFolder folder, @Nullable Resumption resumed)
+      TrainingConfig config,
+      RunParts parts,
+      RunFolder folder,
+      @Nullable Resumption resumed,
+      boolean local)
       throws IOException {
     this.config = config;
     this.parts = parts;
@@ -61,7 +59,9 @@ public final class Training implements AutoCloseable {
     this.record =
         RecordedRun.open(folder, parts, checkpoints, resumed, this::onMetric, config::report);
     try {
-      this.coordinator = Coordinator.start(record.plan(parts.config().workers().count(), 0));
+      int workers = parts.config().workers().count();
+      this.coordinator =
+          Coordinator.start(local ? record.plan(workers, 0) : record.plan(0, workers));
     } catch (RuntimeException e) {
       listeners.shutdown();
       record.close();
@@ -75,16 +75,13 @@ public final class Training implements AutoCloseable {
       config.report(
           "this JVM lacks some of the flags that make training fast; see docs/library.md");
     }
-    OpenedRun run = config.open();
-    PairedRun.check(run.config()).ifPresent(config::report);
-    RunParts parts;
-    try (FittedInputs fitted =
-        run.fit(placement(config, run.config()), ReadProgress.NONE, config::report)) {
-      parts = RunBuilder.build(fitted.inputs(), fitted.machine(), Map.of());
-    }
+    MachineSetup setup = config.open();
+    PairedRun.check(setup.run().config()).ifPresent(config::report);
+    RunParts parts = setup.openParts(ReadProgress.NONE, config::report);
+    OpenedRun run = setup.run();
     try {
       parts.engine().prepare();
-      RunFolder folder = run.with(parts).begin();
+      RunFolder folder = run.begin();
       try {
         InvitedRun invited = InvitedRun.prepare(parts.config(), folder).orElse(null);
         if (invited != null) {
@@ -96,7 +93,7 @@ public final class Training implements AutoCloseable {
                 ? Resumption.read(
                     folder, RecordedRun.checkpoints(folder, parts), parts.budget(), config::report)
                 : null;
-        Training training = new Training(config, parts, folder, resumed);
+        Training training = new Training(config, parts, folder, resumed, setup.local());
         training.begin();
         return training;
       } catch (IOException | RuntimeException e) {
@@ -107,18 +104,6 @@ public final class Training implements AutoCloseable {
       parts.close();
       throw e;
     }
-  }
-
-  /** A program gets the workers that it has configured, on any machine. */
-  private static Placement placement(TrainingConfig config, RunConfig run) {
-    boolean fresh = !config.resumes();
-    return new Placement(
-        new WorkerChoice(run.workers().count(), ""),
-        true,
-        false,
-        0,
-        Saving.allowed(run, false, fresh, config::sets),
-        Placement.possible(run, fresh));
   }
 
   private void begin() {

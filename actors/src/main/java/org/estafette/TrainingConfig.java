@@ -8,14 +8,17 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apiguardian.api.API;
+import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
-import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.model.BaseSettings;
-import org.estafette.actor.model.ChatSettings;
-import org.estafette.actor.model.DataSettings;
+import org.estafette.actor.config.Preset;
+import org.estafette.actor.config.Request;
 import org.estafette.actor.record.RunFolder;
-import org.estafette.actor.session.OpenedRun;
+import org.estafette.actor.session.MachineSetup;
+import org.estafette.actor.session.PretrainedModel;
+import org.estafette.actor.session.RunStart;
+import org.estafette.format.data.TableProvider;
 import org.estafette.notice.Notice;
 import org.jspecify.annotations.Nullable;
 
@@ -31,26 +34,37 @@ public final class TrainingConfig {
   private final @Nullable Path resumed;
   private final @Nullable Path folder;
   private final Map<String, String> settings;
+  private final Task task;
   private final Consumer<Progress> progress;
   private final Consumer<String> messages;
+
+  /** The stored model to start from, if any, and the defaults that the program has asked for. */
+  private record Task(@Nullable Path model, List<Preset> presets) {
+    Task with(Preset preset) {
+      return new Task(model, Stream.concat(presets.stream(), Stream.of(preset)).toList());
+    }
+  }
 
   private TrainingConfig(
       @Nullable Path file,
       @Nullable Path resumed,
       @Nullable Path folder,
       Map<String, String> settings,
+      Task task,
       Consumer<Progress> progress,
       Consumer<String> messages) {
     this.file = file;
     this.resumed = resumed;
     this.folder = folder;
     this.settings = settings;
+    this.task = task;
     this.progress = progress;
     this.messages = messages;
   }
 
   private static TrainingConfig of(@Nullable Path file, @Nullable Path resumed) {
-    return new TrainingConfig(file, resumed, null, Map.of(), p -> {}, m -> {});
+    return new TrainingConfig(
+        file, resumed, null, Map.of(), new Task(null, List.of()), p -> {}, m -> {});
   }
 
   /** The defaults of {@code estafette train}. */
@@ -81,7 +95,7 @@ public final class TrainingConfig {
   public TrainingConfig set(String key, Object value) {
     Map<String, String> more = new LinkedHashMap<>(settings);
     more.put(key, value instanceof String text ? text : hocon(value));
-    return new TrainingConfig(file, resumed, folder, more, progress, messages);
+    return new TrainingConfig(file, resumed, folder, more, task, progress, messages);
   }
 
   private static String hocon(Object value) {
@@ -106,9 +120,43 @@ public final class TrainingConfig {
     return set("epochs", count);
   }
 
+  /**
+   * Fine-tunes a stored model, like {@code --model}: with its tokenizer, and with the learning
+   * rate, steps, length and workers that the command line would choose.
+   *
+   * @param name {@code org/name[@revision]} on the Hugging Face Hub, or a path
+   */
+  public TrainingConfig model(String name) {
+    return model(Path.of(name));
+  }
+
+  /** As {@link #model(String)}, for the folder of a model or an adapter, or for a checkpoint. */
+  public TrainingConfig model(Path stored) {
+    return with(new Task(stored, task.presets()).with(Preset.TRAINING));
+  }
+
+  /**
+   * Trains adapters for the {@link #model(String) model} instead of its weights, like {@code
+   * --lora}.
+   */
+  public TrainingConfig lora() {
+    return with(task.with(Preset.ADAPTERS));
+  }
+
+  /** Reads the data as a table and predicts this column, with the defaults of {@code --label}. */
+  public TrainingConfig label(String column) {
+    return with(task.with(Preset.TRAINING))
+        .set("data.kind", TableProvider.KIND)
+        .set("data.table.label", hocon(column));
+  }
+
+  private TrainingConfig with(Task other) {
+    return new TrainingConfig(file, resumed, folder, settings, other, progress, messages);
+  }
+
   /** The output folder of a new run, which must be new or empty. Default: one below runs/. */
   public TrainingConfig folder(Path newFolder) {
-    return new TrainingConfig(file, resumed, newFolder, settings, progress, messages);
+    return new TrainingConfig(file, resumed, newFolder, settings, task, progress, messages);
   }
 
   /**
@@ -117,48 +165,37 @@ public final class TrainingConfig {
    * the exception.
    */
   public TrainingConfig onProgress(Consumer<Progress> listener) {
-    return new TrainingConfig(file, resumed, folder, settings, listener, messages);
+    return new TrainingConfig(file, resumed, folder, settings, task, listener, messages);
   }
 
   /** Calls {@code listener} with what the command line would print: hints, lost workers, pauses. */
   public TrainingConfig onMessage(Consumer<String> listener) {
-    return new TrainingConfig(file, resumed, folder, settings, progress, listener);
+    return new TrainingConfig(file, resumed, folder, settings, task, progress, listener);
   }
 
-  /** Whether the program or its file gives this key a value. */
-  boolean sets(String key) {
-    return settings.keySet().stream().map(ConfigReader::currentName).anyMatch(key::equals)
-        || (file != null && ConfigReader.sets(file, key));
-  }
-
-  OpenedRun open() throws IOException {
-    if (resumed == null) {
-      Map<String, String> all = withBase(ConfigReader.read(file, settings), settings);
-      all.putAll(DataSettings.rules(ConfigReader.read(file, all), this::sets, false));
-      all.putAll(ChatSettings.of(ConfigReader.read(file, all), this::sets, false));
-      return OpenedRun.fresh(
-          ConfigReader.read(file, all),
-          folder,
-          (first, data, settled) -> {
-            all.putAll(settled);
-            return ConfigReader.read(file, all);
-          });
+  MachineSetup open() throws IOException {
+    RunFolder existing = resumed == null ? null : RunFolder.open(resumed);
+    Request request = Request.of(file, ConfigReader.set(settings));
+    if (existing != null) {
+      request = request.resuming(existing.config());
     }
-    RunFolder existing = RunFolder.open(resumed);
-    Map<String, String> kept = new LinkedHashMap<>(settings);
-    kept.putAll(
-        BaseSettings.keptCommits(
-            existing.config(), ConfigReader.recorded(existing.config(), settings)));
-    Map<String, String> all = withBase(ConfigReader.recorded(existing.config(), kept), kept);
-    return OpenedRun.resumed(existing, ConfigReader.recorded(existing.config(), all));
-  }
-
-  /** The settings, with those that tie the run to the model it starts from. */
-  private Map<String, String> withBase(RunConfig config, Map<String, String> given)
-      throws IOException {
-    Map<String, String> all = new LinkedHashMap<>(given);
-    all.putAll(BaseSettings.recorded(config, resumes()));
-    return all;
+    for (Preset preset : task.presets()) {
+      request = request.with(preset);
+    }
+    Path stored = task.model();
+    if (stored != null) {
+      PretrainedModel model = PretrainedModel.open(request, stored, null);
+      request = model.addTo(request);
+      if (existing == null) {
+        model.checkTokenizer(request.resolve());
+      }
+    }
+    if (task.presets().contains(Preset.ADAPTERS) && request.resolve().model().lora().isEmpty()) {
+      throw new ConfigException(
+          "lora() for a run without adapters (expected model(...) as well, and a model.lora.rank"
+              + " above 0)");
+    }
+    return MachineSetup.inThisJvm(new RunStart(request, folder, existing));
   }
 
   boolean resumes() {

@@ -8,6 +8,6 @@ public final class TrainingConfigs {
   private TrainingConfigs() {}
 
   public static OpenedRun open(TrainingConfig config) throws IOException {
-    return config.open();
+    return config.open().run();
   }
 }

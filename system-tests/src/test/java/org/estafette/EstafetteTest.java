@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
@@ -110,8 +109,9 @@ final class EstafetteTest {
         TrainingConfig.defaults()
             .set("privacy.personal", List.of(Path.of("/a b"), "c"))
             .set("data.path", Path.of("/d/e"));
-    assertThat(config.open().config().features().privacy().personal()).containsExactly("/a b", "c");
-    assertThat(config.open().config().data().path()).isEqualTo("/d/e");
+    assertThat(config.open().run().config().features().privacy().personal())
+        .containsExactly("/a b", "c");
+    assertThat(config.open().run().config().data().path()).isEqualTo("/d/e");
   }
 
   @Test
@@ -135,7 +135,7 @@ final class EstafetteTest {
     try (Training training = Estafette.train(resumed)) {
       assertThat(training.await().finished()).isTrue();
     }
-    RunConfig config = ConfigReader.recorded(folder.resolve("config.conf"), Map.of());
+    RunConfig config = ConfigReader.recorded(folder.resolve("config.conf"));
     try (RunParts parts = RunBuilder.open(config, ReadProgress.NONE, notice -> {})) {
       StateCheckpoints checkpoints = parts.checkpoints(folder.resolve("checkpoints"), 2, "tally");
       ServerState last = checkpoints.read(checkpoints.latest().checkpoint());

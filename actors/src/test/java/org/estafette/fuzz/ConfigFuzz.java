@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Map;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.ConfigWriter;
+import org.estafette.actor.config.Settings;
 
 /** Configurations as another node sends them: read, or refused with a message. */
 public final class ConfigFuzz {
@@ -13,14 +15,14 @@ public final class ConfigFuzz {
 
   /** Loads the reader's classes, so that instrumenting them does not count as an input's time. */
   public static void fuzzerInitialize() {
-    ConfigReader.render(ConfigReader.read(null, Map.of()));
+    ConfigWriter.render(ConfigReader.read(null, Map.of()));
   }
 
   /** A text of HOCON. */
   public static void fuzzerTestOneInput(byte[] data) {
     String text = new String(data, StandardCharsets.UTF_8);
     try {
-      ConfigReader.render(ConfigReader.parse(text, Map.of(), key -> {}));
+      ConfigWriter.render(ConfigReader.joined(text, Settings.NONE));
     } catch (ConfigException e) {
       if (String.valueOf(e.getMessage()).isBlank()) {
         throw new IllegalStateException("refused without a word", e);

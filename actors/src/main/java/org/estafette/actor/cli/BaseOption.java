@@ -3,10 +3,11 @@ package org.estafette.actor.cli;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.Settings;
 import org.estafette.actor.model.BaseSettings;
+import org.estafette.actor.session.StoredModel;
 import org.estafette.format.hub.HubName;
 import org.estafette.format.model.ModelFolder;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +22,7 @@ final class BaseOption {
   @Nullable Path folder;
 
   /** The settings that lead a run to this folder; none if the option is not given. */
-  Map<String, String> settings(RunConfig config) throws IOException {
+  Settings settings(RunConfig config) throws IOException {
     String init = config.model().init();
     if (folder == null) {
       // Otherwise only the tokenizer would be reported as missing.
@@ -33,7 +34,7 @@ final class BaseOption {
                 + " does not exist (expected the run's base model); say where it is now with --base"
                 + " DIR");
       }
-      return Map.of();
+      return Settings.NONE;
     }
     if (init.isEmpty()) {
       throw new ConfigException(

@@ -5,9 +5,8 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.Settings;
 import org.estafette.algorithm.data.UnicodeText;
 import org.estafette.format.tokenizer.ChatTokenizer;
 import org.jspecify.annotations.Nullable;
@@ -40,19 +39,14 @@ final class ChatOptions {
   /** Read once, since the file may be a pipe. */
   private @Nullable String templateText;
 
-  Map<String, String> settings() {
-    Map<String, String> settings = new LinkedHashMap<>();
-    if (fields != null) {
-      settings.put("data.fields", TrainingOptions.quoted(fields));
+  Settings settings() {
+    if (template != null && templateText == null) {
+      templateText = read(template);
     }
-    if (template != null) {
-      templateText = templateText == null ? read(template) : templateText;
-      settings.put("data.chat-template", TrainingOptions.quoted(templateText));
-    }
-    if (skipBadRecords) {
-      settings.put("data.skip-bad-records", "true");
-    }
-    return settings;
+    return Settings.NONE
+        .withOption("--fields", "data.fields", fields)
+        .withOption("--chat-template", "data.chat-template", templateText)
+        .withOption("--skip-bad-records", "data.skip-bad-records", skipBadRecords ? true : null);
   }
 
   private static String read(Path file) {

@@ -16,6 +16,7 @@ import org.estafette.actor.checkpoint.ModuleFiles;
 import org.estafette.actor.checkpoint.StoredCheckpoint;
 import org.estafette.actor.checkpoint.Verification;
 import org.estafette.actor.record.RunFolder;
+import org.estafette.actor.session.CheckpointLocator;
 import org.estafette.algorithm.path.ModuleStore;
 import org.estafette.algorithm.path.PathShape;
 import org.estafette.format.safetensors.SafetensorsFile;

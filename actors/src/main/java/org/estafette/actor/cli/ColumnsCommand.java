@@ -3,10 +3,11 @@ package org.estafette.actor.cli;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.Request;
+import org.estafette.actor.config.Settings;
 import org.estafette.algorithm.method.OptionValues;
 import org.estafette.format.data.TableColumns;
 import org.estafette.format.data.TableProvider;
@@ -49,10 +50,11 @@ final class ColumnsCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    Map<String, String> settings = table.settings();
-    settings.putAll(TrainingOptions.parse(set));
-    settings.put("data.kind", TableProvider.KIND);
-    OptionValues values = ConfigReader.read(null, settings).data().kind().values();
+    Settings settings =
+        ConfigReader.set(TrainingOptions.parse(set))
+            .over(table.settings())
+            .withDerived("data.kind", TableProvider.KIND, "only a table has columns");
+    OptionValues values = Request.of(settings).resolve().data().kind().values();
     try {
       TableColumns columns =
           TableProvider.ofSite(data.toString(), values, Notices.printer(System.err));

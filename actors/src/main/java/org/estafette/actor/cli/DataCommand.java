@@ -15,9 +15,12 @@ import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.estafette.actor.cli.progress.ProgressDisplay;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.Request;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.feed.Datasets;
 import org.estafette.actor.model.ChatSettings;
+import org.estafette.actor.model.DataSettings;
+import org.estafette.actor.model.FoundSettings;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.format.chat.ChatTally;
@@ -128,13 +131,18 @@ final class DataCommand {
       options.base = base;
       options.tokenizer = tokenizer;
       options.chats = chats;
-      options.set = new ArrayList<>(set);
+      options.set = set;
       if (context != null) {
         TrainingOptions.atLeast(2, "--context", context);
-        options.set.add(ChatSettings.CONTEXT + "=" + context);
       }
-      options.openModel();
-      return options.readWithoutWeights();
+      Request request = options.request();
+      request =
+          request.withGiven(request.given().withOption("--context", ChatSettings.CONTEXT, context));
+      if (model != null) {
+        request = options.withModel(request);
+      }
+      return FoundSettings.ofData(request.withFound(DataSettings.commits(request.resolve())))
+          .resolve();
     }
 
     private void showChats(ChatData found, int length) throws IOException {

@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -16,7 +15,9 @@ import org.estafette.actor.cluster.RouteRequest;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.Processors;
+import org.estafette.actor.config.Request;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.Settings;
 import org.estafette.actor.invitation.GivenInvitation;
 import org.estafette.actor.machine.WorkerDevices;
 import org.estafette.actor.model.BaseSettings;
@@ -126,18 +127,21 @@ final class DoctorCommand implements Callable<Integer> {
       }
       return SelfTest.run();
     }
-    Map<String, String> settings = TrainingOptions.parse(set);
-    if (keys != null) {
-      settings.put("security.keys", TrainingOptions.absolute(keys));
-    }
-    machine.addTo(settings);
+    Settings settings =
+        machine
+            .settings()
+            .over(ConfigReader.set(TrainingOptions.parse(set)))
+            .withOption(
+                "--keys", "security.keys", keys == null ? null : TrainingOptions.absolute(keys));
     boolean joins =
         join != null || !System.getenv().getOrDefault(GivenInvitation.VARIABLE, "").isBlank();
     if (!joins && (machine.workers != null || route.mode != RouteRequest.Mode.AUTO)) {
       throw new ConfigException("--workers and --route describe a join (expected --join too)");
     }
     JoinTarget target = joins ? JoinTarget.of(join, settings, System.getenv()) : null;
-    RunConfig config = ConfigReader.read(conf, settings);
+    Request request =
+        Request.of(conf, target == null ? settings : target.withoutInvitation(settings));
+    RunConfig config = request.resolve();
     jdk();
     flags();
     processors();
@@ -165,8 +169,7 @@ final class DoctorCommand implements Callable<Integer> {
       Optional.ofNullable(target.invitation()).ifPresent(reach::towards);
       int port = ports.size() == 1 ? ports.getFirst() : 0;
       int workers = Objects.requireNonNullElse(machine.workers, 0);
-      new JoinDiagnostics(host, port, workers, route.mode, this::report)
-          .diagnose(target, conf, settings);
+      new JoinDiagnostics(host, port, workers, route.mode, this::report).diagnose(target, request);
     }
     System.out.println(
         problems == 0 ? "all well" : problems + (problems == 1 ? " problem" : " problems"));

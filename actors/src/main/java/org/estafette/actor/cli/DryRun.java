@@ -3,9 +3,8 @@ package org.estafette.actor.cli;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;
-import org.estafette.actor.plan.Circumstance;
-import org.estafette.actor.plan.Facts;
 import org.estafette.actor.run.RunParts;
+import org.estafette.actor.session.MachineSetup;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.notice.Notice;
 import picocli.CommandLine;
@@ -23,8 +22,7 @@ public final class DryRun {
   public static RunParts open(List<String> arguments, Consumer<Notice> notices) throws IOException {
     TrainingOptions options = new TrainingOptions();
     new CommandLine(options).parseArgs(arguments.toArray(String[]::new));
-    MachineSetup setup =
-        new MachineSetup(options, true, false, 0, Facts.of(Circumstance.OPEN_LENGTH));
+    MachineSetup setup = MachineSetup.inThisJvm(FolderChoice.start(options, options.request()));
     SettingNotes.of(options, setup.run().config()).forEach(notices);
     return setup.fit(ReadProgress.NONE, notices);
   }

@@ -3,19 +3,18 @@ package org.estafette.actor.cli;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.IntConsumer;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.estafette.actor.checkpoint.StoredCheckpoint;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.LossSection;
 import org.estafette.actor.config.ModelSection;
+import org.estafette.actor.config.Request;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.Settings;
 import org.estafette.actor.engine.MappedModel;
 import org.estafette.actor.feature.core.CoreEngine;
 import org.estafette.actor.feed.DataUse;
@@ -28,6 +27,9 @@ import org.estafette.actor.run.RunBuilder;
 import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.score.Scoring;
+import org.estafette.actor.session.CheckpointLocator;
+import org.estafette.actor.session.PretrainedModel;
+import org.estafette.actor.session.StoredModel;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.CountedValidation;
 import org.estafette.algorithm.data.Dataset;
@@ -127,15 +129,18 @@ final class EvaluateCommand implements Callable<Integer> {
   boolean json;
 
   /** The settings of {@code --set}, without those that {@link #inference} stands for. */
-  private Map<String, String> given = Map.of();
+  private static final String OTHER_DATA = "the run's value was meant for its own data";
+
+  private Settings given = Settings.NONE;
 
   /** What {@code --data} names, if that is a run. */
   private @Nullable HeldOutData heldOut;
 
   @Override
   public Integer call() throws Exception {
-    given = TrainingOptions.parse(set);
-    inference.takeFrom(given);
+    var pairs = TrainingOptions.parse(set);
+    inference.takeFrom(pairs);
+    given = ConfigReader.set(pairs);
     try (var _ = inference.begin()) {
       return evaluate();
     }
@@ -167,15 +172,14 @@ final class EvaluateCommand implements Callable<Integer> {
     }
     StoredCheckpoint checkpoint = CheckpointLocator.open(location);
     Path conf = configOf(checkpoint);
-    RunConfig config =
-        ConfigReader.recorded(conf, settingsOfRun(ConfigReader.recorded(conf, Map.of())));
+    RunConfig config = ConfigReader.recorded(conf, settingsOfRun(ConfigReader.recorded(conf)));
     if (core && !EngineKind.of(config).hasCore()) {
       throw StoredCore.none(location);
     }
     if (EngineKind.of(config) == EngineKind.SCRIPT) {
       return evaluateScriptsModel(checkpoint.folder());
     }
-    List<String> trained = ConfigReader.recorded(conf, Map.of()).data().paths();
+    List<String> trained = ConfigReader.recorded(conf).data().paths();
     boolean other = !config.data().paths().equals(trained);
     if (other && config.data().paths().stream().anyMatch(trained::contains)) {
       System.err.println(
@@ -198,7 +202,7 @@ final class EvaluateCommand implements Callable<Integer> {
     try (RunParts parts = open(config, other)) {
       Modules modules = StateCheckpoints.modules(checkpoint, parts);
       if (modules != null && score.isGiven()) {
-        throw StoredPaths.notOneModel(checkpoint);
+        throw StoredModel.notOneModel(checkpoint);
       }
       if (modules != null) {
         measurePaths(parts, limit(other), modules, checkpoint.folder());
@@ -333,8 +337,7 @@ final class EvaluateCommand implements Callable<Integer> {
   private static StoredCheckpoint ofOwnModel(Path run) throws IOException {
     StoredCheckpoint checkpoint = StoredModel.isExternal(run) ? null : CheckpointLocator.open(run);
     if (checkpoint == null
-        || EngineKind.of(ConfigReader.recorded(configOf(checkpoint), Map.of()))
-            == EngineKind.SCRIPT) {
+        || EngineKind.of(ConfigReader.recorded(configOf(checkpoint))) == EngineKind.SCRIPT) {
       throw new ConfigException(
           "--diagnostic with "
               + run
@@ -347,7 +350,7 @@ final class EvaluateCommand implements Callable<Integer> {
 
   private RunParts partsOf(StoredCheckpoint checkpoint) throws IOException {
     Path conf = configOf(checkpoint);
-    RunConfig trained = ConfigReader.recorded(conf, Map.of());
+    RunConfig trained = ConfigReader.recorded(conf);
     RunConfig config = ConfigReader.recorded(conf, settingsOfRun(trained));
     boolean other = !config.data().path().equals(trained.data().path());
     return open(other ? forOtherData(config) : config, other);
@@ -430,16 +433,13 @@ final class EvaluateCommand implements Callable<Integer> {
               + location
               + " (expected a run, because gradients are compared with its settings)");
     }
-    PretrainedSettings model = PretrainedSettings.of(location, base.folder);
-    Map<String, String> settings = new LinkedHashMap<>(model.defaults());
-    settings.putAll(model.settings());
-    // Nothing is trained: allocate no moments, and activations for one block only.
-    settings.put("inner.optimizer", "sgd");
-    settings.put("model.recompute", "true");
-    if (heldOut != null) {
-      settings.putAll(heldOut.settings(model.folder()));
-    }
-    RunConfig config = ConfigReader.read(null, settings(settings));
+    PretrainedModel model = PretrainedModel.open(Request.of(given), location, base.folder);
+    Settings defaults =
+        (heldOut == null ? Settings.NONE : heldOut.settings(model.folder()))
+            .withDerived("inner.optimizer", "sgd", "a measurement needs no moments")
+            .withDerived(
+                "model.recompute", true, "a measurement needs the activations of one block");
+    RunConfig config = model.addTo(Request.of(settings(defaults))).resolve();
     model.checkTokenizer(config);
     boolean all = heldOut == null;
     try (RunParts parts = open(all ? forOtherData(config) : config, all)) {
@@ -450,7 +450,7 @@ final class EvaluateCommand implements Callable<Integer> {
                 + " on preferences, whose loss compares a model with the one that its training"
                 + " began with (expected a run's folder or one of its checkpoints, or other data)");
       }
-      boolean replaced = given.containsKey("model.init") || given.containsKey("model.adapter");
+      boolean replaced = given.has("model.init") || given.has("model.adapter");
       if (!replaced && canMap(parts, model.folder())) {
         measureMapped(parts, limit(all), model.folder(), location);
       } else {
@@ -466,68 +466,72 @@ final class EvaluateCommand implements Callable<Integer> {
    * one or the model was trained from scratch with its own.
    */
   private RunConfig withChats(RunConfig config) throws IOException {
-    boolean contextGiven = ChatSettings.setsContext(given) || config.model().init().isEmpty();
-    Predicate<String> chosen =
-        key -> key.equals(ChatSettings.CONTEXT) ? contextGiven : config.typed(key);
-    RunConfig read = with(config, ChatSettings.of(config, chosen, true));
-    return contextGiven || !score.isGiven() ? read : with(read, ChatSettings.forLongest(read));
-  }
-
-  private static RunConfig with(RunConfig config, Map<String, String> more) {
-    return more.isEmpty() ? config : ConfigReader.with(config, more);
+    Settings found = ChatSettings.of(config, true);
+    if (given.has(ChatSettings.CONTEXT) || config.model().init().isEmpty()) {
+      return config.with(found.without(ChatSettings.CONTEXT));
+    }
+    RunConfig read = config.with(found);
+    return score.isGiven() ? read.with(ChatSettings.forLongest(read)) : read;
   }
 
   /** Reads data as for any other model: by today's rules, and without the limit of a run. */
   private RunConfig forOtherData(RunConfig config) throws IOException {
-    Predicate<String> chosen =
-        key -> given.keySet().stream().map(ConfigReader::currentName).anyMatch(key::equals);
-    Map<String, String> settings = new LinkedHashMap<>(DataSettings.rules(config, chosen, true));
-    if (!chosen.test("data.max-bytes") && !ConfigReader.isDefault(config, "data.max-bytes")) {
-      settings.put("data.max-bytes", "all");
+    Settings settings = DataSettings.rules(config, true);
+    if (!given.has("data.max-bytes") && !config.hasDefault("data.max-bytes")) {
+      settings = settings.withDerived("data.max-bytes", "all", OTHER_DATA);
     }
-    return withChats(with(config, settings));
+    return withChats(config.with(settings));
   }
 
   private long limit(boolean allByDefault) {
     return batches != null ? batches : allByDefault ? Long.MAX_VALUE : SAMPLE;
   }
 
-  private Map<String, String> settingsOfRun(RunConfig run) throws IOException {
-    Map<String, String> defaults = new LinkedHashMap<>(base.settings(run));
-    // Validation needs neither a transform nor the files that it reads.
-    defaults.put("data.transform", "none");
-    if (run.model().lora().isPresent() && inference.format != null) {
-      defaults.put(ModelSection.BASE.name(), inference.format);
+  private Settings settingsOfRun(RunConfig run) throws IOException {
+    Settings defaults =
+        base.settings(run)
+            .withDerived(
+                "data.transform",
+                "none",
+                "validation needs neither a transform nor the files that it reads");
+    if (run.model().lora().isPresent()) {
+      defaults = defaults.withOption("--base-format", ModelSection.BASE.name(), inference.format);
     }
     String loss = run.loss().otherwise().name();
     if (data != null && (loss.equals(Dpo.NAME) || loss.equals(CrossEntropy.NAME))) {
-      defaults.put("loss.kind", LossSection.AUTO); // The run's --loss was meant for its own data.
+      defaults = defaults.withDerived("loss.kind", LossSection.AUTO, OTHER_DATA);
     }
     data = data == null ? null : DataSettings.asBegun(run, data);
-    Map<String, String> settings = settings(defaults);
+    Settings settings = settings(defaults);
     boolean otherTable =
         TableSettings.apply(run)
-            && settings.containsKey("data.path")
-            && !TrainingOptions.quoted(run.data().path()).equals(settings.get("data.path"));
+            && settings.has("data.path")
+            && !settings.get("data.path").value().equals(run.settings().get("data.path").value());
     return otherTable ? TableSettings.forOtherFile(settings) : settings;
   }
 
-  private Map<String, String> settings(Map<String, String> defaults) throws IOException {
-    Map<String, String> settings = new LinkedHashMap<>(defaults);
-    // A model's loss should not depend on the processor that measures it.
-    settings.put("compute.precision", "float32");
-    settings.putAll(inference.settings());
+  private Settings settings(Settings defaults) throws IOException {
+    Settings own =
+        inference
+            .settings()
+            .over(defaults)
+            .withDerived(
+                "compute.precision",
+                "float32",
+                "a model's loss should not depend on the processor that measures it");
     if (inference.engine.equals("auto") && (gradients || diagnostics.choose())) {
-      settings.put("engine", "java"); // Only it can measure these.
+      own = own.withDerived("engine", "java", "only the built-in engine can measure this");
     }
-    settings.putAll(chats.settings());
-    settings.putAll(score.settings());
-    settings.putAll(given);
-    if (data != null) {
-      settings.put(
-          "data.path", TrainingOptions.dataSetting(DataSettings.pinned(data, SplitUse.MEASURING)));
-    }
-    return settings;
+    return given
+        .over(score.settings())
+        .over(chats.settings())
+        .over(own)
+        .withOption(
+            "--data",
+            "data.path",
+            data == null
+                ? null
+                : TrainingOptions.dataSetting(DataSettings.pinned(data, SplitUse.MEASURING)));
   }
 
   private static RunParts open(RunConfig config, boolean validationOnly)

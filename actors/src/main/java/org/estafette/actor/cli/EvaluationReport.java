@@ -1,5 +1,6 @@
 package org.estafette.actor.cli;
 
+import com.typesafe.config.ConfigUtil;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -38,7 +39,7 @@ record EvaluationReport(
         String.format(
             Locale.ROOT,
             "{\"checkpoint\": %s, \"validation_loss\": %.6f,",
-            TrainingOptions.quoted(model),
+            ConfigUtil.quoteString(model.toString()),
             score.loss()));
     if (score.classifies()) {
       json.append(String.format(Locale.ROOT, " \"validation_accuracy\": %.6f,", score.accuracy()));

@@ -19,6 +19,8 @@ import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.machine.ConfiguredThreads;
 import org.estafette.actor.model.BaseSettings;
 import org.estafette.actor.record.PlainText;
+import org.estafette.actor.session.CheckpointLocator;
+import org.estafette.actor.session.StoredModel;
 import org.estafette.format.gguf.GgufModel;
 import org.estafette.format.gguf.GgufType;
 import org.estafette.format.gguf.NeedsConverterException;
@@ -293,7 +295,7 @@ final class ExportCommand implements Callable<Integer> {
   private static Optional<RunConfig> runOf(ModelFolder folder) {
     Path conf = folder.path().toAbsolutePath().normalize().resolve("../../config.conf").normalize();
     return !StoredModel.isExternal(folder.path()) && Files.isRegularFile(conf)
-        ? Optional.of(ConfigReader.recorded(conf, Map.of()))
+        ? Optional.of(ConfigReader.recorded(conf))
         : Optional.empty();
   }
 

@@ -9,8 +9,10 @@ import java.util.stream.Stream;
 import org.estafette.actor.checkpoint.HeartbeatFile;
 import org.estafette.actor.cli.client.ManagementFile;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.Request;
 import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.session.OpenedRun;
+import org.estafette.actor.session.RunStart;
 
 /** Finds the run that a command starts or resumes, and reads its configuration. */
 final class FolderChoice {
@@ -20,15 +22,11 @@ final class FolderChoice {
    * Opens the run that the options describe: a new one, or an existing one with {@code --resume}.
    */
   static OpenedRun open(TrainingOptions options) throws IOException {
-    return open(options, () -> {});
+    return start(options, options.request()).open();
   }
 
-  /**
-   * As {@link #open(TrainingOptions)}.
-   *
-   * @param complete may add to the options of a new run, once its model is known
-   */
-  static OpenedRun open(TrainingOptions options, Runnable complete) throws IOException {
+  /** The run's folder, and the request with the model and with what the run has begun with. */
+  static RunStart start(TrainingOptions options, Request request) throws IOException {
     if (!options.resume) {
       if (options.out != null && !isNewOrEmpty(options.out)) {
         throw new ConfigException(
@@ -36,21 +34,16 @@ final class FolderChoice {
                 + options.out
                 + " (expected a new or an empty folder; to continue the run in it, add --resume)");
       }
-      options.openModel();
-      complete.run();
-      return OpenedRun.fresh(options.readNew(), options.out, options::readWithData);
+      return new RunStart(options.withModel(request), options.out, null);
     }
-    RunFolder folder = resumed(options);
-    options.openModel(folder.config());
-    return OpenedRun.resumed(folder, options.readWithBase(folder.config()));
+    RunFolder folder = resumed(options, request);
+    return new RunStart(options.withModel(request.resuming(folder.config())), null, folder);
   }
 
   /** The folder that {@code --resume} continues. */
-  static RunFolder resumed(TrainingOptions options) throws IOException {
+  private static RunFolder resumed(TrainingOptions options, Request request) throws IOException {
     Path path =
-        options.out != null
-            ? options.out
-            : newest(Path.of(options.read(null).output().runFolder()));
+        options.out != null ? options.out : newest(Path.of(request.resolve().output().runFolder()));
     try {
       return RunFolder.open(path);
     } catch (IOException e) {

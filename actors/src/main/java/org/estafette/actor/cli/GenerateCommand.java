@@ -25,6 +25,7 @@ import org.estafette.actor.engine.torch.TorchText;
 import org.estafette.actor.machine.EngineChoice;
 import org.estafette.actor.machine.WorkerDevices;
 import org.estafette.actor.model.VocabularyCheck;
+import org.estafette.actor.session.StoredModel;
 import org.estafette.algorithm.model.Generator;
 import org.estafette.algorithm.model.GrowingReader;
 import org.estafette.algorithm.model.Sampling;

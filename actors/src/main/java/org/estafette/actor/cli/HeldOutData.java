@@ -1,18 +1,18 @@
 package org.estafette.actor.cli;
 
-import com.typesafe.config.ConfigRenderOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.IntStream;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.Settings;
 import org.estafette.actor.model.BaseSettings;
 import org.estafette.actor.plan.EngineKind;
+import org.estafette.actor.session.CheckpointLocator;
+import org.estafette.actor.session.StoredModel;
 import org.estafette.algorithm.tokenizer.Tokenizer;
 import org.estafette.format.data.DataSetName;
 import org.estafette.format.model.ModelFolder;
@@ -49,7 +49,7 @@ record HeldOutData(Path folder, RunConfig run) {
     Path folder = Path.of(data.getFirst());
     Path conf = folder.resolve("config.conf");
     return Files.isRegularFile(conf) && Files.isDirectory(folder.resolve("checkpoints"))
-        ? new HeldOutData(folder, ConfigReader.recorded(conf, Map.of()))
+        ? new HeldOutData(folder, ConfigReader.recorded(conf))
         : null;
   }
 
@@ -69,25 +69,23 @@ record HeldOutData(Path folder, RunConfig run) {
    *
    * @throws ConfigException if it has other tokens, by whose hash chats are held out
    */
-  Map<String, String> settings(ModelFolder model) throws IOException {
+  Settings settings(ModelFolder model) throws IOException {
     Path saved = CheckpointLocator.open(folder).folder();
     if (!run.data().isText()
         || EngineKind.of(run) == EngineKind.SCRIPT
         || !hasSameTokens(model, saved)) {
       throw refusal(model.location());
     }
-    Map<String, String> settings = new LinkedHashMap<>();
+    String why = "as in the run whose data is measured";
+    Settings settings = Settings.NONE;
     for (String key : KEYS) {
-      settings.put(
-          key, run.source().getValue("estafette." + key).render(ConfigRenderOptions.concise()));
+      settings = settings.withDerived(key, run.settings().get(key).value().unwrapped(), why);
     }
     // The model may have another chat template. If the base has moved, the run has its own copy.
     String tokenizer = BaseSettings.tokenizer(run);
     boolean moved = Path.of(tokenizer).isAbsolute() && !Files.exists(Path.of(tokenizer));
-    settings.put(
-        "data.tokenizer",
-        moved ? TrainingOptions.absolute(saved) : TrainingOptions.quoted(tokenizer));
-    return settings;
+    return settings.withDerived(
+        "data.tokenizer", moved ? TrainingOptions.absolute(saved) : tokenizer, why);
   }
 
   private static boolean hasSameTokens(ModelFolder model, Path checkpoint) throws IOException {

@@ -1,11 +1,9 @@
 package org.estafette.actor.cli;
 
-import com.typesafe.config.ConfigUtil;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
+import org.estafette.actor.config.Settings;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -68,13 +66,10 @@ final class HostCommand implements Callable<Integer> {
     if (parent != null) {
       NodeCommand.exitWithParent(parent);
     }
-    Map<String, String> own = new HashMap<>();
-    if (device != null) {
-      own.put("device", ConfigUtil.quoteString(device));
-    }
-    if (engine != null) {
-      own.put("engine", engine);
-    }
+    Settings own =
+        Settings.NONE
+            .withOption("--device", "device", device)
+            .withOption("--engine", "engine", engine);
     ServerProcess process =
         new ServerProcess(
             run, id, join, 0, driver, List.of(role), own, resumeWith, plain, json, verbose);

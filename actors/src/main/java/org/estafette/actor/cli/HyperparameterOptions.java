@@ -3,11 +3,15 @@ package org.estafette.actor.cli;
 import java.math.BigDecimal;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.Set;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.ModelSection;
+import org.estafette.actor.config.Request;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.Settings;
+import org.estafette.algorithm.model.lora.LoraConfig;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -15,7 +19,7 @@ import picocli.CommandLine.Option;
 final class HyperparameterOptions {
   static final String RATE = "inner.rate";
   static final String BATCH = "model.batch";
-  static final String ACCUMULATE = "model.accumulate";
+
   static final String CONTEXT = "model.context";
   static final String RANK = "model.lora.rank";
 
@@ -106,46 +110,41 @@ final class HyperparameterOptions {
     }
   }
 
-  /** The settings that tuning may see: all but the rate. */
-  Map<String, String> settings() {
-    Map<String, String> settings = new LinkedHashMap<>();
-    Optional.ofNullable(batch).ifPresent(n -> settings.put(BATCH, n.toString()));
-    Optional.ofNullable(context).ifPresent(n -> settings.put(CONTEXT, n.toString()));
-    Optional.ofNullable(rank).ifPresent(n -> settings.put(RANK, n.toString()));
-    return settings;
+  Settings settings() {
+    return Settings.NONE
+        .withOption("--lr", RATE, rate)
+        .withOption("--batch", BATCH, batch)
+        .withOption("--context", CONTEXT, context)
+        .withOption("--rank", RANK, rank);
   }
 
-  /**
-   * Puts the rate and the step into a configuration. The rate comes after tuning, for which a rate
-   * on the command line would ask for AdamW.
-   *
-   * @param divided whether the user has set {@code model.accumulate}. If not, a value above 1 is
-   *     what a resumed run needed to fit into memory, and is found anew.
-   */
-  RunConfig applyTo(RunConfig tuned, boolean divided) {
-    Map<String, String> settings = new LinkedHashMap<>();
-    if (rate != null) {
-      checkRate(rate, tuned.inner().optimizer().name());
-      settings.put(RATE, rate.toString());
+  /** A rank needs a model or a file with adapters, and cannot change in a run that has begun. */
+  void checkRank(Request request) {
+    if (rank == null) {
+      return;
     }
-    int parts = tuned.model().accumulate();
-    if (batch != null && parts > 1) {
-      if (divided && batch % parts != 0) {
+    if (!request.isNew()) {
+      int begun = request.asBegun().model().lora().map(LoraConfig::rank).orElse(0);
+      if (begun != rank) {
         throw new ConfigException(
-            "--batch "
-                + batch
-                + " with model.accumulate = "
-                + parts
-                + " (expected a multiple of "
-                + parts
-                + ": --batch is the whole step, and model.accumulate the number of its parts)");
+            "--rank "
+                + rank
+                + " for a run that "
+                + (begun == 0 ? "trains all weights" : "began with rank " + begun)
+                + " (expected no --rank with --resume, or a new run)");
       }
-      settings.put(divided ? BATCH : ACCUMULATE, String.valueOf(divided ? batch / parts : 1));
+    } else if (request.known().model() == null) {
+      ModelSection ofFile = request.withGiven(request.given().without(RANK)).resolve().model();
+      if (ofFile.init().isEmpty() || ofFile.lora().isEmpty()) {
+        throw new ConfigException(
+            "--rank " + rank + " without a model to adapt (expected --model MODEL as well)");
+      }
     }
-    return settings.isEmpty() ? tuned : ConfigReader.with(tuned, settings);
   }
 
-  private void checkRate(double given, String optimizer) {
+  void checkRate(RunConfig config) {
+    double given = Objects.requireNonNullElse(rate, 0.0);
+    String optimizer = config.inner().optimizer().name();
     if (given >= RUINOUS_RATE && Set.of("adamw", "muon").contains(optimizer)) {
       int exponent = (int) Math.log10(given);
       String digits =

@@ -1,12 +1,12 @@
 package org.estafette.actor.cli;
 
 import java.io.IOException;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ModelSection;
 import org.estafette.actor.config.Processors;
+import org.estafette.actor.config.Settings;
 import org.estafette.actor.engine.MappedModel;
 import org.estafette.actor.machine.ConfiguredThreads;
 import org.estafette.device.ComputePrecision;
@@ -41,13 +41,10 @@ final class InferenceOptions {
   String engine = "auto";
 
   /** The keys that say where to compute. A run's engine was that of the machine that trained it. */
-  Map<String, String> settings() {
-    Map<String, String> settings = new LinkedHashMap<>();
-    settings.put("engine", Processors.Engine.named(engine).toString());
-    if (device != null) {
-      settings.put("device", TrainingOptions.quoted(device));
-    }
-    return settings;
+  Settings settings() {
+    return Settings.NONE
+        .withOption("--engine", "engine", Processors.Engine.named(engine).toString())
+        .withOption("--device", "device", device);
   }
 
   /**

@@ -85,7 +85,7 @@ final class InviteCommand implements Callable<Integer> {
     Instant expiry = expires == null ? null : expiry(expires);
     out.check();
     RunFolder folder = folder();
-    RunConfig config = ConfigReader.recorded(folder.config(), Map.of());
+    RunConfig config = ConfigReader.recorded(folder.config());
     if (!config.network().gateway().enabled()) {
       throw noGateway(folder);
     }

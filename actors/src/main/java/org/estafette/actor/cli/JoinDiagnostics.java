@@ -1,15 +1,14 @@
 package org.estafette.actor.cli;
 
-import com.typesafe.config.ConfigRenderOptions;
-import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.estafette.actor.cluster.JoinCheck;
 import org.estafette.actor.cluster.RouteRequest;
 import org.estafette.actor.cluster.WorkerRole;
 import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.Request;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.Settings;
 import org.estafette.actor.discovery.AddressProbe;
 import org.estafette.actor.discovery.AddressSource;
 import org.estafette.actor.discovery.AddressSources;
@@ -32,19 +31,24 @@ record JoinDiagnostics(
   private static final int PROBE_MILLIS = 3000;
 
   /**
-   * @param conf configuration of this node; null for the defaults
-   * @param given the settings of this node
+   * @param request the settings of this node
    */
-  void diagnose(JoinTarget target, @Nullable Path conf, Map<String, String> given) {
-    Map<String, String> settings = conf == null ? new LinkedHashMap<>() : ofNode(conf);
-    settings.put("akka.loglevel", "OFF");
-    settings.put("cluster.timeout", "1ms"); // A gateway that does not answer is not waited for.
-    settings.putAll(given);
+  void diagnose(JoinTarget target, Request request) {
+    Settings settings =
+        request
+            .given()
+            .over(
+                ConfigReader.set(Map.of("akka.loglevel", "OFF"))
+                    .withDerived(
+                        "cluster.timeout",
+                        "1ms",
+                        "a gateway that does not answer is not waited for"))
+            .over(ofNode(request.file()));
     if (target.invitation() != null) {
       check(target, host, settings);
       return;
     }
-    RunConfig config = ConfigReader.read(null, settings);
+    RunConfig config = Request.of(settings).resolve();
     List<HostPort> found;
     try (AddressSource source = AddressSources.parse(target.where(), config.source())) {
       found = source.lookUp();
@@ -59,19 +63,13 @@ record JoinDiagnostics(
   }
 
   /** The keys of a file that concern a joining node. The others are the run's to choose. */
-  private static Map<String, String> ofNode(Path conf) {
-    Map<String, String> settings = new LinkedHashMap<>();
-    for (var entry : ConfigReader.read(conf, Map.of()).source().entrySet()) {
-      String key = entry.getKey().replaceFirst("^estafette\\.", "");
-      if (key.startsWith("akka.")
-          || (key.matches("(cluster|channel|security)\\..*") && ConfigReader.sets(conf, key))) {
-        settings.put(key, entry.getValue().render(ConfigRenderOptions.concise()));
-      }
-    }
-    return settings;
+  private static Settings ofNode(@Nullable Settings file) {
+    return file == null
+        ? Settings.NONE
+        : file.filter(s -> s.key().matches("(cluster|channel|security)\\..*"));
   }
 
-  private void diagnose(HostPort one, Map<String, String> settings, boolean tls) {
+  private void diagnose(HostPort one, Settings settings, boolean tls) {
     String self;
     try {
       self = host.equals("auto") ? LocalAddress.towards(one) : host;
@@ -86,7 +84,7 @@ record JoinDiagnostics(
     }
   }
 
-  private void check(JoinTarget target, String self, Map<String, String> settings) {
+  private void check(JoinTarget target, String self, Settings settings) {
     String key = "doctor-" + ProcessHandle.current().pid();
     WorkerRole.Plan plan =
         new WorkerRole.Plan(

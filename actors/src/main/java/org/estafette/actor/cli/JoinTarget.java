@@ -2,7 +2,8 @@ package org.estafette.actor.cli;
 
 import java.util.Map;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.Request;
+import org.estafette.actor.config.Settings;
 import org.estafette.actor.invitation.GivenInvitation;
 import org.estafette.actor.invitation.Invitation;
 import org.jspecify.annotations.Nullable;
@@ -17,15 +18,15 @@ record JoinTarget(String where, @Nullable Invitation invitation) {
   /**
    * The option comes first, then {@code cluster.join}, then the environment.
    *
-   * @param settings of the node, from which an invitation in {@code cluster.join} is removed
+   * @param settings of the node
    * @throws ConfigException if none of them names a run, or the invitation is damaged
    */
   static JoinTarget of(
-      @Nullable String option, Map<String, String> settings, Map<String, String> environment) {
+      @Nullable String option, Settings settings, Map<String, String> environment) {
     String given = given(option, settings);
     Invitation invitation = GivenInvitation.find(given, environment).orElse(null);
     if (invitation != null) {
-      settings.keySet().removeIf(key -> ConfigReader.currentName(key).equals("cluster.join"));
+
       return new JoinTarget(invitation.addresses().getFirst().toString(), invitation);
     }
     if (given.isEmpty()) {
@@ -41,12 +42,17 @@ record JoinTarget(String where, @Nullable Invitation invitation) {
 
   /** Whether any of them names a run. */
   static boolean isGiven(
-      @Nullable String option, Map<String, String> settings, Map<String, String> environment) {
+      @Nullable String option, Settings settings, Map<String, String> environment) {
     return !given(option, settings).isEmpty()
         || !environment.getOrDefault(GivenInvitation.VARIABLE, "").isBlank();
   }
 
-  private static String given(@Nullable String option, Map<String, String> settings) {
-    return option != null ? option : ConfigReader.read(null, settings).network().cluster().join();
+  /** An invitation in {@code cluster.join} is a secret, which must reach no log or endpoint. */
+  Settings withoutInvitation(Settings settings) {
+    return invitation == null ? settings : settings.without("cluster.join");
+  }
+
+  private static String given(@Nullable String option, Settings settings) {
+    return option != null ? option : Request.of(settings).resolve().network().cluster().join();
   }
 }

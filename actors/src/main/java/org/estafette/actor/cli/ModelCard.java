@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.estafette.actor.config.ConfigException;
@@ -19,6 +18,7 @@ import org.estafette.actor.record.PlainText;
 import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.record.Summary;
 import org.estafette.actor.record.TaskScores;
+import org.estafette.actor.session.StoredModel;
 import org.estafette.format.data.DataSetName;
 import org.estafette.format.hub.HubName;
 import org.estafette.format.model.ModelFolder;
@@ -55,7 +55,7 @@ final class ModelCard {
     Path conf = StoredModel.runConfig(given).orElse(null);
     if (conf != null) {
       try {
-        describe(ConfigReader.recorded(conf, Map.of()), new RunFolder(conf.resolveSibling("")));
+        describe(ConfigReader.recorded(conf), new RunFolder(conf.resolveSibling("")));
       } catch (ConfigException | IOException e) {
         cautions.accept("the card lacks the run's settings or figures: " + e.getMessage());
       }

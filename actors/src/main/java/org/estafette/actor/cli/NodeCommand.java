@@ -6,9 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import org.estafette.actor.cli.progress.NodeDisplay;
@@ -21,6 +19,8 @@ import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.CoreSection;
 import org.estafette.actor.config.Processors;
+import org.estafette.actor.config.Request;
+import org.estafette.actor.config.Settings;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.invitation.Invitation;
 import org.estafette.actor.invitation.Pairing;
@@ -180,42 +180,30 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
     } else {
       EngineOffer.enable(System.out, plain, false);
     }
-    Map<String, String> overrides = new LinkedHashMap<>(TrainingOptions.parse(set));
-    if (parent != null) {
-      overrides.put("cluster.rejoin-within", "0s"); // Its launcher replaces it.
-    }
+
     if (waitingParent != null) {
       exitWithParent(waitingParent);
       WaitingNode.forgetNamesSoon();
-      // It holds its model through a short break. After that, its parent waits for less.
-      overrides.putIfAbsent("cluster.rejoin-within", "30s");
-      overrides.putIfAbsent("cluster.timeout", "5s");
-    }
-    if (program.given()) {
-      overrides.putIfAbsent("stages.count", "1"); // A program holds its whole model.
     }
     if (modules) {
       refuseOptionsOfWorkers();
     }
-    machine.addTo(overrides);
+
     if (region.given() && (modules || standby != null)) {
       throw new ConfigException(
           (modules ? "--modules" : "--standby")
               + " with a region (expected none: such a node has no workers); a second node with"
               + " --region-server stands by for a region's server");
     }
-    region.addTo(overrides);
-    if (keys != null) {
-      overrides.put("security.keys", TrainingOptions.absolute(keys));
-    }
+    Settings given = settings();
     if (standby == null) {
       // A paired machine would otherwise learn of a wrong setting only at its next run.
-      ConfigReader.read(null, overrides);
+      Request.of(given).resolve();
     }
-    if (!JoinTarget.isGiven(join, overrides, System.getenv()) && Files.exists(Pairing.file())) {
+    if (!JoinTarget.isGiven(join, given, System.getenv()) && Files.exists(Pairing.file())) {
       return asPaired(null);
     }
-    JoinTarget target = JoinTarget.of(join, overrides, System.getenv());
+    JoinTarget target = JoinTarget.of(join, given, System.getenv());
     Invitation invitation = target.invitation();
     if (invitation != null
         && invitation.isPairing()
@@ -234,11 +222,19 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
             "--standby with --route tls (expected the direct route: a standby is a member of the"
                 + " cluster)");
       }
-      return StandbyLoop.run(standby, invitation == null ? where : null, host, port, overrides);
+      return StandbyLoop.run(
+          standby, invitation == null ? where : null, host, port, target.withoutInvitation(given));
     }
-    if (parent == null) {
-      overrides.putIfAbsent(CoreSection.WEAK.name(), "[]"); // The run's are the coordinator's own.
-    }
+    Settings overrides =
+        target
+            .withoutInvitation(given)
+            .over(
+                parent != null
+                    ? Settings.NONE
+                    : Settings.NONE.withDerived(
+                        CoreSection.WEAK.name(),
+                        List.of(),
+                        "the run's weak workers are the coordinator's own"));
     String name = key != null ? key : defaultName();
     Path log = logTo(name);
     try (Preloader _ = new Preloader(!modules && !program.given());
@@ -302,8 +298,7 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
   }
 
   private void refuseOptionsOfWorkers() throws IOException {
-    Map<String, String> settings = new LinkedHashMap<>();
-    machine.addTo(settings);
+    Settings settings = machine.settings();
     if (!settings.isEmpty() || machine.workers != null || standby != null || program.given()) {
       throw new ConfigException(
           "--modules with "
@@ -320,16 +315,41 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
     return machine.workers != null ? machine.workers : program.given() ? 1 : 0;
   }
 
+  private Settings settings() throws IOException {
+    Settings defaults = Settings.NONE;
+    if (waitingParent != null) {
+      String why =
+          "a paired node holds its model through a short break, and then waits for the next run";
+      defaults =
+          defaults
+              .withDerived("cluster.rejoin-within", "30s", why)
+              .withDerived("cluster.timeout", "5s", why);
+    }
+    if (program.given()) {
+      defaults = defaults.withDerived("stages.count", 1, "a program holds its whole model");
+    }
+    Settings all =
+        machine
+            .settings()
+            .over(region.settings())
+            .over(ConfigReader.set(TrainingOptions.parse(set)))
+            .over(defaults)
+            .withOption(
+                "--keys", "security.keys", keys == null ? null : TrainingOptions.absolute(keys));
+    return parent == null
+        ? all
+        : all.withDerived("cluster.rejoin-within", "0s", "its launcher replaces this process");
+  }
+
   /** The training processes, whose output goes next to this node's log. */
-  private Processes processes(
-      String name, @Nullable Path log, long run, Map<String, String> overrides) {
+  private Processes processes(String name, @Nullable Path log, long run, Settings overrides) {
     String own = System.getProperty("estafette.log");
     Path logFile = log != null ? log : Path.of(own != null ? own : "estafette.log");
     Path folder = logFile.toAbsolutePath().resolveSibling("");
     // Under a launcher the folder is the run's; otherwise later runs may share it.
     String prefix =
         own != null && log == null ? name : "node-" + name + "-" + Long.toHexString(run);
-    Processors machine = ConfigReader.read(null, overrides).device();
+    Processors machine = Request.of(overrides).resolve().device();
     return program.processes(folder, prefix + "-", ProcessShare.of(machine, workers()));
   }
 

@@ -84,7 +84,7 @@ final class OptionNames {
     String word = "(?<![^\\s(])(?<!--set |--range )(?:estafette\\.)?" + quoted;
     String text =
         message.replaceAll(
-            word + " = .* \\(--set " + quoted + "\\); expected (.*)",
+            word + " = .* \\(" + name + "\\); expected (.*)",
             Matcher.quoteReplacement(given) + " (expected $1)");
     // A key such as "tokens" is an ordinary word too.
     return key.contains(".")

@@ -15,7 +15,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.estafette.actor.cluster.LocalFacts;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.Request;
 import org.estafette.actor.config.WholeNumber;
 import org.estafette.actor.invitation.GatewayAddress;
 import org.estafette.actor.invitation.Invitation;
@@ -81,9 +81,7 @@ final class PairedNode {
       }
       NodeCommand node = new NodeCommand();
       new CommandLine(node).parseArgs(words(limits).toArray(String[]::new));
-      Map<String, String> settings = new HashMap<>();
-      node.machine.addTo(settings);
-      ConfigReader.read(null, settings);
+      Request.of(node.machine.settings()).resolve();
     } catch (CommandLine.ParameterException | ConfigException e) {
       throw new ConfigException(file + ": " + e.getMessage());
     }

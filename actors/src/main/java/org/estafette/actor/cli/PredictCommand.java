@@ -14,6 +14,7 @@ import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.engine.TablePredictor;
 import org.estafette.actor.feed.TableSettings;
+import org.estafette.actor.session.CheckpointLocator;
 import org.estafette.format.data.PredictionTable;
 import org.estafette.format.data.TableColumns;
 import org.estafette.notice.Notices;
@@ -100,6 +101,7 @@ final class PredictCommand implements Callable<Integer> {
       throw new ConfigException(
           "there is no " + conf + ": predict needs the run folder that the checkpoint belongs to");
     }
-    return ConfigReader.recorded(conf, TableSettings.forOtherFile(TrainingOptions.parse(set)));
+    return ConfigReader.recorded(
+        conf, TableSettings.forOtherFile(ConfigReader.set(TrainingOptions.parse(set))));
   }
 }

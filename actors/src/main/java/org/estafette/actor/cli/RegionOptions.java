@@ -1,7 +1,7 @@
 package org.estafette.actor.cli;
 
-import java.util.Map;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.Settings;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -24,7 +24,7 @@ final class RegionOptions {
     return member != null || server != null;
   }
 
-  void addTo(Map<String, String> settings) {
+  Settings settings() {
     if (member != null && server != null && !member.equals(server)) {
       throw new ConfigException(
           "--region "
@@ -34,9 +34,11 @@ final class RegionOptions {
               + " (expected only one of them: a node is in one region)");
     }
     String name = server != null ? server : member;
-    if (name != null) {
-      settings.put("regions.join", TrainingOptions.quoted(name));
-      settings.put("regions.serve", String.valueOf(server != null));
-    }
+    String option = server != null ? "--region-server" : "--region";
+    return name == null
+        ? Settings.NONE
+        : Settings.NONE
+            .withOption(option, "regions.join", name)
+            .withOption(option, "regions.serve", server != null);
   }
 }

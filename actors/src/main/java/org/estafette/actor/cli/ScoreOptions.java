@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.EvaluationSection;
+import org.estafette.actor.config.Settings;
 import org.estafette.actor.record.Json;
 import org.estafette.actor.record.ScoreWarnings;
 import org.estafette.actor.record.TaskScore;
@@ -69,31 +70,31 @@ final class ScoreOptions {
   }
 
   /** The keys of these options, in place of those that the model's run had. */
-  Map<String, String> settings() {
-    return score == null ? Map.of() : settings(score, tokens);
+  Settings settings() {
+    return score == null ? Settings.NONE : settings(score, tokens);
   }
 
   /**
    * The keys that {@code --score} and {@code --answer-tokens} stand for, as far as they are given.
    */
-  static Map<String, String> settings(@Nullable String score, @Nullable Integer tokens) {
-    Map<String, String> settings = new LinkedHashMap<>(score == null ? Map.of() : settings(score));
+  static Settings settings(@Nullable String score, @Nullable Integer tokens) {
+
     if (tokens != null) {
       TrainingOptions.atLeast(1, "--answer-tokens", tokens);
-      settings.put("evaluation.answer-tokens", tokens.toString());
     }
-    return settings;
+    return (score == null ? Settings.NONE : settings(score))
+        .withOption("--answer-tokens", "evaluation.answer-tokens", tokens);
   }
 
-  private static Map<String, String> settings(String score) {
+  private static Settings settings(String score) {
     check(score);
     boolean reward = EvaluationSection.isReward(score);
     int colon = score.lastIndexOf(':');
     String located =
         reward ? Path.of(score.substring(0, colon)).toAbsolutePath() + score.substring(colon) : "";
-    return Map.of(
-        "evaluation.score", TrainingOptions.quoted(reward ? "" : score),
-        "evaluation.reward", TrainingOptions.quoted(located));
+    return Settings.NONE
+        .withOption("--score", "evaluation.score", reward ? "" : score)
+        .withOption("--score", "evaluation.reward", located);
   }
 
   private static void check(String score) {

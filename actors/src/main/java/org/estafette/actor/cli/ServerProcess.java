@@ -6,7 +6,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -17,6 +16,7 @@ import org.estafette.actor.cluster.Node;
 import org.estafette.actor.cluster.StandbyRole;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.Settings;
 import org.estafette.actor.discovery.HostPort;
 import org.estafette.actor.plan.EngineKind;
 import org.estafette.actor.protocol.RunEnd;
@@ -52,7 +52,7 @@ record ServerProcess(
     int port,
     @Nullable Path driver,
     List<String> roles,
-    Map<String, String> overrides,
+    Settings overrides,
     @Nullable String resumeWith,
     boolean plain,
     boolean json,

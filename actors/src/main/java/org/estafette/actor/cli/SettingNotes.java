@@ -2,15 +2,17 @@ package org.estafette.actor.cli;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.Explanation;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.model.BaseSettings;
+import org.estafette.actor.plan.UnusedKeys;
 import org.estafette.format.model.ModelArchitecture;
 import org.estafette.notice.Notice;
 
-/** Says where a setting of a new run does not do what users take it to do. */
+/** Tells users what their settings do, where that is not what they would expect. */
 final class SettingNotes {
   private static final String OPTIMIZER = "inner.optimizer";
 
@@ -26,12 +28,12 @@ final class SettingNotes {
     if (options.resume) {
       return notes;
     }
-    boolean ownRate = options.userSets(HyperparameterOptions.RATE);
+    boolean ownRate = config.settings().givenBy(HyperparameterOptions.RATE).isUser();
     if (options.model != null && !options.adapters() && config.model().lora().isPresent()) {
       String kept =
           Stream.of(HyperparameterOptions.RATE, "model.lora.alpha", "model.lora.targets")
               .filter(key -> key.startsWith("inner.") || config.model().loraConfig().isEmpty())
-              .filter(key -> !options.userSets(key))
+              .filter(key -> !config.settings().givenBy(key).isUser())
               .collect(Collectors.joining(", "));
       if (!kept.isEmpty()) {
         notes.add(
@@ -43,7 +45,9 @@ final class SettingNotes {
                     + " has them"));
       }
     }
-    if (options.userSets(OPTIMIZER) && !ownRate && keepsAdamWsRate(options, config)) {
+    if (config.settings().givenBy(OPTIMIZER).isUser()
+        && !ownRate
+        && keepsAdamWsRate(options, config)) {
       notes.add(
           Notice.note(
               "inner.optimizer = "
@@ -67,10 +71,42 @@ final class SettingNotes {
     return notes;
   }
 
+  /**
+   * The answer to {@code --explain}: a paragraph for each key, with what else acts on its value.
+   */
+  static String explain(RunConfig config, List<String> names) {
+    List<String> paragraphs = new ArrayList<>();
+    for (String name : names) {
+      List<String> keys = Explanation.keys(config, name);
+      if (keys.isEmpty()) {
+        paragraphs.add(name + " has no value in this run");
+      }
+      for (String key : keys) {
+        List<String> lines = new ArrayList<>(Explanation.of(config, key));
+        effect(config, key).ifPresent(text -> lines.add(Notice.note(text).indented()));
+        paragraphs.add(String.join("\n", lines));
+      }
+    }
+    return String.join("\n\n", paragraphs);
+  }
+
+  private static Optional<String> effect(RunConfig config, String key) {
+    Optional<String> needs = UnusedKeys.needs(key, config);
+    if (needs.isEmpty()
+        && key.equals(HyperparameterOptions.RATE)
+        && config.number("schedule.scaling") > 1) {
+      return Optional.of(
+          "this is the rate of one worker alone; as others join, it grows towards "
+              + config.source().getString("estafette.schedule.scaling")
+              + " times as much (schedule.scaling)");
+    }
+    return needs.map(what -> "no effect in this run (needs " + what + ")");
+  }
+
   /** Untuned runs are left out: nothing is chosen for them, so nobody expects a suitable rate. */
   private static boolean keepsAdamWsRate(TrainingOptions options, RunConfig config) {
     return (config.tuned() || options.model != null)
         && !NEED_NO_OTHER_RATE.contains(config.inner().optimizer().name())
-        && !ConfigReader.chosenKeys(config).contains(HyperparameterOptions.RATE);
+        && !config.settings().get(HyperparameterOptions.RATE).isTuned();
   }
 }

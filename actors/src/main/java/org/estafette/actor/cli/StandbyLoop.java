@@ -3,9 +3,7 @@ package org.estafette.actor.cli;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -13,6 +11,7 @@ import org.estafette.actor.checkpoint.HeartbeatFile;
 import org.estafette.actor.checkpoint.ServerGenerations;
 import org.estafette.actor.cluster.Node;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.Settings;
 import org.estafette.actor.discovery.HostPort;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.discovery.LocalAddress;
@@ -37,12 +36,11 @@ final class StandbyLoop {
   private final RunFolder folder;
   private final String join;
   private final int port;
-  private final Map<String, String> overrides;
+  private final Settings overrides;
   private final HeartbeatFile heartbeat;
   private final AtomicBoolean stopRequested = new AtomicBoolean();
 
-  private StandbyLoop(
-      Path run, RunFolder folder, String join, int port, Map<String, String> overrides) {
+  private StandbyLoop(Path run, RunFolder folder, String join, int port, Settings overrides) {
     this.run = run;
     this.folder = folder;
     this.join = join;
@@ -57,8 +55,7 @@ final class StandbyLoop {
    * @param given the cluster's address; null for that of the server which the folder names
    * @return the exit status
    */
-  static int run(
-      Path run, @Nullable String given, String host, int port, Map<String, String> settings)
+  static int run(Path run, @Nullable String given, String host, int port, Settings settings)
       throws Exception {
     RunFolder folder;
     try {
@@ -72,16 +69,21 @@ final class StandbyLoop {
         HostPort.parse(join)
             .orElseThrow(() ->
                 new ConfigException("--standby with --join " + join + " (expected one HOST:PORT)"));
-    Map<String, String> overrides = new HashMap<>(settings);
+
     String address = host.equals("auto") ? LocalAddress.towards(at) : host;
-    overrides.put("cluster.host", TrainingOptions.quoted(address));
-    overrides.put("cluster.port", Integer.toString(port));
-    overrides.put("cluster.bind-host", "\"\"");
-    overrides.put("cluster.bind-port", "auto");
-    overrides.put("cluster.join", "\"\"");
-    overrides.putIfAbsent("channel.host", TrainingOptions.quoted(address));
-    overrides.putIfAbsent("channel.port", "0");
-    overrides.putIfAbsent("channel.advertise", "\"\"");
+    String why = "a standby has addresses of its own";
+    Settings overrides =
+        settings
+            .withOption("--host", "cluster.host", address)
+            .withOption("--port", "cluster.port", port)
+            .withDerived("cluster.bind-host", "", why)
+            .withDerived("cluster.bind-port", "auto", why)
+            .withDerived("cluster.join", "", why)
+            .over(
+                Settings.NONE
+                    .withDerived("channel.host", address, why)
+                    .withDerived("channel.port", 0, why)
+                    .withDerived("channel.advertise", "", why));
     System.out.println("  standing by for the run in " + run + " at " + join);
     return new StandbyLoop(run, folder, join, port, overrides).standBy();
   }

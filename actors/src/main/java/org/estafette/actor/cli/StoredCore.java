@@ -18,6 +18,7 @@ import org.estafette.actor.plan.EngineKind;
 import org.estafette.actor.run.RunBuilder;
 import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.StateCheckpoints;
+import org.estafette.actor.session.StoredModel;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.model.Core;
 import org.estafette.format.model.GenerationConfig;
@@ -50,7 +51,7 @@ final class StoredCore implements AutoCloseable {
     if (StoredModel.isExternal(checkpoint) || !Files.isRegularFile(conf)) {
       throw none(checkpoint);
     }
-    RunConfig run = ConfigReader.recorded(conf, Map.of());
+    RunConfig run = ConfigReader.recorded(conf);
     if (!EngineKind.of(run).hasCore()) {
       throw none(checkpoint);
     }

@@ -10,6 +10,8 @@ import java.util.stream.Stream;
 import org.estafette.actor.checkpoint.ModuleFiles;
 import org.estafette.actor.checkpoint.StoredCheckpoint;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.session.CheckpointLocator;
+import org.estafette.actor.session.StoredModel;
 import org.estafette.format.model.ModelFolder;
 import org.estafette.platform.Platform;
 import org.jspecify.annotations.Nullable;
@@ -57,21 +59,6 @@ final class StoredPaths implements AutoCloseable {
     return checkpoints.stream().anyMatch(c -> Files.exists(c.resolve(ModuleFiles.INDEX)));
   }
 
-  /** The error for a command that needs a single model. */
-  static ConfigException notOneModel(StoredCheckpoint checkpoint) throws IOException {
-    StoredPaths paths = new StoredPaths(checkpoint);
-    return new ConfigException(
-        checkpoint.folder()
-            + " has "
-            + paths.count()
-            + " paths, and other programs and runs take a single model; write one with: estafette"
-            + " checkpoint export "
-            + checkpoint.folder()
-            + " TARGET --path P (P from "
-            + paths.range()
-            + "; `generate` shows the path of a prompt)");
-  }
-
   private String range() {
     return "0 to " + (count() - 1);
   }
@@ -87,7 +74,7 @@ final class StoredPaths implements AutoCloseable {
 
   /** The error for a command that was not told which path to take. */
   ConfigException noneChosen() throws IOException {
-    return notOneModel(checkpoint);
+    return StoredModel.notOneModel(checkpoint);
   }
 
   /**

@@ -8,15 +8,18 @@ import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.ConfigWriter;
+import org.estafette.actor.config.Request;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.Settings;
 import org.estafette.actor.plan.Privacy;
 import org.estafette.actor.session.PairedRun;
+import org.estafette.actor.session.PretrainedModel;
 import org.estafette.actor.sweep.Budget;
 import org.estafette.actor.sweep.Goal;
 import org.estafette.actor.sweep.KeyRange;
@@ -116,11 +119,13 @@ final class SweepCommand implements Callable<Integer>, TrainingProgram.Owner {
     }
     PrintStream out = options.json ? System.err : System.out;
     Budget budget = Budget.of(trials, time);
-    Path begun = options.resume ? begun() : null;
-    try (SweepFolder folder = begun == null ? create(budget, out) : SweepFolder.open(begun)) {
+    Request request = options.request();
+    Path begun = options.resume ? begun(request) : null;
+    try (SweepFolder folder =
+        begun == null ? create(request, budget, out) : SweepFolder.open(begun)) {
       SweepPlan plan = folder.plan();
       if (begun != null) {
-        checkUnchanged(folder, plan);
+        checkUnchanged(request, folder, plan);
         plan = budget == null ? plan : plan.with(budget);
         folder.write(plan);
       }
@@ -129,9 +134,9 @@ final class SweepCommand implements Callable<Integer>, TrainingProgram.Owner {
   }
 
   /** The sweep to resume; null if the command describes one that died before it had a folder. */
-  private @Nullable Path begun() throws IOException {
+  private @Nullable Path begun(Request request) throws IOException {
     if (options.out == null) {
-      Path runs = Path.of(options.read(null).output().runFolder());
+      Path runs = Path.of(request.resolve().output().runFolder());
       return SweepFolder.newestIn(runs)
           .orElseThrow(() ->
               new ConfigException("--resume: no sweep in " + runs + "; select one with --out DIR"));
@@ -145,7 +150,8 @@ final class SweepCommand implements Callable<Integer>, TrainingProgram.Owner {
     return SweepFolder.exists(options.out) ? options.out : null;
   }
 
-  private SweepFolder create(@Nullable Budget budget, PrintStream out) throws IOException {
+  private SweepFolder create(Request asked, @Nullable Budget budget, PrintStream out)
+      throws IOException {
     if (ranges.isEmpty()) {
       throw new ConfigException(
           "a sweep without --range (expected at least one, such as --range"
@@ -159,22 +165,26 @@ final class SweepCommand implements Callable<Integer>, TrainingProgram.Owner {
     if (options.conf != null && Files.exists(options.conf) && !Files.isRegularFile(options.conf)) {
       throw new ConfigException(options.conf + " (expected a configuration in a regular file)");
     }
-    options.openModel();
-    RunConfig config = options.read(null);
+    Request request =
+        options.model == null
+            ? asked
+            : PretrainedModel.open(asked, options.model, options.base.folder).addTo(asked);
+    RunConfig config = request.resolve();
+    options.hyperparameters.checkRate(config);
     if (machines) {
-      PairedRun.check(ConfigReader.with(config, Map.of("gateway.machines", "true")))
+      PairedRun.check(config.with(Settings.NONE.withOption("--machines", "gateway.machines", true)))
           .ifPresent(who -> out.println("  machines  " + who));
     }
     SweepPlan plan =
         new SweepPlan(
             Path.of("").toAbsolutePath().toString(),
-            arguments(),
+            arguments(request),
             ranges,
             config.seed(),
             real,
             metric == null ? Goal.LOSS : metric,
             budget == null ? Budget.DEFAULT : budget);
-    check(plan.space());
+    check(request, plan.space());
     if (Privacy.of(config).contains(Privacy.NOISE)) {
       out.println(
           Notice.caution("each trial spends the privacy budget anew; the sweep has no bound")
@@ -185,39 +195,32 @@ final class SweepCommand implements Callable<Integer>, TrainingProgram.Owner {
             ? options.out
             : SweepFolder.below(
                 Path.of(config.output().runFolder()), LocalDateTime.now(ZoneId.systemDefault()));
-    return SweepFolder.create(path, plan, base());
+    return SweepFolder.create(path, plan, base(request.file()));
   }
 
-  private void check(SearchSpace space) {
-    List<String> fixed = new ArrayList<>(options.hyperparameters.given().keySet());
-    options.settings().keySet().forEach(key -> fixed.add(ConfigReader.currentName(key)));
+  private void check(Request request, SearchSpace space) {
     for (KeyRange range : space.ranges()) {
       // With a range of seeds, --seed is only that of the search.
-      if (fixed.contains(range.key()) && !range.key().equals("seed")) {
+      if (request.given().has(range.key()) && !range.key().equals("seed")) {
         throw new ConfigException(
             "--range "
                 + range.key()
                 + ": another option sets this key, too (expected either a range or a value)");
       }
     }
-    List<String> typed = options.set;
-    space.check(values -> {
-      options.set = new ArrayList<>(typed);
-      values.forEach((key, value) -> options.set.add(key + "=" + value));
-      options.read(null);
-    });
-    options.set = typed;
+    space.check(
+        values -> request.withGiven(ConfigReader.set(values).over(request.given())).resolve());
   }
 
   /** A copy of the file, so that editing it does not change the trials that are still to come. */
-  private @Nullable String base() {
-    return options.conf == null ? null : ConfigReader.standalone(options.conf);
+  private static @Nullable String base(@Nullable Settings file) {
+    return file == null ? null : ConfigWriter.standalone(file);
   }
 
   /** The options for the trials, as they were typed. */
-  private List<String> arguments() {
+  private List<String> arguments(Request request) {
     List<String> arguments = TypedOptions.except(OWN, spec);
-    if (machines && !options.userSets("gateway.await-machines")) {
+    if (machines && !request.resolve().settings().has("gateway.await-machines")) {
       // Or a short trial would be over before they have come, and trials would not compare.
       arguments.add("--set=gateway.await-machines=10m");
     }
@@ -225,8 +228,9 @@ final class SweepCommand implements Callable<Integer>, TrainingProgram.Owner {
   }
 
   /** The first command may be repeated with {@code --resume}, but only its budget may differ. */
-  private void checkUnchanged(SweepFolder folder, SweepPlan plan) throws IOException {
-    List<String> changed = new ArrayList<>(arguments());
+  private void checkUnchanged(Request request, SweepFolder folder, SweepPlan plan)
+      throws IOException {
+    List<String> changed = new ArrayList<>(arguments(request));
     changed.removeAll(plan.arguments());
     List<KeyRange> recorded = plan.space().ranges();
     ranges.stream()
@@ -240,7 +244,7 @@ final class SweepCommand implements Callable<Integer>, TrainingProgram.Owner {
     }
     Optional<Path> base = folder.base();
     if (options.conf != null
-        && (base.isEmpty() || !ConfigReader.sameSettings(base.get(), options.conf))) {
+        && (base.isEmpty() || !ConfigReader.file(base.get()).equals(request.file()))) {
       changed.add(options.conf.toString());
     }
     if (!changed.isEmpty()) {

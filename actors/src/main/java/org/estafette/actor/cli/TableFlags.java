@@ -1,9 +1,7 @@
 package org.estafette.actor.cli;
 
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.stream.Collectors;
+import org.estafette.actor.config.Settings;
 import org.estafette.format.data.TableProvider;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -32,28 +30,16 @@ final class TableFlags {
       description = "Columns of categories that look like numbers or identifiers.")
   List<String> categorical = List.of();
 
-  Map<String, String> settings() {
-    Map<String, String> settings = new LinkedHashMap<>();
-    if (label != null) {
-      settings.put("data.kind", TableProvider.KIND);
-      settings.put("data.table.label", TrainingOptions.quoted(label));
-    }
-    put(settings, IGNORE, ignore);
-    put(settings, "data.table.categorical", categorical);
-    return settings;
+  Settings settings() {
+    return Settings.NONE
+        .withOption("--label", "data.kind", label == null ? null : TableProvider.KIND)
+        .withOption("--label", "data.table.label", label)
+        .withOption("--ignore", IGNORE, list(ignore))
+        .withOption("--categorical", "data.table.categorical", list(categorical));
   }
 
-  /** Sets a key to a list of texts, unless there are none. */
-  static void put(Map<String, String> settings, String key, List<String> texts) {
-    if (!texts.isEmpty()) {
-      settings.put(key, list(texts));
-    }
-  }
-
-  /** In HOCON. */
-  static String list(List<String> texts) {
-    return texts.stream()
-        .map(text -> TrainingOptions.quoted(text.strip()))
-        .collect(Collectors.joining(", ", "[", "]"));
+  /** The values of an option that may be repeated; null if it is not given. */
+  static @Nullable List<String> list(List<String> texts) {
+    return texts.isEmpty() ? null : texts.stream().map(String::strip).toList();
   }
 }

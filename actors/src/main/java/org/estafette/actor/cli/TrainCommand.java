@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -17,13 +16,18 @@ import org.estafette.actor.cli.progress.ProgressDisplay;
 import org.estafette.actor.cluster.Coordinator;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.Explanation;
 import org.estafette.actor.config.GatewaySection;
+import org.estafette.actor.config.Preset;
+import org.estafette.actor.config.Request;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.Settings;
 import org.estafette.actor.feed.DataUse;
 import org.estafette.actor.feed.StepBudget;
 import org.estafette.actor.invitation.Invitation;
 import org.estafette.actor.monitor.WorkerStatus;
 import org.estafette.actor.plan.Circumstance;
+import org.estafette.actor.plan.EngineKind;
 import org.estafette.actor.plan.Facts;
 import org.estafette.actor.process.ProcessShare;
 import org.estafette.actor.process.Processes;
@@ -37,10 +41,12 @@ import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.server.RunResult;
 import org.estafette.actor.session.GatewayPlan;
 import org.estafette.actor.session.InvitedRun;
+import org.estafette.actor.session.MachineSetup;
 import org.estafette.actor.session.OpenedRun;
 import org.estafette.actor.session.PairedRun;
 import org.estafette.actor.session.RecordedRun;
 import org.estafette.actor.session.Resumption;
+import org.estafette.actor.session.RunStart;
 import org.estafette.cache.UserCache;
 import org.estafette.kernel.KernelWarmUp;
 import org.estafette.notice.Label;
@@ -81,7 +87,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
   /**
    * A run chooses these keys anew at each start if they have their defaults, unless they are typed.
    */
-  private static final Set<String> PINNED_BY_TYPING = Set.of("cluster.host", "channel.mtu");
+  private static final List<String> PINNED_BY_TYPING = List.of("cluster.host", "channel.mtu");
 
   @Mixin TrainingOptions options = new TrainingOptions();
   private final TrainingProgram program = new TrainingProgram();
@@ -172,6 +178,14 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
   boolean dryRun;
 
   @Option(
+      names = "--explain",
+      paramLabel = "KEY",
+      description =
+          "Print the value that a key would get, where it comes from and why; do not train. May be"
+              + " a section, and may be repeated.")
+  List<String> explained = List.of();
+
+  @Option(
       names = "--verbose",
       description =
           "Also in a fine-tune, print how updates are merged and all that was chosen. The run's log"
@@ -183,47 +197,47 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
     return program;
   }
 
-  /**
-   * Opens the run with the settings that the options stand for.
-   *
-   * @param typed those of {@code --set}
-   * @param section {@code cluster} or {@code gateway}: whose address nodes are given
-   */
-  MachineSetup setUp(List<String> typed, String section) throws IOException {
-    List<String> set = new ArrayList<>(typed);
-    if (invite) {
-      set.add("gateway.enabled=true");
-    }
-    if (machines) {
-      set.add("gateway.machines=true");
-    }
-    if (port != null) {
-      set.add(section + ".port=" + port);
-    }
-    if (host != null) {
-      set.add(section + ".host=" + TrainingOptions.quoted(host));
-    }
-    if (join != null) {
-      set.add("cluster.join=" + TrainingOptions.quoted(join));
-    }
-    if (keys != null) {
-      set.add("security.keys=" + TrainingOptions.absolute(keys));
-    }
-    if (init != null) {
-      set.add("model.init=" + TrainingOptions.nameOrLocation(init));
-    }
-    if (!sites.isEmpty()) {
-      List<String> files =
-          sites.stream().map(f -> f.toAbsolutePath().normalize().toString()).toList();
-      set.add("data.table.sites=" + TableFlags.list(files));
-    }
-    options.set = set;
+  /** Opens the run with the settings that the options stand for. */
+  MachineSetup setUp(Consumer<Notice> screen) throws IOException {
+    Request request = options.request();
+    request = request.withGiven(settings().over(request.given()));
+    RunStart start =
+        FolderChoice.start(options, program.given() ? request.with(Preset.SCRIPT) : request);
+    recallLaunch(start.resumed(), screen);
+    start = new RunStart(withAddress(start.request()), start.out(), start.resumed());
+
     Facts facts =
         Facts.of(Circumstance.OPEN_LENGTH)
             .with(Circumstance.PROGRAM, program.given())
             .with(Circumstance.STANDBY, standby != null);
-    return new MachineSetup(
-        options, !nodesOnly, processes, standby == null ? 0 : standby + 1, facts);
+    return new MachineSetup(start, !nodesOnly, processes, standby == null ? 0 : standby + 1, facts);
+  }
+
+  private Settings settings() {
+    return Settings.NONE
+        .withOption("--invite", "gateway.enabled", invite ? true : null)
+        .withOption("--machines", "gateway.machines", machines ? true : null)
+        .withOption("--join", "cluster.join", join)
+        .withOption("--keys", "security.keys", keys == null ? null : TrainingOptions.absolute(keys))
+        .withOption(
+            "--init", "model.init", init == null ? null : TrainingOptions.nameOrLocation(init))
+        .withOption(
+            "--site",
+            "data.table.sites",
+            TableFlags.list(sites.stream().map(TrainingOptions::absolute).toList()));
+  }
+
+  /** The address is the gateway's if that is enabled, be it by the run's folder or a file. */
+  private Request withAddress(Request request) {
+    if (host == null && port == null) {
+      return request;
+    }
+    String section = request.resolve().network().gateway().enabled() ? "gateway" : "cluster";
+    return request.withGiven(
+        request
+            .given()
+            .withOption("--host", section + ".host", host)
+            .withOption("--port", section + ".port", port));
   }
 
   @Override
@@ -249,7 +263,6 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
             String.join(" ", own)
                 + " with a program of your own (expected the program to set this itself)");
       }
-      options.defaults = TrainingProgram.settings();
     }
     if (machines && !invite && (host != null || port != null)) {
       throw new ConfigException(
@@ -258,17 +271,13 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
               + " says where they dial); the cluster's own are cluster.host and cluster.port");
     }
     PrintStream out = options.json ? System.err : System.out;
+    if (!explained.isEmpty()) {
+      return explainKeys();
+    }
     if (!dryRun) {
       EngineOffer.enable(out, options.plain, true);
     }
-    recallLaunch(Notices.printer(out));
-    List<String> typed = options.set;
-    MachineSetup setup = setUp(typed, invite ? "gateway" : "cluster");
-    if (!invite
-        && (host != null || port != null)
-        && setup.run().config().network().gateway().enabled()) {
-      setup = setUp(typed, "gateway"); // The run's folder or a file has enabled it.
-    }
+    MachineSetup setup = setUp(Notices.printer(out));
     if (!program.given()) {
       setup.use(TrainingProgram.withoutProgram(setup.run(), nodesOnly));
     }
@@ -300,7 +309,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
     }
     SettingNotes.of(options, config).forEach(Notices.printer(out));
     if (dryRun) {
-      return explain(setup, gateway.map(JoinLines::of).orElse(List.of()), out);
+      return describe(setup, gateway.map(JoinLines::of).orElse(List.of()), out);
     }
     if (program.given() && standby == null) {
       return trainInProcesses(run, out);
@@ -312,7 +321,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
           launch(),
           nodesOnly,
           program.command,
-          repeated(),
+          repeated(config),
           options.plain,
           options.json,
           verbose,
@@ -334,9 +343,10 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
   }
 
   /** Keeps what decides who trains. The other options of a launch do not change the result. */
-  void recallLaunch(Consumer<Notice> screen) throws IOException {
-    if (options.resume) {
-      Launch earlier = Launch.of(FolderChoice.resumed(options));
+  private void recallLaunch(@Nullable RunFolder resumed, Consumer<Notice> screen)
+      throws IOException {
+    if (resumed != null) {
+      Launch earlier = Launch.of(resumed);
       if (askedNodesOnly == null && earlier.nodesOnly()) {
         askedNodesOnly = true;
         screen.accept(
@@ -361,7 +371,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
   }
 
   /** What the command that resumes this run must repeat, because the configuration lacks it. */
-  List<String> repeated() {
+  List<String> repeated(RunConfig run) {
     List<String> words = new ArrayList<>(launch().options());
     if (options.plain) {
       words.add("--plain");
@@ -372,17 +382,12 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
     if (verbose) {
       words.add("--verbose");
     }
-    TrainingOptions.parse(options.set)
-        .forEach((key, value) -> {
-          if (PINNED_BY_TYPING.contains(ConfigReader.currentName(key))
-              && value
-                  .replace("\"", "")
-                  .equals(
-                      ConfigReader.reference()
-                          .getString("estafette." + ConfigReader.currentName(key)))) {
-            words.add("--set=" + key + "=" + value.replace("\"", ""));
-          }
-        });
+    for (String key : PINNED_BY_TYPING) {
+      String usual = ConfigReader.reference().getString("estafette." + key);
+      if (run.typed(key) && run.source().getString("estafette." + key).equals(usual)) {
+        words.add("--set=" + key + "=" + usual);
+      }
+    }
     if (program.given()) {
       words.add("--");
       words.addAll(program.command);
@@ -395,8 +400,30 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
     return options.resume ? Optional.empty() : ExpectedTime.ofRun(parts);
   }
 
+  /** Plans the run as {@code --dry-run} does, and prints only the keys that were asked for. */
+  private int explainKeys() throws IOException {
+    if (options.json) {
+      throw new ConfigException(
+          "--explain with --json (expected only one of them: there is no summary)");
+    }
+    explained.forEach(name -> Explanation.check("--explain", name));
+    MachineSetup setup = setUp(_ -> {});
+    RunConfig config = setup.run().config();
+    if (EngineKind.of(config) != EngineKind.SCRIPT) {
+      Runnable endDryRun = UserCache.beginDryRun();
+      try (RunParts parts =
+          setup.fit(new ReadProgressPrinter(System.err, options.plain), _ -> {})) {
+        config = parts.config().with(parts.machine().orElseThrow().savings(parts.config()));
+      } finally {
+        endDryRun.run();
+      }
+    }
+    System.out.println(SettingNotes.explain(config, explained));
+    return ExitStatus.OK.code();
+  }
+
   /** Prints the first lines of the run, and what its memory is for. */
-  private int explain(MachineSetup setup, List<String> gateway, PrintStream out)
+  private int describe(MachineSetup setup, List<String> gateway, PrintStream out)
       throws IOException {
     if (program.given() || options.json) {
       throw new ConfigException(
@@ -516,7 +543,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
       time.ifPresent(display::show);
       Coordinator.Plan plan = run.plan(elsewhere ? 0 : workers, elsewhere ? workers : 0);
       RunResult ended;
-      String resumeWith = SummaryPrinter.resumeArguments(folder, repeated());
+      String resumeWith = SummaryPrinter.resumeArguments(folder, repeated(config));
       ServerOutput output = new ServerOutput(folder, config, out, options.json);
       try (Coordinator coordinator = Coordinator.start(plan);
           WorkerChildren children =

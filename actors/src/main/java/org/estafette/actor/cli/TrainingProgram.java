@@ -4,12 +4,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Stack;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.ConfigWriter;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.model.InitialModel;
 import org.estafette.actor.model.ScriptFiles;
@@ -69,11 +68,6 @@ final class TrainingProgram {
     return new Processes(command, home, folder, prefix, share);
   }
 
-  /** The settings of a run whose model and data come from its processes. */
-  static Map<String, String> settings() {
-    return Map.of("model.kind", "process", "data.kind", "process");
-  }
-
   /** Whether the run's model is unknown until a process has joined. */
   static boolean needsModel(RunConfig config) {
     return EngineKind.of(config) == EngineKind.SCRIPT
@@ -100,13 +94,12 @@ final class TrainingProgram {
       return run;
     }
     Layout layout = InitialModel.layout(Path.of(config.model().init()));
-    return run.with(with(config, layout, Map.of()), run.existing());
+    return run.with(with(config, layout), run.existing());
   }
 
-  private static RunConfig with(RunConfig config, Layout layout, Map<String, String> more) {
-    Map<String, String> model = new LinkedHashMap<>(more);
-    model.put("model.process.tensors", TrainingOptions.quoted(LayoutText.of(layout)));
-    return ConfigReader.with(config, model);
+  private static RunConfig with(RunConfig config, Layout layout) {
+    return config.withDerived(
+        "model.process.tensors", LayoutText.of(layout), "the tensors of your program's model");
   }
 
   /**
@@ -119,15 +112,18 @@ final class TrainingProgram {
       throws IOException {
     Processes.FirstModel first = processes.begin();
     processes.saveFiles(ScriptFiles.in(folder.path()));
-    Map<String, String> model = new LinkedHashMap<>();
+    RunConfig known = with(config, first.layout());
     if (config.model().init().isEmpty()) {
       Path file =
           InitialModel.write(
               folder.path().resolve("init"), first.layout(), first.parameters(), first.config());
-      model.put("model.init", TrainingOptions.absolute(file));
+      known =
+          known.withDerived(
+              "model.init",
+              TrainingOptions.absolute(file),
+              "the parameters that your program began with");
     }
-    RunConfig known = with(config, first.layout(), model);
-    folder.writeConfig(ConfigReader.render(known));
+    folder.writeConfig(ConfigWriter.render(known));
     return known;
   }
 }

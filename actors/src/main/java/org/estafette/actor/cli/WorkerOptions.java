@@ -4,9 +4,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.estafette.actor.config.CoreSection;
 import org.estafette.actor.config.Processors;
+import org.estafette.actor.config.Settings;
+import org.estafette.actor.session.StoredModel;
 import org.estafette.format.data.HubData;
 import org.estafette.format.data.SplitUse;
 import org.jspecify.annotations.Nullable;
@@ -82,44 +83,44 @@ final class WorkerOptions {
   @Option(names = "--engine", paramLabel = "E", description = "auto, java or torch (PyTorch).")
   @Nullable String engine;
 
-  /** Checks the options, and adds their settings. */
-  void addTo(Map<String, String> overrides) throws IOException {
+  /** Checks the options, and returns their settings. */
+  Settings settings() throws IOException {
     if (workers != null) {
       TrainingOptions.atLeast(1, "--workers", workers);
     }
-    if (stages != null) {
-      overrides.put("stages.count", TrainingOptions.countOrWord(stages));
-    }
-    if (core) {
-      overrides.put(CoreSection.TRAINING.name(), "core");
-    }
-    if (data != null) {
-      List<String> folders = new ArrayList<>();
-      for (String given : data) {
-        folders.add(HubData.folder(given, SplitUse.TRAINING_AND_VALIDATION, _ -> {}).toString());
-      }
-      overrides.put("data.path", TrainingOptions.dataSetting(folders));
-    }
-    if (validation != null) {
-      Path folder = HubData.folder(validation, SplitUse.MEASURING, _ -> {});
-      overrides.put("data.validation", TrainingOptions.absolute(folder));
-    }
-    TableFlags.put(overrides, TableFlags.IGNORE, ignore);
-    if (base != null) {
-      overrides.put("model.init", TrainingOptions.nameOrLocation(StoredModel.pinned(base)));
-    }
-    if (engine != null) {
-      overrides.put("engine", Processors.Engine.named(engine).toString());
-    }
-    if (device != null) {
-      overrides.put("device", TrainingOptions.quoted(device));
-    }
     if (memory != null) {
       Processors.checkMemory(memory);
-      overrides.put("compute.memory", memory);
     }
-    if (threads != null) {
-      overrides.put("compute.threads", threads.toString());
+    return Settings.NONE
+        .withOption(
+            "--stages", "stages.count", stages == null ? null : TrainingOptions.countOrWord(stages))
+        .withOption("--core", CoreSection.TRAINING.name(), core ? "core" : null)
+        .withOption("--data", "data.path", data == null ? null : folders(data))
+        .withOption(
+            "--validation",
+            "data.validation",
+            validation == null
+                ? null
+                : TrainingOptions.absolute(HubData.folder(validation, SplitUse.MEASURING, _ -> {})))
+        .withOption("--ignore", TableFlags.IGNORE, TableFlags.list(ignore))
+        .withOption(
+            "--base",
+            "model.init",
+            base == null ? null : TrainingOptions.nameOrLocation(StoredModel.pinned(base)))
+        .withOption(
+            "--engine",
+            "engine",
+            engine == null ? null : Processors.Engine.named(engine).toString())
+        .withOption("--device", "device", device)
+        .withOption("--memory", "compute.memory", memory)
+        .withOption("--threads", "compute.threads", threads);
+  }
+
+  private static Object folders(List<String> given) throws IOException {
+    List<String> folders = new ArrayList<>();
+    for (String one : given) {
+      folders.add(HubData.folder(one, SplitUse.TRAINING_AND_VALIDATION, _ -> {}).toString());
     }
+    return TrainingOptions.dataSetting(folders);
   }
 }

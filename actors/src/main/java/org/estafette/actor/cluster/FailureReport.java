@@ -30,8 +30,7 @@ final class FailureReport {
   }
 
   private static String reason(WorkerRole.Plan plan, Throwable why) {
-    boolean bringsData =
-        plan.overrides().keySet().stream().map(ConfigReader::currentName).anyMatch(DATA::contains);
+    boolean bringsData = DATA.stream().flatMap(plan.overrides()::in).findAny().isPresent();
     if (bringsData && !(why instanceof JoinException)) {
       return "only its own screen says why, as the reason may quote the data that it brings";
     }
@@ -53,8 +52,10 @@ final class FailureReport {
             Path.of("").toAbsolutePath().toString(),
             System.getProperty("user.home"));
     Stream<String> named =
-        ConfigReader.read(null, plan.overrides()).source().entrySet().stream()
-            .filter(e -> ConfigReader.isTyped(e.getValue()))
+        plan.own().source().entrySet().stream()
+            .filter(e ->
+                e.getKey().startsWith("akka.")
+                    || plan.overrides().has(ConfigReader.currentName(e.getKey())))
             .map(e -> String.valueOf(e.getValue().unwrapped()));
     return Stream.concat(known, named)
         .filter(place -> place.matches(".*[/\\\\].+"))

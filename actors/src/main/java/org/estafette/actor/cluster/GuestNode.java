@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.Setting;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.gateway.Gateway;
 import org.estafette.actor.gateway.GuestLink;
@@ -52,7 +52,7 @@ final class GuestNode implements JoinedNode {
   private @Nullable RunEnd leaving;
 
   private GuestNode(WorkerRole.Plan plan, Dialer dialer, RunDescription run) {
-    RunConfig own = ConfigReader.read(null, plan.overrides());
+    RunConfig own = plan.own();
     this.plan = plan;
     this.leaveWithin = own.network().cluster().leaveWithin();
     // Fetching and loading take longest, and need no actors.
@@ -106,8 +106,10 @@ final class GuestNode implements JoinedNode {
       throw JoinException.permanent(refusal);
     }
     List<String> unused =
-        plan.overrides().keySet().stream()
-            .filter(key -> key.matches("(estafette\\.)?(management|channel)\\..*"))
+        plan.overrides()
+            .all()
+            .map(Setting::key)
+            .filter(key -> key.matches("(management|channel)\\..*"))
             .toList();
     if (!unused.isEmpty()) {
       plan.notices()

@@ -2,14 +2,11 @@ package org.estafette.actor.cluster;
 
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
-import com.typesafe.config.ConfigUtil;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -18,7 +15,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.Request;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.Settings;
 import org.estafette.actor.discovery.AddressAliases;
 import org.estafette.actor.discovery.HostPort;
 import org.estafette.actor.discovery.JoinException;
@@ -92,9 +91,8 @@ public final class JoinCheck {
 
   private void asMember(WorkerRole.Plan plan) {
     step = "coordinator";
-    Map<String, String> settings = new HashMap<>(plan.overrides());
-    settings.put("cluster.host", ConfigUtil.quoteString(plan.access().host()));
-    RunConfig own = ConfigReader.read(null, settings);
+    Settings settings = plan.overrides().withOption("--host", "cluster.host", plan.access().host());
+    RunConfig own = Request.of(settings).resolve();
     ActorSystem<Void> system =
         NodeActorSystem.start(
             Behaviors.empty(),
@@ -175,8 +173,7 @@ public final class JoinCheck {
       return;
     }
     step = "model";
-    if (EngineKind.of(ConfigReader.parse(run.config(), plan.overrides(), key -> {}))
-        == EngineKind.SCRIPT) {
+    if (EngineKind.of(ConfigReader.joined(run.config(), plan.overrides())) == EngineKind.SCRIPT) {
       report(
           true,
           "not checked: this run's workers are your own program, which `node` needs after --");

@@ -2,17 +2,16 @@ package org.estafette.actor.cluster;
 
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.NodeSettings;
 import org.estafette.actor.config.PlainCause;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.Settings;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.engine.Engine;
 import org.estafette.actor.feature.regions.RegionPlacement;
@@ -124,9 +123,7 @@ final class JoinedParts {
       if (outdated.isEmpty()) {
         return plan;
       }
-      Map<String, String> settings = new LinkedHashMap<>(plan.overrides());
-      settings.keySet().removeIf(key -> outdated.contains(ConfigReader.currentName(key)));
-      WorkerRole.Plan rest = plan.with(settings);
+      WorkerRole.Plan rest = plan.with(plan.overrides().filter(s -> !outdated.contains(s.key())));
       config(run, rest, plan.notices()); // Names the settings that have lost their effect.
       return rest;
     } catch (IOException e) {
@@ -152,9 +149,11 @@ final class JoinedParts {
   private static RunConfig config(
       RunDescription run, WorkerRole.Plan plan, Consumer<Notice> notices) {
     List<String> unknown = new ArrayList<>();
+    Settings sent;
     RunConfig config;
     try {
-      config = ConfigReader.parse(run.config(), plan.overrides(), unknown::add, notices);
+      sent = ConfigReader.sent(run.config(), unknown::add);
+      config = NodeSettings.resolve(sent, plan.overrides(), notices);
     } catch (ConfigException e) {
       throw unknown.isEmpty() && !run.versions().isNamedLater()
           ? e
@@ -170,8 +169,7 @@ final class JoinedParts {
                       + key)));
     }
     if (TableSettings.apply(config) && config.typed("data.path")) {
-      config =
-          ConfigReader.parse(run.config(), TableSettings.forOtherFile(plan.overrides()), _ -> {});
+      config = NodeSettings.resolve(sent, TableSettings.forOtherFile(plan.overrides()), _ -> {});
     }
     return plan.access().route().invitation() == null ? config : InvitedFiles.confine(config);
   }
@@ -250,11 +248,9 @@ final class JoinedParts {
         return files;
       }
       try {
-        // A table's node has been given some settings that its user knows nothing of.
-        Set<String> implied = new HashSet<>(TableSettings.forOtherFile(Map.of()).keySet());
-        implied.removeAll(plan.overrides().keySet());
         RunConfig asInRun =
-            ConfigReader.withRunsData(files.config(), run.config(), implied, notices);
+            NodeSettings.withRunsData(
+                files.config(), ConfigReader.sent(run.config(), _ -> {}), notices);
         return new NodeFiles(asInRun, null, files.release());
       } catch (RuntimeException e) {
         files.release().run();
@@ -296,7 +292,7 @@ final class JoinedParts {
           RunInputs inputs = fitted.inputs();
           MachinePlan machine = fitted.machine();
           if (run == null || processes != null || machine.workers().count() >= workers) {
-            RunParts parts = RunBuilder.build(inputs, machine, Map.of());
+            RunParts parts = RunBuilder.build(inputs, machine, Settings.NONE);
             inputs.afterClose(files.release());
             return parts;
           }
@@ -318,7 +314,7 @@ final class JoinedParts {
         false,
         false,
         0,
-        Saving.allowed(config, open, false, config::typed),
+        Saving.allowed(config, open, false),
         Placement.possible(config, false),
         validates);
   }

@@ -1,11 +1,11 @@
 package org.estafette.actor.cluster;
 
 import java.io.IOException;
-import java.util.Map;
 import java.util.Optional;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.Settings;
 import org.estafette.actor.feature.stages.ChainSettings;
 import org.estafette.actor.feature.stages.StageParts;
 import org.estafette.actor.files.FileSource;
@@ -71,7 +71,7 @@ record JoinedStage(
               + " on a node that is one stage (expected none); start a node for each stage, or add"
               + " --stages 1 for workers with the whole model");
     }
-    if (ChainSettings.overruled(config, ConfigReader.parse(run.config(), Map.of(), _ -> {}))) {
+    if (ChainSettings.overruled(config, ConfigReader.joined(run.config(), Settings.NONE))) {
       plan.notices()
           .accept(Notice.note("this node is a stage, and the run decides how many a chain has"));
     }

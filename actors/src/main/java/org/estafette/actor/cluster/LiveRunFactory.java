@@ -1,7 +1,7 @@
 package org.estafette.actor.cluster;
 
 import java.util.concurrent.CompletableFuture;
-import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.ConfigWriter;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.control.Origin;
 import org.estafette.actor.method.ConfiguredMethods;
@@ -35,7 +35,7 @@ public final class LiveRunFactory {
             identity(run, config, origin, workers),
             monitor,
             clock,
-            ConfigReader.render(config),
+            ConfigWriter.render(config),
             () ->
                 origin.folder() == null
                     ? PreviousRun.NONE

@@ -3,11 +3,11 @@ package org.estafette.actor.cluster;
 import akka.actor.typed.ActorSystem;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.Objects;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.Settings;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.invitation.Invitation;
 import org.estafette.actor.protocol.RunDescription;
@@ -39,8 +39,8 @@ final class MemberRoute {
      * The channel for it. The configuration is read anew, since parts that were kept from an
      * earlier attempt have that attempt's address and keys.
      */
-    ChannelConfig channel(RunDescription run, Map<String, String> overrides, String name) {
-      RunConfig config = ConfigReader.parse(run.config(), overrides, key -> {});
+    ChannelConfig channel(RunDescription run, Settings overrides, String name) {
+      RunConfig config = ConfigReader.joined(run.config(), overrides);
       return packet == 0
           ? ChannelSettings.sharing(config, run.run(), name, Path.of(run.server().directory()))
           : ChannelSettings.driver(config, run.run(), name).udpMtu(packet).build();

@@ -3,11 +3,11 @@ package org.estafette.actor.cluster;
 import akka.actor.typed.ActorSystem;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Objects;
 import org.estafette.actor.config.ChannelSection;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.Settings;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.channel.ChannelConfig;
 import org.estafette.channel.Endpoint;
@@ -27,7 +27,7 @@ record PacketSize(int bytes, String note) {
   /** Whether the user has chosen {@code channel.mtu}. A run's folder lists the default too. */
   static boolean isGiven(RunConfig config) {
     return config.network().channel().mtu() != ChannelConfig.LOOPBACK_MTU
-        || config.typed("channel.mtu");
+        || config.settings().givenBy("channel.mtu").isUser();
   }
 
   /** Whether the coordinator neither adapts its packets nor has a {@link RouteService}. */
@@ -88,7 +88,7 @@ record PacketSize(int bytes, String note) {
 
   /** Only the way there can be tried; the way back is assumed to be as wide. */
   private static PacketSize ofEarlierRelease(RunDescription run, String there, int own) {
-    int theirs = ConfigReader.parse(run.config(), Map.of(), key -> {}).network().channel().mtu();
+    int theirs = ConfigReader.joined(run.config(), Settings.NONE).network().channel().mtu();
     int found =
         PacketProbe.ofEarlierRelease(
                 Endpoint.resolve(there), run.server().stream(), PATIENCE_WITH_EARLIER_RELEASE)

@@ -2,15 +2,12 @@ package org.estafette.actor.cluster;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.discovery.AddressSource;
 import org.estafette.actor.discovery.AddressSources;
@@ -77,7 +74,7 @@ public final class RejoinLoop implements AutoCloseable {
 
   private RejoinLoop(WorkerRole.Plan plan, boolean stays, boolean once) {
     this.plan = plan.keeping(JoinedRun.repeatedly(stays));
-    this.own = ConfigReader.read(null, plan.overrides());
+    this.own = plan.own();
     this.stays = stays;
     this.once = once;
     this.invited = plan.access().route().invitation() != null;
@@ -99,10 +96,9 @@ public final class RejoinLoop implements AutoCloseable {
   }
 
   private static WorkerRole.Plan withoutTimeout(WorkerRole.Plan plan) {
-    Map<String, String> settings = new HashMap<>(plan.overrides());
-    settings.keySet().removeIf(key -> ConfigReader.currentName(key).equals("cluster.timeout"));
-    settings.put("cluster.timeout", NO_TIMEOUT);
-    return plan.with(settings);
+    return plan.with(
+        plan.overrides()
+            .withDerived("cluster.timeout", NO_TIMEOUT, "the node waits for its run to return"));
   }
 
   /**

@@ -1,13 +1,10 @@
 package org.estafette.actor.cluster;
 
-import com.typesafe.config.ConfigUtil;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Objects;
-import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.Settings;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.files.Backoff;
 import org.estafette.actor.https.Dialer;
@@ -98,17 +95,16 @@ final class RouteChoice implements AutoCloseable {
    * address soon stops dialing it, and its next attempt asks there again.
    */
   private WorkerRole.Plan guestPlan() {
-    Duration patience =
-        ConfigReader.read(null, plan.overrides()).network().cluster().rejoinWithin();
+    Duration patience = plan.own().network().cluster().rejoinWithin();
     if (plan.access().route().invitation() != null || patience.compareTo(ON_DEMAND_PATIENCE) <= 0) {
       return plan;
     }
-    Map<String, String> settings = new HashMap<>(plan.overrides());
-    settings
-        .keySet()
-        .removeIf(key -> ConfigReader.currentName(key).equals("cluster.rejoin-within"));
-    settings.put("cluster.rejoin-within", ON_DEMAND_PATIENCE.toSeconds() + "s");
-    return plan.with(settings);
+    return plan.with(
+        plan.overrides()
+            .withDerived(
+                "cluster.rejoin-within",
+                ON_DEMAND_PATIENCE.toSeconds() + "s",
+                "a gateway that was opened on demand ends with its process"));
   }
 
   /** The way to try first. With an invitation it waits for the gateway. */
@@ -120,7 +116,7 @@ final class RouteChoice implements AutoCloseable {
     Dialer gateway = dial(invitation);
     // A member knows the standbys from its cluster, and one of them may have the gateway now.
     plan.joined().servers().forEach(server -> gateway.alsoTry(server.host()));
-    RunConfig own = ConfigReader.read(null, plan.overrides());
+    RunConfig own = plan.own();
     long began = System.nanoTime();
     String lastReported = "";
     while (true) {
@@ -169,11 +165,11 @@ final class RouteChoice implements AutoCloseable {
       case DirectTrial.Member yes -> {
         forgetKeys();
         keys = yes.keys();
-        Map<String, String> settings = new HashMap<>(plan.overrides());
-        settings.put("cluster.timeout", ENTRY_TIMEOUT);
-        if (keys != null) {
-          settings.put("security.keys", ConfigUtil.quoteString(keys.folder().toString()));
-        }
+        Settings settings =
+            plan.overrides()
+                .withDerived(
+                    "cluster.timeout", ENTRY_TIMEOUT, "an invited node can still be a guest")
+                .withOption("--join", "security.keys", keys == null ? null : keys.folder());
         yield new AsMember(plan.via(yes.cluster().toString(), yes.host(), settings));
       }
     };

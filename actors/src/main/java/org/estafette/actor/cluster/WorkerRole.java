@@ -6,15 +6,14 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.ChildFailed;
 import akka.actor.typed.Terminated;
 import akka.actor.typed.javadsl.ActorContext;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.Request;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.Settings;
 import org.estafette.actor.discovery.AddressSource;
 import org.estafette.actor.discovery.AddressSources;
 import org.estafette.actor.discovery.JoinException;
@@ -58,11 +57,7 @@ public final class WorkerRole extends Role {
    * @param joined what it keeps from one attempt to join to the next
    */
   public record Plan(
-      Access access,
-      Offer offer,
-      Map<String, String> overrides,
-      Consumer<Notice> notices,
-      JoinedRun joined) {
+      Access access, Offer offer, Settings overrides, Consumer<Notice> notices, JoinedRun joined) {
     /**
      * How it reaches the run.
      *
@@ -101,7 +96,7 @@ public final class WorkerRole extends Role {
         String key,
         int workers,
         int firstIndex,
-        Map<String, String> overrides,
+        Settings overrides,
         Consumer<Notice> notices) {
       this(
           new Access(join, host, port, RouteRequest.DEFAULT),
@@ -111,17 +106,22 @@ public final class WorkerRole extends Role {
           JoinedRun.once());
     }
 
+    /** The node's configuration before it knows the run. */
+    RunConfig own() {
+      return Request.of(overrides).resolve();
+    }
+
     /** A copy with different overrides. */
-    Plan with(Map<String, String> others) {
+    Plan with(Settings others) {
       return at(access.host(), others);
     }
 
-    private Plan at(String address, Map<String, String> others) {
+    private Plan at(String address, Settings others) {
       return via(access.join(), address, others);
     }
 
     /** A copy that joins the cluster at another address. */
-    Plan via(String cluster, String address, Map<String, String> others) {
+    Plan via(String cluster, String address, Settings others) {
       return new Plan(
           new Access(cluster, address, access.port(), access.route()),
           offer,
@@ -199,16 +199,15 @@ public final class WorkerRole extends Role {
   static Node start(Plan plan, boolean rejoins) {
     AddressSources.check(plan.access().join());
     checkKey(plan.offer().key());
-    Map<String, String> settings = new HashMap<>(plan.overrides());
-    RunConfig first = ConfigReader.read(null, settings);
+    RunConfig first = plan.own();
     AddressSource source = AddressSources.parse(plan.access().join(), first.source());
     try {
       String host =
           plan.access().host().equals("auto")
               ? AdvertisedAddress.find(source, first.network().cluster().timeout(), plan.notices())
               : plan.access().host();
-      settings.put("cluster.host", '"' + host + '"');
-      RunConfig own = ConfigReader.read(null, settings);
+      Settings settings = plan.overrides().withOption("--host", "cluster.host", host);
+      RunConfig own = Request.of(settings).resolve();
       WorkerRole role = new WorkerRole(plan.at(host, settings), own, source, rejoins);
       return Node.start(own, host, plan.access().port(), role.result, List.of(role));
     } catch (RuntimeException e) {

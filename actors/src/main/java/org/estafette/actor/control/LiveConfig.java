@@ -8,6 +8,7 @@ import java.util.stream.Collectors;
 import org.estafette.actor.config.ChangeableKeys;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.ConfigWriter;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.monitor.RunControl.Reply;
 import org.estafette.actor.protocol.ServerMessage;
@@ -65,7 +66,7 @@ public final class LiveConfig {
       if (keys.isEmpty()) {
         throw new ConfigException("no key to change (expected " + ChangeableKeys.list() + ")");
       }
-      changed = ConfigReader.with(previous, keys);
+      changed = previous.with(ConfigReader.set(keys));
     } catch (ConfigException e) {
       return new Reply.Invalid(String.valueOf(e.getMessage()));
     }
@@ -77,7 +78,7 @@ public final class LiveConfig {
               + done
               + " already trained on; to end the run now, stop it)");
     }
-    String text = ConfigReader.render(changed);
+    String text = ConfigWriter.render(changed);
     try {
       origin.configWriter().write(text);
     } catch (IOException e) {

@@ -2,7 +2,7 @@ package org.estafette.actor.protocol;
 
 import akka.actor.typed.ActorSystem;
 import akka.cluster.typed.Cluster;
-import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.ConfigWriter;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.plan.ExchangeKind;
 import org.estafette.actor.plan.SharedModelKind;
@@ -94,7 +94,7 @@ public record RunDescription(
     return new RunDescription(
         run,
         own.wire(),
-        ConfigReader.renderForNodes(config),
+        ConfigWriter.renderForNodes(config),
         server,
         keys,
         config.name(),

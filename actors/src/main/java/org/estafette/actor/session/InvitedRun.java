@@ -4,15 +4,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.GatewaySection;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.Settings;
 import org.estafette.actor.invitation.GatewayAddress;
 import org.estafette.actor.invitation.Invitation;
 import org.estafette.actor.invitation.InvitationFile;
@@ -85,14 +83,19 @@ public record InvitedRun(RunConfig config, GatewayPlan plan, @Nullable Invitatio
     if (!config.network().gateway().enabled()) {
       return config;
     }
-    Map<String, String> settings = new HashMap<>();
+    Settings settings = Settings.NONE;
     if (GatewayPlan.choosesHost(config)) {
-      settings.put("cluster.host", host);
+      settings =
+          settings.withTemporary("cluster.host", host, "invited machines reach this address");
     }
     if (config.network().security().keys().isEmpty() && Files.exists(keys(folder))) {
-      settings.put("security.keys", keys(folder).toAbsolutePath().normalize().toString());
+      settings =
+          settings.withTemporary(
+              "security.keys",
+              keys(folder).toAbsolutePath().normalize(),
+              "made for the invitation");
     }
-    return ConfigReader.withUnrecorded(config, settings);
+    return config.with(settings);
   }
 
   /**

@@ -4,12 +4,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.LocalDateTime;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.ConfigWriter;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.feature.privacy.PrivateResume;
 import org.estafette.actor.feature.privacy.PrivateRun;
@@ -37,17 +35,24 @@ import org.slf4j.LoggerFactory;
  * @param existing the folder of a resumed run; null for a new run, whose folder is created by
  *     {@link #begin} after data and configuration have been checked
  * @param out where to create the new folder; null for the default, below {@code runs/}
- * @param previousConfig the configuration before the resume; null for a new run
- * @param metricsBytes size of the metrics file before the resume
- * @param source reads the configuration of a new run again, once its data is open
+ * @param previous what the run had before the resume; null for a new run
+ * @param source completes the configuration of a new run, once its data is open
  */
 public record OpenedRun(
     RunConfig config,
     @Nullable RunFolder existing,
     @Nullable Path out,
-    @Nullable String previousConfig,
-    long metricsBytes,
+    @Nullable Previous previous,
     ConfigSource source) {
+
+  /**
+   * A run before its resume.
+   *
+   * @param text of its config.conf
+   * @param metricsBytes size of its metrics file
+   */
+  record Previous(RunConfig config, String text, long metricsBytes) {}
+
   /** A new run. */
   public static OpenedRun fresh(RunConfig config, @Nullable Path out) {
     return fresh(config, out, ConfigSource.SAME);
@@ -55,7 +60,7 @@ public record OpenedRun(
 
   /** A new run, some of whose settings follow its data. */
   public static OpenedRun fresh(RunConfig config, @Nullable Path out, ConfigSource source) {
-    return new OpenedRun(config, null, out, null, 0, source);
+    return new OpenedRun(config, null, out, null, source);
   }
 
   /**
@@ -63,27 +68,25 @@ public record OpenedRun(
    *
    * @throws org.estafette.actor.config.ConfigException if that would break its privacy guarantee
    */
-  public static OpenedRun resumed(RunFolder folder, RunConfig config) throws IOException {
+  static OpenedRun resumed(RunFolder folder, RunConfig before, RunConfig config)
+      throws IOException {
     PrivateResume.check(folder, config);
-    RegionPlacement.checkResume(() -> ConfigReader.recorded(folder.config(), Map.of()), config);
+    RegionPlacement.checkResume(before, config);
     if (TableSettings.apply(config)) {
-      TableSettings.checkResume(ConfigReader.recorded(folder.config(), Map.of()), config);
+      TableSettings.checkResume(before, config);
     }
     boolean hasEpochs = !config.epochs().off() || config.data().size() > 0;
     return new OpenedRun(
-        hasEpochs
-            ? ResumedEpochs.asBegun(ConfigReader.recorded(folder.config(), Map.of()), config)
-            : config,
+        hasEpochs ? ResumedEpochs.asBegun(before, config) : config,
         folder,
         null,
-        Files.readString(folder.config()),
-        metricsBytes(folder),
+        new Previous(before, Files.readString(folder.config()), metricsBytes(folder)),
         ConfigSource.SAME);
   }
 
   /** A copy with another configuration and folder; the folder is null if not yet created. */
   public OpenedRun with(RunConfig other, @Nullable RunFolder folder) {
-    return new OpenedRun(other, folder, out, previousConfig, metricsBytes, source);
+    return new OpenedRun(other, folder, out, previous, source);
   }
 
   /**
@@ -93,11 +96,9 @@ public record OpenedRun(
   public RunInputs openInputs(ReadProgress progress, Consumer<Notice> notices)
       throws UnreadableDataException {
     DataUse use =
-        previousConfig == null
+        previous == null
             ? new DataUse.New(source)
-            : config.epochs().off()
-                ? DataUse.RECORDED
-                : new DataUse.Resumed(ConfigReader.recorded(previousConfig));
+            : config.epochs().off() ? DataUse.RECORDED : new DataUse.Resumed(previous.config());
     return RunInputs.open(config, use, progress, notices);
   }
 
@@ -118,11 +119,12 @@ public record OpenedRun(
     return fresh(
         config,
         out,
-        (first, data, settled) -> {
-          Map<String, String> all = new HashMap<>(settled);
-          all.put("stages.schedule", "flush");
-          return source.read(first, data, all);
-        });
+        (first, data, found) ->
+            source.read(
+                first,
+                data,
+                found.withDerived(
+                    "stages.schedule", "flush", "memory may be too short for stash")));
   }
 
   private OpenedRun on(UnaryOperator<RunConfig> device) {
@@ -130,8 +132,7 @@ public record OpenedRun(
         device.apply(config),
         existing,
         out,
-        previousConfig,
-        metricsBytes,
+        previous,
         (first, data, settled) -> device.apply(source.read(first, data, settled)));
   }
 
@@ -152,7 +153,7 @@ public record OpenedRun(
     } else {
       PrivateRun.beforeNewConfig(folder, config);
     }
-    folder.writeConfig(ConfigReader.render(config));
+    folder.writeConfig(ConfigWriter.render(config));
     System.setProperty("estafette.log", log(folder));
     if (hasLogback()) {
       LoggingDefaults.logTo(log(folder));
@@ -174,11 +175,11 @@ public record OpenedRun(
    * {@code --resume} would find an empty run, or one whose new configuration cannot be used.
    */
   public void rollBack(RunFolder folder) throws IOException {
-    if (metricsBytes(folder) > metricsBytes) {
+    if (metricsBytes(folder) > (previous == null ? 0 : previous.metricsBytes())) {
       return;
     }
-    if (previousConfig != null) {
-      folder.writeConfig(previousConfig);
+    if (previous != null) {
+      folder.writeConfig(previous.text());
     } else if (!hasCheckpoint(folder)) {
       if (hasLogback()) {
         // Windows would keep the open log, and the next attempt would find --out not empty.

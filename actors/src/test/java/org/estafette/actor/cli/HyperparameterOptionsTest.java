@@ -13,8 +13,9 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.ConfigWriter;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.Tuning;
 import org.estafette.actor.memory.Saving;
 import org.estafette.actor.run.RunBuilder;
 import org.estafette.actor.run.RunInputs;
@@ -59,18 +60,18 @@ final class HyperparameterOptionsTest {
             .filter(word -> !word.isEmpty())
             .map(word -> word.replace("MODEL", model).replace("@", dir.toString()))
             .toArray(String[]::new);
-    TrainingOptions options = CommandLine.populateCommand(new TrainingOptions(), words);
-    options.openModel();
-    return options;
+    return CommandLine.populateCommand(new TrainingOptions(), words);
   }
 
   private RunConfig read(String line) throws IOException {
-    return parse(line).readWithBase(null);
+    TrainingOptions options = parse(line);
+    return options.withModel(options.request()).resolve();
   }
 
   private RunConfig resume(String begun, String line) throws IOException {
-    Path recorded = Files.writeString(dir.resolve("config.conf"), ConfigReader.render(read(begun)));
-    return parse(line).readWithBase(recorded);
+    Path recorded = Files.writeString(dir.resolve("config.conf"), ConfigWriter.render(read(begun)));
+    TrainingOptions options = parse(line);
+    return options.withModel(options.request().resuming(recorded)).resolve();
   }
 
   private RunParts open(String line) throws IOException {
@@ -110,7 +111,7 @@ final class HyperparameterOptionsTest {
     RunConfig config = read("--set inner.rate=2e-4");
 
     assertThat(config.inner().optimizer().name()).isEqualTo("adamw");
-    assertThat(ConfigReader.unusualChoices(config)).singleElement().asString().contains("--lr");
+    assertThat(Tuning.unusualChoices(config)).singleElement().asString().contains("--lr");
   }
 
   @Test
@@ -138,8 +139,8 @@ final class HyperparameterOptionsTest {
 
   @Test
   void withoutAModelARankShouldNeedAFileWithAdaptersAsLoraDoes() throws IOException {
-    Files.writeString(dir.resolve("whole.conf"), ConfigReader.render(read("--model MODEL")));
-    Files.writeString(dir.resolve("lora.conf"), ConfigReader.render(read("--model MODEL --lora")));
+    Files.writeString(dir.resolve("whole.conf"), ConfigWriter.render(read("--model MODEL")));
+    Files.writeString(dir.resolve("lora.conf"), ConfigWriter.render(read("--model MODEL --lora")));
 
     for (String option : List.of("--lora", "--rank 8")) {
       assertThatThrownBy(() -> read("@/whole.conf " + option))
@@ -193,11 +194,8 @@ final class HyperparameterOptionsTest {
 
   @Test
   void onlyTheKeyOfTheBatchShouldKeepAStepFromBeingDividedToSaveMemory() throws IOException {
-    RunConfig config = read("");
-
-    assertThat(Saving.allowed(config, true, true, parse("@/plain.conf --batch 8")::userSets))
-        .contains(Saving.BATCH);
-    assertThat(Saving.allowed(config, true, true, parse("--set model.batch=8")::userSets))
+    assertThat(Saving.allowed(read("@/plain.conf --batch 8"), true, true)).contains(Saving.BATCH);
+    assertThat(Saving.allowed(read("--set model.batch=8"), true, true))
         .doesNotContain(Saving.BATCH);
   }
 
@@ -280,5 +278,13 @@ final class HyperparameterOptionsTest {
           .asString()
           .startsWith("outer.weight = by-speed");
     }
+  }
+
+  @Test
+  void theDefaultsOfAModelShouldYieldToAKeyUnderAnyOfItsNames() throws IOException {
+    RunConfig config =
+        read("--model MODEL --set model.gpt.context=64 --set estafette.inner.rate=0.5");
+    assertThat(config.model().context()).isEqualTo(64);
+    assertThat(config.inner().rate()).isEqualTo(0.5);
   }
 }

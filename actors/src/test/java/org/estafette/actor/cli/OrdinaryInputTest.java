@@ -43,7 +43,6 @@ final class OrdinaryInputTest {
             "--lora",
             "--context=32",
             "--set=data.cache=" + dir.resolve("cache"));
-    options.openModel();
     try (RunInputs inputs =
         FolderChoice.open(options).openInputs(ReadProgress.NONE, Notices.asLines(notices::add))) {
       return inputs.plan().config();

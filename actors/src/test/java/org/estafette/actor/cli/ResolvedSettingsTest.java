@@ -19,7 +19,10 @@ import org.estafette.TrainingConfig;
 import org.estafette.TrainingConfigs;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.ConfigWriter;
+import org.estafette.actor.config.NodeSettings;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.Tuning;
 import org.estafette.actor.run.RunInputs;
 import org.estafette.actor.session.OpenedRun;
 import org.estafette.algorithm.data.ReadProgress;
@@ -101,9 +104,12 @@ final class ResolvedSettingsTest {
   private void resolve(List<String> words) throws IOException {
     List<String> options = new ArrayList<>(words.subList(1, words.size()));
     if (words.getFirst().equals("node")) {
-      String sent = ConfigReader.renderForNodes(Objects.requireNonNull(begun));
+      String sent = ConfigWriter.renderForNodes(Objects.requireNonNull(begun));
       RunConfig node =
-          ConfigReader.parse(sent, TrainingOptions.parse(options), this::add, this::add);
+          NodeSettings.resolve(
+              ConfigReader.sent(sent, this::add),
+              ConfigReader.set(TrainingOptions.parse(options)),
+              this::add);
       show(node, begun.source());
       return;
     }
@@ -112,7 +118,7 @@ final class ResolvedSettingsTest {
     if (resumes) {
       before = Objects.requireNonNull(begun).source();
       Files.createDirectories(dir.resolve("run/checkpoints"));
-      Files.writeString(dir.resolve("run/config.conf"), ConfigReader.render(begun));
+      Files.writeString(dir.resolve("run/config.conf"), ConfigWriter.render(begun));
     }
     OpenedRun run = open(words.getFirst(), options, resumes);
     try (RunInputs inputs = run.openInputs(ReadProgress.NONE, this::add)) {
@@ -142,17 +148,17 @@ final class ResolvedSettingsTest {
     options.add("--out=" + folder);
     TrainCommand train =
         CommandLine.populateCommand(new TrainCommand(), options.toArray(String[]::new));
-    train.recallLaunch(this::add);
+
     OpenedRun run =
         command.equals("simulate")
             ? FolderChoice.open(train.options)
-            : train.setUp(train.options.set, train.invite ? "gateway" : "cluster").run();
+            : train.setUp(this::add).run();
     SettingNotes.of(train.options, run.config()).forEach(this::add);
     return run;
   }
 
   private void show(RunConfig config, Config before) {
-    Config now = ConfigFactory.parseString(ConfigReader.render(config)).getConfig("estafette");
+    Config now = ConfigFactory.parseString(ConfigWriter.render(config)).getConfig("estafette");
     Config former = before.getConfig("estafette");
     now.entrySet().stream()
         .filter(e -> !List.of("device", "data.cache").contains(e.getKey()))
@@ -162,8 +168,8 @@ final class ResolvedSettingsTest {
             e -> e.getKey() + " = " + shortened(e.getValue().render(ConfigRenderOptions.concise())))
         .sorted()
         .forEach(this::add);
-    add("listed as chosen: " + keys(ConfigReader.choices(config).stream()));
-    ConfigReader.unusualChoices(config).forEach(choice -> add("unusual: " + choice));
+    add("listed as chosen: " + keys(Tuning.choices(config).stream()));
+    Tuning.unusualChoices(config).forEach(choice -> add("unusual: " + choice));
   }
 
   private static String keys(Stream<?> choices) {

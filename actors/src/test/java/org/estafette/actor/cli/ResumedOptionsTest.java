@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.ConfigWriter;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.run.TinyRuns;
@@ -86,7 +86,7 @@ final class ResumedOptionsTest {
 
   /** The first two are in every printed command, and no run begins with the others. */
   private static final List<String> OTHERS =
-      List.of("--resume", "--out", "--dry-run", "--help", "--version");
+      List.of("--resume", "--out", "--dry-run", "--explain", "--help", "--version");
 
   /** The configurations without an example, which most rows share. */
   private static final Map<String, RunConfig> WITHOUT = new HashMap<>();
@@ -104,7 +104,7 @@ final class ResumedOptionsTest {
             inputs.resolve("table.csv"), "a,b,y\n" + "1,2.5,yes\n3,4.5,no\n".repeat(30));
     Files.writeString(
         inputs.resolve("site.json"),
-        InProcessCli.call("data", "columns", table.toString(), "--label", "y").out());
+        InProcessCli.call("data", "columns", "--data", table.toString(), "--label", "y").out());
     Files.copy(
         InProcessCli.ROOT.resolve("conf/faults/kill-worker.conf"), inputs.resolve("faults.conf"));
   }
@@ -123,8 +123,7 @@ final class ResumedOptionsTest {
   }
 
   private RunConfig config(String options) throws IOException {
-    TrainCommand train = train(options);
-    return train.setUp(train.options.set, "cluster").run().config();
+    return train(options).setUp(_ -> {}).run().config();
   }
 
   @Test
@@ -147,7 +146,7 @@ final class ResumedOptionsTest {
       WITHOUT.put(needs, config(needs));
     }
     RunConfig begun = config(row.replace("|", ""));
-    RunFolder.createAt(dir).writeConfig(ConfigReader.render(begun));
+    RunFolder.createAt(dir).writeConfig(ConfigWriter.render(begun));
 
     assertThat(values(config("--resume")))
         .containsExactlyInAnyOrderEntriesOf(values(begun))
@@ -167,8 +166,9 @@ final class ResumedOptionsTest {
   @ParameterizedTest
   @FieldSource("PRINTED")
   @ValueSource(strings = {"--set=cluster.host=127.0.0.1", "-- python3 train.py --plain"})
-  void thePrintedCommandShouldRepeat(String option) {
-    assertThat(train("--seed 1 " + option).repeated()).containsExactly(option.split(" ", -1));
+  void thePrintedCommandShouldRepeat(String option) throws IOException {
+    assertThat(train("--seed 1 " + option).repeated(config(option)))
+        .containsExactly(option.split(" ", -1));
   }
 
   @Test
@@ -192,9 +192,9 @@ final class ResumedOptionsTest {
     List<String> screen = new ArrayList<>();
 
     TrainCommand bare = train("--resume");
-    bare.recallLaunch(Notices.asLines(screen::add));
+    bare.setUp(Notices.asLines(screen::add));
     TrainCommand local = train("--resume --nodes-only=false --processes --standby=2");
-    local.recallLaunch(Notices.asLines(screen::add));
+    local.setUp(Notices.asLines(screen::add));
 
     assertThat(bare.launch().nodesOnly()).isTrue();
     assertThat(local.launch().nodesOnly()).isFalse();

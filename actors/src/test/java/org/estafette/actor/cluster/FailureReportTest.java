@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.invitation.GatewayAddress;
 import org.estafette.actor.invitation.Invitation;
 import org.estafette.actor.invitation.Invitations;
@@ -28,7 +29,7 @@ final class FailureReportTest {
       Invitations.inMemory().issue(List.of(GatewayAddress.of("127.0.0.1", 1)), null, "");
 
   private static WorkerRole.Plan invited(Map<String, String> own) {
-    return new WorkerRole.Plan("gateway", "auto", 0, "b", 1, 0, own, _ -> {})
+    return new WorkerRole.Plan("gateway", "auto", 0, "b", 1, 0, ConfigReader.set(own), _ -> {})
         .routed(new RouteRequest(RouteRequest.Mode.TLS, INVITATION));
   }
 

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.device.DeviceLostException;
 import org.junit.jupiter.api.Test;
@@ -46,7 +47,7 @@ final class RejoinLoopTest {
                     "leaving",
                     1,
                     0,
-                    Map.of("akka.loglevel", "OFF", "management.enabled", "false"),
+                    ConfigReader.set(Map.of("akka.loglevel", "OFF", "management.enabled", "false")),
                     notice -> {}))) {
       FutureTask<Boolean> returned =
           new FutureTask<>(() -> {

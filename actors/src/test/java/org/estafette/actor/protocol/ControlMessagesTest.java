@@ -14,6 +14,7 @@ import java.util.Random;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.ConfigWriter;
 import org.estafette.actor.record.Metric;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.model.Sampling;
@@ -90,7 +91,7 @@ final class ControlMessagesTest {
       TestProbe<RunDescription> node = kit.createTestProbe(RunDescription.class);
       Endpoint both = new Endpoint("host#1", "/dev/shm/x y", 1001, "127.0.0.1:4000");
       Endpoint sharedOnly = new Endpoint("host#1", "/dev/shm/x", 1002, null);
-      String config = ConfigReader.render(ConfigReader.read(null, java.util.Map.of()));
+      String config = ConfigWriter.render(ConfigReader.read(null, java.util.Map.of()));
       ControlMessage[] messages = {
         new RunDescription(Long.MIN_VALUE, 1, config, both, "0f1e", "run", "h:1", "1.2.3", 4, 3),
         new RunDescription(1, 1, "", sharedOnly, null, null, null, null, 0, 0),

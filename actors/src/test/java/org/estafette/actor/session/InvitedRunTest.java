@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
 import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.ConfigWriter;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.invitation.GatewayAddress;
 import org.estafette.actor.invitation.Invitation;
@@ -29,11 +30,11 @@ final class InvitedRunTest {
     RunFolder folder = RunFolder.createAt(dir);
     InvitedRun.prepare(CONFIG, folder);
     RunConfig server = InvitedRun.at(CONFIG, folder, "10.1.2.3");
-    RunConfig changed = ConfigReader.with(server, Map.of("tokens", "1000"));
+    RunConfig changed = server.with(ConfigReader.set(Map.of("tokens", "1000")));
     assertThat(changed.network().channel().host()).isEqualTo("10.1.2.3");
     assertThat(changed.network().security().keys())
         .isEqualTo(dir.resolve("gateway/keys").toString());
-    assertThat(ConfigReader.render(changed) + ConfigReader.renderForNodes(changed))
+    assertThat(ConfigWriter.render(changed) + ConfigWriter.renderForNodes(changed))
         .doesNotContain("10.1.2.3", dir.toString());
   }
 

@@ -17,8 +17,10 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.ConfigWriter;
 import org.estafette.actor.config.Processors;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.Settings;
 import org.estafette.actor.machine.DeviceCosts;
 import org.estafette.actor.machine.DeviceProof;
 import org.estafette.actor.machine.DeviceTrial;
@@ -116,7 +118,7 @@ class EmulatedRunTest {
     try (FittedInputs fitted =
         OpenedRun.fresh(config, null)
             .fit(placement, ReadProgress.NONE, Notices.asLines(notices::add))) {
-      return RunBuilder.build(fitted.inputs(), fitted.machine(), Map.of());
+      return RunBuilder.build(fitted.inputs(), fitted.machine(), Settings.NONE);
     }
   }
 
@@ -246,7 +248,7 @@ class EmulatedRunTest {
     try (RunParts parts = fitted("auto")) {
       assertThat(parts.engine().facts().get("device")).startsWith("cpu");
       assertThat(parts.config().device().names()).as("for child processes").isEqualTo("cpu");
-      assertThat(ConfigReader.render(parts.config())).as("for a resume").contains("device=auto");
+      assertThat(ConfigWriter.render(parts.config())).as("for a resume").contains("device=auto");
     }
     assertThat(notices)
         .singleElement()
@@ -268,7 +270,7 @@ class EmulatedRunTest {
     settings.put(
         "model.pretrained.config",
         ConfigUtil.quoteString(Files.readString(model.resolve("config.json"))));
-    RunConfig config = ConfigReader.with(config("auto"), settings);
+    RunConfig config = config("auto").with(ConfigReader.set(settings));
     try (PlayedMachine machine = new PlayedMachine(dir.resolve("machine"))) {
       System.setProperty(UserCache.VARIABLE, verdicts.toString());
       machine.plugIn(Card.RTX_4060);

@@ -6,6 +6,7 @@ import java.util.stream.IntStream;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.Settings;
 import org.estafette.actor.run.RunParts;
 import org.estafette.actor.validation.HeldOutBatches;
 import org.estafette.algorithm.data.ExampleDataset;
@@ -62,9 +63,13 @@ record FineTunePlan(
   }
 
   /** The same plan with these settings. Its steps are not counted anew. */
-  FineTunePlan with(Map<String, String> settings) {
+  FineTunePlan with(Map<String, String> pairs) {
+    return with(ConfigReader.set(pairs));
+  }
+
+  FineTunePlan with(Settings settings) {
     return new FineTunePlan(
-        ConfigReader.with(config, settings), steps, parameters, heldOut, checksum, bytesOfWorker);
+        config.with(settings), steps, parameters, heldOut, checksum, bytesOfWorker);
   }
 
   /** The same, but the keys that the user has set stay as they are. */

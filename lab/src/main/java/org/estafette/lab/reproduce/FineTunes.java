@@ -16,6 +16,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
+import org.estafette.actor.config.Settings;
 import org.estafette.actor.model.BaseSettings;
 import org.estafette.actor.run.RunParts;
 import org.estafette.kernel.ComputeThreads;
@@ -48,7 +49,7 @@ final class FineTunes implements AutoCloseable {
   private final Semaphore memory = new Semaphore(megabytes, true);
 
   /** Of the model's files, so that no run of another model in the same folder is taken. */
-  private @Nullable Map<String, String> digest;
+  private @Nullable Settings digest;
 
   FineTunes(MachineSpeedup.Request request, Progress progress) {
     this.request = request;

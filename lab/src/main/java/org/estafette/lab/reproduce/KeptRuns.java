@@ -12,7 +12,6 @@ import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.estafette.actor.config.ConfigReader;
@@ -50,12 +49,15 @@ final class KeptRuns {
 
   /** Without the defaults, so that a release with a new key finds the same files. */
   private static SortedMap<String, String> settings(FineTunePlan plan) {
-    Set<String> chosen = ConfigReader.chosenKeys(plan.config());
+
     SortedMap<String, String> settings = new TreeMap<>();
     for (Map.Entry<String, ConfigValue> entry :
         plan.config().source().getConfig("estafette").entrySet()) {
       String key = entry.getKey();
-      boolean idle = !plan.several() && chosen.contains(key) && key.matches(ABOUT_OTHERS);
+      boolean idle =
+          !plan.several()
+              && plan.config().settings().get(key).isTuned()
+              && key.matches(ABOUT_OTHERS);
       String value = entry.getValue().render(ConfigRenderOptions.concise());
       if (!idle && !isDefault(key, entry.getValue())) {
         settings.put(key, value);

@@ -9,9 +9,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.Arrays;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.ConfigWriter;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.format.model.FileDigests;
 import org.estafette.format.model.TinyFolders;
@@ -80,7 +80,7 @@ final class BaseFormatCommandsTest {
   }
 
   private RunConfig recorded() {
-    return ConfigReader.recorded(dir.resolve("run/config.conf"), Map.of());
+    return ConfigReader.recorded(dir.resolve("run/config.conf"));
   }
 
   /** The newest checkpoint as the folder of an adapter that belongs to no run. */
@@ -122,7 +122,7 @@ final class BaseFormatCommandsTest {
         .contains("frozen in q8_0")
         .doesNotContain("converting");
     assertThat(recorded().model().base()).contains(WeightFormat.Q8_0);
-    assertThat(ConfigReader.renderForNodes(recorded())).containsPattern("base *= *\"?q8_0");
+    assertThat(ConfigWriter.renderForNodes(recorded())).containsPattern("base *= *\"?q8_0");
   }
 
   @Test

@@ -13,9 +13,13 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.ConfigWriter;
+import org.estafette.actor.config.Request;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.Settings;
 import org.estafette.actor.model.BaseSettings;
 import org.estafette.actor.run.RunBuilder;
+import org.estafette.actor.session.PretrainedModel;
 import org.estafette.format.model.TinyFolders;
 import org.estafette.format.safetensors.Dtype;
 import org.estafette.format.safetensors.WeightFiles;
@@ -127,11 +131,11 @@ final class BaseModelCommandsTest {
   void aNodeShouldRefuseAnotherBaseOrTokenizer() throws IOException {
     run(START + " --model @/base" + LORA);
     String sent =
-        ConfigReader.renderForNodes(
-            ConfigReader.recorded(dir.resolve("run/config.conf"), Map.of()));
+        ConfigWriter.renderForNodes(ConfigReader.recorded(dir.resolve("run/config.conf")));
     Path own = TinyFolders.model(dir.resolve("own"), "'rope_theta': 5");
     RunConfig node =
-        ConfigReader.parse(sent, Map.of("model.init", TrainingOptions.absolute(own)), key -> {});
+        ConfigReader.joined(
+            sent, ConfigReader.set(Map.of("model.init", TrainingOptions.absolute(own))));
     assertThatThrownBy(() -> open(node))
         .hasMessageContaining(own.resolve("config.json") + " has SHA-256");
     Path tokenizer = own.resolve("tokenizer.json"); // It has moved with the model.
@@ -153,8 +157,9 @@ final class BaseModelCommandsTest {
     Path settings = dir.resolve("base/tokenizer_config.json");
     Files.writeString(settings, Files.readString(settings).replace("tokenizer_class", "unused"));
     run(START + " --model @/base" + LORA);
-    assertThat(PretrainedSettings.of(dir.resolve("run"), null).settings())
-        .containsEntry("data.tokenizer", TrainingOptions.absolute(dir.resolve("base")));
+    assertThat(
+            PretrainedModel.open(Request.of(Settings.NONE), dir.resolve("run"), null).tokenizer())
+        .isEqualTo(TrainingOptions.absolute(dir.resolve("base")));
   }
 
   @Test
@@ -230,14 +235,13 @@ final class BaseModelCommandsTest {
                 TrainingOptions.absolute(dir.resolve("adapter")),
                 "model.lora.rank",
                 "4"));
-    Path conf = Files.writeString(dir.resolve("config.conf"), ConfigReader.render(released));
+    Path conf = Files.writeString(dir.resolve("config.conf"), ConfigWriter.render(released));
     RunConfig resumed = ConfigReader.recorded(conf, BaseSettings.recorded(released, true));
     assertThat(BaseSettings.tokenizer(resumed)).isEqualTo(dir.resolve("adapter").toString());
-    assertThat(BaseSettings.recorded(released, true))
-        .containsEntry("model.init", TrainingOptions.absolute(dir.resolve("base")))
-        .containsEntry("model.adapter", TrainingOptions.absolute(dir.resolve("adapter")))
-        .doesNotContainKey("model.lora.config");
-    assertThat(BaseSettings.recorded(released, false)).containsKey("model.lora.config");
+    assertThat(resumed.model().init()).isEqualTo(dir.resolve("base").toString());
+    assertThat(resumed.model().adapter()).isEqualTo(dir.resolve("adapter").toString());
+    assertThat(resumed.model().loraConfig()).isEmpty();
+    assertThat(BaseSettings.recorded(released, false).has("model.lora.config")).isTrue();
   }
 
   @Test

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.SplittableRandom;
 import org.estafette.actor.cli.InProcessCli.Result;
+import org.estafette.actor.session.StoredModel;
 import org.estafette.algorithm.model.Core;
 import org.estafette.algorithm.model.CoreSize;
 import org.estafette.format.model.ModelFolder;

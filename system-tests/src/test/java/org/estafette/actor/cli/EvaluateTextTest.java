@@ -8,9 +8,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.ConfigWriter;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.Settings;
 import org.estafette.actor.run.TinyRuns;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -43,9 +44,8 @@ class EvaluateTextTest {
 
   @Test
   void aNodeThatJoinsShouldBeToldTheValidationPath() {
-    RunConfig recorded = ConfigReader.recorded(Path.of(run, "config.conf"), Map.of());
-    RunConfig joined =
-        ConfigReader.parse(ConfigReader.renderForNodes(recorded), Map.of(), key -> {});
+    RunConfig recorded = ConfigReader.recorded(Path.of(run, "config.conf"));
+    RunConfig joined = ConfigReader.joined(ConfigWriter.renderForNodes(recorded), Settings.NONE);
     assertThat(joined.source().getString("estafette.data.validation"))
         .isEqualTo(dir.resolve("held-out.txt").toString());
   }

@@ -3,9 +3,10 @@ package org.estafette.actor.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.Settings;
 import org.estafette.actor.invitation.GatewayAddress;
 import org.estafette.actor.invitation.GivenInvitation;
 import org.estafette.actor.invitation.Invitation;
@@ -22,20 +23,19 @@ class JoinTargetTest {
 
   @Test
   void anInvitationLeavesOnlyItsAddressInWhatIsShownOrConfigured() {
-    Map<String, String> settings = new HashMap<>(Map.of("cluster.join", invitation.text()));
+    Settings settings = ConfigReader.set(Map.of("cluster.join", invitation.text()));
     JoinTarget target = JoinTarget.of(null, settings, Map.of());
     assertThat(target).isEqualTo(new JoinTarget("192.0.2.1:25443", invitation));
     assertThat(target.toString()).doesNotContain(invitation.text(), invitation.secret());
-    assertThat(settings).isEmpty();
+    assertThat(target.withoutInvitation(settings).all()).isEmpty();
   }
 
   @Test
   void theEnvironmentCountsOnlyIfNothingElseNamesARun() {
-    assertThat(JoinTarget.of(null, new HashMap<>(), environment).invitation())
-        .isEqualTo(invitation);
-    assertThat(JoinTarget.of("a:1", new HashMap<>(), environment))
+    assertThat(JoinTarget.of(null, Settings.NONE, environment).invitation()).isEqualTo(invitation);
+    assertThat(JoinTarget.of("a:1", Settings.NONE, environment))
         .isEqualTo(new JoinTarget("a:1", null));
-    assertThatThrownBy(() -> JoinTarget.of(null, new HashMap<>(), Map.of()))
+    assertThatThrownBy(() -> JoinTarget.of(null, Settings.NONE, Map.of()))
         .hasMessageContaining("no cluster to join");
   }
 }

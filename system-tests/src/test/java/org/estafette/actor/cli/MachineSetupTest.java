@@ -10,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -22,6 +21,7 @@ import org.estafette.actor.plan.Facts;
 import org.estafette.actor.record.Summary;
 import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.TinyRuns;
+import org.estafette.actor.session.MachineSetup;
 import org.estafette.format.model.TinyFolders;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -163,7 +163,7 @@ final class MachineSetupTest {
                 + " --set channel.term=512KiB --set akka.loglevel=WARNING"
                 + " --set akka.cluster.singleton.hand-over-retry-interval=200ms");
     assertThat(out).contains("muon at rate 0.01,").doesNotContain("trial");
-    RunConfig recorded = ConfigReader.recorded(dir.resolve("run/config.conf"), Map.of());
+    RunConfig recorded = ConfigReader.recorded(dir.resolve("run/config.conf"));
     assertThat(recorded.workers().count()).isOne();
     assertThat(recorded.exchange().codec().name()).isEqualTo("none");
     assertThat(Summary.read(dir.resolve("run/summary.json")).estimatedMemoryBytes()).isPositive();
@@ -200,7 +200,10 @@ final class MachineSetupTest {
                 .mixins()
                 .get("options")
                 .userObject();
-    return new MachineSetup(options, local, false, 0, Facts.NONE).run().config();
+    return new MachineSetup(
+            FolderChoice.start(options, options.request()), local, false, 0, Facts.NONE)
+        .run()
+        .config();
   }
 
   private static void assertOpenToNodes(String... command) throws IOException {

@@ -4,16 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.typesafe.config.ConfigUtil;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.model.BaseSettings;
+import org.estafette.actor.session.CheckpointLocator;
 import org.estafette.format.gguf.GgufFile;
 import org.estafette.format.hub.LocalHub;
 import org.estafette.format.model.TinyFolders;
@@ -65,7 +66,7 @@ final class ModelNamesTest {
   }
 
   private RunConfig recorded() {
-    return ConfigReader.recorded(dir.resolve("run/config.conf"), Map.of());
+    return ConfigReader.recorded(dir.resolve("run/config.conf"));
   }
 
   private RunConfig resumed(String arguments) throws IOException {
@@ -159,7 +160,7 @@ final class ModelNamesTest {
         dir.resolve("run.conf"),
         "estafette { model.kind = pretrained, model.init = \"org/tiny\","
             + " data.tokenizer = \"org/tiny\", model.pretrained.config = "
-            + TrainingOptions.quoted(TinyFolders.config(""))
+            + ConfigUtil.quoteString(TinyFolders.config(""))
             + " }");
     run(START + " #/run.conf");
     assertThat(recorded().model().init()).isEqualTo(pinned);

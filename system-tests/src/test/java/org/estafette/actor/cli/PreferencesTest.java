@@ -9,9 +9,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.record.Summary;
+import org.estafette.actor.session.CheckpointLocator;
 import org.estafette.format.model.PretrainedModelsTest;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -96,7 +96,7 @@ final class PreferencesTest {
   }
 
   private static double rate(Path run) {
-    return ConfigReader.recorded(run.resolve("config.conf"), Map.of()).inner().rate();
+    return ConfigReader.recorded(run.resolve("config.conf")).inner().rate();
   }
 
   @ParameterizedTest

@@ -8,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.Releases;
@@ -31,7 +30,7 @@ final class ReleasedTunedRunsTest {
   void shouldResumeWithItsSettingsAfterItsFilesHaveMoved(String name) throws Exception {
     Path run = copy(RELEASED.resolve("1e0611e0").resolve(name));
     JsonNode before = new ObjectMapper().readTree(run.resolve("summary.json").toFile());
-    RunConfig began = ConfigReader.recorded(run.resolve("config.conf"), Map.of());
+    RunConfig began = ConfigReader.recorded(run.resolve("config.conf"));
     long tokens = before.get("tokens").asLong() + 640;
     List<String> command = new ArrayList<>(List.of("train", "--resume", "--out", run.toString()));
     command.addAll(List.of("--plain", "--tokens", Long.toString(tokens)));
@@ -47,7 +46,7 @@ final class ReleasedTunedRunsTest {
     assertThat(after.get("tokens").asLong()).isGreaterThanOrEqualTo(tokens);
     assertThat(after.get("validation_loss").asDouble())
         .isLessThan(before.get("validation_loss").asDouble() + 0.1);
-    RunConfig now = ConfigReader.recorded(run.resolve("config.conf"), Map.of());
+    RunConfig now = ConfigReader.recorded(run.resolve("config.conf"));
     for (String key : List.of("inner", "outer", "local-steps", "exchange", "data.rules")) {
       assertThat(now.source().getAnyRef("estafette." + key))
           .isEqualTo(began.source().getAnyRef("estafette." + key));

@@ -19,6 +19,7 @@ import org.estafette.actor.checkpoint.HeartbeatFile;
 import org.estafette.actor.checkpoint.ServerGenerations;
 import org.estafette.actor.cli.client.ManagementFile;
 import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.ConfigWriter;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.record.RunFolder;
@@ -95,7 +96,8 @@ final class RunEndTest {
     Path file = folder().summary();
     Files.writeString(
         file, Files.readString(file).replace("\"tokens\" : 3200", "\"tokens\" : 3190"));
-    RunConfig config = ConfigReader.recorded(folder().config(), Map.of("epochs", "1"));
+    RunConfig config =
+        ConfigReader.recorded(folder().config(), ConfigReader.set(Map.of("epochs", "1")));
     ByteArrayOutputStream said = new ByteArrayOutputStream();
     PrintStream out = new PrintStream(said, true, StandardCharsets.UTF_8);
     SummaryPrinter.print(out, folder(), config, Summary.read(file), null, true);
@@ -107,7 +109,8 @@ final class RunEndTest {
   void aServerThatTakesOverAtTheEndShouldKnowTheLoss() throws IOException {
     simulate("tokens", "640");
     double before = Summary.read(folder().summary()).finalLoss();
-    RunConfig config = ConfigReader.recorded(folder().config(), Map.of("tokens", "6400"));
+    RunConfig config =
+        ConfigReader.recorded(folder().config(), ConfigReader.set(Map.of("tokens", "6400")));
     try (RunParts parts = RunBuilder.open(config, ReadProgress.NONE, _ -> {})) {
       StateCheckpoints checkpoints = RecordedRun.checkpoints(folder(), parts);
       Resumption from = Resumption.read(folder(), checkpoints, parts.budget(), _ -> {});
@@ -168,7 +171,7 @@ final class RunEndTest {
   void stepsOnOtherDataShouldBeCountedOverAResume() throws IOException {
     RunFolder folder = RunFolder.createAt(folder().path());
     try (RunParts parts = TinyRuns.parts(TinyRuns.text(dir))) {
-      folder.writeConfig(ConfigReader.render(parts.config()));
+      folder.writeConfig(ConfigWriter.render(parts.config()));
       StateCheckpoints checkpoints = RecordedRun.checkpoints(folder, parts);
       RunMonitor first = new RunMonitor(parts.config().tokens(), _ -> {});
       push(first, 0, "laptop", true, 3);

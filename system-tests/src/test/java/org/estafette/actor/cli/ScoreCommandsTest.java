@@ -9,7 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.ConfigWriter;
+import org.estafette.actor.config.Request;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.format.model.PretrainedModelsTest;
 import org.estafette.format.tokenizer.TokenizerFolder;
@@ -200,9 +201,9 @@ final class ScoreCommandsTest {
     assertThat(out).contains("\"unmarked\":1", "\"metrics\":{\"most\":2.0}");
     assertThat(dir.resolve("other.jsonl")).content().contains("\"extra\":{\"half\":0.5}");
 
-    RunConfig config = ConfigReader.read(null, ScoreOptions.settings(code + ":paid", null));
+    RunConfig config = Request.of(ScoreOptions.settings(code + ":paid", null)).resolve();
     assertThat(config.output().evaluation().judge()).endsWith("rewards.py:paid");
-    assertThat(ConfigReader.renderForNodes(config)).doesNotContain("rewards.py");
+    assertThat(ConfigWriter.renderForNodes(config)).doesNotContain("rewards.py");
   }
 
   @Test

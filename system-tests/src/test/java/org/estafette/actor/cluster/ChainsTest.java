@@ -28,6 +28,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.Settings;
 import org.estafette.actor.control.Origin;
 import org.estafette.actor.feed.DataUse;
 import org.estafette.actor.history.CombinedHistory;
@@ -268,7 +269,8 @@ final class ChainsTest {
       Placement placement = new Placement(here, true, false, 0, Set.of(), Set.of());
       try (RunInputs inputs =
           RunInputs.open(config, DataUse.of(config), ReadProgress.NONE, _ -> {})) {
-        parts = RunBuilder.build(inputs, MachinePlanner.fit(inputs, placement, false), Map.of());
+        parts =
+            RunBuilder.build(inputs, MachinePlanner.fit(inputs, placement, false), Settings.NONE);
       }
       if (!local) {
         Invitations _ = Invitations.open(Invitations.folderOf(folder));
@@ -293,7 +295,14 @@ final class ChainsTest {
         own.put(settings[i], settings[i + 1]);
       }
       return new WorkerRole.Plan(
-          coordinator.address(), "127.0.0.1", 0, key, 0, 0, own, Notices.asLines(notices::add));
+          coordinator.address(),
+          "127.0.0.1",
+          0,
+          key,
+          0,
+          0,
+          ConfigReader.set(own),
+          Notices.asLines(notices::add));
     }
 
     JoinedNode member(String key) {

@@ -24,6 +24,7 @@ import org.estafette.actor.checkpoint.CheckpointException;
 import org.estafette.actor.checkpoint.CheckpointStore;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.Settings;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.discovery.PortInUseException;
 import org.estafette.actor.monitor.RunMonitor;
@@ -166,7 +167,8 @@ final class ClusterTest {
   @Test
   void shouldRefuseAKeyThatNoActorCanHave() {
     WorkerRole.Plan plan =
-        new WorkerRole.Plan("127.0.0.1:1", "127.0.0.1", 0, "bad/key", 1, 0, Map.of(), notice -> {});
+        new WorkerRole.Plan(
+            "127.0.0.1:1", "127.0.0.1", 0, "bad/key", 1, 0, Settings.NONE, notice -> {});
     assertThatThrownBy(() -> WorkerRole.start(plan))
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining("key=bad/key");
@@ -211,7 +213,7 @@ final class ClusterTest {
               "joined",
               1,
               1,
-              Map.of("akka.loglevel", "WARNING"),
+              ConfigReader.set(Map.of("akka.loglevel", "WARNING")),
               notice -> {});
       try (Node node = WorkerRole.start(joining)) {
         await()
@@ -447,7 +449,14 @@ final class ClusterTest {
     try (Node _ =
         WorkerRole.start(
             new WorkerRole.Plan(
-                address, "127.0.0.1", 0, "early", 1, 0, quiet, Notices.asLines(notices::add)))) {
+                address,
+                "127.0.0.1",
+                0,
+                "early",
+                1,
+                0,
+                ConfigReader.set(quiet),
+                Notices.asLines(notices::add)))) {
       await().atMost(Duration.ofSeconds(60)).until(() -> !notices.isEmpty());
       assertThat(notices.peek())
           .isEqualTo("waiting   " + address + " listens, but has not answered yet");
@@ -470,7 +479,7 @@ final class ClusterTest {
             "lost",
             1,
             0,
-            Map.of("cluster.timeout", "2s", "akka.loglevel", "OFF"),
+            ConfigReader.set(Map.of("cluster.timeout", "2s", "akka.loglevel", "OFF")),
             notice -> {});
     try (Node node = WorkerRole.start(plan)) {
       assertThatThrownBy(() -> node.result().get(30, TimeUnit.SECONDS))
@@ -481,7 +490,7 @@ final class ClusterTest {
     }
     assertThatThrownBy(() ->
             WorkerRole.start(
-                new WorkerRole.Plan("here", "127.0.0.1", 0, "x", 1, 0, Map.of(), n -> {})))
+                new WorkerRole.Plan("here", "127.0.0.1", 0, "x", 1, 0, Settings.NONE, n -> {})))
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining("--join here");
   }

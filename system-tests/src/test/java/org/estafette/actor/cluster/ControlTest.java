@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import org.estafette.actor.checkpoint.CheckpointStore;
 import org.estafette.actor.checkpoint.StoredCheckpoint;
 import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.Settings;
 import org.estafette.actor.control.Origin;
 import org.estafette.actor.monitor.RunControl.Reply;
 import org.estafette.actor.monitor.RunMonitor;
@@ -294,7 +295,7 @@ final class ControlTest {
                   "joined",
                   1,
                   1,
-                  Map.of("akka.loglevel", "WARNING"),
+                  ConfigReader.set(Map.of("akka.loglevel", "WARNING")),
                   notice -> {}))) {
         await()
             .atMost(Duration.ofSeconds(30))
@@ -385,7 +386,7 @@ final class ControlTest {
       assertThat(done).isInstanceOf(Reply.Done.class);
       assertThat(done.detail()).contains("tokens 100000000 -> 6400");
       assertThat(savedConfigs).hasSize(1);
-      assertThat(ConfigReader.parse(savedConfigs.element(), Map.of(), key -> {}).tokens())
+      assertThat(ConfigReader.joined(savedConfigs.element(), Settings.NONE).tokens())
           .isEqualTo(6400);
       assertThat(coordinator.view().config()).isEqualTo(savedConfigs.element());
       assertThat(coordinator.view().status().progress().budgetTokens()).isEqualTo(6400);

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.Settings;
 import org.estafette.actor.files.FileSource;
 import org.estafette.actor.https.Caller;
 import org.estafette.actor.https.Dialer;
@@ -93,7 +94,7 @@ class DirectTrialTest {
           @Override
           public void close() {}
         };
-    var plan = new WorkerRole.Plan("gateway", host, 0, "b", 1, 0, Map.of(), notice -> {});
+    var plan = new WorkerRole.Plan("gateway", host, 0, "b", 1, 0, Settings.NONE, notice -> {});
     return DirectTrial.run(dialer, plan, ConfigReader.read(null, Map.of()));
   }
 

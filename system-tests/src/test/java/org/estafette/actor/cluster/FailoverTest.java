@@ -21,6 +21,7 @@ import org.agrona.IoUtil;
 import org.estafette.actor.checkpoint.CheckpointStore;
 import org.estafette.actor.checkpoint.ServerGenerations;
 import org.estafette.actor.checkpoint.StoredCheckpoint;
+import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.control.Origin;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.monitor.RunMonitor;
@@ -248,7 +249,8 @@ final class FailoverTest {
   private static Node stage(Node launcher, String key) {
     Map<String, String> own = Map.of("akka.loglevel", "WARNING", "management.enabled", "false");
     return WorkerRole.start(
-        new WorkerRole.Plan(launcher.address(), "127.0.0.1", 0, key, 0, 0, own, notice -> {}));
+        new WorkerRole.Plan(
+            launcher.address(), "127.0.0.1", 0, key, 0, 0, ConfigReader.set(own), notice -> {}));
   }
 
   @Test
@@ -277,10 +279,11 @@ final class FailoverTest {
               "worker",
               1,
               0,
-              Map.of(
-                  "akka.loglevel", "WARNING",
-                  "cluster.failure-detection", "quick",
-                  "management.enabled", "false"),
+              ConfigReader.set(
+                  Map.of(
+                      "akka.loglevel", "WARNING",
+                      "cluster.failure-detection", "quick",
+                      "management.enabled", "false")),
               notice -> {});
       try (Node worker = WorkerRole.start(joining);
           Node standby = host(second, run, launcher, driver, "server-1")) {

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.invitation.Invitation;
 import org.estafette.actor.monitor.WorkerStatus;
 import org.junit.jupiter.api.Tag;
@@ -84,7 +85,7 @@ final class GuestStormTest {
     Map<String, String> own = Map.of("akka.loglevel", "OFF");
     RejoinLoop node =
         RejoinLoop.forOneRun(
-            new WorkerRole.Plan("test", "auto", 0, key, 1, 0, own, _ -> {})
+            new WorkerRole.Plan("test", "auto", 0, key, 1, 0, ConfigReader.set(own), _ -> {})
                 .routed(new RouteRequest(RouteRequest.Mode.TLS, invitation)));
     nodes.add(node);
     threads.add(

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.core.ConditionFactory;
+import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.monitor.RunControl;
 import org.estafette.actor.protocol.RunEnd;
@@ -180,7 +181,14 @@ final class GuestTest {
       try (Node member =
           WorkerRole.start(
               new WorkerRole.Plan(
-                  run.coordinator.address(), "127.0.0.1", 0, "twin", 1, 0, own, _ -> {}))) {
+                  run.coordinator.address(),
+                  "127.0.0.1",
+                  0,
+                  "twin",
+                  1,
+                  0,
+                  ConfigReader.set(own),
+                  _ -> {}))) {
         assertRefused(guest, "taken the place of twin");
         run.close(guest);
         run.join("twin", 1);

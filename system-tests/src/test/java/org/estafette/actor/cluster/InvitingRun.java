@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.estafette.actor.checkpoint.StoredCheckpoint;
+import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.control.Origin;
 import org.estafette.actor.history.CombinedHistory;
 import org.estafette.actor.https.HttpsDialer;
@@ -113,7 +114,15 @@ final class InvitingRun implements AutoCloseable {
     Queue<String> notices = new ConcurrentLinkedQueue<>();
     CuttableDialer network = new CuttableDialer(HttpsDialer.of(invitation));
     WorkerRole.Plan plan =
-        new WorkerRole.Plan("test", "auto", 0, key, workers, 0, own, Notices.asLines(notices::add));
+        new WorkerRole.Plan(
+            "test",
+            "auto",
+            0,
+            key,
+            workers,
+            0,
+            ConfigReader.set(own),
+            Notices.asLines(notices::add));
     try {
       Guest guest = new Guest(key, GuestNode.start(role.apply(plan), network), network, notices);
       guests.add(guest);

@@ -21,6 +21,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.estafette.actor.checkpoint.CheckpointStore;
+import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.protocol.RunEnd;
@@ -101,7 +102,14 @@ final class JoinStormTest {
     RejoinLoop node =
         new RejoinLoop(
             new WorkerRole.Plan(
-                seeds, "127.0.0.1", 0, key, 1, 0, own, Notices.asLines(notices::add)));
+                seeds,
+                "127.0.0.1",
+                0,
+                key,
+                1,
+                0,
+                ConfigReader.set(own),
+                Notices.asLines(notices::add)));
     nodes.add(node);
     threads.add(
         Thread.ofPlatform()

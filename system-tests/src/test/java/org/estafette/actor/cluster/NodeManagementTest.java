@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.discovery.PortInUseException;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.record.Json;
@@ -82,7 +83,7 @@ final class NodeManagementTest {
                     "joined",
                     1,
                     1,
-                    Map.of("akka.loglevel", "WARNING", "management.port", "0"),
+                    ConfigReader.set(Map.of("akka.loglevel", "WARNING", "management.port", "0")),
                     Notices.asLines(notices::add)))) {
       String run = coordinator.management();
       String worker =

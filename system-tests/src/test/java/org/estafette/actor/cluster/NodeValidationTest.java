@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.estafette.actor.checkpoint.StoredCheckpoint;
+import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.monitor.RunControl;
 import org.estafette.actor.monitor.Validation;
 import org.estafette.actor.protocol.RunEnd;
@@ -82,7 +83,8 @@ final class NodeValidationTest {
     Map<String, String> own = new HashMap<>(more);
     own.putAll(Map.of("akka.loglevel", "WARNING", "management.enabled", "false"));
     return WorkerRole.start(
-        new WorkerRole.Plan(run.coordinator.address(), "127.0.0.1", 0, key, 1, 0, own, _ -> {}));
+        new WorkerRole.Plan(
+            run.coordinator.address(), "127.0.0.1", 0, key, 1, 0, ConfigReader.set(own), _ -> {}));
   }
 
   @Test

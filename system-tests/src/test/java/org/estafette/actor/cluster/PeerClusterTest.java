@@ -12,6 +12,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.estafette.actor.checkpoint.CheckpointStore;
+import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.record.Exchanges;
@@ -200,7 +201,7 @@ final class PeerClusterTest {
                   "joined",
                   1,
                   0,
-                  Map.of("akka.loglevel", "WARNING"),
+                  ConfigReader.set(Map.of("akka.loglevel", "WARNING")),
                   notice -> {}))) {
         await().atMost(Duration.ofSeconds(30)).until(() -> rounds("worker-3") > 2);
         long before = rounds("worker-0");

@@ -14,6 +14,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.monitor.RunControl;
 import org.estafette.actor.monitor.RunControl.Reply;
 import org.estafette.actor.monitor.TopologyStatus;
@@ -53,7 +54,8 @@ class RegionsTest {
     Map<String, String> own =
         Map.of("akka.loglevel", "WARNING", "regions.join", "us", "regions.serve", "" + serves);
     return WorkerRole.start(
-        new WorkerRole.Plan(run.coordinator.address(), "127.0.0.1", 0, key, 1, 0, own, _ -> {}));
+        new WorkerRole.Plan(
+            run.coordinator.address(), "127.0.0.1", 0, key, 1, 0, ConfigReader.set(own), _ -> {}));
   }
 
   private static long steps(List<Metric.PushRecord> pushes, String prefix) {

@@ -25,6 +25,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.estafette.actor.checkpoint.ServerGenerations;
 import org.estafette.actor.checkpoint.StoredCheckpoint;
+import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.protocol.RunEnd;
@@ -112,7 +113,7 @@ final class RejoinTest {
                 key,
                 1,
                 0,
-                own,
+                ConfigReader.set(own),
                 Notices.asLines(notices::add)));
     FutureTask<Boolean> ended =
         new FutureTask<>(() -> {

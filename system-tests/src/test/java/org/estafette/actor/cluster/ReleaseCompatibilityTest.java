@@ -22,6 +22,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.ConfigWriter;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.protocol.RunDescription;
@@ -97,7 +98,7 @@ final class ReleaseCompatibilityTest {
     return new RunDescription(
         1,
         UpdateCodec.VERSION,
-        ConfigReader.render(config) + more,
+        ConfigWriter.render(config) + more,
         server,
         null,
         "theirs",
@@ -117,7 +118,7 @@ final class ReleaseCompatibilityTest {
             "node",
             1,
             0,
-            Map.of("akka.loglevel", "WARNING"),
+            ConfigReader.set(Map.of("akka.loglevel", "WARNING")),
             Notices.asLines(notices::add)));
   }
 

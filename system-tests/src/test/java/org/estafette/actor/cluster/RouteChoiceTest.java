@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.estafette.actor.cluster.RouteRequest.Mode;
+import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.invitation.Invitation;
 import org.estafette.actor.protocol.RunEnd;
@@ -35,7 +36,14 @@ class RouteChoiceTest {
   private WorkerRole.Plan plan(InvitingRun run, Mode mode, @Nullable Invitation invitation) {
     Map<String, String> own = Map.of("management.enabled", "false", "history.record", "false");
     return new WorkerRole.Plan(
-            run.coordinator.address(), "auto", 0, "b", 1, 0, own, Notices.asLines(notices::add))
+            run.coordinator.address(),
+            "auto",
+            0,
+            "b",
+            1,
+            0,
+            ConfigReader.set(own),
+            Notices.asLines(notices::add))
         .routed(new RouteRequest(mode, invitation));
   }
 
@@ -101,7 +109,8 @@ class RouteChoiceTest {
       assertThat(run.worker("b")).isEmpty();
 
       WorkerRole.Plan small =
-          plan(run, Mode.AUTO, run.invitation).with(Map.of("compute.memory", "1MiB"));
+          plan(run, Mode.AUTO, run.invitation)
+              .with(ConfigReader.set(Map.of("compute.memory", "1MiB")));
       assertThat(doctor(small).getLast()).startsWith("BAD model").contains("memory");
     }
   }

@@ -16,6 +16,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.record.Metric;
@@ -78,7 +79,14 @@ final class SecureClusterTest {
     }
     return WorkerRole.start(
         new WorkerRole.Plan(
-            coordinator.address(), "127.0.0.1", 0, "joined", 1, 1, settings, notice -> {}));
+            coordinator.address(),
+            "127.0.0.1",
+            0,
+            "joined",
+            1,
+            1,
+            ConfigReader.set(settings),
+            notice -> {}));
   }
 
   private long accepted(String worker) {

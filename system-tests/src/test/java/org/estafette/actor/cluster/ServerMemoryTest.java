@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.estafette.actor.checkpoint.CheckpointStore;
+import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.exchange.PortPlan;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.run.RunParts;
@@ -105,7 +106,7 @@ final class ServerMemoryTest {
                     "n",
                     workers,
                     0,
-                    Map.of("akka.loglevel", "WARNING"),
+                    ConfigReader.set(Map.of("akka.loglevel", "WARNING")),
                     n -> {}))) {
       RunResult ended = coordinator.result().get(150, TimeUnit.SECONDS);
       assertThat(ended.finished()).isTrue();

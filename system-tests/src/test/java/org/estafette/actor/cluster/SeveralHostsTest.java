@@ -17,6 +17,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import org.estafette.actor.checkpoint.CheckpointStore;
+import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.protocol.RunEnd;
@@ -123,7 +124,8 @@ final class SeveralHostsTest {
             "akka.cluster.leader-actions-interval",
             "200ms");
     RejoinLoop node =
-        new RejoinLoop(new WorkerRole.Plan(join, host, 0, key, 1, 0, own, notice -> {}));
+        new RejoinLoop(
+            new WorkerRole.Plan(join, host, 0, key, 1, 0, ConfigReader.set(own), notice -> {}));
     nodes.add(node);
     Thread thread =
         Thread.ofPlatform()
@@ -326,7 +328,14 @@ final class SeveralHostsTest {
       try (Node node =
           WorkerRole.start(
               new WorkerRole.Plan(
-                  coordinator.address(), "127.0.0.3", 0, "one", 1, 0, overrides, n -> {}))) {
+                  coordinator.address(),
+                  "127.0.0.3",
+                  0,
+                  "one",
+                  1,
+                  0,
+                  ConfigReader.set(overrides),
+                  n -> {}))) {
         await().atMost(LONG).until(() -> CountingModel.steps(counter) > 25);
         long before = accepted("worker-0");
         node.stop(new RunEnd.Other("enough"));

@@ -17,6 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
+import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.control.Origin;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.monitor.WorkerStatus;
@@ -119,7 +120,14 @@ final class WorkerMachinesTest {
   private Node join(String key, Map<String, String> overrides, WorkerListener listener) {
     return WorkerRole.start(
         new WorkerRole.Plan(
-                coordinator.address(), "127.0.0.1", 0, key, 1, 0, overrides, notice -> {})
+                coordinator.address(),
+                "127.0.0.1",
+                0,
+                key,
+                1,
+                0,
+                ConfigReader.set(overrides),
+                notice -> {})
             .training(id -> null, listener));
   }
 

@@ -18,7 +18,6 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.feature.stages.ConfiguredStages;
 import org.estafette.actor.feature.stages.StageFacts;
@@ -81,7 +80,7 @@ class StageFilesTest {
 
   private void begin(String... settings) throws IOException {
     try (RunParts plain = StagedRuns.open(disks.a, disks.a.resolve("model"), _ -> {}, settings)) {
-      RunConfig recorded = ConfigReader.with(plain.config(), BaseSettings.digest(plain.config()));
+      RunConfig recorded = plain.config().with(BaseSettings.digest(plain.config()));
       parts = RunBuilder.open(recorded, ReadProgress.NONE, _ -> {});
     }
     open.add(parts);

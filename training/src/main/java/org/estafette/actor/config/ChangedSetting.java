@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /**
  * A setting of a run that differs from the default.
@@ -28,10 +27,10 @@ public record ChangedSetting(String key, String value, String defaultValue, bool
    */
   public static List<ChangedSetting> of(String hocon) {
     Config own = HoconFile.parse(hocon, "the configuration");
-    Config reference = Reference.CONFIG;
+
     Config now = ShortForms.expand(RenamedKeys.ALL.current(own), "ms");
-    Config defaults = Reference.defaults(now.withFallback(reference)).withFallback(reference);
-    Set<String> chosen = Tuning.chosenKeys(now);
+    Config defaults = Reference.allDefaults(now);
+    Settings run = Tuning.recognise(Settings.of(now.withFallback(defaults), Source.BEGUN_RUN));
     List<ChangedSetting> changed = new ArrayList<>();
     for (Map.Entry<String, ConfigValue> e : now.withOnlyPath(ROOT).entrySet()) {
       String path = e.getKey();
@@ -39,12 +38,13 @@ public record ChangedSetting(String key, String value, String defaultValue, bool
       if (!e.getValue().equals(before)
           && !path.equals(ROOT + ".tuning")
           && !FormerDefaults.wasDefault(path, e.getValue())) {
+        String key = path.substring(ROOT.length() + 1);
         changed.add(
             new ChangedSetting(
-                path.substring(ROOT.length() + 1),
+                key,
                 text(e.getValue()),
                 before == null ? "" : text(before),
-                chosen.contains(path)));
+                run.get(key).isTuned()));
       }
     }
     changed.sort(Comparator.comparing(ChangedSetting::key));

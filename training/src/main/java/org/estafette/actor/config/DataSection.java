@@ -1,9 +1,7 @@
 package org.estafette.actor.config;
 
-import com.typesafe.config.ConfigUtil;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import org.estafette.algorithm.data.Partitions;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.Range;
@@ -106,9 +104,8 @@ public record DataSection(
     return MethodKind.DATA.methods().find(kind.name()).orElse(null) instanceof TextProvider;
   }
 
-  /** The value of {@code data.path} in HOCON. One path is no list, which older releases refuse. */
-  public static String setting(List<String> paths) {
-    String all = paths.stream().map(ConfigUtil::quoteString).collect(Collectors.joining(", "));
-    return paths.size() == 1 ? all : "[" + all + "]";
+  /** The value of {@code data.path}. One path is no list, which older releases refuse. */
+  public static Object setting(List<String> paths) {
+    return paths.size() == 1 ? paths.getFirst() : paths;
   }
 }

@@ -31,11 +31,6 @@ final class FormerDefaults {
 
   private FormerDefaults() {}
 
-  /** Whether a value was filled in here, and so was set by nobody. */
-  static boolean isFilledIn(ConfigValue value) {
-    return value.origin().description().equals(ORIGIN);
-  }
-
   /** Whether a value was a default of the first release, for a key that has none today. */
   static boolean wasDefault(String path, ConfigValue value) {
     return REMOVED.hasPath(path) && REMOVED.getValue(path).equals(value);
@@ -45,23 +40,15 @@ final class FormerDefaults {
    * Updates the configuration of a run folder or coordinator: renames keys, and adds missing keys
    * and units.
    */
-  static Config complete(Config written) {
+  static Settings complete(Config written, Source source) {
     Config all = ShortForms.expand(RenamedKeys.ALL.current(written), "ms");
+    Settings given = Settings.of(all, source);
     for (Map.Entry<String, Object> e : ALL.entrySet()) {
       if (!all.hasPath(e.getKey())) {
         all = all.withValue(e.getKey(), ConfigValueFactory.fromAnyRef(e.getValue(), ORIGIN));
       }
     }
-    return all;
-  }
-
-  /** The values of these keys in a complete configuration. */
-  static Config in(Config complete) {
-    Config values = ConfigFactory.empty();
-    for (String path : ALL.keySet()) {
-      values = values.withValue(path, complete.getValue(path));
-    }
-    return values;
+    return given.withValues(all);
   }
 
   static boolean has(String path) {

@@ -1,12 +1,7 @@
 package org.estafette.actor.config;
 
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigValue;
-import com.typesafe.config.ConfigValueFactory;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.Scope;
@@ -19,10 +14,10 @@ import org.estafette.notice.Notice;
  * node may not make is left out with a caution, and not refused: earlier releases took any, and
  * many did no harm.
  */
-final class NodeSettings {
+public final class NodeSettings {
   private static final String ROOT = "estafette.";
-  private static final String BATCH = ROOT + "model.batch";
-  private static final String ACCUMULATE = ROOT + "model.accumulate";
+  private static final String BATCH = "model.batch";
+  private static final String ACCUMULATE = "model.accumulate";
   private static final String DATA = ROOT + "data.path";
   private static final String VALIDATION = ROOT + "data.validation";
 
@@ -31,15 +26,70 @@ final class NodeSettings {
 
   private NodeSettings() {}
 
-  /** A configuration without the keys that concern its own machine alone. */
-  static Config withoutMachine(Config config) {
-    Config rest = config;
-    for (String path : values(config).keySet()) {
-      if (scope(path) == Scope.MACHINE) {
-        rest = rest.withoutPath(path);
+  /**
+   * The configuration of a node that joins.
+   *
+   * @param sent by the coordinator
+   * @param cautions called for each of the node's settings that is not used as it was given
+   * @throws ConfigException if the node asks for other privacy than the run has
+   */
+  public static RunConfig resolve(Settings sent, Settings given, Consumer<Notice> cautions) {
+    Settings own = Resolver.checked(given);
+    Config methods = own.over(sent).tree();
+    Settings run = withoutMachine(underOwnNames(sent, methods));
+    return Request.of(allowed(withDefaults(run), underOwnNames(own, methods), cautions))
+        .withBegun(run)
+        .resolve();
+  }
+
+  private static Settings allowed(Config run, Settings given, Consumer<Notice> cautions) {
+    Settings own = given.withValues(ShortForms.expand(given.tree(), "s"));
+    boolean ownData = own.tree().hasPath(DATA) || namesClass(own.tree().withFallback(run));
+    for (Setting setting : own.all().filter(s -> s.value().unwrapped() != null).toList()) {
+      Scope scope = scope(ROOT + setting.key(), own.tree(), run);
+      if (scope == Scope.RUN || (scope == Scope.OWN_DATA && !ownData)) {
+        own = own.without(setting.key());
+        report(setting, run, scope == Scope.RUN ? OF_RUN : OF_DATA, cautions);
       }
     }
-    return rest;
+    SectionReader v = new SectionReader(run.getConfig("estafette"));
+    int step = Math.multiplyExact(v.get(ModelSection.BATCH), v.get(ModelSection.ACCUMULATE));
+    return withRunsStep(step, own, cautions);
+  }
+
+  /** For a node whose data has turned out to be the run's: it must be read as the run reads it. */
+  public static RunConfig withRunsData(RunConfig node, Settings sent, Consumer<Notice> cautions) {
+    Config run = withDefaults(sent);
+    Settings all = node.settings();
+    for (Setting setting : all.all().filter(s -> s.source() != Source.COORDINATOR).toList()) {
+      String path = ROOT + setting.key();
+      if (scope(path, node.source(), run) != Scope.OWN_DATA) {
+        continue;
+      }
+      if (path.equals(VALIDATION) && !isShare(run)) {
+        // The run's value is a path on the coordinator's disk, and its file was not fetched.
+        throw new ConfigException(
+            "this node sets data.validation = "
+                + setting.value().unwrapped()
+                + " for the run's data (expected the run's validation file); leave that out");
+      }
+      all =
+          all.without(setting.key()).over(Settings.of(run.withOnlyPath(path), Source.COORDINATOR));
+      if (node.typed(setting.key())) {
+        report(setting, run, OF_DATA + ", and this is the run's", cautions);
+      }
+    }
+    return RunConfig.read(all, node.notes());
+  }
+
+  /** The run is not read as a whole, as the node's settings may replace a method that it lacks. */
+  private static Config withDefaults(Settings run) {
+    return run.tree().withFallback(Reference.allDefaults(run.tree()));
+  }
+
+  /** Without the keys that concern one machine alone. */
+  static Settings withoutMachine(Settings all) {
+    return all.filter(setting -> Reference.scope(setting.key()) != Scope.MACHINE);
   }
 
   /**
@@ -49,8 +99,8 @@ final class NodeSettings {
    *
    * @param methods says which methods are chosen
    */
-  static Config underOwnNames(Config config, Config methods) {
-    Config all = config;
+  static Settings underOwnNames(Settings given, Config methods) {
+    Settings all = given;
     for (MethodKind<?> kind : MethodKind.ALL) {
       for (Option<?> option : optionsOfChosen(kind, methods)) {
         if (option.scope().isPresent()) {
@@ -62,83 +112,26 @@ final class NodeSettings {
     return namesClass(methods) ? all : moved(all, "data.options.path", "data.path");
   }
 
-  private static Config moved(Config config, String from, String to) {
-    return config.hasPath(ROOT + from)
-        ? config.withValue(ROOT + to, config.getValue(ROOT + from)).withoutPath(ROOT + from)
-        : config;
-  }
-
-  private static String chosen(MethodKind<?> kind, Config config) {
-    String path = ROOT + kind.key();
-    Config from = config.hasPath(path) ? config : Reference.CONFIG;
-    return kind.registeredName(String.valueOf(from.getAnyRef(path)));
+  private static Settings moved(Settings all, String from, String to) {
+    Settings rest = all;
+    for (Setting setting : all.in(from).toList()) {
+      rest =
+          rest.without(from)
+              .with(setting.with(to + setting.key().substring(from.length()), setting.value()));
+    }
+    return rest;
   }
 
   private static List<Option<?>> optionsOfChosen(MethodKind<?> kind, Config config) {
     return kind.methods()
-        .find(chosen(kind, config))
+        .find(Reference.chosen(kind, config))
         .map(method -> method.methodInfo().options())
         .orElse(List.of());
   }
 
   /** Whether a class of the user's reads the data, which may be each node's own. */
   private static boolean namesClass(Config config) {
-    return MethodKind.DATA.methods().find(chosen(MethodKind.DATA, config)).isEmpty();
-  }
-
-  /**
-   * What a node may use of its settings.
-   *
-   * @throws ConfigException if it asks for other privacy than the run has
-   */
-  static Config allowed(Config run, Config settings, Consumer<Notice> cautions) {
-    Config theirs = withDefaults(run);
-    Config own = ShortForms.expand(settings, "s");
-    boolean ownData = own.hasPath(DATA) || namesClass(own.withFallback(theirs));
-    for (Map.Entry<String, ConfigValue> e : values(own).entrySet()) {
-      String path = e.getKey();
-      Scope scope = scope(path, own, theirs);
-      if (scope == Scope.RUN || (scope == Scope.OWN_DATA && !ownData)) {
-        own = own.withoutPath(path);
-        report(path, e.getValue(), theirs, scope == Scope.RUN ? OF_RUN : OF_DATA, cautions);
-      }
-    }
-    SectionReader v = new SectionReader(theirs.getConfig("estafette"));
-    int step = Math.multiplyExact(v.get(ModelSection.BATCH), v.get(ModelSection.ACCUMULATE));
-    return withRunsStep(step, own, cautions);
-  }
-
-  /** A node's complete configuration with the run's values for reading the data. */
-  static Config forRunsData(
-      Config run, Config node, Set<String> implied, Consumer<Notice> cautions) {
-    Config theirs = withDefaults(run);
-    Config all = node;
-    for (Map.Entry<String, ConfigValue> e : values(node).entrySet()) {
-      String path = e.getKey();
-      if (ConfigReader.isTyped(e.getValue()) && scope(path, node, theirs) == Scope.OWN_DATA) {
-        if (path.equals(VALIDATION) && !isShare(theirs)) {
-          // The run's value is a path on the coordinator's disk, and its file was not fetched.
-          throw new ConfigException(
-              "this node sets data.validation = "
-                  + e.getValue().unwrapped()
-                  + " for the run's data (expected the run's validation file); leave that out");
-        }
-        all =
-            theirs.hasPath(path)
-                ? all.withValue(path, theirs.getValue(path))
-                : all.withoutPath(path);
-        Consumer<Notice> shown =
-            implied.contains(path.substring(ROOT.length())) ? _ -> {} : cautions;
-        report(path, e.getValue(), theirs, OF_DATA + ", and this is the run's", shown);
-      }
-    }
-    return all;
-  }
-
-  /** It is not read as a whole, as the node's settings may replace a method that it lacks. */
-  private static Config withDefaults(Config run) {
-    Config defaults = Reference.defaults(run.withFallback(Reference.CONFIG));
-    return run.withFallback(defaults).withFallback(Reference.CONFIG);
+    return MethodKind.DATA.methods().find(Reference.chosen(MethodKind.DATA, config)).isEmpty();
   }
 
   private static Scope scope(String path) {
@@ -170,11 +163,11 @@ final class NodeSettings {
     return DataFiles.isShare(String.valueOf(config.getAnyRef(VALIDATION)));
   }
 
-  private static void report(
-      String path, ConfigValue given, Config run, String why, Consumer<Notice> cautions) {
-    String key = path.substring(ROOT.length());
+  private static void report(Setting given, Config run, String why, Consumer<Notice> cautions) {
+    String key = given.key();
+    String path = ROOT + key;
     String theirs = run.hasPath(path) ? String.valueOf(run.getAnyRef(path)) : "none";
-    String own = String.valueOf(given.unwrapped());
+    String own = String.valueOf(given.value().unwrapped());
     if (own.equals(theirs)) {
       return;
     }
@@ -197,18 +190,19 @@ final class NodeSettings {
   }
 
   /** Batch and accumulation may change only so that a step keeps its samples. */
-  private static Config withRunsStep(int step, Config own, Consumer<Notice> cautions) {
-    if (!own.hasPath(BATCH) && !own.hasPath(ACCUMULATE)) {
+  private static Settings withRunsStep(int step, Settings own, Consumer<Notice> cautions) {
+    if (!own.has(BATCH) && !own.has(ACCUMULATE)) {
       return own;
     }
-    SectionReader v = new SectionReader(own.withFallback(Reference.CONFIG).getConfig("estafette"));
+    SectionReader v =
+        new SectionReader(own.tree().withFallback(Reference.CONFIG).getConfig("estafette"));
     int accumulate = v.get(ModelSection.ACCUMULATE);
-    int wanted = own.hasPath(BATCH) ? v.get(ModelSection.BATCH) : step / accumulate;
+    int wanted = own.has(BATCH) ? v.get(ModelSection.BATCH) : step / accumulate;
     int batch = Math.clamp(wanted, 1, step);
     while (step % batch != 0) {
       batch--;
     }
-    if (batch != wanted || (own.hasPath(ACCUMULATE) && accumulate != step / batch)) {
+    if (batch != wanted || (own.has(ACCUMULATE) && accumulate != step / batch)) {
       cautions.accept(
           Notice.caution(
               "a step of this run has "
@@ -219,15 +213,7 @@ final class NodeSettings {
                   + " and model.accumulate = "
                   + step / batch));
     }
-    String origin = own.getValue(own.hasPath(BATCH) ? BATCH : ACCUMULATE).origin().description();
-    return own.withValue(BATCH, ConfigValueFactory.fromAnyRef(batch, origin))
-        .withValue(ACCUMULATE, ConfigValueFactory.fromAnyRef(step / batch, origin));
-  }
-
-  /** The values in the section {@code estafette}, by their sorted paths. */
-  private static Map<String, ConfigValue> values(Config config) {
-    Map<String, ConfigValue> values = new TreeMap<>();
-    config.withOnlyPath("estafette").entrySet().forEach(e -> values.put(e.getKey(), e.getValue()));
-    return values;
+    String why = "a step has the same samples on every node";
+    return own.withDerived(BATCH, batch, why).withDerived(ACCUMULATE, step / batch, why);
   }
 }

@@ -2,7 +2,6 @@ package org.estafette.actor.config;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigValue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -21,6 +20,8 @@ import org.estafette.algorithm.method.Scope;
 final class Reference {
   /** By the names of the chosen methods. A run asks for its defaults hundreds of times. */
   private static final Map<List<String>, Config> DEFAULTS = new ConcurrentHashMap<>();
+
+  private static final Map<List<String>, Config> ALL_DEFAULTS = new ConcurrentHashMap<>();
 
   private static final Keys KEYS = withMethods();
 
@@ -49,14 +50,6 @@ final class Reference {
     return KEYS.scopeOf(key);
   }
 
-  /** Whether a value is the reference's own, so that nobody has set it, not even to the same. */
-  static boolean isOwn(Config all, String path) {
-    ConfigValue own = CONFIG.getValue(path);
-    return all.hasPath(path)
-        && all.getValue(path).equals(own)
-        && all.getValue(path).origin().equals(own.origin());
-  }
-
   /**
    * The options that a kind's methods add to its section, by name. A method may also declare a key
    * that the section has anyway, such as {@code inner.rate}; that affects only runs that choose it.
@@ -71,15 +64,24 @@ final class Reference {
    * The chosen methods' own defaults: two methods may share an option but need different values.
    */
   static Config defaults(Config all) {
+    return DEFAULTS.computeIfAbsent(methods(all), Reference::defaultsOf);
+  }
+
+  /** The same, and the reference for all other keys. */
+  static Config allDefaults(Config given) {
+    return ALL_DEFAULTS.computeIfAbsent(methods(given), _ -> defaults(given).withFallback(CONFIG));
+  }
+
+  private static List<String> methods(Config given) {
     List<String> names = new ArrayList<>();
     for (MethodKind<?> kind : MethodKind.ALL) {
-      String name = kind.registeredName(String.valueOf(all.getAnyRef("estafette." + kind.key())));
+      String name = chosen(kind, given);
       if (kind == MethodKind.LOCAL_STEPS && name.equals("auto")) {
         name = "dylu"; // Or "fixed", which has no options.
       }
       names.add(kind.methods().find(name).isPresent() ? name : "");
     }
-    return DEFAULTS.computeIfAbsent(names, Reference::defaultsOf);
+    return names;
   }
 
   private static Config defaultsOf(List<String> names) {
@@ -138,5 +140,12 @@ final class Reference {
     }
     boolean most = others.size() < users.size() && users.stream().noneMatch(u -> u.endsWith(")"));
     return (most ? "Not for " : "For ") + String.join(", ", most ? others : users) + ".";
+  }
+
+  /** The name of the method that a configuration has, or else of the default one. */
+  static String chosen(MethodKind<?> kind, Config config) {
+    String path = Settings.ROOT + kind.key();
+    Config from = config.hasPath(path) ? config : CONFIG;
+    return kind.registeredName(String.valueOf(from.getAnyRef(path)));
   }
 }

@@ -152,7 +152,7 @@ final class RenamedKeys {
   }
 
   /** Also works before references are resolved; null if the key is missing. */
-  private static @Nullable ConfigValue find(Config all, String key) {
+  static @Nullable ConfigValue find(Config all, String key) {
     ConfigValue value = all.root();
     List<String> path = ConfigUtil.splitPath(ROOT + key);
     for (String name : path) {

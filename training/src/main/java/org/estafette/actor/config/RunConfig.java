@@ -1,6 +1,7 @@
 package org.estafette.actor.config;
 
 import com.typesafe.config.Config;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -14,6 +15,9 @@ import org.estafette.topology.advice.GraphRequirements;
 /**
  * A run's configuration, checked. The record of each section declares its keys, with their meaning,
  * default and range; the keys outside of these sections are declared here.
+ *
+ * @param settings the same values by key, with their sources
+ * @param notes what a user should know about how the settings were read, a sentence each
  */
 public record RunConfig(
     String name,
@@ -41,7 +45,8 @@ public record RunConfig(
     NetworkSections network,
     FaultsSection faults,
     SimulationSection simulation,
-    Config source) {
+    Settings settings,
+    List<String> notes) {
   private static final Option<String> NAME =
       Option.text("name", "run", "Part of the run folder's name.")
           .where("letters, digits, - and _", name -> name.matches("[A-Za-z0-9_-]+"));
@@ -114,13 +119,10 @@ public record RunConfig(
    *
    * @throws ConfigException if a value is not allowed
    */
-  static RunConfig read(Config all) {
-    SectionReader v = new SectionReader(all.getConfig("estafette"));
+  static RunConfig read(Settings all, List<String> notes) {
+    SectionReader v = new SectionReader(all.tree().getConfig("estafette"));
     String named = v.get(STRATEGY);
-    // A name with a dot is a class. Whether it can be used is checked when it is instantiated.
-    boolean own = named.contains(".");
-    StrategyKind strategy =
-        own ? StrategyKind.ASYNC : v.get(Option.choice(STRATEGY.name(), StrategyKind.ASYNC, ""));
+    StrategyKind strategy = readStrategy(v);
     WorkersSection workers = WorkersSection.read(v);
     OuterSection outer = OuterSection.read(v, strategy, workers.count());
     LocalStepsSection localSteps = LocalStepsSection.read(v, strategy);
@@ -132,7 +134,7 @@ public record RunConfig(
         v.get(NAME),
         v.get(SEED),
         strategy,
-        new OwnStrategy(own ? named : "", v.map(STRATEGY_OPTIONS)),
+        new OwnStrategy(named.contains(".") ? named : "", v.map(STRATEGY_OPTIONS)),
         v.get(TOKENS),
         Epochs.read(v),
         Processors.read(v),
@@ -174,7 +176,34 @@ public record RunConfig(
             FilesSection.read(v)),
         FaultsSection.read(v),
         SimulationSection.read(v, workers.count()),
-        all);
+        all,
+        notes);
+  }
+
+  /** A name with a dot is a class. Whether it can be used is checked when it is instantiated. */
+  static StrategyKind readStrategy(SectionReader v) {
+    return v.get(STRATEGY).contains(".")
+        ? StrategyKind.ASYNC
+        : v.get(Option.choice(STRATEGY.name(), StrategyKind.ASYNC, ""));
+  }
+
+  /** The sections {@code estafette} and {@code akka}. */
+  public Config source() {
+    return settings.tree();
+  }
+
+  /**
+   * Replaces some values after the rules have been applied, and chooses nothing anew.
+   *
+   * @throws ConfigException if a value is out of range
+   */
+  public RunConfig with(Settings changes) {
+    return changes.isEmpty() ? this : Resolver.amend(this, changes);
+  }
+
+  /** The same for one value that follows from the model, the data or the machine. */
+  public RunConfig withDerived(String key, Object value, String reason) {
+    return with(Settings.NONE.withDerived(key, value, reason));
   }
 
   /**
@@ -202,7 +231,7 @@ public record RunConfig(
 
   /** Whether tuning chose the training settings that the user left unset. */
   public boolean tuned() {
-    return source.getString("estafette.tuning").equals("on");
+    return source().getString("estafette.tuning").equals("on");
   }
 
   /** A short name such as "async delayed-nesterov", for users and summaries. */
@@ -250,17 +279,32 @@ public record RunConfig(
 
   /** Whether the command line or the program has set a key relative to {@code estafette}. */
   public boolean typed(String key) {
-    return ConfigReader.isTyped(source.getValue("estafette." + key));
+    return settings.givenBy(key).isTyped();
+  }
+
+  /** Whether the key's value equals the default of the chosen methods, whoever has set it. */
+  public boolean hasDefault(String key) {
+    return settings.get(key).value().equals(RenamedKeys.find(Reference.allDefaults(source()), key));
+  }
+
+  /** The settings of a section, or of one key, that are neither defaults nor tuning's choice. */
+  public Stream<Setting> fixedIn(String section) {
+    return settings.in(section).filter(setting -> !setting.isTuned());
+  }
+
+  /** The {@linkplain #fixedIn fixed} settings whose values differ from the defaults. */
+  public Stream<Setting> changedIn(String section) {
+    return fixedIn(section).filter(setting -> !hasDefault(setting.key()));
   }
 
   /** The number at a key relative to {@code estafette}. */
   public double number(String key) {
-    return source.getDouble("estafette." + key);
+    return source().getDouble("estafette." + key);
   }
 
   /** Whether the user has given the cluster an address that other machines may reach. */
   public boolean listensForNodes() {
     return Stream.of("cluster.host", "cluster.join")
-        .anyMatch(key -> typed(key) || !ConfigReader.isDefault(this, key));
+        .anyMatch(key -> typed(key) || !hasDefault(key));
   }
 }

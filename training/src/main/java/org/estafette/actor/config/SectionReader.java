@@ -111,6 +111,10 @@ final class SectionReader implements OptionReader {
     return get(key, "a string", () -> config.getString(key));
   }
 
+  List<String> texts(String key) {
+    return get(key, "a list", () -> config.getStringList(key));
+  }
+
   /** A section in which users choose the keys. */
   Map<String, String> map(String key) {
     Map<String, String> map = new TreeMap<>();

@@ -111,11 +111,6 @@ public record StagesSection(
     return count > 1;
   }
 
-  /** The inner optimizer that goes with the schedule, if the run has stages and names none. */
-  public Optional<String> optimizer() {
-    return optimizer(count, schedule.name());
-  }
-
   /** A user's class is not loaded to find out. */
   static Optional<String> optimizer(int count, String schedule) {
     return count > 1
@@ -136,11 +131,11 @@ public record StagesSection(
   /** Whether tuning has chosen the schedule {@code stash}, so that it may give way. */
   public static boolean isStashChosen(RunConfig config) {
     return config.features().stages().schedule().name().equals("stash")
-        && ConfigReader.isChosen(config, "stages.schedule");
+        && config.settings().get("stages.schedule").source() == Source.RULE;
   }
 
   /** Whether the size of a micro-batch is tuning's choice, also in a run that is resumed. */
   public static boolean isMicroBatchChosen(RunConfig config) {
-    return ConfigReader.chosenKeys(config).contains("stages.micro-batch");
+    return config.settings().get("stages.micro-batch").isTuned();
   }
 }

@@ -1,40 +1,40 @@
 package org.estafette.actor.config;
 
+import static org.estafette.actor.config.Settings.ROOT;
+
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.function.Predicate;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.estafette.algorithm.method.Option;
 
 /**
- * Applies {@link TuningRules} to the keys that the user left open. The defaults of the reference
- * configuration are those of the first release, so that files written for it keep their meaning.
+ * Decides whether {@link TuningRules} apply, and recognises their choices in a run that has begun.
+ * The defaults of the reference configuration are those of the first release, so that files written
+ * for it keep their meaning.
  */
-final class Tuning {
+public final class Tuning {
+  private static final String KEY = "tuning";
+
   static final Option<String> MODE =
       Option.choice(
-          "tuning",
+          KEY,
           "auto",
           List.of("auto", "on", "off"),
           "Choose optimizer, local steps and merging where they are not set (docs/tuning.md):"
               + " \"on\", \"off\", or \"auto\", which is on without a file.");
 
-  private static final String ROOT = "estafette.";
-  private static final String KEY = ROOT + "tuning";
-  private static final String COUNT = ROOT + TuningRules.COUNT;
-
-  /** Begins the origin of a chosen value, which goes on with the reason. */
-  private static final String CHOSEN = "chosen by tuning";
-
-  /** Begins the origin of {@code tuning = off} if a file is the only reason for it. */
-  private static final String OFFER = "a file keeps the defaults; tuning = on would choose ";
+  /** The run's folder and other nodes get "on" or "off". */
+  static final List<Rule> STATE =
+      List.of(
+          Rule.replace(
+              KEY,
+              run -> !run.is(KEY, state(run)),
+              Tuning::state,
+              "unless you set it, tuning is on for a new run without a file"));
 
   private static final String SCALING = "schedule.scaling";
 
@@ -42,159 +42,122 @@ final class Tuning {
   private static final Config FORMER =
       ConfigFactory.parseString("estafette { outer.weight = by-steps, inner.beta1 = 0.6 }");
 
+  private static final Reason FORMER_CHOICE =
+      new Reason(Reason.Kind.TUNING_DETAIL, "a usual choice for a fine-tune");
+  private static final Reason UNSUITED =
+      new Reason(
+          Reason.Kind.TUNING_DETAIL, "the run's earlier choice does not suit the new settings");
+
+  private static final Request NEW_RUN = Request.of(Settings.NONE);
+  private static final Request BEGUN_RUN = NEW_RUN.withBegun(Settings.NONE);
+
   /** Where a joining node finds values that the first release does not know. */
   private static final String SENT = ROOT + "tuned";
 
-  /** Where a configuration comes from, which decides what {@code tuning = auto} means. */
-  enum Source {
-    /** A new run without a file: tuned. */
-    SETTINGS,
-    /** A new run from a file: tuned only if it says so. */
-    FILE,
-    /** A run that has begun: nothing is chosen anew. */
-    RUN
-  }
-
   private Tuning() {}
 
-  /**
-   * The values that tuning puts over a configuration, with {@code tuning} resolved to on or off.
-   *
-   * @param given the user's configuration, resolved, with the reference as its fallback
-   * @param typed the part of it that is from the command line
-   */
-  static Config choose(Config given, Config typed, Source source) {
-    String tuning = new SectionReader(given.getConfig("estafette")).get(MODE);
-    boolean on = tuning.equals("on") || (tuning.equals("auto") && source == Source.SETTINGS);
-    // "auto" is resolved even without tuning; other nodes and the run's folder get a number.
-    Config counted = automaticSteps(given);
-    Config all = counted.withFallback(given);
-    Predicate<String> open = key -> Reference.isOwn(all, ROOT + key);
-    Config steering = counted.isEmpty() ? typed : typed.withoutPath(COUNT);
-    if (on && source != Source.RUN) {
-      return apply(TuningRules.ALL, new TuningDraft(all, steering, open, true))
-          .withFallback(counted)
-          .withValue(KEY, ConfigValueFactory.fromAnyRef("on"));
-    }
-    ConfigValue state =
-        ConfigValueFactory.fromAnyRef(
-            on ? "on" : "off", given.getValue(KEY).origin().description());
-    if (tuning.equals("auto") && source == Source.FILE) {
-      state = offer(all, steering, open);
-    }
-    if (source != Source.RUN) {
-      TuningDraft run = new TuningDraft(all, steering, open, true);
-      counted = apply(List.of(TuningRules.OPTIMIZER_OF_SCHEDULE), run).withFallback(counted);
-    }
-    return counted.withValue(KEY, state);
+  static boolean isOn(Draft run) {
+    String mode = run.values().get(MODE);
+    return mode.equals("on")
+        || (mode.equals("auto") && run.isNew() && run.request().file() == null);
   }
 
-  private static Config apply(List<TuningRule> rules, TuningDraft run) {
-    for (TuningRule rule : rules) {
-      if (run.isOpen(rule.key()) && rule.applies().test(run)) {
-        run.choose(rule.key(), ConfigValueFactory.fromAnyRef(rule.value().apply(run), mark(rule)));
-      }
-    }
-    return run.chosen();
+  private static String state(Draft run) {
+    return isOn(run) ? "on" : "off";
   }
 
-  private static String mark(TuningRule rule) {
-    return rule.reason().isEmpty() ? CHOSEN : CHOSEN + ": " + rule.reason();
+  /** The main choices of tuning, in the order in which they were made. */
+  public static List<Setting> choices(RunConfig config) {
+    return config.tuned() ? listed(config.settings()) : List.of();
   }
 
-  private static Config automaticSteps(Config given) {
-    if (!isAuto(given, COUNT)) {
-      return ConfigFactory.empty();
-    }
-    Predicate<String> open = key -> isAuto(given, ROOT + key);
-    return apply(
-        TuningRules.SHORT_ROUNDS, new TuningDraft(given, ConfigFactory.empty(), open, true));
+  /** The {@link #choices} that the user's settings have led to. */
+  public static List<Setting> unusualChoices(RunConfig config) {
+    Settings usual = usual(config.source());
+    return choices(config).stream()
+        .filter(
+            s -> !usual.has(s.key()) || !Objects.equals(usual.get(s.key()).reason(), s.reason()))
+        .toList();
   }
 
-  private static boolean isAuto(Config config, String path) {
-    return config.hasPath(path) && config.getAnyRef(path).equals("auto");
-  }
-
-  /** The value "off", whose origin lists the main choices that "on" would bring. */
-  private static ConfigValue offer(Config all, Config typed, Predicate<String> open) {
-    Config asked = all.withValue(KEY, ConfigValueFactory.fromAnyRef("on"));
-    TuningDraft run = new TuningDraft(asked, typed, open, true);
-    Config choices = apply(TuningRules.ALL, run);
-    String offer =
-        TuningRules.ALL.stream()
-            .filter(rule -> !rule.reason().isEmpty())
-            .map(TuningRule::key)
-            .distinct()
-            // External processes bring their own optimizers.
-            .filter(key -> !key.startsWith("inner.") || !run.is("model.kind", "process"))
-            .filter(key -> choices.hasPath(ROOT + key) && !same(choices, all, ROOT + key))
-            .map(key -> key + " = " + run.text(key))
-            .collect(Collectors.joining(", "));
-    return ConfigValueFactory.fromAnyRef("off", offer.isEmpty() ? "a file" : OFFER + offer);
+  private static List<Setting> listed(Settings settings) {
+    Draft run = new Draft(NEW_RUN, settings);
+    return TuningRules.ALL.stream()
+        .flatMap(rule ->
+            settings
+                .in(rule.key())
+                .filter(s -> s.is(Reason.Kind.TUNING) && rule.reasonIn(run).equals(s.reason())))
+        .toList();
   }
 
   /** What {@code tuning = on} would change, for a file that does not mention tuning. */
-  static List<String> offers(Config all) {
-    String origin = all.getValue(KEY).origin().description();
-    return origin.startsWith(OFFER) ? List.of(origin) : List.of();
+  static Optional<String> offer(Request request, Settings all) {
+    if (!request.isNew()
+        || all.get(KEY).source() != Source.RULE
+        || !all.tree().getString(ROOT + KEY).equals("off")) {
+      return Optional.empty();
+    }
+    Settings tuned =
+        Resolver.chosen(request.withFound(Settings.NONE.withDerived(KEY, "on", "for comparison")));
+    boolean script = all.tree().getAnyRef(ROOT + "model.kind").equals("process");
+    String offer =
+        TuningRules.ALL.stream()
+            .filter(rule -> rule.kind() == Reason.Kind.TUNING)
+            .map(Rule::key)
+            .distinct()
+            // A script brings its own optimizer.
+            .filter(key -> !script || !key.startsWith("inner."))
+            .flatMap(tuned::in)
+            .filter(s -> s.isTuned() && !same(tuned.tree(), all.tree(), s.key()))
+            .map(s -> s.key() + " = " + s.value().unwrapped())
+            .collect(Collectors.joining(", "));
+    return offer.isEmpty()
+        ? Optional.empty()
+        : Optional.of("a file keeps the defaults; tuning = on would choose " + offer);
   }
 
   /** What a run of this strategy, size and model gets if nothing else is set. */
-  static Config usual(Config config) {
-    Config given = Reference.CONFIG;
+  private static Settings usual(Config config) {
+    Config given = ConfigFactory.empty();
     for (String kept : List.of("strategy", "workers", "model", "stages")) {
       given = config.withOnlyPath(ROOT + kept).withFallback(given);
     }
-    return apply(TuningRules.ALL, new TuningDraft(given, ConfigFactory.empty(), key -> true, true));
+    return Draft.apply(TuningRules.ALL, NEW_RUN, Settings.of(given, Source.DEFAULT));
   }
 
   /**
-   * The paths of a complete configuration whose values were chosen for the run. A run's folder does
-   * not record that, so a value counts as chosen if it is the usual choice.
-   */
-  static Set<String> chosenKeys(Config all) {
-    Set<String> paths = new TreeSet<>();
-    if (all.hasPath(KEY) && all.getString(KEY).equals("on")) {
-      boolean fineTunes =
-          new SectionReader(all.getConfig("estafette")).get(ModelSection.FINE_TUNING);
-      Config usual = usual(all);
-      usual.entrySet().stream()
-          .map(Map.Entry::getKey)
-          .filter(path -> same(all, usual, path) || (fineTunes && same(all, FORMER, path)))
-          .filter(path -> !ConfigReader.isTyped(all.getValue(path)))
-          .forEach(paths::add);
-    }
-    return paths;
-  }
-
-  /** Whether tuning has just chosen this value. */
-  static boolean isChosen(ConfigValue value) {
-    return value.origin().description().startsWith(CHOSEN);
-  }
-
-  /**
-   * The chosen settings, each with its reason.
+   * Gives tuning's reasons to those values of a file, a begun run or a coordinator that are the
+   * usual choice. Earlier releases neither recorded nor sent who chose a value.
    *
-   * @param usualToo false for only those that the user's settings have led to
+   * @param all with the defaults
    */
-  static List<String> reasons(Config all, boolean usualToo) {
-    Config usual = usual(all);
-    Set<String> recorded = chosenKeys(all);
-    List<String> lines = new ArrayList<>();
-    for (TuningRule rule : TuningRules.ALL) {
-      String path = ROOT + rule.key();
-      ConfigValue value = all.getValue(path);
-      ConfigValue marked =
-          !isChosen(value) && recorded.contains(path) ? usual.getValue(path) : value;
-      boolean wanted =
-          usualToo
-              || !usual.hasPath(path)
-              || !usual.getValue(path).origin().description().equals(mark(rule));
-      if (wanted && !rule.reason().isEmpty() && marked.origin().description().equals(mark(rule))) {
-        lines.add(rule.key() + " = " + value.unwrapped() + ": " + rule.reason());
+  static Settings recognise(Settings all) {
+    Config tree = all.tree();
+    if (!tree.hasPath(ROOT + KEY) || !tree.getAnyRef(ROOT + KEY).equals("on")) {
+      return all;
+    }
+    boolean fineTunes =
+        new SectionReader(tree.getConfig("estafette")).get(ModelSection.FINE_TUNING);
+    Settings known = all;
+    for (Setting choice : usual(tree).all().toList()) {
+      Setting s = all.get(choice.key());
+      boolean usual = s.value().equals(choice.value());
+      if (s.reason() == null
+          && !s.source().isTyped()
+          && (usual || (fineTunes && same(tree, FORMER, s.key())))) {
+        known =
+            known
+                .without(s.key())
+                .with(
+                    new Setting(
+                        s.key(),
+                        s.value(),
+                        s.source(),
+                        usual ? choice.reason() : FORMER_CHOICE,
+                        s.replaced()));
       }
     }
-    return lines;
+    return known;
   }
 
   /**
@@ -202,46 +165,42 @@ final class Tuning {
    * unsuitable: Muon's rate for another optimizer, overlap for another strategy. More workers
    * change nothing, so that the learning rate does not jump.
    *
-   * @param run its configuration, with the reference as its fallback
+   * @param run its settings, with the reference as their fallback
    * @param changes the settings that differ from it
    */
-  static Config refit(Config run, Config changes) {
-    Set<String> chosen = chosenKeys(run);
-    Config typed = changes.withoutPath(ROOT + "workers").withoutPath(ROOT + "model");
-    if (chosen.isEmpty() || typed.entrySet().isEmpty()) {
-      return ConfigFactory.empty();
+  static Settings refit(Settings run, Settings changes) {
+    // A file that changes a run steers the choices as the command line does.
+    Settings typed = Settings.of(changes.without("workers").without("model").tree(), Source.SET);
+    List<String> chosen =
+        typed.isEmpty()
+            ? List.of()
+            : recognise(run).all().filter(Setting::isTuned).map(Setting::key).toList();
+    if (chosen.isEmpty()) {
+      return Settings.NONE;
     }
-    Config base = run;
-    for (String path : chosen) {
-      base = base.withValue(path, Reference.CONFIG.getValue(path));
-    }
-    Config rest = base;
     // A key with its default's value was left open: a folder lists them all.
     // A run that has begun without a scaled rate keeps the weights that go with that.
-    Predicate<String> wasOpen =
-        key ->
-            same(rest, Reference.CONFIG, ROOT + key)
-                && (!key.equals(SCALING) || chosen.contains(ROOT + SCALING));
-    Config before =
-        apply(TuningRules.ALL, new TuningDraft(rest, ConfigFactory.empty(), wasOpen, false));
-    Config after =
-        apply(
-            TuningRules.ALL,
-            new TuningDraft(
-                typed.withFallback(rest),
-                typed,
-                wasOpen.and(key -> !typed.hasPath(ROOT + key)),
-                false));
-    Config fitted = ConfigFactory.empty();
-    for (String path : chosen) {
-      if (before.hasPath(path) && !same(before, after, path)) {
-        fitted = fitted.withValue(path, after.withFallback(Reference.CONFIG).getValue(path));
+    Settings fixed =
+        Settings.of(run.tree(), Source.BEGUN_RUN)
+            .filter(s ->
+                !chosen.contains(s.key())
+                    && (s.key().equals(SCALING) || !same(run.tree(), Reference.CONFIG, s.key())));
+    Settings before = Draft.apply(TuningRules.ALL, BEGUN_RUN, fixed);
+    Settings after = Draft.apply(TuningRules.ALL, BEGUN_RUN, typed.over(fixed));
+    Settings fitted = Settings.NONE;
+    for (String key : chosen) {
+      if (before.has(key) && !typed.has(key) && !same(before.tree(), after.tree(), key)) {
+        fitted =
+            after.has(key)
+                ? fitted.with(after.get(key))
+                : fitted.withChosen(key, Reference.CONFIG.getAnyRef(ROOT + key), UNSUITED);
       }
     }
     return fitted;
   }
 
-  private static boolean same(Config a, Config b, String path) {
+  private static boolean same(Config a, Config b, String key) {
+    String path = ROOT + key;
     return a.hasPath(path) && b.hasPath(path) && a.getValue(path).equals(b.getValue(path));
   }
 
@@ -250,22 +209,20 @@ final class Tuning {
    * still get the form of a relay, as all nodes must relay alike.
    */
   static Config isolateChoices(Config sent) {
-    Config choices =
+    Settings choices =
         usual(sent.withoutPath(ROOT + "strategy"))
-            .withValue(ROOT + "compute.precision", ConfigValueFactory.fromAnyRef("auto"));
+            .withDerived("compute.precision", "auto", TuningRules.FASTEST_PRECISION);
     Config rest = sent;
-    for (Map.Entry<String, ConfigValue> e : sent.entrySet()) {
-      if (same(choices, sent, e.getKey())) {
-        rest =
-            rest.withoutPath(e.getKey())
-                .withValue(SENT + e.getKey().substring("estafette".length()), e.getValue());
+    for (String key : choices.all().map(Setting::key).toList()) {
+      if (same(choices.tree(), sent, key)) {
+        rest = rest.withoutPath(ROOT + key).withValue(SENT + "." + key, sent.getValue(ROOT + key));
       }
     }
     if (rest.hasPath(SENT + ".exchange.overlap")) {
       // Workers on those nodes may get prefetched rounds too, and need the buffers.
       rest = rest.withValue(ROOT + "exchange.overlap", ConfigValueFactory.fromAnyRef(true));
     }
-    return rest.withValue(KEY, ConfigValueFactory.fromAnyRef("off"));
+    return rest.withValue(ROOT + KEY, ConfigValueFactory.fromAnyRef("off"));
   }
 
   /** The reverse of {@link #isolateChoices}. */
@@ -274,7 +231,7 @@ final class Tuning {
         ? sent.getConfig(SENT)
             .atPath("estafette")
             .withFallback(sent.withoutPath(SENT))
-            .withValue(KEY, ConfigValueFactory.fromAnyRef("on"))
+            .withValue(ROOT + KEY, ConfigValueFactory.fromAnyRef("on"))
         : sent;
   }
 }

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.estafette.topology.NameSuggestion;
+import org.jspecify.annotations.Nullable;
 
 /** Rejects keys that are not in the reference configuration. */
 final class UnknownKeyCheck {
@@ -18,11 +19,15 @@ final class UnknownKeyCheck {
   /**
    * Checks all keys.
    *
-   * @param given the {@code estafette} section as the user wrote it
-   * @param reference the section with all keys
+   * @param own as the user wrote it
    * @throws ConfigException naming each unknown key, where it was set, and the nearest known one
    */
-  static void check(ConfigObject given, Config reference) {
+  static void check(Config own) {
+    ConfigObject given = section(own);
+    if (given == null) {
+      return;
+    }
+    Config reference = Reference.CONFIG.getConfig("estafette");
     Set<String> known = new TreeSet<>();
     collect("", reference.root(), known);
     List<String> problems = new ArrayList<>();
@@ -123,5 +128,19 @@ final class UnknownKeyCheck {
 
   private static String last(String path) {
     return path.substring(path.lastIndexOf('.') + 1);
+  }
+
+  /** The {@code estafette} section; null if there is none. */
+  static @Nullable ConfigObject section(Config own) {
+    ConfigValue value = own.root().get("estafette");
+    if (value == null || value instanceof ConfigObject) {
+      return (ConfigObject) value;
+    }
+    throw new ConfigException(
+        "estafette = "
+            + value.render()
+            + " ("
+            + value.origin().description()
+            + "): this key is a section, not a value");
   }
 }

@@ -12,7 +12,6 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.MethodChoice;
 import org.estafette.actor.config.MethodKind;
 import org.estafette.actor.config.RunConfig;
@@ -64,7 +63,7 @@ public final class ConfiguredLoss {
 
     if (automatic
         && plan.objective() == Objective.CROSS_ENTROPY
-        && !ConfigReader.isDefault(config, "loss.beta")) {
+        && !config.hasDefault("loss.beta")) {
       notices.accept(
           Notice.caution("no effect in this run: loss.beta (needs preferences as data)"));
     }

@@ -1,8 +1,7 @@
 package org.estafette.actor.feed;
 
-import java.util.Map;
-import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.Settings;
 import org.estafette.format.data.UnreadableDataException;
 
 /** What the data is opened for. That decides which settings follow from it. */
@@ -69,13 +68,16 @@ public sealed interface DataUse {
     @Override
     public SettledData read(RunConfig config, Datasets datasets) throws UnreadableDataException {
       // Other data than the run's may be measured, and none of it is trained on.
-      String shards = config.withoutServer() ? String.valueOf(config.shards().count()) : "1";
+      int shards = config.withoutServer() ? config.shards().count() : 1;
+      String why = "nothing is trained";
       RunConfig measuring =
           config.epochs().off() && config.data().order().name().equals("shuffled")
               ? config
-              : ConfigReader.with(
-                  config,
-                  Map.of("epochs", "off", "data.order", "shuffled", "shards.count", shards));
+              : config.with(
+                  Settings.NONE
+                      .withDerived("epochs", "off", why)
+                      .withDerived("data.order", "shuffled", why)
+                      .withDerived("shards.count", shards, why));
       return new SettledData(measuring, datasets.open(measuring, null, validationOnly));
     }
   }

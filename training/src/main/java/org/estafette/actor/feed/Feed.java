@@ -4,7 +4,6 @@ import java.util.Locale;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.MethodChoice;
 import org.estafette.actor.config.MethodKind;
 import org.estafette.actor.config.RunConfig;
@@ -121,7 +120,7 @@ public final class Feed {
   }
 
   private boolean hasTransform() {
-    return !ConfigReader.isDefault(config, "data.transform");
+    return !config.hasDefault("data.transform");
   }
 
   /** A new transform for one trainer. */

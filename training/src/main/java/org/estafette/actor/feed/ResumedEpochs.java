@@ -2,10 +2,8 @@ package org.estafette.actor.feed;
 
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.plan.SharedModelKind;
 import org.estafette.notice.Notice;
@@ -46,14 +44,18 @@ public final class ResumedEpochs {
         && !now.typed("tokens")) {
       // A run with paths that began with epochs has turned them into tokens.
       long tokens = (long) Math.ceil(now.epochs().of(size) * size);
-      return ConfigReader.with(now, Map.of("epochs", "off", "tokens", String.valueOf(tokens)));
+      return byTokens(now).withDerived("tokens", tokens, "the epochs, times the size of the data");
     }
     if (asksForEpochs(before, now)) {
       throw new ConfigException(
           "--resume with --epochs: the run began by tokens, so it has no record of the samples"
               + " that it has seen (expected --tokens N)");
     }
-    return ConfigReader.with(now, Map.of("epochs", "off"));
+    return byTokens(now);
+  }
+
+  private static RunConfig byTokens(RunConfig config) {
+    return config.withDerived("epochs", "off", "the run began by tokens");
   }
 
   /** Whether a resume sets the length in epochs. As in a new run, tokens replace a file's. */

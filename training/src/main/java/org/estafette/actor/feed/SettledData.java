@@ -1,15 +1,14 @@
 package org.estafette.actor.feed;
 
 import com.typesafe.config.Config;
-import java.util.LinkedHashMap;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.Epochs;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.Settings;
+import org.estafette.actor.config.Source;
 import org.estafette.actor.plan.Circumstance;
 import org.estafette.actor.plan.FeedKind;
 import org.estafette.actor.plan.PlanRefusal;
@@ -29,6 +28,12 @@ import org.jspecify.annotations.Nullable;
  * @param run null unless a node has brought other data than the run's
  */
 public record SettledData(RunConfig config, Dataset dataset, @Nullable RunData run) {
+  private static final String GOES_BY_TOKENS = "the run goes by tokens";
+  private static final Settings BY_TOKENS =
+      Settings.NONE
+          .withDerived("epochs", "off", GOES_BY_TOKENS)
+          .withDerived("data.size", 0, GOES_BY_TOKENS);
+
   /** With the run's own data. */
   public SettledData(RunConfig config, Dataset dataset) {
     this(config, dataset, null);
@@ -123,9 +128,8 @@ public record SettledData(RunConfig config, Dataset dataset, @Nullable RunData r
           .accept(ResumedEpochs.caution(change.get() + ": some samples are repeated or left out"));
     }
     double epochs = asked ? config.epochs().of(size) : before.epochs().count();
-    Map<String, String> kept =
-        Map.of("epochs", String.valueOf(epochs), "data.size", String.valueOf(size));
-    SettledData data = new SettledData(ConfigReader.with(config, kept), dataset);
+    SettledData data =
+        new SettledData(config.with(changed(config, passes(config, epochs, size))), dataset);
     return asked ? data.counted(false, opener) : data;
   }
 
@@ -145,11 +149,11 @@ public record SettledData(RunConfig config, Dataset dataset, @Nullable RunData r
     }
     RunConfig first = overridden ? byTokens(given) : given;
     RunPlan plan = Planner.plan(first, opener.facts().with(Circumstance.OPEN_LENGTH, false));
-    Map<String, String> settled = new LinkedHashMap<>(TableSettings.of(first, opener.notices()));
-    first = settled.isEmpty() ? first : ConfigReader.with(first, settled);
+    Settings columns = TableSettings.of(first, opener.notices());
+    first = first.with(columns);
     Dataset read = opener.open(first, null, false);
-    settled.putAll(length(plan, read, overridden));
-    RunConfig config = source.read(first, read, settled);
+    RunConfig config =
+        source.read(first, read, changed(given, length(plan, read, overridden)).over(columns));
     SettledData data = new SettledData(config, reopened(first, read, config, opener));
     return opener.byEpochs(config) ? data.counted(first.epochs().off(), opener) : data;
   }
@@ -159,7 +163,7 @@ public record SettledData(RunConfig config, Dataset dataset, @Nullable RunData r
   }
 
   private static RunConfig byTokens(RunConfig config) {
-    return ConfigReader.with(config, Map.of("epochs", "off", "data.size", "0"));
+    return config.with(BY_TOKENS);
   }
 
   /**
@@ -168,7 +172,7 @@ public record SettledData(RunConfig config, Dataset dataset, @Nullable RunData r
    */
   private static boolean isChangedCopy(RunConfig config, Datasets opener) {
     long size = config.data().size();
-    if (config.epochs().off() || config.typed("epochs") || size == 0) {
+    if (config.epochs().off() || config.settings().givenBy("epochs") != Source.FILE || size == 0) {
       return false;
     }
     double tokens = config.epochs().of(size) * size;
@@ -189,7 +193,7 @@ public record SettledData(RunConfig config, Dataset dataset, @Nullable RunData r
             && !epochs
             && !config.typed("tokens")
             && config.data().size() == 0
-            && !ConfigReader.isDefault(config, "tokens");
+            && !config.hasDefault("tokens");
     if ((epochs && config.typed("tokens")) || inFile) {
       throw new ConfigException(
           "both epochs and tokens are given (expected one of them: each sets the run's length)");
@@ -201,7 +205,7 @@ public record SettledData(RunConfig config, Dataset dataset, @Nullable RunData r
    *
    * @param overridden whether tokens have replaced the epochs of a file
    */
-  private static Map<String, String> length(RunPlan plan, Dataset data, boolean overridden) {
+  private static Settings length(RunPlan plan, Dataset data, boolean overridden) {
     RunConfig config = plan.config();
     long size = Feed.size(config, data);
     boolean counts = allowsEpochs(plan) && Feed.countsEpochs(data);
@@ -211,10 +215,12 @@ public record SettledData(RunConfig config, Dataset dataset, @Nullable RunData r
         && data instanceof ExampleDataset
         && config.tokens() / size < Epochs.MOST) {
       // Steps of examples differ in size. Only in a known order do they add up to the tokens.
-      return settings(String.valueOf((double) config.tokens() / size), size, config.tokens());
+      return sized(size)
+          .withDerived(
+              "epochs", (double) config.tokens() / size, "the tokens, as passes over the examples");
     }
     if (epochs.off()) {
-      return overridden ? settings("off", 0, config.tokens()) : Map.of();
+      return overridden ? BY_TOKENS : Settings.NONE;
     }
     if (!counts && !epochs.automatic() && plan.feed() != FeedKind.ROUTED) {
       throw new ConfigException(
@@ -226,12 +232,27 @@ public record SettledData(RunConfig config, Dataset dataset, @Nullable RunData r
               config.data().kind().name()));
     }
     long tokens = size == 0 ? config.tokens() : (long) Math.ceil(epochs.of(size) * size);
-    return settings(counts ? String.valueOf(epochs.of(size)) : "off", size, tokens);
+    return (counts
+            ? passes(config, epochs.of(size), size)
+            : sized(size).withDerived("epochs", "off", GOES_BY_TOKENS))
+        .withDerived("tokens", tokens, "the epochs, times the size of the data");
   }
 
-  private static Map<String, String> settings(String epochs, long size, long tokens) {
-    return Map.of(
-        "epochs", epochs, "data.size", String.valueOf(size), "tokens", String.valueOf(tokens));
+  private static Settings sized(long size) {
+    return Settings.NONE.withDerived("data.size", size, "the tokens of the training data");
+  }
+
+  private static Settings passes(RunConfig config, double epochs, long size) {
+    if (config.epochs().automatic()) {
+      return sized(size)
+          .withDerived("epochs", epochs, "small data gets more passes than large data");
+    }
+    return sized(size).withDerived("epochs", epochs, "the passes that were asked for");
+  }
+
+  /** A value that stays the same keeps its source. */
+  private static Settings changed(RunConfig config, Settings found) {
+    return found.filter(s -> !s.value().equals(config.settings().get(s.key()).value()));
   }
 
   private static Dataset reopened(RunConfig first, Dataset read, RunConfig config, Datasets opener)
@@ -269,11 +290,12 @@ public record SettledData(RunConfig config, Dataset dataset, @Nullable RunData r
    */
   private SettledData counted(boolean ofTokens, Datasets opener) {
     StepBudget budget = new Feed(opener.plan(config), dataset, null).budget();
-    Map<String, String> exact =
-        settings(
-            String.valueOf(config.epochs().count()),
-            Feed.size(config, dataset),
-            ofTokens ? budget.tokensOfSteps() : budget.tokensOfEpochs(config.epochs().count()));
-    return new SettledData(ConfigReader.with(config, exact), dataset);
+    Settings exact =
+        sized(Feed.size(config, dataset))
+            .withDerived(
+                "tokens",
+                ofTokens ? budget.tokensOfSteps() : budget.tokensOfEpochs(config.epochs().count()),
+                "the length of the run, in whole steps");
+    return new SettledData(config.with(changed(config, exact)), dataset);
   }
 }

@@ -1,18 +1,17 @@
 package org.estafette.actor.feed;
 
-import com.typesafe.config.ConfigUtil;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.Settings;
 import org.estafette.algorithm.data.DatasetRequest;
 import org.estafette.algorithm.data.Partition;
 import org.estafette.algorithm.data.ReadProgress;
@@ -46,11 +45,12 @@ public final class TableSettings {
    *
    * @param given prevail
    */
-  public static Map<String, String> forOtherFile(Map<String, String> given) {
-    Map<String, String> settings =
-        new LinkedHashMap<>(Map.of("data.table.decimal", "auto", "data.encoding", "auto"));
-    settings.putAll(given);
-    return settings;
+  public static Settings forOtherFile(Settings given) {
+    String why = "this file may differ from the run's";
+    return given.over(
+        Settings.NONE
+            .withDerived("data.table.decimal", "auto", why)
+            .withDerived("data.encoding", "auto", why));
   }
 
   /** Whether the run's data is a table. */
@@ -69,11 +69,10 @@ public final class TableSettings {
     return config.source().getString("estafette." + SCHEMA);
   }
 
-  /** The settings of a new run, in HOCON; none for other data. */
-  static Map<String, String> of(RunConfig config, Consumer<Notice> notices)
-      throws UnreadableDataException {
+  /** The settings of a new run; none for other data. */
+  static Settings of(RunConfig config, Consumer<Notice> notices) throws UnreadableDataException {
     if (!apply(config)) {
-      return Map.of();
+      return Settings.NONE;
     }
     String kind = config.model().kind().name();
     for (String method :
@@ -95,7 +94,8 @@ public final class TableSettings {
         config.model().init().isEmpty()
             ? TableProvider.ofRun(request(config, notices))
             : ofInitialModel(config);
-    return Map.of(SCHEMA, ConfigUtil.quoteString(columns.json(false)));
+    return Settings.NONE.withDerived(
+        SCHEMA, columns.json(false), "the columns that the model is made for");
   }
 
   /** Trained parameters mean something only for the columns and scales that they have seen. */

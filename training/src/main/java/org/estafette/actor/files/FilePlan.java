@@ -1,14 +1,11 @@
 package org.estafette.actor.files;
 
-import com.typesafe.config.ConfigUtil;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
-import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.DataSection;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.files.ListedPart.Offer;
@@ -254,7 +251,7 @@ final class FilePlan {
       if (!given.typed("data.cache")) {
         set("data.cache", entry.tokens().toString());
       }
-      if (value(part).isEmpty() && ConfigReader.isDefault(config, "data.max-bytes")) {
+      if (value(part).isEmpty() && config.hasDefault("data.max-bytes")) {
         set("data.max-bytes", DataFiles.JDK_DEFAULT_BYTES + "B");
       }
     }
@@ -264,10 +261,10 @@ final class FilePlan {
   private void set(Part part, Path place) {
     List<String> all = new ArrayList<>(new ConfiguredFiles(config).values(part));
     all.set(part.index, place.toString());
-    config = ConfigReader.with(config, Map.of(part.setting, DataSection.setting(all)));
+    config = config.withDerived(part.setting, DataSection.setting(all), "this machine's copy");
   }
 
   private void set(String key, String value) {
-    config = ConfigReader.with(config, Map.of(key, ConfigUtil.quoteString(value)));
+    config = config.withDerived(key, value, "goes with the fetched data");
   }
 }

@@ -4,9 +4,9 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.MethodKind;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.Settings;
 import org.estafette.cache.UserCache;
 import org.estafette.format.data.DataFiles;
 
@@ -32,7 +32,15 @@ public final class InvitedFiles {
             part.setting, nowhere(part).toString(), (a, b) -> DataFiles.joined(List.of(a, b)));
       }
     }
-    return ConfigReader.withUnrecorded(config, places);
+    Settings confined = Settings.NONE;
+    for (Map.Entry<String, String> place : places.entrySet()) {
+      confined =
+          confined.withTemporary(
+              place.getKey(),
+              place.getValue(),
+              "an invited node does not use the coordinator's paths");
+    }
+    return config.with(confined);
   }
 
   /** Whether a part of a confined configuration is missing unless it is fetched. */

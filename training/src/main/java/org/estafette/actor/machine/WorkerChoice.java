@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.MethodChoice;
 import org.estafette.actor.config.MethodKind;
 import org.estafette.actor.config.RunConfig;
@@ -99,7 +98,7 @@ public record WorkerChoice(int count, String reason) {
   /** Whether the run would be another one with another number of workers. */
   public static boolean isFixed(RunConfig config) {
     return EngineKind.of(config) == EngineKind.SCRIPT
-        || !ABOUT_WORKERS.stream().allMatch(section -> ConfigReader.isUntouched(config, section));
+        || ABOUT_WORKERS.stream().flatMap(config::changedIn).findAny().isPresent();
   }
 
   /** For the machine that starts a run. */
@@ -178,7 +177,7 @@ public record WorkerChoice(int count, String reason) {
   private static int most(RunConfig config) {
     // The length of a run by epochs is not known before its data is read.
     if (!config.epochs().off()
-        || !NOT_SCALED.stream().allMatch(section -> ConfigReader.isUnset(config, section))) {
+        || NOT_SCALED.stream().flatMap(config::fixedIn).findAny().isPresent()) {
       return 2;
     }
     long steps = config.tokens() / config.model().stepBatch() / config.model().context();

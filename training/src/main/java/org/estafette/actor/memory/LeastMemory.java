@@ -3,8 +3,8 @@ package org.estafette.actor.memory;
 import java.util.List;
 import java.util.Locale;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.Setting;
 import org.estafette.actor.machine.EngineChoice;
 import org.estafette.actor.machine.WorkerDevices;
 import org.estafette.actor.plan.EngineKind;
@@ -60,8 +60,7 @@ public record LeastMemory(WorkerNeed worker) {
   }
 
   private static boolean typedIn(RunConfig config, String section) {
-    return config.source().withOnlyPath("estafette." + section).entrySet().stream()
-        .anyMatch(entry -> ConfigReader.isTyped(entry.getValue()));
+    return config.settings().in(section).map(Setting::key).anyMatch(config::typed);
   }
 
   private ConfigException refusal(RunConfig config, MemoryPlan.Machine machine) {

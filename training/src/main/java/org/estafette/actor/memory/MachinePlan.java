@@ -1,9 +1,9 @@
 package org.estafette.actor.memory;
 
-import java.util.Map;
 import java.util.Optional;
 import org.estafette.actor.config.ExchangeSection;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.Settings;
 import org.estafette.actor.machine.WorkerChoice;
 import org.estafette.actor.model.RunSize;
 import org.estafette.actor.plan.EngineKind;
@@ -26,16 +26,30 @@ public record MachinePlan(
     Optional<LocalStages> stages,
     MemoryEstimate memory,
     boolean inherited) {
-  /** What a run has to record of it, for other processes and for a resume. */
-  public Map<String, String> settings(RunConfig config) {
-    Map<String, String> settings = size.settingsSince(RunSize.of(config.model(), size.workers()));
+  /** What this machine changes in order to save memory. */
+  public Settings savings(RunConfig config) {
+    Settings all = Settings.NONE;
+    for (var saving : size.settingsSince(RunSize.of(config.model(), size.workers())).entrySet()) {
+      all =
+          all.withDerived(
+              saving.getKey(),
+              saving.getValue(),
+              "otherwise the run would not fit into this machine's memory");
+    }
+    return all;
+  }
+
+  /** What a run has to record of the plan, for other processes and for a resume. */
+  public Settings settings(RunConfig config) {
     // Batches and recomputation are each machine's own choice.
-    settings.keySet().removeIf(key -> !key.equals("model.base") && !inherited);
+    Settings settings = savings(config).filter(s -> inherited || s.key().equals("model.base"));
     boolean unasked = stages.isPresent() && EngineKind.of(config) != EngineKind.CHAIN;
     if (unasked && config.exchange().overlap() == ExchangeSection.Overlap.AUTO) {
-      // What a chain sends around between two rounds looks like a slow exchange, but cannot
-      // overlap.
-      settings.put("exchange.overlap", "false");
+      return settings.withDerived(
+          "exchange.overlap",
+          false,
+          "what a chain sends around between two rounds looks like a slow exchange, but cannot"
+              + " overlap");
     }
     return settings;
   }

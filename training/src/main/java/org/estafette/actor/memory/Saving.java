@@ -2,8 +2,9 @@ package org.estafette.actor.memory;
 
 import java.util.EnumSet;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.Source;
 import org.estafette.actor.machine.WorkerChoice;
 
 /** A way to need less memory. */
@@ -31,15 +32,16 @@ public enum Saving {
    *
    * @param workers whether the number of workers is open
    * @param fresh whether the run is new; otherwise its base must stay as it is
-   * @param userSets whether the user has set a key
    */
-  public static Set<Saving> allowed(
-      RunConfig config, boolean workers, boolean fresh, Predicate<String> userSets) {
+  public static Set<Saving> allowed(RunConfig config, boolean workers, boolean fresh) {
     Set<Saving> allowed = EnumSet.noneOf(Saving.class);
     if (workers && !WorkerChoice.isFixed(config)) {
       allowed.add(WORKERS);
     }
-    if (!userSets.test("model.batch") && !userSets.test("model.accumulate")) {
+    // --batch is the step, which may still be computed in smaller batches.
+    if (Stream.of("model.batch", "model.accumulate")
+        .map(config.settings()::givenBy)
+        .noneMatch(source -> source == Source.SET || source == Source.FILE)) {
       allowed.add(BATCH);
     }
     if (config.model().recompute().isEmpty()) {

@@ -1,6 +1,5 @@
 package org.estafette.actor.model;
 
-import com.typesafe.config.ConfigUtil;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.BitSet;
@@ -15,6 +14,7 @@ import java.util.stream.Collectors;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ModelSection;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.Settings;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.Example;
 import org.estafette.algorithm.data.ExampleDataset;
@@ -51,7 +51,7 @@ public final class AdapterSettings {
   private final Dataset data;
   private final ModelArchitecture form;
   private final Consumer<Notice> notices;
-  private final Map<String, String> settings = new HashMap<>();
+  private Settings settings = Settings.NONE;
 
   private AdapterSettings(RunConfig config, Dataset data, Consumer<Notice> notices) {
     this.config = config;
@@ -62,21 +62,21 @@ public final class AdapterSettings {
   }
 
   /**
-   * The settings in HOCON; none for a run without adapters.
+   * The settings; none for a run without adapters.
    *
    * @throws ConfigException if {@code model.lora.tokens} cannot be followed
    */
-  public static Map<String, String> of(RunConfig config, Dataset data, Consumer<Notice> notices) {
+  public static Settings of(RunConfig config, Dataset data, Consumer<Notice> notices) {
     ModelSection keys = config.model();
     if (keys.lora().isEmpty() || keys.init().isEmpty()) {
-      return Map.of();
+      return Settings.NONE;
     }
     if (!keys.kind().name().equals(PretrainedProvider.KIND)) {
       if (!keys.loraTokens().orElse(List.of()).isEmpty()) {
         throw new ConfigException(
             TOKENS + " with model.kind = " + keys.kind().name() + " (expected --model MODEL)");
       }
-      return Map.of();
+      return Settings.NONE;
     }
     AdapterSettings adapter = new AdapterSettings(config, data, notices);
     if (keys.adapter().isEmpty()) {
@@ -107,18 +107,24 @@ public final class AdapterSettings {
           tokens,
           ends.isEmpty() ? "set " + TOKENS + " = auto" : "add lm_head to model.lora.targets");
     }
-    put(TOKENS, tokens.stream().map(String::valueOf).collect(Collectors.joining(", ")));
+    put(
+        TOKENS,
+        tokens.stream().map(String::valueOf).collect(Collectors.joining(", ")),
+        "the tokens whose rows are trained, by default those that the base has never learned");
     // peft adapts the token table or the output matrix without changing the other.
     ModelArchitecture adapted = ends.isEmpty() ? form : form.untied();
     if (!adapted.layout().equals(form.layout())) {
-      put("model.pretrained.config", adapted.text());
+      put(
+          "model.pretrained.config",
+          adapted.text(),
+          "an adapter on the token table or the output matrix unties them");
     }
     boolean plain = tokens.isEmpty() && ends.isEmpty();
     String text = plain ? "" : AdapterConfig.of(lora, adapted, modules(), tokens).text();
     if (config.typed(CONFIG) && !keys.loraConfig().isEmpty() && !keys.loraConfig().equals(text)) {
       throw new ConfigException(CONFIG_WITHOUT_ADAPTER);
     }
-    put(CONFIG, text);
+    put(CONFIG, text, "says what the adapter trains outside the blocks");
   }
 
   private void check(List<Integer> tokens, List<String> ends) {
@@ -218,9 +224,9 @@ public final class AdapterSettings {
     return text.isEmpty() || text.contains("\uFFFD") ? "token " + token : '"' + text + '"';
   }
 
-  private void put(String key, String value) {
+  private void put(String key, String value, String reason) {
     if (!config.source().getString("estafette." + key).equals(value)) {
-      settings.put(key, ConfigUtil.quoteString(value));
+      settings = settings.withDerived(key, value, reason);
     }
   }
 }

@@ -1,17 +1,16 @@
 package org.estafette.actor.model;
 
-import com.typesafe.config.ConfigUtil;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.ModelSection;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.Settings;
+import org.estafette.algorithm.loss.CrossEntropy;
 import org.estafette.format.hub.HubName;
 import org.estafette.format.hub.Snapshot;
 import org.estafette.format.model.FileDigests;
@@ -23,7 +22,7 @@ import org.estafette.platform.Platform;
 
 /**
  * The settings that tie a run to the model it starts from. Being part of the configuration, they
- * reach every node and outlast a resume. Values are in HOCON.
+ * reach every node and outlast a resume.
  */
 public final class BaseSettings {
   private static final String INIT = "model.init";
@@ -35,6 +34,11 @@ public final class BaseSettings {
 
   /** The keys whose values may be names on the Hub. */
   private static final List<String> NAMED = List.of(INIT, ADAPTER, TOKENIZER);
+
+  static final String PINNED = "a commit means the same files on every machine";
+  static final String AS_BEGUN = "a resumed run keeps what it began with";
+
+  private static final String OF_ADAPTER = "the given model is an adapter, which names its base";
 
   private BaseSettings() {}
 
@@ -58,25 +62,22 @@ public final class BaseSettings {
    *
    * @param resumed whether the run has begun; if so, what it trains stays as it is
    */
-  public static Map<String, String> recorded(RunConfig config, boolean resumed) throws IOException {
-    Map<String, String> settings = withoutDigest(config, resumed);
-    if (needsModel(config.model(), resumed)) {
-      settings.putAll(digest(with(config, settings)));
-    }
-    return settings;
+  public static Settings recorded(RunConfig config, boolean resumed) throws IOException {
+    Settings settings = withoutDigest(config, resumed);
+    return needsModel(config.model(), resumed)
+        ? digest(config.with(settings)).over(settings)
+        : settings;
   }
 
   /** As {@link #recorded}, but without the digests, for which all weights are read. */
-  public static Map<String, String> withoutDigest(RunConfig config, boolean resumed)
-      throws IOException {
-    Map<String, String> settings = commits(config, resumed);
-    settings.putAll(ofFiles(with(config, settings), resumed));
-    return settings;
+  public static Settings withoutDigest(RunConfig config, boolean resumed) throws IOException {
+    Settings settings = commits(config, resumed);
+    return ofFiles(config.with(settings), resumed).over(settings);
   }
 
   /** The digests that {@link #withoutDigest} left out; empty if the run has them, or needs none. */
-  public static Map<String, String> digest(RunConfig config) throws IOException {
-    Map<String, String> settings = new LinkedHashMap<>();
+  public static Settings digest(RunConfig config) throws IOException {
+    Settings settings = Settings.NONE;
     ModelSection m = config.model();
     if (m.digest().isEmpty() && isStored(m)) {
       FileDigests digests = FileDigests.ofModel(HubModel.folder(Path.of(m.init())));
@@ -84,7 +85,9 @@ public final class BaseSettings {
         Path tokenizer = HubTokenizer.folder(Path.of(tokenizer(config)));
         digests = digests.and(FileDigests.ofTokenizer(tokenizer));
       }
-      put(settings, DIGEST, digests.text());
+      settings =
+          settings.withDerived(
+              DIGEST, digests.text(), "nodes and a resumed run check their files against it");
     }
     return settings;
   }
@@ -93,13 +96,9 @@ public final class BaseSettings {
     return !m.init().isEmpty() && !m.external() && Files.exists(HubModel.folder(Path.of(m.init())));
   }
 
-  private static RunConfig with(RunConfig config, Map<String, String> settings) {
-    return settings.isEmpty() ? config : ConfigReader.with(config, settings);
-  }
-
   /** Replaces branches and tags by their commits, which mean the same files on every machine. */
-  private static Map<String, String> commits(RunConfig config, boolean resumed) throws IOException {
-    Map<String, String> settings = new LinkedHashMap<>(DataSettings.commits(config));
+  private static Settings commits(RunConfig config, boolean resumed) throws IOException {
+    Settings settings = DataSettings.commits(config);
     Map<HubName, HubName> found = new HashMap<>();
     for (String key : needsModel(config.model(), resumed) ? NAMED : List.of(TOKENIZER)) {
       HubName name = HubName.of(Path.of(value(config, key)));
@@ -108,7 +107,8 @@ public final class BaseSettings {
           Snapshot files = key.equals(TOKENIZER) ? HubTokenizer.fetch(name) : HubModel.fetch(name);
           found.put(name, files.name());
         }
-        put(settings, key, Objects.requireNonNull(found.get(name)));
+        settings =
+            settings.withDerived(key, Objects.requireNonNull(found.get(name)).toString(), PINNED);
       }
     }
     return settings;
@@ -122,22 +122,17 @@ public final class BaseSettings {
   /**
    * The commits that a resumed run keeps, where its options or its file give the same names again
    * without a revision.
-   *
-   * @param recorded the run's config.conf
    */
-  public static Map<String, String> keptCommits(Path recorded, RunConfig now) {
-    Map<String, String> settings = new LinkedHashMap<>();
+  public static Settings keptCommits(RunConfig recorded, RunConfig now) {
+    Settings settings = Settings.NONE;
     for (String key : NAMED) {
       Path given = Path.of(value(now, key));
       HubName name = HubName.of(given);
       if (name != null && name.isLatest()) {
-        put(settings, key, asBegun(ConfigReader.recorded(recorded, Map.of()), given));
+        settings = settings.withDerived(key, text(asBegun(recorded, given)), AS_BEGUN);
       }
     }
-    if (DataSettings.namesLatest(now)) {
-      settings.putAll(DataSettings.keptCommits(ConfigReader.recorded(recorded, Map.of()), now));
-    }
-    return settings;
+    return DataSettings.keptCommits(recorded, now).over(settings);
   }
 
   /** A name without a revision, at the commit that a run has recorded for it; else the path. */
@@ -154,9 +149,9 @@ public final class BaseSettings {
     return location;
   }
 
-  private static Map<String, String> ofFiles(RunConfig config, boolean resumed) throws IOException {
+  private static Settings ofFiles(RunConfig config, boolean resumed) throws IOException {
     ModelSection m = config.model();
-    Map<String, String> settings = new LinkedHashMap<>();
+    Settings settings = Settings.NONE;
     Path init = Path.of(m.init());
     if (!needsModel(m, resumed) || !isStored(m)) {
       return settings;
@@ -164,18 +159,20 @@ public final class BaseSettings {
     StoredAdapter adapter = null;
     if (initIsTheAdapter(m, HubModel.folder(init))) {
       adapter = ModelFolder.open(init).adapters();
-      put(settings, ADAPTER, init);
-      put(settings, TOKENIZER, tokenizer(config)); // It must not move to the base with model.init.
+      settings = settings.withDerived(ADAPTER, text(init), OF_ADAPTER);
+      settings = settings.withDerived(TOKENIZER, tokenizer(config), "it stays with the adapter");
     } else if (!m.adapter().isEmpty() && !resumed) {
       adapter = ModelFolder.open(Path.of(m.adapter()), init).adapters();
     }
     if (adapter != null) {
       ModelFolder base = adapter.base();
       init = base.name() == null ? base.path() : Path.of(base.location());
-      put(settings, INIT, init);
+      settings = settings.withDerived(INIT, text(init), OF_ADAPTER);
       if (m.lora().isPresent() && !resumed) {
         adapter.checkTrainable();
-        put(settings, LORA, adapter.config().text());
+        settings =
+            settings.withDerived(
+                LORA, adapter.config().text(), "a trained adapter keeps its configuration");
       }
     }
     if (m.digest().isEmpty() && Files.isDirectory(HubModel.folder(init))) {
@@ -196,44 +193,55 @@ public final class BaseSettings {
    *
    * @param now the configuration that these give
    */
-  public static Map<String, String> kept(RunConfig recorded, RunConfig now) {
-    Map<String, String> settings = new LinkedHashMap<>();
+  public static Settings kept(RunConfig recorded, RunConfig now) {
+    Settings settings = Settings.NONE;
     if (!now.model().adapter().isEmpty() && now.model().adapter().equals(tokenizer(recorded))) {
       // Release 1e0611e0 looked only there, and read bytes if it found no tokenizer.
-      put(settings, TOKENIZER, tokenizer(recorded));
+      settings = settings.withDerived(TOKENIZER, tokenizer(recorded), AS_BEGUN);
     }
     if (now.model().adapter().isEmpty()) {
-      put(settings, ADAPTER, recorded.model().adapter());
+      settings = settings.withDerived(ADAPTER, recorded.model().adapter(), AS_BEGUN);
     }
     for (String key : new String[] {DIGEST, LORA, ARCHITECTURE}) {
       if (!value(recorded, key).isEmpty()) {
-        put(settings, key, value(recorded, key));
+        settings = settings.withDerived(key, value(recorded, key), AS_BEGUN);
       }
     }
     return settings;
   }
 
   /** The settings that say where a run's base model is now, and with it its tokenizer. */
-  public static Map<String, String> moved(RunConfig config, Path base) {
+  public static Settings moved(RunConfig config, Path base) {
     ModelSection m = config.model();
-    Map<String, String> settings = new LinkedHashMap<>();
-    Path folder = HubName.of(base) == null ? base.toAbsolutePath().normalize() : base;
-    put(settings, INIT, folder);
+    String option = "--base";
+    String folder = text(HubName.of(base) == null ? base.toAbsolutePath().normalize() : base);
+    Settings settings = Settings.NONE.withOption(option, INIT, folder);
     if (initIsTheAdapter(m, Path.of(m.init()))) {
-      put(settings, ADAPTER, m.init());
-      put(settings, TOKENIZER, tokenizer(config));
-    } else if (!m.init().isEmpty() && tokenizer(config).equals(m.init())) {
-      put(settings, TOKENIZER, folder);
+      return settings
+          .withOption(option, ADAPTER, m.init())
+          .withOption(option, TOKENIZER, tokenizer(config));
     }
-    return settings;
+    return !m.init().isEmpty() && tokenizer(config).equals(m.init())
+        ? settings.withOption(option, TOKENIZER, folder)
+        : settings;
   }
 
-  private static void put(Map<String, String> settings, String key, Object value) {
-    // On Windows, a path spells a name on the Hub with a backslash.
-    String text =
-        value instanceof Path path && HubName.of(path) != null
-            ? Platform.current().fileNames().withSlashes(path)
-            : value.toString();
-    settings.put(key, ConfigUtil.quoteString(text));
+  /** The digest of the adapter that a loss compares with, which a resume must find unchanged. */
+  public static Settings reference(RunConfig config, boolean preferences) throws IOException {
+    if (config.loss().kind(preferences).name().equals(CrossEntropy.NAME)) {
+      return Settings.NONE;
+    }
+    String adapter = config.model().adapter();
+    return Settings.NONE.withDerived(
+        "loss.adapter-digest",
+        adapter.isEmpty() ? "" : FileDigests.ofModel(HubModel.folder(Path.of(adapter))).text(),
+        "the loss compares with the model that the run began with");
+  }
+
+  /** On Windows, a path spells a name on the Hub with a backslash. */
+  private static String text(Path path) {
+    return HubName.of(path) != null
+        ? Platform.current().fileNames().withSlashes(path)
+        : path.toString();
   }
 }

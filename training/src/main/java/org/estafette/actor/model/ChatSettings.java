@@ -1,16 +1,12 @@
 package org.estafette.actor.model;
 
-import com.typesafe.config.ConfigUtil;
 import java.io.IOException;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
-import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.EvaluationSection;
 import org.estafette.actor.config.MethodKind;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.Settings;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.format.data.ChatData;
 import org.estafette.format.data.TextProvider;
@@ -20,7 +16,7 @@ import org.estafette.notice.Notice;
 
 /**
  * The settings that a new run takes from its chats. Being part of the configuration, they reach
- * every node and outlast a resume. Values are in HOCON.
+ * every node and outlast a resume.
  */
 public final class ChatSettings {
   /** The key that follows the data unless the user has set it. */
@@ -42,32 +38,37 @@ public final class ChatSettings {
    * The newest rules, the date for the chat template, and a context that is long enough; none for
    * other data.
    *
-   * @param given whether the user has chosen the value of a key
    * @param measuring whether the data is only evaluated, so that all examples should fit
    */
-  public static Map<String, String> of(RunConfig config, Predicate<String> given, boolean measuring)
-      throws IOException {
-    Map<String, String> settings = new LinkedHashMap<>();
-    Map<String, String> rules =
-        hasText(config) && !given.test(RULES)
-            ? Map.of(RULES, String.valueOf(ChatData.NEWEST_RULES))
-            : Map.of();
-    RunConfig newest = rules.isEmpty() ? config : ConfigReader.with(config, rules);
-    try (ChatData chats = open(newest, measuring, ReadProgress.NONE, line -> {}).orElse(null)) {
+  public static Settings of(RunConfig config, boolean measuring) throws IOException {
+    Settings settings = Settings.NONE;
+    Settings rules =
+        hasText(config) && !config.settings().givenBy(RULES).isUser()
+            ? Settings.NONE.withDerived(
+                RULES, ChatData.NEWEST_RULES, "new chats are read by the newest rules")
+            : Settings.NONE;
+    try (ChatData chats =
+        open(config.with(rules), measuring, ReadProgress.NONE, line -> {}).orElse(null)) {
       if (chats == null) {
         return settings;
       }
-      settings.putAll(rules);
-      chats
-          .date()
-          .ifPresent(
-              date -> settings.put("data.chat-date", ConfigUtil.quoteString(date.toString())));
+      settings =
+          chats
+              .date()
+              .map(date ->
+                  rules.withDerived(
+                      "data.chat-date",
+                      date.toString(),
+                      "the chat template writes a date, which must not change during the run"))
+              .orElse(rules);
       int most = Math.min(MAX_CONTEXT, positions(config));
-      if (!given.test(CONTEXT) && most > config.model().context()) {
+      if (!config.settings().givenBy(CONTEXT).isUser() && most > config.model().context()) {
         int needed = chats.lengths().length(measuring ? 1 : SHARE_THAT_FITS);
         if (needed > config.model().context()) {
           int rounded = Math.ceilDiv(needed, CONTEXT_STEP) * CONTEXT_STEP;
-          settings.put(CONTEXT, String.valueOf(Math.min(most, rounded)));
+          settings =
+              settings.withDerived(
+                  CONTEXT, Math.min(most, rounded), "the long chats have " + needed + " tokens");
         }
       }
     } catch (UnreadableDataException | IllegalArgumentException e) {
@@ -91,21 +92,17 @@ public final class ChatSettings {
   }
 
   /** A context that holds every chat that is measured, however long; none for other data. */
-  public static Map<String, String> forLongest(RunConfig config) throws IOException {
+  public static Settings forLongest(RunConfig config) throws IOException {
     try (ChatData chats = open(config, true, ReadProgress.NONE, line -> {}).orElse(null)) {
       int wanted = chats == null ? 0 : chats.lengths().length(1);
       int context = Math.min(wanted, positions(config));
       return context > config.model().context()
-          ? Map.of(CONTEXT, String.valueOf(context))
-          : Map.of();
+          ? Settings.NONE.withDerived(
+              CONTEXT, context, "the longest chat has " + wanted + " tokens")
+          : Settings.NONE;
     } catch (UnreadableDataException | IllegalArgumentException e) {
-      return Map.of(); // Reading the data for good will report it.
+      return Settings.NONE; // Reading the data for good will report it.
     }
-  }
-
-  /** Whether a user's settings choose the context. */
-  public static boolean setsContext(Map<String, String> settings) {
-    return settings.keySet().stream().map(ConfigReader::currentName).anyMatch(CONTEXT::equals);
   }
 
   private static boolean hasText(RunConfig config) {

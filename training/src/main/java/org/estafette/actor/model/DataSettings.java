@@ -1,18 +1,16 @@
 package org.estafette.actor.model;
 
-import com.typesafe.config.ConfigUtil;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.estafette.actor.config.DataSection;
 import org.estafette.actor.config.MethodKind;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.Settings;
 import org.estafette.algorithm.data.DatasetRequest;
 import org.estafette.algorithm.data.Partition;
 import org.estafette.algorithm.data.ReadProgress;
@@ -26,7 +24,7 @@ import org.estafette.notice.Notices;
 
 /**
  * The settings that tie a run to its data: the commits of data sets on the Hub, and the rules for
- * reading. Values are in HOCON.
+ * reading.
  */
 public final class DataSettings {
   private static final String VALIDATION = "data.validation";
@@ -35,15 +33,18 @@ public final class DataSettings {
   private DataSettings() {}
 
   /** Fetches the data sets, and replaces branches and tags by their commits. */
-  public static Map<String, String> commits(RunConfig config) throws IOException {
+  public static Settings commits(RunConfig config) throws IOException {
     if (!config.data().isText()) {
-      return Map.of();
+      return Settings.NONE;
     }
     String validation = validation(config);
     SplitUse use =
         DataFiles.isShare(validation) ? SplitUse.TRAINING_AND_VALIDATION : SplitUse.TRAINING;
     return changes(
-        config, pinned(config.data().paths(), use), HubData.pinned(validation, SplitUse.MEASURING));
+        config,
+        pinned(config.data().paths(), use),
+        HubData.pinned(validation, SplitUse.MEASURING),
+        BaseSettings.PINNED);
   }
 
   /** The same for some paths and names. */
@@ -55,23 +56,18 @@ public final class DataSettings {
     return all;
   }
 
-  /**
-   * Newer rules, if the data of a new run or of a measurement needs them.
-   *
-   * @param given whether the user has chosen the value of a key
-   */
-  public static Map<String, String> rules(
-      RunConfig config, Predicate<String> given, boolean measuring) throws IOException {
-    if (!namesText(config) || given.test(RULES)) {
-      return Map.of();
+  /** Newer rules, if the data of a new run or of a measurement needs them. */
+  public static Settings rules(RunConfig config, boolean measuring) throws IOException {
+    if (!namesText(config) || config.settings().givenBy(RULES).isUser()) {
+      return Settings.NONE;
     }
     try {
       int rules = DataFiles.rulesFor(request(config, measuring));
       return rules == config.source().getInt("estafette." + RULES)
-          ? Map.of()
-          : Map.of(RULES, String.valueOf(rules));
+          ? Settings.NONE
+          : Settings.NONE.withDerived(RULES, rules, "the rules that this data needs");
     } catch (UnreadableDataException | IllegalArgumentException e) {
-      return Map.of(); // Reading the data will report it.
+      return Settings.NONE; // Reading the data will report it.
     }
   }
 
@@ -105,14 +101,13 @@ public final class DataSettings {
         config.output().runFolder());
   }
 
-  /** Whether a run's data or validation data is a name without a revision. */
-  static boolean namesLatest(RunConfig config) {
-    return names(config).anyMatch(name -> name.hub().isLatest());
-  }
-
   /** The commits that a resumed run keeps, where it is given the same names without a revision. */
-  static Map<String, String> keptCommits(RunConfig recorded, RunConfig now) {
-    return changes(now, asBegun(recorded, now.data().paths()), asBegun(recorded, validation(now)));
+  static Settings keptCommits(RunConfig recorded, RunConfig now) {
+    return changes(
+        now,
+        asBegun(recorded, now.data().paths()),
+        asBegun(recorded, validation(now)),
+        BaseSettings.AS_BEGUN);
   }
 
   /** Paths as they are, and names without a revision at the commits that a run has for them. */
@@ -141,14 +136,14 @@ public final class DataSettings {
     return config.source().getString("estafette." + VALIDATION);
   }
 
-  private static Map<String, String> changes(
-      RunConfig config, List<String> paths, String validation) {
-    Map<String, String> settings = new LinkedHashMap<>();
+  private static Settings changes(
+      RunConfig config, List<String> paths, String validation, String reason) {
+    Settings settings = Settings.NONE;
     if (!paths.equals(config.data().paths())) {
-      settings.put("data.path", DataSection.setting(paths));
+      settings = settings.withDerived("data.path", DataSection.setting(paths), reason);
     }
     if (!validation.equals(validation(config))) {
-      settings.put(VALIDATION, ConfigUtil.quoteString(validation));
+      settings = settings.withDerived(VALIDATION, validation, reason);
     }
     return settings;
   }

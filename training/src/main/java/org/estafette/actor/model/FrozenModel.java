@@ -11,7 +11,6 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
-import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.ModelSection;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.algorithm.model.Gpt;
@@ -95,7 +94,7 @@ public record FrozenModel(
       reportUnusedTargets(config, lora, layout, notices);
     } else {
       reportUnusedKeys(config, lora, adapter, notices);
-      if (!ConfigReader.isDefault(config, "model.lora.targets") && !means(lora, layout, model)) {
+      if (!config.hasDefault("model.lora.targets") && !means(lora, layout, model)) {
         notices.accept(Notice.caution(String.format(Locale.ROOT, KEPT, "targets", "targets")));
       }
     }
@@ -144,7 +143,7 @@ public record FrozenModel(
             .filter(t -> layout.lowRank().stream().noneMatch(l -> l.matrix().contains(t)))
             .toList();
     // The default has names for each family.
-    if (!unused.isEmpty() && !ConfigReader.isDefault(config, "model.lora.targets")) {
+    if (!unused.isEmpty() && !config.hasDefault("model.lora.targets")) {
       notices.accept(
           Notice.caution(
               "model.lora.targets: no matrix in the model's blocks is named "
@@ -160,7 +159,7 @@ public record FrozenModel(
               String.format(
                   Locale.ROOT, KEPT, "rank=" + lora.rank(), "rank of " + adapter.rank())));
     }
-    if (lora.alpha() != adapter.alpha() && !ConfigReader.isDefault(config, "model.lora.alpha")) {
+    if (lora.alpha() != adapter.alpha() && !config.hasDefault("model.lora.alpha")) {
       notices.accept(
           Notice.caution(String.format(Locale.ROOT, KEPT, "alpha", "alpha of " + adapter.alpha())));
     }

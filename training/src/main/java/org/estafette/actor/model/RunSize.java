@@ -82,28 +82,24 @@ public record RunSize(
   }
 
   /** The keys that turn the model of {@code other} into this one. */
-  public Map<String, String> settingsSince(RunSize other) {
-    Map<String, String> settings = new TreeMap<>();
+  public Map<String, Object> settingsSince(RunSize other) {
+    Map<String, Object> settings = new TreeMap<>();
     if (batch != other.batch) {
-      settings.put("model.batch", Integer.toString(batch));
-      settings.put("model.accumulate", Integer.toString(step / batch));
+      settings.put("model.batch", batch);
+      settings.put("model.accumulate", step / batch);
     }
     if (recompute != other.recompute) {
-      settings.put("model.recompute", Boolean.toString(recompute));
+      settings.put("model.recompute", recompute);
     }
     if (!base.equals(other.base)) {
       settings.put("model.base", base.map(WeightFormat::toString).orElse("auto"));
     }
     if (context != other.context) {
-      settings.put("model.context", Integer.toString(context));
+      settings.put("model.context", context);
     }
     if (adapters != other.adapters) {
       settings.putAll(
-          Map.of(
-              "model.lora.rank",
-              Integer.toString(SUGGESTED.rank()),
-              "model.lora.targets",
-              LoraConfig.ALL));
+          Map.of("model.lora.rank", SUGGESTED.rank(), "model.lora.targets", LoraConfig.ALL));
     }
     return settings;
   }

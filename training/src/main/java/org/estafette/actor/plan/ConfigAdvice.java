@@ -2,7 +2,6 @@ package org.estafette.actor.plan;
 
 import java.util.Locale;
 import java.util.function.Consumer;
-import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.MethodKind;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.notice.Label;
@@ -21,8 +20,7 @@ public final class ConfigAdvice {
     }
     String rule = config.server().outer().rule().name();
     if (MethodKind.OUTER.provider(config.server().outer().rule()).needsRateSearch()
-        && (ConfigReader.isDefault(config, "outer.rate")
-            || ConfigReader.isDefault(config, "inner.rate"))) {
+        && (config.hasDefault("outer.rate") || config.hasDefault("inner.rate"))) {
       notices.accept(
           Notice.of(
               Label.ADVICE,

@@ -18,7 +18,6 @@ import static org.estafette.actor.plan.Capability.WHOLE_PUSHES;
 import java.util.List;
 import java.util.function.BiPredicate;
 import java.util.stream.Stream;
-import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.MethodKind;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.method.ConfiguredMethods;
@@ -37,7 +36,7 @@ public enum Refinement implements Choice {
           .needs(WHOLE_PASSES, "a curriculum needs the loss of single samples")),
 
   TRANSFORM(
-      (config, _) -> !ConfigReader.isDefault(config, "data.transform"),
+      (config, _) -> !config.hasDefault("data.transform"),
       key("data transform", "data.transform", "none")
           .needs(RUNS_BATCHES, "a transform changes the run's batches")),
 
@@ -46,7 +45,7 @@ public enum Refinement implements Choice {
       ofShards("partition", "data.partition")),
 
   SHARD_COUNT(
-      (config, _) -> !ConfigReader.isDefault(config, "shards.count"),
+      (config, _) -> !config.hasDefault("shards.count"),
       ofShards("number of shards", "shards.count")),
 
   SHARD_CHOICE(

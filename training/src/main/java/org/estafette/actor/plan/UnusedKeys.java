@@ -1,10 +1,8 @@
 package org.estafette.actor.plan;
 
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigValue;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -14,13 +12,13 @@ import java.util.function.Predicate;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.MethodKind;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.Setting;
 import org.estafette.actor.method.ConfiguredPeers;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.ExampleDataset;
 import org.estafette.algorithm.method.StrategyKind;
 import org.estafette.notice.Notice;
 import org.estafette.notice.Topic;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Finds configured keys that have no effect in this run, such as {@code outer.rate} for a relay,
@@ -165,26 +163,25 @@ public final class UnusedKeys {
 
   /** Reports one line per reason, with the keys concerned. */
   public static void report(RunConfig config, Consumer<Notice> notices) {
-    Config given = config.source().getConfig("estafette");
     Config reference = ConfigReader.reference().getConfig("estafette");
-    Set<String> chosen = ConfigReader.chosenKeys(config);
     Map<String, TreeSet<String>> unused = new TreeMap<>();
-    for (Map.Entry<String, ConfigValue> e : given.entrySet()) {
-      String key = e.getKey();
+    for (Setting setting : config.settings().all().toList()) {
+      String key = setting.key();
       boolean isDefault =
-          same(e.getValue(), reference.hasPath(key) ? reference.getValue(key) : null);
-      boolean typed = ConfigReader.isTyped(e.getValue());
-      if (chosen.contains(key) || (isDefault && !typed) || ConfigReader.isFilledIn(e.getValue())) {
+          config.hasDefault(key)
+              || (reference.hasPath(key) && reference.getValue(key).equals(setting.value()));
+      if (setting.isTuned() || (isDefault && !config.typed(key))) {
         continue;
       }
       needs(key, config)
-          .filter(needs -> typed || !reference.hasPath(key) || !ConfigReader.isDefault(config, key))
           .ifPresent(needs -> unused.computeIfAbsent(needs, n -> new TreeSet<>()).add(key));
     }
     unused.forEach((needs, keys) -> {
       String text = "no effect in this run: " + String.join(", ", keys) + " (needs " + needs + ")";
       boolean ofTransform =
-          MethodKind.TRANSFORM.choiceFor(asOption(keys.first()), given).equals(Optional.of(needs));
+          MethodKind.TRANSFORM
+              .choiceFor(asOption(keys.first()), config.source().getConfig("estafette"))
+              .equals(Optional.of(needs));
       notices.accept(
           Notice.caution(text).about(ofTransform ? Topic.UNUSED_TRANSFORM : Topic.GENERAL));
     });
@@ -202,7 +199,8 @@ public final class UnusedKeys {
     return needs(key, config).isPresent();
   }
 
-  private static Optional<String> needs(String key, RunConfig config) {
+  /** What a run would need for the key to have an effect; empty if it has one. */
+  public static Optional<String> needs(String key, RunConfig config) {
     return RULES.stream()
         .filter(r -> r.covers(key) && !r.holds().test(config))
         .map(Rule::needs)
@@ -214,13 +212,5 @@ public final class UnusedKeys {
 
   private static String asOption(String key) {
     return key.replaceAll("\\.(partition-|order-|transform-)?options\\.", ".");
-  }
-
-  private static boolean same(ConfigValue given, @Nullable ConfigValue reference) {
-    Object a = given.unwrapped();
-    Object b = reference == null ? null : reference.unwrapped();
-    return a instanceof Number x && b instanceof Number y
-        ? x.doubleValue() == y.doubleValue()
-        : Objects.equals(a, b);
   }
 }

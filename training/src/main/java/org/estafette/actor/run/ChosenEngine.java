@@ -2,9 +2,9 @@ package org.estafette.actor.run;
 
 import java.util.Objects;
 import java.util.function.Consumer;
-import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.Processors;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.Settings;
 import org.estafette.actor.engine.torch.TorchDevices;
 import org.estafette.actor.engine.torch.TorchSearch;
 import org.estafette.actor.machine.EngineChoice;
@@ -120,9 +120,13 @@ record ChosenEngine(
   /** With the outcome of the search, so that child processes do not repeat it. */
   RunConfig settle(RunConfig config) {
     if (torch != null) {
-      return ConfigReader.narrowed(config, "device", torch.names());
+      return config.with(
+          Settings.NONE.withTemporary("device", torch.names(), "PyTorch has proved itself there"));
     }
-    return optional ? ConfigReader.narrowed(config, "engine", "java") : config;
+    return optional
+        ? config.with(
+            Settings.NONE.withTemporary("engine", "java", "PyTorch has no better device here"))
+        : config;
   }
 
   /** The machine as it is now, with the GPUs of this engine. */

@@ -2,12 +2,11 @@ package org.estafette.actor.run;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.Settings;
 import org.estafette.actor.engine.torch.TorchDevices;
 import org.estafette.actor.machine.UnusedGpus;
 import org.estafette.actor.memory.MachinePlan;
@@ -120,7 +119,10 @@ public record FittedInputs(RunInputs inputs, MachinePlan machine) implements Aut
 
   /** Not recorded, because a resumed run looks at its machine anew. */
   private static UnaryOperator<RunConfig> with(String key, String text) {
-    return config -> ConfigReader.withUnrecorded(config, Map.of(key, text));
+    return config ->
+        config.with(
+            Settings.NONE.withTemporary(
+                key, text, "the run does not fit into the memory of the first choice"));
   }
 
   private static FittedInputs onNamedGpu(RunInputs inputs, MachinePlanner planner, boolean remote) {

@@ -2,15 +2,13 @@ package org.estafette.actor.run;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.estafette.actor.checkpoint.VectorDigests;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.Settings;
 import org.estafette.actor.engine.CoordinatorEngine;
 import org.estafette.actor.engine.Engine;
 import org.estafette.actor.engine.JavaEngine;
@@ -85,12 +83,11 @@ public final class RunBuilder {
    *
    * @param more settings for the run to record, which change nothing that was planned
    */
-  public static RunParts build(RunInputs inputs, MachinePlan machine, Map<String, String> more) {
+  public static RunParts build(RunInputs inputs, MachinePlan machine, Settings more) {
     RunPlan plan = inputs.plan();
-    Map<String, String> settings = new TreeMap<>(machine.settings(plan.config()));
-    settings.putAll(more);
+    Settings settings = more.over(machine.settings(plan.config()));
     if (!settings.isEmpty()) {
-      plan = Planner.plan(ConfigReader.with(plan.config(), settings), plan.facts());
+      plan = Planner.plan(plan.config().with(settings), plan.facts());
     }
     if (machine.inherited()) {
       plan = Planner.plan(inputs.engine().settle(plan.config()), plan.facts());

@@ -1,10 +1,9 @@
 package org.estafette.actor.run;
 
-import java.util.Map;
 import java.util.function.Consumer;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.Settings;
 import org.estafette.actor.feature.paths.RoutedData;
 import org.estafette.actor.feature.regions.RegionPlacement;
 import org.estafette.actor.feed.DataUse;
@@ -98,7 +97,7 @@ public final class RunInputs implements AutoCloseable {
     boolean settled = use instanceof DataUse.Recorded || use instanceof DataUse.Own;
     RunPlan first = Planner.plan(config, facts.with(Circumstance.OPEN_LENGTH, !settled));
     checkMethods(first, once);
-    ConfigReader.notes(config).forEach(hint -> once.accept(Notice.note(hint)));
+    config.notes().forEach(hint -> once.accept(Notice.note(hint)));
     UnusedKeys.report(config, once);
     ConfigAdvice.advise(config, once);
     UserCache.limit(config.network().files().cacheSize());
@@ -133,11 +132,8 @@ public final class RunInputs implements AutoCloseable {
 
   /** A new run chooses its own router and rows, even if its file is a copy of another run's. */
   private static SettledData begun(SettledData read, Consumer<Notice> notices) {
-    Map<String, String> settings = AdapterSettings.of(read.config(), read.dataset(), notices);
-    return RoutedData.withoutRouter(
-        settings.isEmpty()
-            ? read
-            : new SettledData(ConfigReader.with(read.config(), settings), read.dataset()));
+    Settings settings = AdapterSettings.of(read.config(), read.dataset(), notices);
+    return RoutedData.withoutRouter(new SettledData(read.config().with(settings), read.dataset()));
   }
 
   /**

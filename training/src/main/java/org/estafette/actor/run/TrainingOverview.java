@@ -7,8 +7,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
-import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.Setting;
+import org.estafette.actor.config.Tuning;
 import org.estafette.actor.feed.Feed;
 import org.estafette.actor.feed.StepBudget;
 import org.estafette.actor.method.ConfiguredMethods;
@@ -43,17 +44,18 @@ public final class TrainingOverview {
 
   /** The settings that tuning chose and the run uses, each with its reason. */
   public List<String> choices() {
-    return used(ConfigReader.choices(config));
+    return used(Tuning.choices(config));
   }
 
   /** As {@link #choices}, but for a fine-tune only those that the user's settings have led to. */
   public List<String> mainChoices() {
-    return isFineTune() ? used(ConfigReader.unusualChoices(config)) : choices();
+    return isFineTune() ? used(Tuning.unusualChoices(config)) : choices();
   }
 
-  private List<String> used(List<String> choices) {
+  private List<String> used(List<Setting> choices) {
     return choices.stream()
-        .filter(line -> !UnusedKeys.isUnused(line.substring(0, line.indexOf(' ')), config))
+        .filter(choice -> !UnusedKeys.isUnused(choice.key(), config))
+        .map(Setting::toString)
         .toList();
   }
 
@@ -68,8 +70,8 @@ public final class TrainingOverview {
     Map<String, String> facts = facts();
     if (isFineTune()
         && config.strategy().equals("async sgd by-cost")
-        && ConfigReader.isUntouched(config, "outer")
-        && !config.typed("local-steps.count")) {
+        && config.changedIn("outer").findAny().isEmpty()
+        && !config.settings().get("local-steps.count").source().isTyped()) {
       facts.remove("strategy");
       facts.put("training", optimizer());
     }

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class ChangedSettingTest {
   private static List<String> changed(Map<String, String> settings) {
-    String effective = ConfigReader.render(ConfigReader.read(null, settings));
+    String effective = ConfigWriter.render(ConfigReader.read(null, settings));
     return ChangedSetting.of(effective).stream()
         .map(c ->
             c.key() + "=" + c.value() + " (" + c.defaultValue() + (c.chosen() ? ", chosen)" : ")"))

@@ -253,10 +253,13 @@ final class ConfigReaderTest {
             }
             akka.loglevel = "DEBUG"
             """);
-    RunConfig again = ConfigReader.recorded(ConfigReader.render(first));
-    assertThat(again).usingRecursiveComparison().ignoringFields("source").isEqualTo(first);
+    RunConfig again = Resumed.of(first);
+    assertThat(again)
+        .usingRecursiveComparison()
+        .ignoringFields("settings", "notes")
+        .isEqualTo(first);
     assertThat(again.source().getString("akka.loglevel")).isEqualTo("DEBUG");
-    assertThat(ConfigReader.render(again)).isEqualTo(ConfigReader.render(first));
+    assertThat(ConfigWriter.render(again)).isEqualTo(ConfigWriter.render(first));
   }
 
   @Test
@@ -280,7 +283,7 @@ final class ConfigReaderTest {
     RunConfig config = with("tokens", text);
     assertThat(config.tokens()).isEqualTo(tokens);
     // As other releases read it, too.
-    assertThat(ConfigFactory.parseString(ConfigReader.render(config)).getLong("estafette.tokens"))
+    assertThat(ConfigFactory.parseString(ConfigWriter.render(config)).getLong("estafette.tokens"))
         .isEqualTo(tokens);
   }
 
@@ -295,14 +298,14 @@ final class ConfigReaderTest {
     RunConfig config = with("checkpoint.every", "60", "workers.timeout", "\"1.5\"");
     assertThat(config.output().checkpoint().every()).isEqualTo(Duration.ofMinutes(1));
     assertThat(config.workers().timeout()).isEqualTo(Duration.ofMillis(1500));
-    assertThat(ConfigReader.renderForNodes(config)).contains("patience=\"1.5s\"");
+    assertThat(ConfigWriter.renderForNodes(config)).contains("patience=\"1.5s\"");
     // Release 0.1.0 took such a number for milliseconds, and its runs continue as they began.
     Path recorded =
         Files.writeString(
             dir.resolve("c"), "estafette { checkpoint.every = 60000, workers.patience = 5000 }");
-    assertThat(ConfigReader.recorded(recorded, Map.of()).workers().timeout())
+    assertThat(ConfigReader.recorded(recorded).workers().timeout())
         .isEqualTo(Duration.ofSeconds(5));
-    assertThat(ConfigReader.recorded(recorded, Map.of()).output().checkpoint().every())
+    assertThat(ConfigReader.recorded(recorded).output().checkpoint().every())
         .isEqualTo(Duration.ofMinutes(1));
   }
 
@@ -311,26 +314,26 @@ final class ConfigReaderTest {
   void aRunOfTheFirstReleaseShouldKeepItsData(@TempDir Path dir) throws Exception {
     Path recorded = Files.writeString(dir.resolve("c"), "estafette.seed = 2");
     assertThat(rules(ConfigReader.read(recorded, Map.of()))).isEqualTo(3);
-    RunConfig resumed = ConfigReader.recorded(recorded, Map.of());
+    RunConfig resumed = ConfigReader.recorded(recorded);
     assertThat(rules(resumed)).isEqualTo(1);
-    Files.writeString(recorded, ConfigReader.render(resumed));
-    assertThat(rules(ConfigReader.recorded(recorded, Map.of()))).isEqualTo(1);
-    Files.writeString(recorded, ConfigReader.render(with()));
-    assertThat(rules(ConfigReader.recorded(recorded, Map.of()))).isEqualTo(3);
+    Files.writeString(recorded, ConfigWriter.render(resumed));
+    assertThat(rules(ConfigReader.recorded(recorded))).isEqualTo(1);
+    Files.writeString(recorded, ConfigWriter.render(with()));
+    assertThat(rules(ConfigReader.recorded(recorded))).isEqualTo(3);
     // What its coordinators send does not name them either.
-    assertThat(rules(ConfigReader.parse("estafette.seed = 2", Map.of(), key -> {}))).isEqualTo(1);
-    assertThat(rules(ConfigReader.parse(ConfigReader.renderForNodes(with()), Map.of(), key -> {})))
+    assertThat(rules(ConfigReader.joined("estafette.seed = 2", Settings.NONE))).isEqualTo(1);
+    assertThat(rules(ConfigReader.joined(ConfigWriter.renderForNodes(with()), Settings.NONE)))
         .isEqualTo(3);
   }
 
   @Test
   void aRunShouldKeepItsRulesWhenResumedAndOnNodesThatJoin(@TempDir Path dir) throws Exception {
     Path recorded = Files.writeString(dir.resolve("c"), "estafette.data.rules = 2");
-    RunConfig resumed = ConfigReader.recorded(recorded, Map.of());
+    RunConfig resumed = ConfigReader.recorded(recorded);
     assertThat(rules(resumed)).isEqualTo(2);
     Path file = Files.writeString(dir.resolve("file"), "estafette.seed = 2");
-    assertThat(rules(ConfigReader.resumed(recorded, file, Map.of()))).isEqualTo(2);
-    assertThat(rules(ConfigReader.parse(ConfigReader.renderForNodes(resumed), Map.of(), key -> {})))
+    assertThat(rules(Request.of(file, Settings.NONE).resuming(recorded).resolve())).isEqualTo(2);
+    assertThat(rules(ConfigReader.joined(ConfigWriter.renderForNodes(resumed), Settings.NONE)))
         .isEqualTo(2);
   }
 

@@ -28,7 +28,7 @@ final class HostileConfigurationTest {
   }
 
   private static RunConfig onNode(String text) {
-    return ConfigReader.parse(text, Map.of(), _ -> {});
+    return ConfigReader.joined(text, Settings.NONE);
   }
 
   @ParameterizedTest
@@ -91,7 +91,7 @@ final class HostileConfigurationTest {
     Map<String, String> own =
         Map.of(
             "run.folder", "private", "akka.some.password", "private", "security.keys", "private");
-    assertThat(ConfigReader.renderForNodes(ConfigReader.read(null, own))).doesNotContain("private");
+    assertThat(ConfigWriter.renderForNodes(ConfigReader.read(null, own))).doesNotContain("private");
   }
 
   @Test

@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.estafette.algorithm.method.Scope;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,12 +26,14 @@ final class NodeSettingsTest {
   }
 
   private static String sent(String run) {
-    return ConfigReader.renderForNodes(ConfigReader.read(null, settings(run)));
+    return ConfigWriter.renderForNodes(ConfigReader.read(null, settings(run)));
   }
 
   private RunConfig onNode(String run, String own) {
-    return ConfigReader.parse(
-        sent(run), settings(own), _ -> {}, caution -> cautions.add(caution.text()));
+    return NodeSettings.resolve(
+        ConfigReader.sent(sent(run), _ -> {}),
+        ConfigReader.set(settings(own)),
+        caution -> cautions.add(caution.text()));
   }
 
   @ParameterizedTest
@@ -105,15 +106,17 @@ final class NodeSettingsTest {
   @Test
   void nodesOfEarlierReleasesShouldNotBeSentTheEngine() {
     RunConfig config = ConfigReader.read(null, Map.of("engine", "torch", "device", "mps"));
-    assertThat(ConfigReader.renderForNodes(config)).doesNotContain("engine", "mps");
+    assertThat(ConfigWriter.renderForNodes(config)).doesNotContain("engine", "mps");
   }
 
   @Test
   void aCopyOfTheRunsDataShouldBeReadAsTheRunReadsIt() {
     RunConfig given = onNode("data.field=body", "data.path=copy data.field=title");
     RunConfig node =
-        ConfigReader.withRunsData(
-            given, sent("data.field=body"), Set.of(), caution -> cautions.add(caution.text()));
+        NodeSettings.withRunsData(
+            given,
+            ConfigReader.sent(sent("data.field=body"), _ -> {}),
+            caution -> cautions.add(caution.text()));
     assertThat(node.source().getString("estafette.data.field")).isEqualTo("body");
     assertThat(node.data().path()).isEqualTo("copy");
     assertThat(cautions).singleElement().asString().contains("data.field = title is not used");

@@ -34,9 +34,10 @@ class ProcessorsTest {
         .isEqualTo(
             new Processors(
                 "auto", run.device().precision(), 3, 6_000_000_000L, Processors.Engine.AUTO));
-    String sent = ConfigReader.renderForNodes(run);
+    String sent = ConfigWriter.renderForNodes(run);
     assertThat(sent).doesNotContain("threads", "memory");
-    Processors node = ConfigReader.parse(sent, Map.of("compute.threads", "5"), _ -> {}).device();
+    Processors node =
+        ConfigReader.joined(sent, ConfigReader.set(Map.of("compute.threads", "5"))).device();
     assertThat(node.threads()).isEqualTo(5);
     assertThat(node.memory()).isZero();
   }

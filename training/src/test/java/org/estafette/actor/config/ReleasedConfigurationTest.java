@@ -94,7 +94,7 @@ final class ReleasedConfigurationTest {
   void aNodeOfTheReleaseShouldKnowEveryKeyThatItIsSent(String setting) {
     String[] pair = setting.split("=");
     RunConfig config = ConfigReader.read(null, Map.of(pair[0], pair[1], "tokens", "5"));
-    String sent = ConfigReader.renderForNodes(config);
+    String sent = ConfigWriter.renderForNodes(config);
     Config there = ConfigFactory.parseString(sent);
     assertThat(there.entrySet())
         .isNotEmpty()
@@ -104,8 +104,7 @@ final class ReleasedConfigurationTest {
                 // What it ignores, and what is not for it.
                 || e.getKey().startsWith("estafette.tuned.")
                 || e.getKey().equals("estafette.tuning"));
-    assertThat(
-            ConfigReader.parse(sent, Map.of(), key -> {}).source().withoutPath("estafette.tuning"))
+    assertThat(ConfigReader.joined(sent, Settings.NONE).source().withoutPath("estafette.tuning"))
         .isEqualTo(config.source().withoutPath("estafette.tuning"));
   }
 

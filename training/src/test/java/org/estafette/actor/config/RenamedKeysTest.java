@@ -17,7 +17,9 @@ final class RenamedKeysTest {
 
   private RunConfig read(Path dir, String text, Map<String, String> settings) throws Exception {
     Path file = Files.writeString(dir.resolve("run.conf"), text);
-    return ConfigReader.read(file, settings, renamed);
+    return Request.of(ConfigReader.set(settings, renamed))
+        .withFile(ConfigReader.file(file, renamed))
+        .resolve();
   }
 
   private static double rate(RunConfig config) {

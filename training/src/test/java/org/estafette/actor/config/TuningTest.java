@@ -72,8 +72,9 @@ final class TuningTest {
     assertThat(inner(config)).isEqualTo("adamw 0.001");
     assertThat(config.server().outer()).isEqualTo(with().server().outer());
     assertThat(config.localSteps()).isEqualTo(with().localSteps());
-    assertThat(ConfigReader.choices(config))
-        .anyMatch(line -> line.startsWith("inner.optimizer = adamw: an inner.rate without"));
+    assertThat(Tuning.choices(config))
+        .anyMatch(
+            line -> line.toString().startsWith("inner.optimizer = adamw: an inner.rate without"));
     assertThat(inner(with("inner.rate=0.01", "inner.optimizer=muon"))).isEqualTo("muon 0.01");
     assertThat(inner(with("inner.rate=0.01", "tuning=on"))).isEqualTo("muon 0.01");
   }
@@ -96,13 +97,13 @@ final class TuningTest {
   void aFileShouldBeToldWhatTuningWouldBring(@TempDir Path dir) throws Exception {
     Path file = Files.writeString(dir.resolve("a.conf"), "estafette.local-steps.count = 9");
     RunConfig config = ConfigReader.read(file, Map.of());
-    assertThat(ConfigReader.notes(ConfigReader.with(config, Map.of("seed", "2"))))
+    assertThat(config.with(ConfigReader.set(Map.of("seed", "2"))).notes())
         .singleElement()
         .asString()
         .contains("tuning = on would choose", "inner.optimizer = muon", "outer.rule = sgd")
         .doesNotContain("local-steps.count");
-    assertThat(ConfigReader.notes(ConfigReader.read(file, Map.of("tuning", "off")))).isEmpty();
-    assertThat(ConfigReader.notes(ConfigReader.recorded(record(config, dir), Map.of()))).isEmpty();
+    assertThat(ConfigReader.read(file, Map.of("tuning", "off")).notes()).isEmpty();
+    assertThat(ConfigReader.recorded(record(config, dir)).notes()).isEmpty();
   }
 
   @Test
@@ -120,7 +121,7 @@ final class TuningTest {
   }
 
   private static Path record(RunConfig config, Path dir) throws IOException {
-    return Files.writeString(dir.resolve("config.conf"), ConfigReader.render(config));
+    return Files.writeString(dir.resolve("config.conf"), ConfigWriter.render(config));
   }
 
   @ParameterizedTest
@@ -138,9 +139,10 @@ final class TuningTest {
     RunConfig config = with(setting);
     Map<String, String> again = Map.of(setting.split("=", 2)[0], setting.split("=", 2)[1]);
     for (Map<String, String> settings : List.of(Map.<String, String>of(), again)) {
-      assertThat(ConfigReader.recorded(record(config, dir), settings).source())
+      assertThat(ConfigReader.recorded(record(config, dir), ConfigReader.set(settings)).source())
           .isEqualTo(config.source());
-      RunConfig node = ConfigReader.parse(ConfigReader.renderForNodes(config), settings, k -> {});
+      RunConfig node =
+          ConfigReader.joined(ConfigWriter.renderForNodes(config), ConfigReader.set(settings));
       assertThat(node.source().withoutPath("estafette.tuning"))
           .isEqualTo(config.source().withoutPath("estafette.tuning"));
     }
@@ -149,20 +151,30 @@ final class TuningTest {
   @Test
   void aRunThatHasBegunShouldLoseOnlyTheChoicesThatNoLongerFit(@TempDir Path dir) throws Exception {
     Path run = record(with(), dir);
-    String sent = ConfigReader.renderForNodes(with());
+    String sent = ConfigWriter.renderForNodes(with());
     Map<String, String> adam = Map.of("inner.optimizer", "adamw");
-    assertThat(inner(ConfigReader.recorded(run, adam))).isEqualTo("adamw 0.003");
-    assertThat(inner(ConfigReader.parse(sent, adam, key -> {}))).isEqualTo("adamw 0.003");
-    assertThat(inner(ConfigReader.recorded(run, Map.of("inner.rate", "0.01"))))
+    assertThat(inner(ConfigReader.recorded(run, ConfigReader.set(adam)))).isEqualTo("adamw 0.003");
+    assertThat(inner(ConfigReader.joined(sent, ConfigReader.set(adam)))).isEqualTo("adamw 0.003");
+    assertThat(inner(ConfigReader.recorded(run, ConfigReader.set(Map.of("inner.rate", "0.01")))))
         .isEqualTo("muon 0.01");
-    assertThat(inner(ConfigReader.recorded(run, Map.of("workers.count", "8"))))
+    assertThat(inner(ConfigReader.recorded(run, ConfigReader.set(Map.of("workers.count", "8")))))
         .isEqualTo("muon 0.016");
-    assertThat(ConfigReader.recorded(run, Map.of("privacy.epsilon", "16")).localSteps())
+    assertThat(
+            ConfigReader.recorded(run, ConfigReader.set(Map.of("privacy.epsilon", "16")))
+                .localSteps())
         .as("a larger budget")
         .isEqualTo(with().localSteps());
-    assertThat(ConfigReader.recorded(run, Map.of("outer.rule", "adamw")).server().outer().rate())
+    assertThat(
+            ConfigReader.recorded(run, ConfigReader.set(Map.of("outer.rule", "adamw")))
+                .server()
+                .outer()
+                .rate())
         .isEqualTo(0.01);
-    assertThat(ConfigReader.recorded(run, Map.of("exchange.bits", "8")).exchange().codec().name())
+    assertThat(
+            ConfigReader.recorded(run, ConfigReader.set(Map.of("exchange.bits", "8")))
+                .exchange()
+                .codec()
+                .name())
         .isEqualTo("8-bit");
   }
 
@@ -186,11 +198,15 @@ final class TuningTest {
     Map<String, String> rule = Map.of("outer.rule", "nesterov");
     Map<String, String> other = Map.of("inner.clip", "2");
     Path former = record(with("model.fine-tuning=true", "outer.weight=by-steps"), dir);
-    assertThat(merging(ConfigReader.recorded(former, other))).isEqualTo("by-steps 1.0");
-    assertThat(merging(ConfigReader.recorded(former, rule))).isEqualTo("by-speed 1.0");
+    assertThat(merging(ConfigReader.recorded(former, ConfigReader.set(other))))
+        .isEqualTo("by-steps 1.0");
+    assertThat(merging(ConfigReader.recorded(former, ConfigReader.set(rule))))
+        .isEqualTo("by-speed 1.0");
     Path present = record(with("model.fine-tuning=true"), dir);
-    assertThat(merging(ConfigReader.recorded(present, other))).isEqualTo("by-speed 2.0");
-    assertThat(merging(ConfigReader.recorded(present, rule))).isEqualTo("by-speed 1.0");
+    assertThat(merging(ConfigReader.recorded(present, ConfigReader.set(other))))
+        .isEqualTo("by-speed 2.0");
+    assertThat(merging(ConfigReader.recorded(present, ConfigReader.set(rule))))
+        .isEqualTo("by-speed 1.0");
   }
 
   @Test
@@ -198,10 +214,10 @@ final class TuningTest {
     Path file = Files.writeString(dir.resolve("a.conf"), "estafette { tuning = on, tokens = 5 }");
     RunConfig first = ConfigReader.read(file, Map.of("data.path", "book", "workers.count", "8"));
     Files.writeString(file, "estafette { tuning = on, tokens = 9 }");
-    RunConfig resumed = ConfigReader.resumed(record(first, dir), file, Map.of());
+    RunConfig resumed = Request.of(file, Settings.NONE).resuming(record(first, dir)).resolve();
     assertThat(resumed.source())
-        .isEqualTo(ConfigReader.with(first, Map.of("tokens", "9")).source());
-    assertThat(ConfigReader.notes(resumed))
+        .isEqualTo(first.with(ConfigReader.set(Map.of("tokens", "9"))).source());
+    assertThat(resumed.notes())
         .singleElement()
         .asString()
         .endsWith("the file does not set them: data.path, workers.count");
@@ -230,14 +246,15 @@ final class TuningTest {
   @Test
   void aStoredConfigurationShouldKeepWhatWasChosen() {
     RunConfig config = with("tuning=on", "inner.rate=0.003", "seed=4");
-    assertThat(ConfigReader.with(config, Map.of("tokens", "7")).inner()).isEqualTo(config.inner());
+    assertThat(config.with(ConfigReader.set(Map.of("tokens", "7"))).inner())
+        .isEqualTo(config.inner());
   }
 
   @Test
   void joiningNodesShouldTrainAlikeAndThoseOfTheFirstReleaseAsTheyCan() {
     RunConfig config = with("tuning=on", "inner.rate=0.003", "model.batch=3");
-    String sent = ConfigReader.renderForNodes(config);
-    RunConfig there = ConfigReader.parse(sent, Map.of(), key -> {});
+    String sent = ConfigWriter.renderForNodes(config);
+    RunConfig there = ConfigReader.joined(sent, Settings.NONE);
     assertThat(there.inner()).isEqualTo(config.inner());
     assertThat(there.server().outer()).isEqualTo(config.server().outer());
     assertThat(there.localSteps()).isEqualTo(config.localSteps());
@@ -245,7 +262,7 @@ final class TuningTest {
     assertThat(ConfigFactory.parseString(sent).getBoolean("estafette.exchange.overlap"))
         .as("buffers for what the server may give out")
         .isTrue();
-    Config old = ConfigFactory.parseString(ConfigReader.renderForNodes(with("model.batch=3")));
+    Config old = ConfigFactory.parseString(ConfigWriter.renderForNodes(with("model.batch=3")));
     assertThat(old.getInt("estafette.model.batch")).isEqualTo(3);
     assertThat(old.entrySet())
         .as("a method that it does not know")
@@ -275,23 +292,23 @@ final class TuningTest {
 
   @Test
   void shouldGiveReasonsOnlyForWhatItChose() {
-    assertThat(ConfigReader.choices(with("tuning=on", "inner.rate=0.001")))
-        .anyMatch(line -> line.startsWith("outer.weight = by-speed: "))
-        .noneMatch(line -> line.startsWith("inner.rate"));
-    assertThat(ConfigReader.choices(with("tuning=off"))).isEmpty();
+    assertThat(Tuning.choices(with("tuning=on", "inner.rate=0.001")))
+        .anyMatch(line -> line.toString().startsWith("outer.weight = by-speed: "))
+        .noneMatch(line -> line.toString().startsWith("inner.rate"));
+    assertThat(Tuning.choices(with("tuning=off"))).isEmpty();
   }
 
   @Test
   void nodesOfTheFirstReleaseShouldNotSeeAPrecisionThatTheyRefuse() {
-    String sent = ConfigReader.renderForNodes(with("compute.precision=auto"));
+    String sent = ConfigWriter.renderForNodes(with("compute.precision=auto"));
     assertThat(ConfigFactory.parseString(sent).hasPath("estafette.compute.precision")).isFalse();
-    assertThat(ConfigReader.parse(sent, Map.of(), unknown -> {}).device().precision()).isNull();
+    assertThat(ConfigReader.joined(sent, Settings.NONE).device().precision()).isNull();
   }
 
   @Test
   void allNodesShouldRelayInTheChosenFormUnlessAFileSetsUpTheRelay(@TempDir Path dir)
       throws Exception {
-    String sent = ConfigReader.renderForNodes(with("strategy=relay"));
+    String sent = ConfigWriter.renderForNodes(with("strategy=relay"));
     assertThat(ConfigFactory.parseString(sent).getString("estafette.relay.form")).isEqualTo("mix");
     Path file = Files.writeString(dir.resolve("a.conf"), "estafette.relay.form = mix");
     assertThat(

@@ -10,11 +10,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.MethodKind;
+import org.estafette.actor.config.NodeSettings;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.Settings;
 import org.estafette.actor.feed.RunData;
 import org.estafette.actor.run.TinyRuns;
 import org.estafette.algorithm.method.MethodProvider;
@@ -96,7 +97,7 @@ final class InvitedFilesTest {
     for (MethodKind<?> kind : List.of(MethodKind.DATA, MethodKind.MODEL, MethodKind.TRANSFORM)) {
       for (MethodProvider method : kind.methods().all()) {
         String text = "estafette." + kind.key() + " = \"" + method.getClass().getName() + "\"";
-        RunConfig node = ConfigReader.parse(text, Map.of(), _ -> {});
+        RunConfig node = ConfigReader.joined(text, Settings.NONE);
         assertThatThrownBy(() -> InvitedFiles.confine(node))
             .hasMessageContaining("(expected " + method.methodInfo().name() + ":");
       }
@@ -110,8 +111,7 @@ final class InvitedFilesTest {
             "org.estafette.format.flow.LatentProvider$Noise", "latent-noise")
         .forEach((former, name) -> {
           RunConfig node =
-              ConfigReader.parse(
-                  "estafette.data.transform = \"" + former + "\"", Map.of(), _ -> {});
+              ConfigReader.joined("estafette.data.transform = \"" + former + "\"", Settings.NONE);
           assertThat(MethodKind.TRANSFORM.provider(node.data().transform()).methodInfo().name())
               .isEqualTo(name);
           assertThatThrownBy(() -> InvitedFiles.confine(node))
@@ -123,8 +123,9 @@ final class InvitedFilesTest {
   void aShareOfItsOwnShouldNotBringBackTheCoordinatorsValidationFile() {
     String text = "estafette.data { path = run.txt, validation = private.txt }";
     Map<String, String> own = Map.of("data.path", "mine.txt", "data.validation", "0.2");
-    RunConfig node = InvitedFiles.confine(ConfigReader.parse(text, own, _ -> {}));
-    assertThatThrownBy(() -> ConfigReader.withRunsData(node, text, Set.of(), _ -> {}))
+    RunConfig node = InvitedFiles.confine(ConfigReader.joined(text, ConfigReader.set(own)));
+    assertThatThrownBy(
+            () -> NodeSettings.withRunsData(node, ConfigReader.sent(text, _ -> {}), _ -> {}))
         .hasMessageContaining("data.validation = 0.2 for the run's data");
   }
 

@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
-import org.estafette.actor.config.DataSection;
 import org.estafette.format.download.Retries;
 import org.estafette.notice.Notices;
 import org.junit.jupiter.api.BeforeEach;
@@ -97,12 +96,12 @@ final class OutdatedCopiesTest {
     String first = write(disks.a.resolve("first.txt"), 0, 100).toString();
     String second = write(disks.a.resolve("second.txt"), 100, 200).toString();
     String own = write(disks.b.resolve("own.txt"), 200, 300).toString();
-    TwoDisks.Run run = disks.run("data.path", DataSection.setting(List.of(first, second)));
+    TwoDisks.Run run = disks.run("data.path", TwoDisks.list(List.of(first, second)));
 
-    assertThat(outdated(run, "data.path", DataSection.setting(List.of(first, second)))).isEmpty();
-    assertThat(outdated(run, "data.path", DataSection.setting(List.of(second, first)))).hasSize(1);
+    assertThat(outdated(run, "data.path", TwoDisks.list(List.of(first, second)))).isEmpty();
+    assertThat(outdated(run, "data.path", TwoDisks.list(List.of(second, first)))).hasSize(1);
     assertThat(outdated(run, "data.path", first)).hasSize(1);
-    assertThat(outdated(run, "data.path", DataSection.setting(List.of(second, own)))).isEmpty();
+    assertThat(outdated(run, "data.path", TwoDisks.list(List.of(second, own)))).isEmpty();
     assertThat(disks.notices.getLast()).contains("caution", second);
   }
 }

@@ -60,7 +60,7 @@ final class ServedZipTest {
   }
 
   private List<Object> samples(RunConfig config) throws IOException {
-    RunConfig here = ConfigReader.with(config, Map.of("data.cache", dir + "/tokens"));
+    RunConfig here = config.with(ConfigReader.set(Map.of("data.cache", dir + "/tokens")));
     Dataset data = Datasets.open(here, ReadProgress.NONE, _ -> {});
     List<Object> samples = new ArrayList<>();
     for (int shard = 0; shard < data.shards(); shard++) {

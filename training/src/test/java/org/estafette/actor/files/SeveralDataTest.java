@@ -10,8 +10,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigReader;
-import org.estafette.actor.config.DataSection;
+import org.estafette.actor.config.ConfigWriter;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.Settings;
 import org.estafette.actor.feed.Datasets;
 import org.estafette.actor.model.BaseSettings;
 import org.estafette.algorithm.data.ReadProgress;
@@ -41,12 +42,12 @@ final class SeveralDataTest {
   }
 
   private static String paths(Path disk, String... names) {
-    return DataSection.setting(Stream.of(names).map(n -> disk.resolve(n).toString()).toList());
+    return TwoDisks.list(Stream.of(names).map(n -> disk.resolve(n).toString()).toList());
   }
 
   private long tokens(RunConfig config) throws IOException {
     Map<String, String> cache = Map.of("data.cache", paths(dir, "tokens"));
-    return Datasets.open(ConfigReader.with(config, cache), ReadProgress.NONE, _ -> {})
+    return Datasets.open(config.with(ConfigReader.set(cache)), ReadProgress.NONE, _ -> {})
         .shardTokens(0);
   }
 
@@ -90,20 +91,23 @@ final class SeveralDataTest {
       RunConfig given =
           ConfigReader.read(
               null, Map.of("data.path", "org/set", "data.validation", "org/set:test"));
-      Map<String, String> pins = BaseSettings.recorded(given, false);
-      RunConfig begun = ConfigReader.with(given, pins);
+      Settings pins = BaseSettings.recorded(given, false);
+      RunConfig begun = given.with(pins);
       assertThat(begun.data().path()).isEqualTo("org/set@" + commit);
       assertThat(hub.downloads()).containsExactly("train.txt", "test.txt");
 
       hub.publish("datasets/org/set", "main", disks.a.resolve("set"));
-      Path recorded = Files.writeString(dir.resolve("config.conf"), ConfigReader.render(begun));
-      assertThat(BaseSettings.keptCommits(recorded, given)).isEqualTo(pins);
+      Path recorded = Files.writeString(dir.resolve("config.conf"), ConfigWriter.render(begun));
+      assertThat(BaseSettings.keptCommits(ConfigReader.recorded(recorded), given)).isEqualTo(pins);
 
       hub.stop();
       long tokens = tokens(begun);
       TwoDisks.Run run =
           disks.run(
-              "data.path", pins.get("data.path"), "data.validation", pins.get("data.validation"));
+              "data.path",
+              begun.data().path(),
+              "data.validation",
+              begun.source().getString("estafette.data.validation"));
       run.listed();
       hub.use(disks.b.resolve("hf"));
       assertThat(tokens(run.join().config())).isEqualTo(tokens);

@@ -1,5 +1,7 @@
 package org.estafette.actor.files;
 
+import com.typesafe.config.ConfigRenderOptions;
+import com.typesafe.config.ConfigValueFactory;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,7 +16,10 @@ import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.ConfigWriter;
+import org.estafette.actor.config.DataSection;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.Settings;
 import org.estafette.actor.feed.RunData;
 import org.estafette.format.download.Retries;
 import org.estafette.notice.Notices;
@@ -85,8 +90,8 @@ final class TwoDisks {
 
     /** What a node makes of the configuration; in its settings, "@" stands for its disk. */
     RunConfig onNode(String... settings) {
-      String text = ConfigReader.renderForNodes(config).replace(a.toString(), b.toString());
-      return ConfigReader.parse(text, settings(b, settings), _ -> {});
+      String text = ConfigWriter.renderForNodes(config).replace(a.toString(), b.toString());
+      return ConfigReader.joined(text, ConfigReader.set(settings(b, settings)));
     }
 
     NodeFiles join(String... settings) throws IOException {
@@ -94,8 +99,7 @@ final class TwoDisks {
     }
 
     NodeFiles joinOnSameDisk() throws IOException {
-      return obtain(
-          ConfigReader.parse(ConfigReader.renderForNodes(config), Map.of(), _ -> {}), true);
+      return obtain(ConfigReader.joined(ConfigWriter.renderForNodes(config), Settings.NONE), true);
     }
 
     private NodeFiles obtain(RunConfig own, boolean sameMachine) throws IOException {
@@ -135,5 +139,11 @@ final class TwoDisks {
         }
       };
     }
+  }
+
+  /** The value of {@code data.path} in HOCON. */
+  static String list(List<String> paths) {
+    return ConfigValueFactory.fromAnyRef(DataSection.setting(paths))
+        .render(ConfigRenderOptions.concise());
   }
 }

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.ConfigWriter;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.Settings;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -84,7 +86,7 @@ class WorkerChoiceTest {
           """)
   void aNodeLeavesRoomForTheOthersThatTheRunExpects(String settings, int processors, int workers) {
     RunConfig sent =
-        ConfigReader.parse(ConfigReader.renderForNodes(config(settings)), Map.of(), _ -> {});
+        ConfigReader.joined(ConfigWriter.renderForNodes(config(settings)), Settings.NONE);
     assertThat(
             WorkerChoice.ofNode(sent, () -> new WorkerChoice.Machine(processors, 0, false)).count())
         .isEqualTo(workers);

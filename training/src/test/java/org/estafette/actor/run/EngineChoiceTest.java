@@ -23,7 +23,9 @@ import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.PlainCause;
 import org.estafette.actor.config.Processors;
+import org.estafette.actor.config.Resumed;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.Settings;
 import org.estafette.actor.engine.torch.TorchDevices;
 import org.estafette.actor.engine.torch.TorchSearch;
 import org.estafette.actor.feature.stages.StageFacts;
@@ -130,13 +132,13 @@ final class EngineChoiceTest {
             server,
             role == Role.PROCESSES,
             0,
-            Saving.allowed(config, true, server, _ -> false),
+            Saving.allowed(config, true, server),
             Placement.possible(config, server));
     Consumer<Notice> once = Notices.once(Notices.asLines(notices::add));
     FittedInputs.Opener opener =
         on -> RunInputs.open(on.apply(config), DataUse.of(config), ReadProgress.NONE, once);
     try (FittedInputs fitted = FittedInputs.open(opener, placement, !server);
-        RunParts parts = RunBuilder.build(fitted.inputs(), fitted.machine(), Map.of())) {
+        RunParts parts = RunBuilder.build(fitted.inputs(), fitted.machine(), Settings.NONE)) {
       return new Outcome(
           parts.engine().facts().get("device"),
           fitted.machine().workers(),
@@ -175,9 +177,7 @@ final class EngineChoiceTest {
     assertThat(outcome.workers()).isEqualTo(new WorkerChoice(2, "one for each device"));
     assertThat(outcome.device()).isEqualTo("NVIDIA GeForce RTX 4060 (8 GB), " + ON_4060);
     assertThat(outcome.config().device().entries()).containsExactly("cuda:0", "cuda:1");
-    assertThat(ConfigReader.recorded(ConfigReader.render(outcome.config())).device().names())
-        .as("for a resume")
-        .isEqualTo(asked);
+    assertThat(Resumed.of(outcome.config()).device().names()).as("for a resume").isEqualTo(asked);
     assertThat(notices).isEmpty();
   }
 
@@ -420,7 +420,7 @@ final class EngineChoiceTest {
 
   @Test
   void aNodeThatIsTooSmallShouldFetchNothingUnlessPyTorchIsThere() throws IOException {
-    RunConfig run = ConfigReader.recorded(ConfigReader.render(config()));
+    RunConfig run = Resumed.of(config());
     LeastMemory least = new LeastMemory(new WorkerNeed(1L << 40, 0, 0));
     machine.plugIn(Card.RTX_4060);
     assertThatThrownBy(() -> least.check(run)).hasMessageContaining("nothing was fetched");

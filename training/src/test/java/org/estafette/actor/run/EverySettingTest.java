@@ -16,6 +16,7 @@ import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.MethodKind;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.Tuning;
 import org.estafette.actor.method.ConfiguredMethods;
 import org.estafette.actor.method.ConfiguredPeers;
 import org.estafette.actor.plan.UnusedKeys;
@@ -126,7 +127,7 @@ final class EverySettingTest {
         .filter(e -> !e.getValue().equals(other.getValue(e.getKey())))
         .map(Map.Entry::getKey)
         // An option's default follows its method.
-        .filter(key -> !ConfigReader.isDefault(a, key) || !ConfigReader.isDefault(b, key))
+        .filter(key -> !a.hasDefault(key) || !b.hasDefault(key))
         .forEach(keys::add);
     return keys;
   }
@@ -169,9 +170,9 @@ final class EverySettingTest {
               others.remove("inner.beta1"); // It goes with the optimizer.
               for (String other : others) {
                 softly
-                    .assertThat(ConfigReader.choices(config))
+                    .assertThat(Tuning.choices(config))
                     .as(key)
-                    .anyMatch(line -> line.startsWith(other + " = "));
+                    .anyMatch(line -> line.toString().startsWith(other + " = "));
               }
               softly
                   .assertThat(cautions(config).contains(key))

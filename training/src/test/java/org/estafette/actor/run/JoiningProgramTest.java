@@ -74,7 +74,7 @@ class JoiningProgramTest {
     Path data = Files.writeString(dir.resolve("pairs.jsonl"), pairs);
     RunConfig byEpochs = onStories("stages.count", "1", "data.path", data.toString());
     assertThatThrownBy(() -> join(byEpochs)).hasMessageContaining("the run goes by epochs");
-    RunConfig byTokens = ConfigReader.with(byEpochs, Map.of("epochs", "off"));
+    RunConfig byTokens = byEpochs.with(ConfigReader.set(Map.of("epochs", "off")));
     assertThatThrownBy(() -> join(byTokens)).hasMessageContaining("it computes its own loss");
   }
 

@@ -14,7 +14,9 @@ import java.util.Map;
 import java.util.Set;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.ConfigWriter;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.Settings;
 import org.estafette.actor.machine.DeviceCosts;
 import org.estafette.actor.machine.WorkerChoice;
 import org.estafette.actor.memory.MemoryEstimate;
@@ -157,7 +159,7 @@ final class MemoryPlanTest {
       try (RunParts placed =
           TinyRuns.fitted(config, placement(1, false, Saving.BASE), cpu(room), notices::add)) {
         RunConfig node =
-            ConfigReader.parse(ConfigReader.renderForNodes(placed.config()), Map.of(), _ -> {});
+            ConfigReader.joined(ConfigWriter.renderForNodes(placed.config()), Settings.NONE);
         assertThat(node.source().getString("estafette.model.base")).isEqualTo(format);
         assertThat(notices.stream().anyMatch(line -> line.contains("rounded to " + format)))
             .isEqualTo(room != PLENTY);
@@ -169,15 +171,17 @@ final class MemoryPlanTest {
   @Test
   void whatTheUserSetAndTheBaseOfARunThatHasBegunAreLeftAlone() {
     RunConfig open = ConfigReader.read(null, Map.of());
-    assertThat(Saving.allowed(open, true, true, _ -> false))
+    assertThat(Saving.allowed(open, true, true))
         .containsExactly(Saving.WORKERS, Saving.BATCH, Saving.RECOMPUTE, Saving.BASE);
-    assertThat(Saving.allowed(open, false, false, "model.batch"::equals))
+    assertThat(Saving.allowed(ConfigReader.read(null, Map.of("model.batch", "8")), false, false))
         .containsExactly(Saving.RECOMPUTE);
     RunConfig set =
         ConfigReader.read(
             null,
             Map.of("model.recompute", "false", "model.base", "bfloat16", "strategy", "gossip"));
-    assertThat(Saving.allowed(set, true, true, "model.accumulate"::equals)).isEmpty();
+    assertThat(
+            Saving.allowed(set.with(ConfigReader.set(Map.of("model.accumulate", "1"))), true, true))
+        .isEmpty();
   }
 
   @Test

@@ -13,8 +13,11 @@ import java.util.List;
 import java.util.Map;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.ConfigWriter;
 import org.estafette.actor.config.ExchangeSection;
+import org.estafette.actor.config.Resumed;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.Settings;
 import org.estafette.actor.config.StagesSection;
 import org.estafette.actor.feature.stages.ConfiguredStages;
 import org.estafette.actor.machine.WorkerChoice;
@@ -73,7 +76,8 @@ class StageSettingsTest {
     assertThat(config.features().stages().count()).isEqualTo(2);
     assertThat(config.features().stages().layers())
         .containsExactly(new LayerRange(0, 3), new LayerRange(3, 4));
-    assertThat(ConfigReader.with(config, Map.of("stages.count", "1")).features().stages().fixed())
+    assertThat(
+            config.with(ConfigReader.set(Map.of("stages.count", "1"))).features().stages().fixed())
         .isFalse();
   }
 
@@ -82,7 +86,7 @@ class StageSettingsTest {
     Map<String, String> set =
         Map.of("stages.count", "4", "stages.schedule", "stash", "workers.count", "1");
     RunConfig config = ConfigReader.read(null, set);
-    RunConfig node = ConfigReader.parse(ConfigReader.renderForNodes(config), Map.of(), _ -> {});
+    RunConfig node = ConfigReader.joined(ConfigWriter.renderForNodes(config), Settings.NONE);
     for (RunConfig run : List.of(config, node)) {
       assertThat(run.inner().optimizer().name()).isEqualTo("muon");
       assertThat(run.localSteps().count()).isEqualTo(8);
@@ -125,7 +129,7 @@ class StageSettingsTest {
   void smallStepsOfAdaptersFollowEachOtherThroughAChainThatIsAlone(
       String settings, String expected) {
     RunConfig config = fineTune(settings);
-    RunConfig node = ConfigReader.parse(ConfigReader.renderForNodes(config), Map.of(), _ -> {});
+    RunConfig node = ConfigReader.joined(ConfigWriter.renderForNodes(config), Settings.NONE);
 
     assertThat(pipeline(config)).isEqualTo(expected);
     assertThat(node.features().stages()).isEqualTo(config.features().stages());
@@ -152,7 +156,7 @@ class StageSettingsTest {
       assertThat(stages.plan(1, members(2, 5), true).microBatches()).isGreaterThan(2);
       assertThat(whole.stages().orElseThrow().plan(1, members(2, 5), true).microBatches())
           .isEqualTo(1);
-      RunConfig resumed = ConfigReader.recorded(ConfigReader.render(tuned.config()));
+      RunConfig resumed = Resumed.of(tuned.config());
       assertThat(StagesSection.isMicroBatchChosen(resumed)).isTrue();
       for (int stage = 0; stage < 2; stage++) {
         LayerRange layers = members(2, 5).get(stage).layers();
@@ -173,12 +177,16 @@ class StageSettingsTest {
   @Test
   void aResumedChainKeepsItsScheduleUnlessItIsGivenAnother() throws IOException {
     Path file = dir.resolve("config.conf");
-    Files.writeString(file, ConfigReader.render(fineTune("stages.schedule=flush")));
-    assertThat(pipeline(ConfigReader.recorded(file, Map.of("seed", "1")))).isEqualTo("flush 0 8");
+    Files.writeString(file, ConfigWriter.render(fineTune("stages.schedule=flush")));
+    assertThat(pipeline(ConfigReader.recorded(file, ConfigReader.set(Map.of("seed", "1")))))
+        .isEqualTo("flush 0 8");
 
-    Files.writeString(file, ConfigReader.render(fineTune("seed=1")));
-    assertThat(pipeline(ConfigReader.recorded(file, Map.of("seed", "1")))).isEqualTo("stash 1 32");
-    assertThat(pipeline(ConfigReader.recorded(file, Map.of("stages.schedule", "flush"))))
+    Files.writeString(file, ConfigWriter.render(fineTune("seed=1")));
+    assertThat(pipeline(ConfigReader.recorded(file, ConfigReader.set(Map.of("seed", "1")))))
+        .isEqualTo("stash 1 32");
+    assertThat(
+            pipeline(
+                ConfigReader.recorded(file, ConfigReader.set(Map.of("stages.schedule", "flush")))))
         .isEqualTo("flush 0 8");
   }
 

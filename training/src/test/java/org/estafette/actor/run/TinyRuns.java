@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.Settings;
 import org.estafette.actor.engine.CoordinatorEngine;
 import org.estafette.actor.feed.DataUse;
 import org.estafette.actor.memory.MemoryPlan;
@@ -75,7 +76,7 @@ public final class TinyRuns {
     try (RunInputs inputs =
         RunInputs.open(config, DataUse.of(config), ReadProgress.NONE, Notices.asLines(notices))) {
       return RunBuilder.build(
-          inputs, new MachinePlanner(inputs, placement, machine).fit(false), Map.of());
+          inputs, new MachinePlanner(inputs, placement, machine).fit(false), Settings.NONE);
     } catch (UnreadableDataException e) {
       throw new UncheckedIOException(e);
     }

@@ -12,6 +12,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.ConfigWriter;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.feed.DataUse;
 import org.estafette.actor.monitor.RunMonitor;
@@ -209,10 +210,9 @@ final class EpochsTest {
   void aNodeWithOtherDataShouldBeRefused() throws Exception {
     try (RunParts parts = open("epochs=1")) {
       RunConfig node =
-          ConfigReader.parse(
-              ConfigReader.renderForNodes(parts.config()),
-              Map.of("data.options.examples", "95"),
-              key -> {});
+          ConfigReader.joined(
+              ConfigWriter.renderForNodes(parts.config()),
+              ConfigReader.set(Map.of("data.options.examples", "95")));
       assertThatThrownBy(() -> RunBuilder.open(node, ReadProgress.NONE, notice -> {}))
           .hasMessageContaining("needs the same data on every node");
     }

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.TreeSet;
 import org.awaitility.Awaitility;
 import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.ConfigWriter;
 import org.estafette.actor.monitor.RunState;
 import org.estafette.actor.monitor.StageStatus;
 import org.estafette.actor.record.FolderContents;
@@ -398,7 +399,7 @@ class DashboardTest {
   @Test
   void shouldReadEverySettingOfARealConfiguration() {
     open();
-    String hocon = ConfigReader.render(ConfigReader.read(null, java.util.Map.of()));
+    String hocon = ConfigWriter.render(ConfigReader.read(null, java.util.Map.of()));
     Config config = ConfigFactory.parseString(hocon);
     TreeSet<String> expected = new TreeSet<>();
     config.entrySet().forEach(e -> expected.add(e.getKey()));

@@ -1,7 +1,5 @@
 package org.estafette.actor.feature.paths;
 
-import java.util.Map;
-import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.PathsSection;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.feed.SettledData;
@@ -21,7 +19,8 @@ public final class RoutedData {
     return config.features().paths().router().isEmpty() || config.typed(PathsSection.ROUTER_KEY)
         ? data
         : new SettledData(
-            ConfigReader.with(config, Map.of(PathsSection.ROUTER_KEY, "\"\"")), data.dataset());
+            config.withDerived(PathsSection.ROUTER_KEY, "", "a new run fits its own router"),
+            data.dataset());
   }
 
   /**
@@ -45,7 +44,8 @@ public final class RoutedData {
       Router fitted =
           RouterFit.fit(whole, shape.paths(), prefix, config.model().context(), config.seed());
       config =
-          ConfigReader.with(config, Map.of(PathsSection.ROUTER_KEY, '"' + fitted.encode() + '"'));
+          config.withDerived(
+              PathsSection.ROUTER_KEY, fitted.encode(), "fitted to the training data");
     }
     Router router = router(config);
     return new SettledData(

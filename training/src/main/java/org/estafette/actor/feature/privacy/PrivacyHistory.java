@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.estafette.actor.checkpoint.CheckpointStore;
 import org.estafette.actor.checkpoint.StoredCheckpoint;
 import org.estafette.actor.config.ConfigReader;
@@ -58,7 +57,7 @@ record PrivacyHistory(
   }
 
   static RunConfig recordedConfig(RunFolder folder) {
-    return ConfigReader.recorded(folder.config(), Map.of());
+    return ConfigReader.recorded(folder.config());
   }
 
   /** Every round that anyone may have seen. */

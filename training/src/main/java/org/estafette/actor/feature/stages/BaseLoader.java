@@ -1,15 +1,12 @@
 package org.estafette.actor.feature.stages;
 
-import com.typesafe.config.ConfigUtil;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.ModelSection;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.model.InitialModel;
@@ -65,8 +62,7 @@ final class BaseLoader implements StageBase.Loader {
       return null;
     }
     try {
-      RunConfig here =
-          ConfigReader.with(config, Map.of("model.init", ConfigUtil.quoteString(path.toString())));
+      RunConfig here = config.withDerived("model.init", path, "this machine's copy");
       BaseWeights weights =
           InitialModel.frozen(
               here.model(), whole, Transformers.names(), Set.copyOf(adapters.inFull()));

@@ -1,6 +1,5 @@
 package org.estafette.actor.feature.stages;
 
-import java.util.Optional;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.MethodChoice;
 import org.estafette.actor.config.MethodKind;
@@ -20,11 +19,6 @@ public final class ChainSettings {
   /** Whether stages may turn up: because the run asks for them, or for lack of memory. */
   public static boolean wanted(RunConfig config) {
     return config.features().stages().count() != 1;
-  }
-
-  /** The inner optimizer that goes with the schedule, if the run has stages and names none. */
-  public static Optional<String> usualOptimizer(RunConfig config) {
-    return config.features().stages().optimizer();
   }
 
   /** Whether a node has asked for chains of another length than the run's. */

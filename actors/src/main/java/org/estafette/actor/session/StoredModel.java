@@ -1,9 +1,8 @@
-package org.estafette.actor.cli;
+package org.estafette.actor.session;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.estafette.actor.checkpoint.CheckpointException;
@@ -20,7 +19,7 @@ import org.estafette.notice.Notice;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the language model that a path refers to. */
-final class StoredModel {
+public final class StoredModel {
   private StoredModel() {}
 
   /**
@@ -29,11 +28,11 @@ final class StoredModel {
    *
    * @param base the value of {@code --base}; null if it is not given
    */
-  static ModelFolder open(Path path, @Nullable Path base) throws IOException {
+  public static ModelFolder open(Path path, @Nullable Path base) throws IOException {
     ModelFolder.refuseGguf(path);
     StoredCheckpoint checkpoint = isExternal(path) ? null : CheckpointLocator.open(path);
     if (checkpoint != null && ModuleFiles.areIn(checkpoint)) {
-      throw StoredPaths.notOneModel(checkpoint);
+      throw notOneModel(checkpoint);
     }
     Path found = checkpoint == null ? path : checkpoint.folder();
     HubName name = HubName.of(found);
@@ -58,12 +57,12 @@ final class StoredModel {
   }
 
   /** Whether a path is in the folder of a run that began without a pretrained model. */
-  static boolean isFromScratch(Path path) {
+  public static boolean isFromScratch(Path path) {
     return runConfig(path).filter(StoredModel::beganFromScratch).isPresent();
   }
 
   /** The config.conf of the run in whose folder a path is. */
-  static Optional<Path> runConfig(Path path) {
+  public static Optional<Path> runConfig(Path path) {
     if (isExternal(path)) {
       return Optional.empty();
     }
@@ -76,24 +75,39 @@ final class StoredModel {
 
   private static boolean beganFromScratch(Path conf) {
     try {
-      return BaseSettings.architecture(ConfigReader.recorded(conf, Map.of())).isEmpty();
+      return BaseSettings.architecture(ConfigReader.recorded(conf)).isEmpty();
     } catch (ConfigException e) {
       return false; // Its model is of use without it.
     }
   }
 
   /** A name on the Hub with its commit, whose model is fetched; any other path as it is. */
-  static Path pinned(Path path) throws IOException {
+  public static Path pinned(Path path) throws IOException {
     HubName name = HubName.of(path);
     return name == null ? path : Path.of(HubModel.fetch(name).name().toString());
   }
 
   /** Whether a path is a name on the Hub, or a model's folder that no run has written. */
-  static boolean isExternal(Path path) {
+  public static boolean isExternal(Path path) {
     // A run that has no best checkpoint is not to be looked for on the Hub.
     boolean ofRun =
         path.endsWith(RunFolder.BEST) && Files.isDirectory(path.resolveSibling("checkpoints"));
     return (!ofRun && HubName.of(path) != null)
         || (ModelFolder.is(path) && !Files.exists(path.resolve("manifest.json")));
+  }
+
+  /** The error for a command that needs a single model. */
+  public static ConfigException notOneModel(StoredCheckpoint checkpoint) throws IOException {
+    int paths = ModuleFiles.of(checkpoint).shape().paths();
+    return new ConfigException(
+        checkpoint.folder()
+            + " has "
+            + paths
+            + " paths, and other programs and runs take a single model; write one with: estafette"
+            + " checkpoint export "
+            + checkpoint.folder()
+            + " TARGET --path P (P from 0 to "
+            + (paths - 1)
+            + "; `generate` shows the path of a prompt)");
   }
 }

@@ -1,4 +1,4 @@
-package org.estafette.actor.cli;
+package org.estafette.actor.session;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,10 +15,10 @@ import org.estafette.notice.Notice;
  * Finds the checkpoint that a path refers to: the path itself, or the newest checkpoint of a run
  * folder.
  */
-final class CheckpointLocator {
+public final class CheckpointLocator {
   private CheckpointLocator() {}
 
-  static StoredCheckpoint open(Path path) throws IOException {
+  public static StoredCheckpoint open(Path path) throws IOException {
     if (Files.isRegularFile(path.resolve("manifest.json"))) {
       return CheckpointStore.open(path);
     }
@@ -40,7 +40,7 @@ final class CheckpointLocator {
   }
 
   /** The store of a run, given the run's folder or its {@code checkpoints/}. */
-  static CheckpointStore store(Path path) throws IOException {
+  public static CheckpointStore store(Path path) throws IOException {
     Path store =
         Files.isDirectory(path.resolve("checkpoints")) ? path.resolve("checkpoints") : path;
     if (!Files.isDirectory(store) && path.endsWith(RunFolder.BEST)) {

@@ -1,0 +1,224 @@
+package org.estafette.actor.session;
+
+import java.io.IOException;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.Known;
+import org.estafette.actor.config.Preset;
+import org.estafette.actor.config.Request;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.Settings;
+import org.estafette.actor.machine.WorkerChoice;
+import org.estafette.actor.memory.LocalStages;
+import org.estafette.actor.memory.MachinePlan;
+import org.estafette.actor.memory.Placement;
+import org.estafette.actor.memory.Saving;
+import org.estafette.actor.model.BaseSettings;
+import org.estafette.actor.model.FoundSettings;
+import org.estafette.actor.plan.Circumstance;
+import org.estafette.actor.plan.EngineKind;
+import org.estafette.actor.plan.Facts;
+import org.estafette.actor.plan.Planner;
+import org.estafette.actor.run.FittedInputs;
+import org.estafette.actor.run.MachinePlanner;
+import org.estafette.actor.run.RunBuilder;
+import org.estafette.actor.run.RunInputs;
+import org.estafette.actor.run.RunParts;
+import org.estafette.algorithm.data.ReadProgress;
+import org.estafette.notice.Notice;
+import org.estafette.notice.Notices;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Opens a run on this machine: it tells the rules which workers suit the machine, and resolves the
+ * settings anew if fewer fit into its memory. A request without {@link Preset#TRAINING} gets the
+ * workers that it has configured, on any machine.
+ */
+public final class MachineSetup {
+  private static final String WORKERS = "workers.count";
+
+  private final RunStart start;
+  private final boolean processes;
+  private final int moreJvms;
+
+  /** What the user has asked for, before the machine and the files have had their say. */
+  private final RunConfig asked;
+
+  private final Request found;
+  private boolean local;
+  private @Nullable WorkerChoice choice;
+  private @Nullable LocalStages stages;
+  private OpenedRun run;
+
+  /**
+   * Resolves the settings, as far as that is possible before the data is read.
+   *
+   * @param local whether the workers train on this machine
+   * @param processes whether each has a JVM of its own
+   * @param moreJvms for the server and its standbys
+   * @param facts what the planner is to know before anything is opened
+   */
+  public MachineSetup(RunStart start, boolean local, boolean processes, int moreJvms, Facts facts)
+      throws IOException {
+    this.start = start;
+    this.local = local;
+    this.processes = processes;
+    this.moreJvms = moreJvms;
+    this.asked = start.request().resolve();
+    this.choice = preferredWorkers();
+    this.found = FoundSettings.of(onThisMachine(start.request()));
+    this.run = start.open(found);
+    Planner.plan(run.config(), facts);
+  }
+
+  /** For a run whose server and workers are all in this JVM. */
+  public static MachineSetup inThisJvm(RunStart start) throws IOException {
+    return new MachineSetup(start, true, false, 0, Facts.of(Circumstance.OPEN_LENGTH));
+  }
+
+  public OpenedRun run() {
+    return run;
+  }
+
+  /** Whether workers train on this machine, once the run is {@link #fit}. */
+  public boolean local() {
+    return local;
+  }
+
+  /** The stages that this machine starts in place of workers, once the run is {@link #fit}. */
+  public @Nullable LocalStages stages() {
+    return stages;
+  }
+
+  /** Goes on with this version of the run. */
+  public void use(OpenedRun other) {
+    run = other;
+  }
+
+  private boolean adapts() {
+    return start.request().presets().contains(Preset.TRAINING);
+  }
+
+  /** The worker of a chain is here, wherever its stages are. */
+  private boolean hasWorkers() {
+    return local || EngineKind.of(asked) == EngineKind.CHAIN;
+  }
+
+  /** Null unless the number is ours to choose. */
+  private @Nullable WorkerChoice preferredWorkers() {
+    return adapts() && start.request().isNew() && hasWorkers() && leavesOpen(WORKERS)
+        ? WorkerChoice.ofCoordinator(asked)
+        : null;
+  }
+
+  private Request onThisMachine(Request request) {
+    if (!adapts()) {
+      return request;
+    }
+    int workers = choice == null ? asked.workers().count() : choice.count();
+    String reason = choice == null ? "" : choice.reason();
+    if (reason.isEmpty() && workers != asked.workers().count()) {
+      reason = "more workers on the same processors would only take turns";
+    }
+    Known.Layout layout =
+        !local
+            ? Known.Layout.OTHER_NODES
+            : processes ? Known.Layout.PROCESSES : Known.Layout.THREADS;
+    return request.knowing(new Known.Machine(workers, reason, layout, sharing(workers)));
+  }
+
+  private Known.Sharing sharing(int workers) {
+    if (workers > 1 || !hasWorkers() || !leavesExchangeOpen()) {
+      return Known.Sharing.SHARED;
+    }
+    if (asked.network().gateway().open()) {
+      return Known.Sharing.ALONE_UNTIL_JOINED;
+    }
+    return leavesOpen("cluster.host", "cluster.join") ? Known.Sharing.ALONE : Known.Sharing.SHARED;
+  }
+
+  /** Whether the model is large, and the user has no say in its exchange. */
+  private boolean leavesExchangeOpen() {
+    return asked.tuned()
+        && leavesOpen("exchange", "local-steps", "outer", "inner.state")
+        && WorkerChoice.isLarge(asked)
+        && !WorkerChoice.isFixed(asked);
+  }
+
+  private boolean leavesOpen(String... sections) {
+    return Stream.of(sections).flatMap(asked::fixedIn).findAny().isEmpty();
+  }
+
+  /** As {@link #fit}, for a run that is going to train. */
+  public RunParts openParts(ReadProgress progress, Consumer<Notice> notices) throws IOException {
+    return open(progress, notices, start.request().isNew());
+  }
+
+  /** Opens the data and the devices, and fits the run into memory. {@link #run} may change. */
+  public RunParts fit(ReadProgress progress, Consumer<Notice> notices) throws IOException {
+    return open(progress, notices, false);
+  }
+
+  /**
+   * @param digest whether to record the digests of the stored model. That reads all its weights, so
+   *     it comes after all that may refuse the run.
+   */
+  private RunParts open(ReadProgress progress, Consumer<Notice> notices, boolean digest)
+      throws IOException {
+    Consumer<Notice> once = Notices.once(notices);
+    while (true) {
+      Placement placement = placement(run.config());
+      try (FittedInputs fitted = run.fit(placement, progress, once)) {
+        RunInputs inputs = fitted.inputs();
+        MachinePlan machine = fitted.machine();
+        if (machine.workers().count() == placement.workers().count()) {
+          RunParts parts =
+              RunBuilder.build(
+                  inputs,
+                  machine,
+                  digest ? BaseSettings.digest(inputs.plan().config()) : Settings.NONE);
+          stages = machine.stages().orElse(null);
+          run = run.with(parts);
+          return parts;
+        }
+        choice = machine.workers();
+      } catch (ConfigException e) {
+        if (!leavesTrainingToNodes(progress, once)) {
+          throw e;
+        }
+        once.accept(
+            Notice.note("no worker starts here, because this machine cannot compute the model"));
+        local = false;
+        choice = preferredWorkers();
+      }
+      run = start.open(onThisMachine(found));
+    }
+  }
+
+  /** Whoever has asked for workers here, or lets nobody join, is told what they lack instead. */
+  private boolean leavesTrainingToNodes(ReadProgress progress, Consumer<Notice> notices) {
+    RunConfig config = run.config();
+    boolean joinable = config.network().gateway().open() || config.listensForNodes();
+    if (!adapts() || !local || !joinable || asked.settings().givenBy(WORKERS).isUser()) {
+      return false;
+    }
+    try (RunInputs inputs = run.openInputs(progress, notices)) {
+      return MachinePlanner.onlyCoordinates(inputs);
+    } catch (ConfigException | IOException e) {
+      return false; // The first refusal stands.
+    }
+  }
+
+  private Placement placement(RunConfig config) {
+    boolean fresh = start.request().isNew();
+    return new Placement(
+        new WorkerChoice(
+            local ? config.workers().count() : 0, choice == null ? "" : choice.reason()),
+        true,
+        processes,
+        moreJvms,
+        Saving.allowed(config, choice != null, fresh),
+        Placement.possible(config, fresh));
+  }
+}

@@ -1,0 +1,31 @@
+package org.estafette.actor.session;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import org.estafette.actor.config.Request;
+import org.estafette.actor.feed.ConfigSource;
+import org.estafette.actor.model.BaseSettings;
+import org.estafette.actor.model.FoundSettings;
+import org.estafette.actor.record.RunFolder;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A run that is about to begin or to be resumed.
+ *
+ * @param out the folder of a new run; null for one below {@code runs/}
+ * @param resumed null for a new run
+ */
+public record RunStart(Request request, @Nullable Path out, @Nullable RunFolder resumed) {
+  /** Opens the run without regard to this machine, as a simulation does. */
+  public OpenedRun open() throws IOException {
+    Request found = FoundSettings.of(request);
+    return open(resumed == null ? found.withFound(BaseSettings.digest(found.resolve())) : found);
+  }
+
+  /** Opens the run with a later form of its request. */
+  OpenedRun open(Request complete) throws IOException {
+    return resumed == null
+        ? OpenedRun.fresh(complete.resolve(), out, ConfigSource.of(complete))
+        : OpenedRun.resumed(resumed, complete.asBegun(), complete.resolve());
+  }
+}

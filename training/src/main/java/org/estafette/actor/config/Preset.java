@@ -1,0 +1,16 @@
+package org.estafette.actor.config;
+
+/** A group of defaults that a {@link Request} asks for. */
+public enum Preset {
+  /**
+   * The defaults of the commands that train: for tables, and for the length of a fine-tune.
+   * Programs written for earlier releases do not ask for them, and so keep their results.
+   */
+  TRAINING,
+
+  /** The defaults of {@code --lora}. */
+  ADAPTERS,
+
+  /** The model and the data come from the user's training script. */
+  SCRIPT
+}
