@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -86,9 +85,9 @@ public final class DataSetFiles {
       return MissingNode.getInstance();
     }
     snapshot.fetch(List.of(README));
-    byte[] readme = Files.readAllBytes(snapshot.folder().resolve(README));
+
     try {
-      return CardYaml.value(new String(readme, StandardCharsets.UTF_8), "configs");
+      return CardMetadata.read(snapshot.folder().resolve(README)).get("configs");
     } catch (IllegalArgumentException e) {
       throw new ModelFileException(
           "the configs of its README have " + e.getMessage() + "; download its files instead", e);

@@ -1,14 +1,16 @@
 package org.estafette.format.model;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
+import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
+import org.estafette.format.hub.CardMetadata;
 import org.estafette.format.hub.Hub;
 import org.estafette.format.hub.HubName;
 
@@ -40,11 +42,10 @@ public record ModelTerms(Map<String, String> fields, Map<String, byte[]> files) 
           "NOTICE.md",
           "USE_POLICY.md");
 
-  private static final Pattern HEAD = Pattern.compile("(?s)\\A\\s*---\\R(.*?)\\R---");
-  private static final Pattern FIELD =
-      Pattern.compile(
-          "(?m)^(license|license_name|license_link|base_model):\\s*(?:- )?[\"']?"
-              + "(\\w[\\w.+/:%#?=&~-]{0,299}(?<!:))[\"']?[ \\t]*$");
+  private static final Set<String> FIELDS =
+      Set.of("license", "license_name", "license_link", "base_model");
+  private static final Pattern NEEDS_NO_ESCAPING =
+      Pattern.compile("\\w[\\w.+/:%#?=&~-]{0,299}(?<!:)");
 
   /**
    * Reads a folder, or a name on the Hub. Without the Hub, it takes what the cache has.
@@ -79,14 +80,26 @@ public record ModelTerms(Map<String, String> fields, Map<String, byte[]> files) 
   private static Map<String, String> fieldsOf(Path card) throws IOException {
     Map<String, String> fields = new LinkedHashMap<>();
     if (Files.isRegularFile(card)) {
-      Matcher head = HEAD.matcher(new String(Files.readAllBytes(card), StandardCharsets.UTF_8));
-      Matcher field = FIELD.matcher(head.find() ? head.group(1) : "");
-      field.results().forEach(found -> fields.put(found.group(1), found.group(2)));
+      CardMetadata metadata = CardMetadata.read(card);
+      metadata.keys().stream()
+          .filter(FIELDS::contains)
+          .forEach(key -> field(metadata, key).ifPresent(value -> fields.put(key, value)));
     }
     // PEFT writes the path of a folder there.
     fields.computeIfPresent(
         "base_model", (_, base) -> base.matches("[\\w.-]+/[\\w.-]+") ? base : null);
     return fields;
+  }
+
+  /** A key's value, or the first of several. A faulty card must not stop an export. */
+  private static Optional<String> field(CardMetadata metadata, String key) {
+    try {
+      JsonNode value = metadata.get(key);
+      return Optional.of((value.isArray() ? value.path(0) : value).asText())
+          .filter(NEEDS_NO_ESCAPING.asMatchPredicate());
+    } catch (IllegalArgumentException unreadable) {
+      return Optional.empty();
+    }
   }
 
   /** The same without the name of a base model. */
