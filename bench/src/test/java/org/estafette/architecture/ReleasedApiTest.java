@@ -28,7 +28,11 @@ final class ReleasedApiTest {
   void shouldHaveReadEveryRelease() {
     assertThat(Releases.lists())
         .containsKeys(
-            "d8cf15c/public-api.list", "d8cf15c/api.list", "1e0611e0/api.list", "281805e0/api.list")
+            "d8cf15c/public-api.list",
+            "d8cf15c/api.list",
+            "1e0611e0/api.list",
+            "281805e0/api.list",
+            "4bfdb558/api.list")
         .allSatisfy((name, types) -> assertThat(types).hasSizeGreaterThan(150));
   }
 }

@@ -6,30 +6,39 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import java.util.stream.StreamSupport;
-import org.junit.jupiter.api.Test;
+import org.estafette.actor.config.Releases;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * HTTP clients of commit d8cf15c still find all paths, statuses and fields. {@link OpenApiTest}
+ * HTTP clients of every release still find all paths, statuses and fields. {@link OpenApiTest}
  * checks the server against the current description; this test checks that against the released
- * one.
+ * ones.
  */
 final class ReleasedHttpTest {
+  /** A mean reward of −∞ is sent as null. Commit 4bfdb558 left such rewards out of the mean. */
+  private static final Pattern NOW_NULLABLE =
+      Pattern.compile(".*\\.score\\.(before|after)\\.(value|low|high)");
+
   private final List<String> missing = new ArrayList<>();
   private JsonNode then;
   private JsonNode now;
 
-  @Test
-  void allReleasedOperationsShouldStillBeServed() throws IOException {
+  static List<Path> descriptions() throws IOException {
+    return Releases.files("openapi.json");
+  }
+
+  @ParameterizedTest
+  @MethodSource("descriptions")
+  void allReleasedOperationsShouldStillBeServed(Path description) throws IOException {
     ObjectMapper json = new ObjectMapper();
-    then =
-        json.readTree(
-            Files.readString(Path.of("src/test/resources/released/d8cf15c/openapi.json")));
+    then = json.readTree(description.toFile());
     try (InputStream in = Management.class.getResourceAsStream("openapi.json")) {
       now = json.readTree(Objects.requireNonNull(in));
     }
@@ -112,7 +121,11 @@ final class ReleasedHttpTest {
     JsonNode after = of(now, latter);
     JsonNode narrow = answered ? after : before;
     JsonNode wide = answered ? before : after;
-    if (!words(wide.path("type")).containsAll(words(narrow.path("type")))) {
+    List<String> types = new ArrayList<>(words(wide.path("type")));
+    if (NOW_NULLABLE.matcher(where).matches()) {
+      types.add("null");
+    }
+    if (!types.containsAll(words(narrow.path("type")))) {
       missing.add(where + " as " + before.path("type"));
     }
     if (!words(after.path("enum")).containsAll(words(before.path("enum")))) {

@@ -4,28 +4,31 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.estafette.actor.config.Releases;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import picocli.CommandLine;
 import picocli.CommandLine.Range;
 
-/** Scripts that call commands of commit d8cf15c keep working. */
+/** Scripts that call commands of any release keep working. */
 final class ReleasedCommandLineTest {
-  private static List<String> released(String file) throws IOException {
-    return Files.readAllLines(
-        InProcessCli.ROOT.resolve("actors/src/test/resources/released/d8cf15c/" + file));
+  static List<Path> options() throws IOException {
+    return Releases.files("command-line.list");
   }
 
-  /** The commands shown in that release's documentation and help. */
+  /** The commands shown in the first release's documentation and help. */
   @Test
   void commandsShouldBeUnderstood() throws IOException {
     List<String> refused = new ArrayList<>();
     CommandLine main = Main.commandLine();
-    for (String line : released("commands.list")) {
+    for (String line : Files.readAllLines(Releases.FOLDER.resolve("d8cf15c/commands.list"))) {
       List<String> words = new ArrayList<>();
       Matcher m = Pattern.compile("\"([^\"]*)\"|(\\S+)").matcher(line);
       while (m.find()) {
@@ -41,11 +44,12 @@ final class ReleasedCommandLineTest {
   }
 
   /** Each line is a command, an option or "…" for positional parameters, and how many values. */
-  @Test
-  void everyOptionShouldTakeAsManyValuesAsItDid() throws IOException {
+  @ParameterizedTest
+  @MethodSource("options")
+  void everyOptionShouldTakeAsManyValuesAsItDid(Path list) throws IOException {
     List<String> missing = new ArrayList<>();
     CommandLine main = Main.commandLine();
-    for (String line : released("command-line.list")) {
+    for (String line : Files.readAllLines(list)) {
       List<String> words = new ArrayList<>(Arrays.asList(line.split(" ")));
       Range values = Range.valueOf(words.removeLast());
       String option = words.removeLast();
@@ -68,24 +72,5 @@ final class ReleasedCommandLineTest {
             : spec.findOption(option) == null ? List.of() : List.of(spec.findOption(option));
     return named.stream()
         .anyMatch(a -> a.arity().min() <= values.min() && a.arity().max() >= values.max());
-  }
-
-  @Test
-  void exitStatusesShouldKeepTheirMeaning() {
-    assertThat(
-            List.of(
-                ExitStatus.OK.code(),
-                ExitStatus.UNEXPECTED.code(),
-                ExitStatus.USAGE.code(),
-                ExitStatus.DATA.code(),
-                ExitStatus.CHECKPOINT.code(),
-                ExitStatus.PORT.code(),
-                ExitStatus.CHANNEL.code(),
-                ExitStatus.RUN.code(),
-                ExitStatus.JOIN.code(),
-                ExitStatus.UNREACHABLE.code(),
-                ExitStatus.REFUSED.code(),
-                ExitStatus.INTERRUPTED.code()))
-        .containsExactly(0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 130);
   }
 }

@@ -5,19 +5,23 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.estafette.actor.config.Releases;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Classes that users have written for commit d8cf15c, represented by its examples, compile
- * unchanged. Those that were compiled then run as they are, and give the same results.
+ * Classes that users have written for a release, represented by its examples, compile unchanged.
+ * Those that were compiled for commit d8cf15c run as they are, and give the same results.
  */
 @Tag("system")
 final class ReleasedExamplesTest {
@@ -25,31 +29,22 @@ final class ReleasedExamplesTest {
 
   @TempDir static Path dir;
 
-  @Test
-  void shouldCompileUnchanged() throws Exception {
-    Path to = dir.resolve("my");
-    InProcessCli.Result r =
-        InProcessCli.call(dir, "compile", EXAMPLES.toString(), "--to", to.toString());
-    assertThat(r.status()).as(r.err()).isZero();
-    for (String name : List.of("Bigram", "Halving", "Lion", "Mixer")) {
-      assertThat(to.resolve("org/example/" + name + ".class")).exists();
-    }
+  static List<Path> examples() throws IOException {
+    return Releases.files("examples");
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "1e0611e0, Bigram CsvRows Mixer TrainBook",
-    "281805e0, Bigram CsvRows ElasticAveraging Halving Lion Mixer NewestFirst Signs TrainBook"
-  })
-  void thoseOfLaterReleasesShouldCompileUnchangedToo(String release, String classes)
-      throws Exception {
-    Path sources = EXAMPLES.getParent().resolveSibling(release).resolve("examples");
-    Path to = dir.resolve(release);
+  @MethodSource("examples")
+  void shouldCompileUnchanged(Path sources, @TempDir Path to) throws Exception {
     InProcessCli.Result r =
         InProcessCli.call(dir, "compile", sources.toString(), "--to", to.toString());
     assertThat(r.status()).as(r.err()).isZero();
-    for (String name : classes.split(" ")) {
-      assertThat(to.resolve("org/example/" + name + ".class")).exists();
+    try (Stream<Path> files = Files.walk(sources)) {
+      assertThat(files.map(file -> file.getFileName().toString()))
+          .filteredOn(name -> name.endsWith(".java"))
+          .isNotEmpty()
+          .allSatisfy(name ->
+              assertThat(to.resolve("org/example/" + name.replace(".java", ".class"))).exists());
     }
   }
 

@@ -21,7 +21,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Configurations and fault plans of commit d8cf15c are read and mean the same. */
+/**
+ * The keys of every release, and the configurations and fault plans of the first, mean the same.
+ */
 final class ReleasedConfigurationTest {
   private static final Path RELEASED = Releases.FOLDER.resolve("d8cf15c");
   private static final Config REFERENCE =
@@ -41,16 +43,36 @@ final class ReleasedConfigurationTest {
     return files(false);
   }
 
-  /**
-   * But for {@code mailboxes}, since policies are known by their names now, without a section
-   * there, and for the limit of text and the survivors of a partition, which only runs that the
-   * release has begun keep.
-   */
+  static List<Path> keys() throws IOException {
+    return Releases.files("keys.list");
+  }
+
   @ParameterizedTest
   @MethodSource("configurations")
   void shouldHaveTheEffectThatItHad(Path file) {
     Config then = ConfigFactory.parseFile(file.toFile()).withFallback(REFERENCE).resolve();
-    Config now = ConfigReader.read(file, Map.of()).source();
+    assertKept(then, ConfigReader.read(file, Map.of()).source());
+  }
+
+  @ParameterizedTest
+  @MethodSource("keys")
+  void everyKeyShouldBeReadAndKeepItsDefault(Path list) throws IOException {
+    Config then = ConfigFactory.parseString(Files.readString(list));
+    assertKept(then, ConfigReader.reference());
+    // Reading turns tuning = auto into on or off.
+    assertKept(then.withoutPath("estafette.tuning"), ConfigReader.read(list, Map.of()).source());
+    assertThat(Files.readAllLines(list))
+        .as("sections for the options of users' classes")
+        .filteredOn(line -> line.endsWith(" = {}"))
+        .allMatch(line -> ConfigReader.reference().hasPath(line.replace(" = {}", "")));
+  }
+
+  /**
+   * But for {@code mailboxes}, since policies are known by their names now, without a section
+   * there, and for the limit of text, its rules and the survivors of a partition, which only runs
+   * that the release has begun keep.
+   */
+  private static void assertKept(Config then, Config now) {
     List<String> changed = new ArrayList<>();
     for (Map.Entry<String, ConfigValue> e :
         then.getConfig("estafette").withoutPath("mailboxes").entrySet()) {
@@ -59,7 +81,8 @@ final class ReleasedConfigurationTest {
       Object after = now.hasPath(key) ? now.getAnyRef(key) : null;
       boolean lifted = key.equals("estafette.data.max-bytes") && Objects.equals(after, "all");
       boolean safer = key.equals("estafette.cluster.survivors") && Objects.equals(after, "server");
-      if (!same(before, after) && !lifted && !safer) {
+      boolean revised = key.equals("estafette.data.rules") && Objects.equals(after, 3);
+      if (!same(before, after) && !lifted && !safer && !revised) {
         changed.add(e.getKey() + " = " + before + ", now " + after);
       }
     }
