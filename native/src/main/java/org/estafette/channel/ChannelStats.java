@@ -42,11 +42,6 @@ public record ChannelStats(
     return refused.getOrDefault(reason, 0L);
   }
 
-  /** Frames refused for any reason. */
-  public long refusedTotal() {
-    return refused.values().stream().mapToLong(Long::longValue).sum();
-  }
-
   /** Frames not sent because of {@code outcome}. */
   public long unsent(SendOutcome outcome) {
     return unsent.getOrDefault(outcome, 0L);

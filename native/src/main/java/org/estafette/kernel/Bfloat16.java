@@ -1,7 +1,5 @@
 package org.estafette.kernel;
 
-import java.lang.foreign.ValueLayout;
-
 /** Rounding to bfloat16, the upper half of a float32: to the nearest, ties to even. */
 final class Bfloat16 {
   /** The bits of every NaN, which rounding could otherwise turn into a number. */
@@ -13,14 +11,6 @@ final class Bfloat16 {
   static int bits(float value) {
     int bits = Float.floatToRawIntBits(value);
     return Float.isNaN(value) ? NAN : (bits + 0x7fff + (bits >>> 16 & 1)) & 0xffff0000;
-  }
-
-  /** Rounds n floats and writes them in two bytes each. */
-  static void narrow(long from, long to, int n) {
-    for (int i = BlockQuantizer.VECTORIZED ? Bfloat16Vector.narrow(from, to, n) : 0; i < n; i++) {
-      short half = (short) (bits(RawMemory.get(from + 4L * i)) >>> 16);
-      RawMemory.ALL.set(ValueLayout.JAVA_SHORT, to + 2L * i, half);
-    }
   }
 
   /** Rounds n floats and writes them as floats. */

@@ -89,18 +89,6 @@ public enum WeightQuantizer {
     }
   }
 
-  /** Fills {@code weights} from the first {@link #bytes} of {@code blocks}. */
-  void dequantize(MemorySegment blocks, float[] weights) {
-    long end = bytes(weights.length);
-    int to = 0;
-    for (long at = 0; at < end; at += blockBytes) {
-      float d = Float.float16ToFloat(blocks.get(SCALE, at));
-      for (int i = 0; i < BLOCK; i++) {
-        weights[to++] = d * level(blocks, at, i);
-      }
-    }
-  }
-
   abstract void quantizeBlock(float[] x, int from, MemorySegment blocks, long at);
 
   /** The multiple of the scale that stands for a block's weight i. */

@@ -21,15 +21,6 @@ public final class NdArrays {
   private NdArrays() {}
 
   /**
-   * The whole vector as an array of shape [length].
-   *
-   * @throws IllegalArgumentException if the vector is empty
-   */
-  public static INDArray view(Float32Vector vector) {
-    return view(vector, vector.length());
-  }
-
-  /**
    * One tensor in its shape, row-major; a scalar becomes an array of rank 0.
    *
    * @throws IllegalArgumentException if the tensor extends past the end of the vector

@@ -2,7 +2,6 @@ package org.estafette.platform;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * The native libraries that Estafette itself loads from jars on one platform. A release keeps these
@@ -68,11 +67,6 @@ public final class Libraries {
       case OPEN_BLAS -> openBlas();
       case TOKENIZERS -> tokenizers();
     };
-  }
-
-  /** The resources of all libraries. */
-  public List<String> resources() {
-    return Stream.of(Bundled.values()).flatMap(l -> resources(l).stream()).distinct().toList();
   }
 
   /**

@@ -181,7 +181,8 @@ class ForgeryTest {
         boolean headerChecked = at < FrameFormat.BEGIN_BYTES;
         assertThat(to.pool.requested() - leased).as(what).isEqualTo(headerChecked ? 1 : 2);
       }
-      assertThat(to.channel.stats().refusedTotal()).isEqualTo(200);
+      assertThat(to.channel.stats().refused().values().stream().reduce(0L, Long::sum))
+          .isEqualTo(200);
     }
   }
 

@@ -32,7 +32,7 @@ class Bfloat16Test {
     MemorySegment narrow = arena.allocate(ValueLayout.JAVA_SHORT, n);
     MemorySegment wide = arena.allocate(JAVA_INT, n);
 
-    Bfloat16.narrow(from, narrow.address(), n);
+    WeightKernels.toBfloat16(WeightFormat.FLOAT32, from, narrow.address(), n);
     Bfloat16.round(from, wide.address(), n);
 
     int expected = Integer.parseInt(half, 16);

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
+import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 
@@ -28,9 +30,16 @@ class WeightQuantizerTest {
   }
 
   private static float[] restored(WeightQuantizer quantizer, float[] weights) {
-    float[] restored = new float[weights.length];
-    quantizer.dequantize(MemorySegment.ofArray(blocks(quantizer, weights)), restored);
-    return restored;
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment blocks = arena.allocateFrom(ValueLayout.JAVA_BYTE, blocks(quantizer, weights));
+      MemorySegment restored = arena.allocate(ValueLayout.JAVA_FLOAT, weights.length);
+      WeightKernels.widen(
+          WeightFormat.valueOf(quantizer.name()),
+          blocks.address(),
+          restored.address(),
+          weights.length);
+      return restored.toArray(ValueLayout.JAVA_FLOAT);
+    }
   }
 
   /** The expected bytes are from {@code gguf.quants.quantize} of Python's gguf 0.19. */

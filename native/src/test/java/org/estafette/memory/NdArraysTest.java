@@ -15,7 +15,7 @@ class NdArraysTest {
   @Test
   void writesShouldBeVisibleOnBothSides() {
     Float32Vector vector = Float32Vector.allocate(1000);
-    INDArray array = NdArrays.view(vector);
+    INDArray array = NdArrays.view(vector, 1000);
 
     vector.set(999, 3);
     assertThat(array.getDouble(999)).isEqualTo(3);
@@ -93,7 +93,7 @@ class NdArraysTest {
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("shape=[2, 4]")
         .hasMessageContaining("length=6");
-    assertThatThrownBy(() -> NdArrays.view(Float32Vector.allocate(0)))
+    assertThatThrownBy(() -> NdArrays.view(Float32Vector.allocate(0), 0))
         .isInstanceOf(IllegalArgumentException.class);
   }
 }

@@ -76,18 +76,9 @@ public final class Gateway implements AutoCloseable {
   private volatile List<String> standbys = List.of();
   private volatile boolean closed;
 
-  /** A gateway whose guests can only be workers. */
-  public Gateway(
-      ActorSystem<?> system,
-      RunDescription run,
-      TensorPort port,
-      CompletableFuture<ActorRef<ServerMessage>> server,
-      Predicate<String> valid,
-      Duration tick) {
-    this(system, run, port, server, message -> {}, valid, tick);
-  }
-
   /**
+   * Makes a gateway without guests.
+   *
    * @param server the run's actor, once it has started
    * @param hosts takes the messages of the guests' hosts
    * @param valid whether the invitation with this id still holds

@@ -67,11 +67,6 @@ public sealed interface ServerMessage {
         String key, ActorRef<WorkerMessage> worker, Endpoint endpoint, boolean wantsModel) {
       this(key, worker, endpoint, wantsModel, null);
     }
-
-    /** A worker that needs no model at the end. */
-    public Register(String key, ActorRef<WorkerMessage> worker, Endpoint endpoint) {
-      this(key, worker, endpoint, false);
-    }
   }
 
   /**

@@ -59,12 +59,7 @@ final class WorkerRegistry {
    * Gives a worker its predecessor's slot. A new worker that the run itself started gets the slot
    * matching its number if that is unused, so that process-1 is worker-1. Any other gets the lowest
    * free slot.
-   */
-  RegisteredWorker register(String key, ActorRef<WorkerMessage> actor, Endpoint endpoint) {
-    return register(key, null, actor, endpoint);
-  }
-
-  /**
+   *
    * @param given the slot of a region's server, which does not depend on the key; otherwise null
    */
   RegisteredWorker register(

@@ -10,8 +10,8 @@ import org.junit.jupiter.api.Test;
 class WaitingWorkersTest {
   private final WorkerRegistry registry = new WorkerRegistry(List.of(), 1);
   private final WaitingWorkers waiting = registry.waiting();
-  private final RegisteredWorker a = registry.register("a", null, null);
-  private final RegisteredWorker b = registry.register("b", null, null);
+  private final RegisteredWorker a = registry.register("a", null, null, null);
+  private final RegisteredWorker b = registry.register("b", null, null, null);
 
   @Test
   void aScriptShouldWaitForOneThatIsAnEpochBehind() {
@@ -19,7 +19,7 @@ class WaitingWorkersTest {
     waiting.add(b, 1);
     assertThat(waiting.release()).containsExactly(b);
     assertThat(waiting.allIdle()).isFalse();
-    RegisteredWorker again = registry.register("b", null, null);
+    RegisteredWorker again = registry.register("b", null, null, null);
     waiting.add(again, 2);
     assertThat(waiting.release()).containsExactly(a, again);
   }
@@ -29,7 +29,7 @@ class WaitingWorkersTest {
     waiting.add(a, 1);
     waiting.gone(b, false);
     assertThat(waiting.missing(2)).isEqualTo(1);
-    waiting.gone(registry.register("b", null, null), true);
+    waiting.gone(registry.register("b", null, null, null), true);
     assertThat(waiting.missing(2)).isZero();
   }
 

@@ -15,7 +15,7 @@ class WorkerRegistryTest {
   }
 
   private static int register(WorkerRegistry registry, String key) {
-    return registry.register(key, null, null).incarnation();
+    return registry.register(key, null, null, null).incarnation();
   }
 
   @Test
@@ -57,6 +57,6 @@ class WorkerRegistryTest {
   }
 
   private static int slot(WorkerRegistry registry, String key) {
-    return registry.register(key, null, null).id().slot();
+    return registry.register(key, null, null, null).id().slot();
   }
 }

@@ -23,11 +23,6 @@ public record ParsedAnswer(
   static final String OPEN = "<think>";
   static final String CLOSE = "</think>";
 
-  /** An answer that is only a text. */
-  public static ParsedAnswer of(String text) {
-    return new ParsedAnswer("", false, text.strip(), text, text, List.of(text));
-  }
-
   /** The result, or the reasoning if the model has not got beyond that. */
   public String shown() {
     return reasoningOpen && result.isEmpty() ? OPEN + reasoning : result;

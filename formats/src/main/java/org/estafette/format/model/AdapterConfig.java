@@ -235,16 +235,8 @@ public final class AdapterConfig {
    * What is trained of a model.
    *
    * @param transposed whether its hidden matrices are stored inputs × outputs
-   * @throws IllegalArgumentException if no matrix is a target, or a pattern is malformed
-   */
-  public LoraLayout layout(Layout model, boolean transposed) {
-    return layout(model, transposed, Transformers.names());
-  }
-
-  /**
-   * As {@link #layout(Layout, boolean)}.
-   *
    * @param names see {@link ModelArchitecture#moduleNames}
+   * @throws IllegalArgumentException if no matrix is a target, or a pattern is malformed
    */
   public LoraLayout layout(Layout model, boolean transposed, UnaryOperator<String> names) {
     List<String> ends = List.of(ModelArchitecture.table(transposed), ModelArchitecture.HEAD);
@@ -252,7 +244,7 @@ public final class AdapterConfig {
   }
 
   /**
-   * As {@link #layout(Layout, boolean)}.
+   * As {@link #layout(Layout, boolean, UnaryOperator)}.
    *
    * @param model the layout of that architecture, or of a variant such as the untied one
    */

@@ -105,11 +105,6 @@ final class ConfigJson {
     return root.hasNonNull(key);
   }
 
-  /** Whether the key is explicitly null. */
-  boolean isNull(String key) {
-    return root.path(key).isNull();
-  }
-
   /** The section of that name; empty if there is none. */
   ConfigJson section(String key) {
     return new ConfigJson(root.path(key));

@@ -57,18 +57,6 @@ public final class PeerChaosRun {
       UnaryOperator<Peer> peer,
       boolean replayed) {
     static final Mutation NOTHING = new Mutation(m -> m, q -> q, p -> p, true);
-
-    static Mutation method(UnaryOperator<PeerMethod> mutation) {
-      return new Mutation(mutation, q -> q, p -> p, true);
-    }
-
-    static Mutation mailbox(UnaryOperator<UpdateQueue> mutation) {
-      return new Mutation(m -> m, mutation, p -> p, true);
-    }
-
-    static Mutation peer(UnaryOperator<Peer> mutation) {
-      return new Mutation(m -> m, q -> q, mutation, true);
-    }
   }
 
   private PeerChaosRun(PeerChaosCase run, Mutation mutation) {

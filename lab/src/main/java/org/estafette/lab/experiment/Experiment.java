@@ -22,16 +22,11 @@ public interface Experiment {
    * @param quick fewer sizes, seeds and rounds: the same claims in a fraction of the time
    * @param seed the random seed
    */
-  record Effort(boolean quick, long seed) {
-    /** The quick form, seed 0. */
-    public static final Effort QUICK = new Effort(true, 0);
-  }
+  record Effort(boolean quick, long seed) {}
 
   /** Receives progress lines. */
   @FunctionalInterface
   interface Progress {
-    /** Discards them. */
-    Progress SILENT = line -> {};
 
     /** Reports one line of progress. */
     void line(String line);

@@ -169,16 +169,6 @@ public final class RandomQuadratics {
     return sum;
   }
 
-  /** ‖x − x*‖². */
-  public double distance2(FlatVector x) {
-    double sum = 0;
-    for (int k = 0; k < dimension; k++) {
-      double difference = x.get(k) - optimum.get(k);
-      sum += difference * difference;
-    }
-    return sum;
-  }
-
   /** The problem restricted to some workers, such as the survivors of a failure. */
   public RandomQuadratics only(int... workers) {
     double[][] h = new double[workers.length][];

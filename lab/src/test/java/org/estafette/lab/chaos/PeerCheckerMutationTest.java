@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.UnaryOperator;
+import org.estafette.algorithm.mailbox.UpdateQueue;
+import org.estafette.algorithm.peer.Peer;
+import org.estafette.algorithm.peer.PeerMethod;
 import org.estafette.history.Violation.Guarantee;
 import org.estafette.lab.chaos.PeerChaosRun.Mutation;
 import org.junit.jupiter.api.Test;
@@ -32,44 +36,44 @@ class PeerCheckerMutationTest {
 
   @Test
   void contributionsThatAreSentBackShouldBeDetectedAsCountedTwice() {
-    assertThat(broken("relay", Mutation.method(BuggyMethod.Echoing::new)))
+    assertThat(broken("relay", inMethod(BuggyMethod.Echoing::new)))
         .containsExactly(Guarantee.COUNTED_ONCE);
-    assertThat(broken("relay-overlapped", Mutation.method(BuggyMethod.Echoing::new)))
+    assertThat(broken("relay-overlapped", inMethod(BuggyMethod.Echoing::new)))
         .containsExactly(Guarantee.COUNTED_ONCE);
-    assertThat(broken("gradients", Mutation.method(BuggyMethod.Echoing::new)))
+    assertThat(broken("gradients", inMethod(BuggyMethod.Echoing::new)))
         .containsExactly(Guarantee.COUNTED_ONCE);
   }
 
   @Test
   void sumsThatAreNotThoseOfTheirContributionsShouldBeDetected() {
     for (String kind : new String[] {"relay", "relay-overlapped", "gradients"}) {
-      assertThat(broken(kind, Mutation.method(m -> new BuggyMethod.Padding(m, 0))))
+      assertThat(broken(kind, inMethod(m -> new BuggyMethod.Padding(m, 0))))
           .as("%s", kind)
           .containsExactly(Guarantee.SUMS_OF_CONTRIBUTIONS);
     }
-    assertThat(broken("relay-half", Mutation.method(BuggyMethod.Drifting::new)))
+    assertThat(broken("relay-half", inMethod(BuggyMethod.Drifting::new)))
         .containsExactly(Guarantee.SUMS_OF_CONTRIBUTIONS);
   }
 
   @Test
   void massThatIsTakenTwiceOrLostShouldBeDetected() {
     for (String kind : new String[] {"push-sum-weighted", "push-sum"}) {
-      assertThat(broken(kind, Mutation.method(BuggyMethod.Doubling::new)))
+      assertThat(broken(kind, inMethod(BuggyMethod.Doubling::new)))
           .as("%s", kind)
           .containsExactly(Guarantee.MASS_CONSERVED);
     }
-    assertThat(broken("push-sum-weighted", Mutation.method(BuggyMethod.Leaking::new)))
+    assertThat(broken("push-sum-weighted", inMethod(BuggyMethod.Leaking::new)))
         .containsExactly(Guarantee.MASS_CONSERVED);
-    assertThat(broken("push-sum-asynchronous", Mutation.method(BuggyMethod.Leaking::new)))
+    assertThat(broken("push-sum-asynchronous", inMethod(BuggyMethod.Leaking::new)))
         .containsExactly(Guarantee.MASS_CONSERVED);
-    assertThat(broken("ad-psgd", Mutation.peer(BuggyPeer.Drifting::new)))
+    assertThat(broken("ad-psgd", inPeer(BuggyPeer.Drifting::new)))
         .containsExactly(Guarantee.MASS_CONSERVED);
   }
 
   @Test
   void meansThatMoveShouldBeDetected() {
     for (String kind : new String[] {"dp-sgd", "qg", "sgp"}) {
-      assertThat(broken(kind, Mutation.method(BuggyMethod.Drifting::new)))
+      assertThat(broken(kind, inMethod(BuggyMethod.Drifting::new)))
           .as("%s", kind)
           .containsExactly(Guarantee.MEAN_CONSERVED);
     }
@@ -77,9 +81,9 @@ class PeerCheckerMutationTest {
 
   @Test
   void correctionsThatDoNotCancelShouldBeDetected() {
-    assertThat(broken("gradient-tracking", Mutation.method(m -> new BuggyMethod.Padding(m, 1))))
+    assertThat(broken("gradient-tracking", inMethod(m -> new BuggyMethod.Padding(m, 1))))
         .containsExactly(Guarantee.CORRECTIONS_CANCEL);
-    assertThat(broken("exact-diffusion", Mutation.method(m -> new BuggyMethod.Padding(m, 0))))
+    assertThat(broken("exact-diffusion", inMethod(m -> new BuggyMethod.Padding(m, 0))))
         .containsExactly(Guarantee.CORRECTIONS_CANCEL);
   }
 
@@ -93,44 +97,44 @@ class PeerCheckerMutationTest {
   @Test
   void messagesThatVanishShouldBeDetected() {
     for (String kind : new String[] {"dp-sgd", "push-sum-weighted", "ad-psgd"}) {
-      assertThat(broken(kind, Mutation.peer(BuggyPeer.Silent::new)))
+      assertThat(broken(kind, inPeer(BuggyPeer.Silent::new)))
           .as("%s", kind)
           .containsExactly(Guarantee.ACCOUNTED_FOR);
     }
-    assertThat(broken("dp-sgd", Mutation.mailbox(BuggyMailbox.Dropping::new)))
+    assertThat(broken("dp-sgd", inMailbox(BuggyMailbox.Dropping::new)))
         .containsExactly(Guarantee.ACCOUNTED_FOR);
   }
 
   @Test
   void messagesThatAreHandedOutOrAveragedTwiceShouldBeDetected() {
-    assertThat(broken("dp-sgd", Mutation.mailbox(BuggyMailbox.Repeating::new)))
+    assertThat(broken("dp-sgd", inMailbox(BuggyMailbox.Repeating::new)))
         .containsExactly(Guarantee.APPLIED_ONLY_WHAT_CAME);
-    assertThat(broken("push-sum-weighted", Mutation.peer(BuggyPeer.Repeating::new)))
+    assertThat(broken("push-sum-weighted", inPeer(BuggyPeer.Repeating::new)))
         .contains(Guarantee.APPLIED_AT_MOST_ONCE)
         .doesNotContain(Guarantee.MASS_CONSERVED, Guarantee.ACCOUNTED_FOR);
   }
 
   @Test
   void messagesThatAreAlteredShouldBeDetected() {
-    assertThat(broken("gossip-dp-sgd-asynchronous", Mutation.mailbox(BuggyMailbox.Altering::new)))
+    assertThat(broken("gossip-dp-sgd-asynchronous", inMailbox(BuggyMailbox.Altering::new)))
         .containsExactly(Guarantee.UNALTERED);
   }
 
   @Test
   void supersededSharesShouldBeDetected() {
-    assertThat(broken("push-sum-weighted", Mutation.mailbox(BuggyMailbox.Superseding::new)))
+    assertThat(broken("push-sum-weighted", inMailbox(BuggyMailbox.Superseding::new)))
         .containsExactly(Guarantee.SUPERSEDED_BY_NEWER);
   }
 
   @Test
   void anOldEpochThatComesBackShouldBeDetected() {
-    assertThat(broken("dp-sgd", Mutation.peer(BuggyPeer.IgnoringGenerations::new)))
+    assertThat(broken("dp-sgd", inPeer(BuggyPeer.IgnoringGenerations::new)))
         .containsExactly(Guarantee.EPOCHS_FENCE);
   }
 
   @Test
   void roundsThatGoBackShouldBeDetected() {
-    assertThat(broken("gossip-dp-sgd-asynchronous", Mutation.peer(BuggyPeer.Misnumbering::new)))
+    assertThat(broken("gossip-dp-sgd-asynchronous", inPeer(BuggyPeer.Misnumbering::new)))
         .containsExactly(Guarantee.VERSIONS_INCREASE);
   }
 
@@ -139,5 +143,17 @@ class PeerCheckerMutationTest {
     for (String kind : KINDS) {
       assertThat(broken(kind, Mutation.NOTHING)).as("%s", kind).isEmpty();
     }
+  }
+
+  private static Mutation inMethod(UnaryOperator<PeerMethod> mutation) {
+    return new Mutation(mutation, q -> q, p -> p, true);
+  }
+
+  private static Mutation inMailbox(UnaryOperator<UpdateQueue> mutation) {
+    return new Mutation(m -> m, mutation, p -> p, true);
+  }
+
+  private static Mutation inPeer(UnaryOperator<Peer> mutation) {
+    return new Mutation(m -> m, q -> q, mutation, true);
   }
 }

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import org.estafette.lab.experiment.LockStep;
 import org.estafette.lab.quadratic.RandomQuadratics;
+import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float64Vector;
 import org.jspecify.annotations.Nullable;
 
@@ -132,7 +133,7 @@ record SweepRow(JsonNode row, SweepMethods method) {
     if (optimum != null && optimum.isNumber()) {
       double sum = 0;
       for (int i = 0; i < run.workers(); i++) {
-        sum += task.distance2(run.parameters(i));
+        sum += distance2(task.optimum(), run.parameters(i));
       }
       worst.number("rate " + rate + " distance", optimum.asDouble(), sum / run.workers());
     }
@@ -265,5 +266,14 @@ record SweepRow(JsonNode row, SweepMethods method) {
   private static double grid(double rounded) {
     double rate = Math.pow(2, Math.rint(4 * Math.log(rounded) / Math.log(2)) / 4);
     return Math.abs(rate / rounded - 1) < 1e-6 ? rate : rounded;
+  }
+
+  private static double distance2(FlatVector x, FlatVector y) {
+    double sum = 0;
+    for (int k = 0; k < x.length(); k++) {
+      double difference = x.get(k) - y.get(k);
+      sum += difference * difference;
+    }
+    return sum;
   }
 }

@@ -21,7 +21,7 @@ class ExperimentsTest {
 
   private static void check(Experiment experiment) {
     List<String> lines = new ArrayList<>();
-    ExperimentResult found = experiment.run(Experiment.Effort.QUICK, lines::add);
+    ExperimentResult found = experiment.run(new Experiment.Effort(true, 0), lines::add);
     assertThat(found.claims())
         .allSatisfy(c -> assertThat(c.holds()).as(c.text() + ": " + c.measured()).isTrue());
     assertThat(found.hold()).isTrue();

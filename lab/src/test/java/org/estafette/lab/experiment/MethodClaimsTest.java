@@ -41,7 +41,7 @@ class MethodClaimsTest {
             DynamicTest.dynamicTest(
                 method.method(),
                 () ->
-                    assertThat(method.measure(Effort.QUICK))
+                    assertThat(method.measure(new Effort(true, 0)))
                         .isNotEmpty()
                         .allSatisfy(c ->
                             assertThat(c.holds()).as(c.text() + ": " + c.measured()).isTrue())));
@@ -51,7 +51,7 @@ class MethodClaimsTest {
   void theTableShouldHaveEveryVerdict() {
     ExperimentResult result =
         new ClaimsExperiment("x", "about x", List.of(claiming("b", true), claiming("A", false)))
-            .run(Effort.QUICK, Experiment.Progress.SILENT);
+            .run(new Effort(true, 0), _ -> {});
     assertThat(result.tables().getFirst().rows())
         .containsExactly(
             List.of("A", "is better", "1 against 2", "fails"),

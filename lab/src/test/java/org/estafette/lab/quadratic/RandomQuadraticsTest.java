@@ -20,7 +20,7 @@ class RandomQuadraticsTest {
     assertThat(task.dimension()).isEqualTo(d);
     assertThat(task.zeta2()).isCloseTo(zeta2, within(1e-12));
     Float64Vector start = Float64Vector.zeros(d);
-    assertThat(task.distance2(start)).isCloseTo(1, within(1e-12));
+    assertThat(task.optimum().dot(task.optimum())).isCloseTo(1, within(1e-12));
     // The mean of A_iᵀA_i has its eigenvalues in [μ², L²].
     assertThat(task.error(start)).isBetween(0.25, 1.0);
     assertThat(task.error(task.optimum())).isZero();

@@ -11,8 +11,7 @@ class PathComparisonTest {
   @Test
   @Tag("nightly")
   void pathsShouldBeatADenseModelOfTheirSize() {
-    ExperimentResult result =
-        new PathComparison("").run(Experiment.Effort.QUICK, Experiment.Progress.SILENT);
+    ExperimentResult result = new PathComparison("").run(new Experiment.Effort(true, 0), _ -> {});
     assertThat(result.claims()).hasSize(2).allMatch(ExperimentResult.Claim::holds);
   }
 }

@@ -98,7 +98,7 @@ final class FaultyPortTest {
         .atMost(Duration.ofSeconds(20))
         .until(() -> arrived.size() == SENT - lost - damaged + doubled);
     assertThat(port.stats().refused(DropReason.WRONG_CHECKSUM)).isEqualTo(damaged);
-    assertThat(port.stats().refusedTotal()).isEqualTo(damaged);
+    assertThat(port.stats().refused().values().stream().reduce(0L, Long::sum)).isEqualTo(damaged);
     assertThat(failures).hasValue(0);
     assertThat(values).as("what arrives is unaltered").allMatch(v -> v == 0);
     assertThat(arrived.stream().distinct().count()).isEqualTo(SENT - lost - damaged);

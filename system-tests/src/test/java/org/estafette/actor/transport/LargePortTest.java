@@ -87,7 +87,7 @@ final class LargePortTest {
       push.discard();
     }
     assertThat(server.mostLeased()).isEqualTo(1);
-    assertThat(server.stats().refusedTotal()).isZero();
+    assertThat(server.stats().refused().values().stream().reduce(0L, Long::sum)).isZero();
   }
 
   @Test

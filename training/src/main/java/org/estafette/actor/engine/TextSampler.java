@@ -10,8 +10,6 @@ import org.estafette.algorithm.model.lora.LoraModel;
 import org.estafette.algorithm.tokenizer.ByteTokenizer;
 import org.estafette.algorithm.tokenizer.TokenStream;
 import org.estafette.algorithm.tokenizer.Tokenizer;
-import org.estafette.algorithm.train.DeviceTrainer;
-import org.estafette.algorithm.train.DeviceValidator;
 import org.estafette.algorithm.train.Scorer;
 import org.jspecify.annotations.Nullable;
 
@@ -36,30 +34,13 @@ public final class TextSampler {
   }
 
   /**
-   * Samples with the trainer's current parameters, without a prompt.
+   * Samples with the parameters that a validator has loaded, without a prompt.
    *
-   * @param trainer must not be in a round
    * @param tokens length of the text
    * @return null if the model writes no text
    */
-  public static @Nullable String write(
-      DeviceTrainer trainer, Tokenizer tokenizer, int tokens, long seed) {
-    return tokens == 0
-        ? null
-        : write(
-            DeviceValidator.generator(trainer.model(), trainer.parameters()),
-            tokenizer,
-            tokens,
-            seed);
-  }
-
-  /** The same with the parameters that a validator has loaded. */
   public static @Nullable String write(Scorer scorer, Tokenizer tokenizer, int tokens, long seed) {
-    return tokens == 0 ? null : write(scorer.generator(), tokenizer, tokens, seed);
-  }
-
-  private static @Nullable String write(
-      @Nullable TextGenerator generator, Tokenizer tokenizer, int tokens, long seed) {
+    TextGenerator generator = tokens == 0 ? null : scorer.generator();
     if (generator == null) {
       return null;
     }

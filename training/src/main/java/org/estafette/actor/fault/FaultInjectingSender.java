@@ -71,13 +71,9 @@ public final class FaultInjectingSender implements FrameSender {
     }
   }
 
-  /** Wraps the channel. */
-  public FaultInjectingSender(
-      String name, FrameCarrier channel, NodeFaults activeFaults, FrameFaultListener listener) {
-    this(name, channel, activeFaults, listener, slot -> new PeerId((int) slot));
-  }
-
   /**
+   * Wraps the channel.
+   *
    * @param peers gives the name under which fault plans know an address in a frame's header
    */
   public FaultInjectingSender(

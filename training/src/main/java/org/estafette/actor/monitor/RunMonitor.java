@@ -618,15 +618,6 @@ public final class RunMonitor {
     telemetry.used(node, memoryBytes, processors, gpus);
   }
 
-  /**
-   * The parameters have been validated.
-   *
-   * @param sample text that the model wrote; null if there is none
-   */
-  public void validated(double at, Score score, @Nullable String sample) {
-    validated(at, new Validation(score, sample));
-  }
-
   /** The parameters have been validated. */
   public void validated(double at, Validation result) {
     validation = result.score();

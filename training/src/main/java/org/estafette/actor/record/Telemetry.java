@@ -40,15 +40,4 @@ public record Telemetry(
     }
     figures = Collections.unmodifiableMap(kept);
   }
-
-  /** Without figures. */
-  public Telemetry(
-      @Nullable Double learningRate,
-      @Nullable Double gradientNorm,
-      @Nullable Long memoryBytes,
-      @Nullable Double processors,
-      @Nullable Long gpuMemoryBytes,
-      @Nullable Double gpuBusy) {
-    this(learningRate, gradientNorm, memoryBytes, processors, gpuMemoryBytes, gpuBusy, Map.of());
-  }
 }

@@ -9,9 +9,7 @@ import org.estafette.actor.run.RunParts;
 import org.estafette.actor.run.TinyRuns;
 import org.estafette.algorithm.tokenizer.ByteTokenizer;
 import org.estafette.algorithm.tokenizer.Tokenizer;
-import org.estafette.algorithm.train.DeviceTrainer;
-import org.estafette.algorithm.train.TrainOrder;
-import org.estafette.memory.Float32Vector;
+import org.estafette.algorithm.train.LocalScorer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,34 +18,15 @@ final class TextSamplerTest {
 
   @TempDir Path dir;
 
-  private static Float32Vector parameters(DeviceTrainer trainer) {
-    Float32Vector delta = Float32Vector.allocate(trainer.dimension());
-    trainer.pseudoGradient(delta);
-    return delta;
-  }
-
-  /** Trains two rounds, optionally sampling text in between. */
-  private static Float32Vector trained(RunParts parts, boolean sampled) {
-    try (DeviceTrainer trainer = parts.javaEngine().newTrainer()) {
-      trainer.load(parts.model().initialParameters());
-      trainer.train(new TrainOrder(3, 0, 0, 0, 1), () -> false);
-      if (sampled) {
-        String text = TextSampler.write(trainer, BYTES, 40, 7);
-        assertThat(text).isNotBlank().isEqualTo(TextSampler.write(trainer, BYTES, 40, 7));
-        assertThat(TextSampler.write(trainer, BYTES, 40, 8)).isNotEqualTo(text);
-        assertThat(TextSampler.write(trainer, BYTES, 0, 7)).isNull();
-      }
-      trainer.train(new TrainOrder(3, 0, 3, 3, 1), () -> false);
-      return parameters(trainer);
-    }
-  }
-
   @Test
-  void shouldNotAffectTraining() throws Exception {
-    try (RunParts parts = TinyRuns.parts(TinyRuns.text(dir))) {
-      Float32Vector with = trained(parts, true);
-      Float32Vector without = trained(parts, false);
-      assertThat(with.segment().mismatch(without.segment())).isEqualTo(-1);
+  void theSeedShouldDecideTheText() throws Exception {
+    try (RunParts parts = TinyRuns.parts(TinyRuns.text(dir));
+        LocalScorer scorer = parts.javaEngine().newScorer()) {
+      scorer.load(parts.model().initialParameters());
+      String text = TextSampler.write(scorer, BYTES, 40, 7);
+      assertThat(text).isNotBlank().isEqualTo(TextSampler.write(scorer, BYTES, 40, 7));
+      assertThat(TextSampler.write(scorer, BYTES, 40, 8)).isNotEqualTo(text);
+      assertThat(TextSampler.write(scorer, BYTES, 0, 7)).isNull();
     }
   }
 
@@ -59,8 +38,9 @@ final class TextSamplerTest {
                     null, Map.of("model.kind", "logistic", "data.kind", "logistic")),
                 org.estafette.algorithm.data.ReadProgress.NONE,
                 notice -> {});
-        DeviceTrainer trainer = parts.javaEngine().newTrainer()) {
-      assertThat(TextSampler.write(trainer, BYTES, 40, 7)).isNull();
+        LocalScorer scorer = parts.javaEngine().newScorer()) {
+      scorer.load(parts.model().initialParameters());
+      assertThat(TextSampler.write(scorer, BYTES, 40, 7)).isNull();
     }
   }
 }

@@ -67,14 +67,18 @@ final class RunMonitorTest {
     monitor.resourceUsage("a:1", 100, 1.5, List.of());
     monitor.resourceUsage("a:1", 300, 1.25, List.of());
     monitor.resourceUsage("b:1", 200, Double.NaN, List.of());
-    assertThat(after(monitor)).isEqualTo(new Telemetry(0.003, 2.0, 500L, 1.25, null, null));
+    assertThat(after(monitor))
+        .isEqualTo(new Telemetry(0.003, 2.0, 500L, 1.25, null, null, Map.of()));
     monitor.decided(2, new Decision.Left(PeerId.worker(0), 1, 0));
-    assertThat(after(monitor)).isEqualTo(new Telemetry(0.004, 1.0, 500L, 1.25, null, null));
+    assertThat(after(monitor))
+        .isEqualTo(new Telemetry(0.004, 1.0, 500L, 1.25, null, null, Map.of()));
     monitor.decided(3, new Decision.Left(PeerId.worker(1), 1, 0));
-    assertThat(after(monitor)).isEqualTo(new Telemetry(null, 1.0, 200L, null, null, null));
+    assertThat(after(monitor))
+        .isEqualTo(new Telemetry(null, 1.0, 200L, null, null, null, Map.of()));
     // At the end of a run the workers leave before the last validation.
     monitor.decided(4, new Decision.Left(PeerId.worker(2), 1, 0));
-    assertThat(after(monitor)).isEqualTo(new Telemetry(null, 1.0, 200L, null, null, null));
+    assertThat(after(monitor))
+        .isEqualTo(new Telemetry(null, 1.0, 200L, null, null, null, Map.of()));
   }
 
   @Test
@@ -116,7 +120,7 @@ final class RunMonitorTest {
     monitor.resourceUsage("a:1", 1, 1, List.of(first));
     monitor.resourceUsage("a:2", 1, 1, List.of(first, new DeviceUse("GPU-2", 20, 1)));
     monitor.resourceUsage("b:1", 1, 1, List.of(new DeviceUse("GPU-3", 3, Double.NaN)));
-    assertThat(after(monitor)).isEqualTo(new Telemetry(null, null, 3L, 3.0, 123L, 0.75));
+    assertThat(after(monitor)).isEqualTo(new Telemetry(null, null, 3L, 3.0, 123L, 0.75, Map.of()));
   }
 
   @Test
@@ -154,7 +158,7 @@ final class RunMonitorTest {
   }
 
   private static Telemetry after(RunMonitor monitor) {
-    monitor.validated(5, Score.of(1), null);
+    monitor.validated(5, new Validation(Score.of(1), null));
     return monitor.now().telemetry();
   }
 

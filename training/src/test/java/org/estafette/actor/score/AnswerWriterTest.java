@@ -28,7 +28,7 @@ final class AnswerWriterTest {
     int[] right = BYTES.encode("Lima");
     Question question =
         new Question("", BYTES.encode("?"), right, "", List.of(), List.of(), List.of(), Map.of());
-    ParsedAnswer expected = ParsedAnswer.of("Lima");
+    ParsedAnswer expected = new ParsedAnswer("", false, "Lima", "Lima", "Lima", List.of("Lima"));
     return new AnswerWriter(new AnswerParser(BYTES), context, limit)
         .write(model, List.of(new Answer(question, expected, expected, right, true)), _ -> {})
         .getFirst();

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class LessBitTest {
   @Test
   void partialExchangesShouldSendFewerValuesInTotal() {
-    assertThat(new LessBitClaims().measure(Effort.QUICK))
+    assertThat(new LessBitClaims().measure(new Effort(true, 0)))
         .singleElement()
         .satisfies(claim -> assertThat(claim.holds()).as(claim.measured()).isTrue());
   }

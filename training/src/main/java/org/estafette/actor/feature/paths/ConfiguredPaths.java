@@ -89,11 +89,6 @@ public final class ConfiguredPaths {
     return plan;
   }
 
-  /** The layers of each level. */
-  public List<LayerRange> layers() {
-    return layers;
-  }
-
   /** Sends documents to paths. */
   public Router router() {
     return router;

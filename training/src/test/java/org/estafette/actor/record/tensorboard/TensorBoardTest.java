@@ -125,7 +125,7 @@ class TensorBoardTest {
             Pushes.NONE,
             Staleness.NONE,
             null,
-            new Telemetry(0.003, null, 3L << 29, 1.75, 5L << 29, 0.5),
+            new Telemetry(0.003, null, 3L << 29, 1.75, 5L << 29, 0.5, Map.of()),
             "# To be\n<b>or</b> not",
             null);
     try (TensorBoard board = TensorBoard.open(true, folder, () -> 1_700_000_100, text -> {})) {
