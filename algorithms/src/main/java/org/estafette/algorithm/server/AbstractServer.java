@@ -19,10 +19,10 @@ import org.estafette.algorithm.Outcome;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.Pull;
-import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.Update;
 import org.estafette.algorithm.View;
 import org.estafette.algorithm.outer.PhasedOuter;
+import org.estafette.algorithm.server.Activity.Voided;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
@@ -37,10 +37,12 @@ abstract class AbstractServer implements Server {
 
   final ServerPlan plan;
   final SharedModel model;
-  final KnownWorkers knownWorkers = new KnownWorkers();
+  final KnownWorkers workers;
+  final StepBudget budget;
   final RoundScheduler scheduler;
   final AdmissionGuard guard;
   final WeighedWorkers crew;
+  private final StepSharing sharing;
 
   /** The outer optimizer, if a round takes several exchanges. */
   final @Nullable PhasedOuter phased;
@@ -55,18 +57,19 @@ abstract class AbstractServer implements Server {
    * @param model makes the shared model for this server's workers
    */
   AbstractServer(
-      ServerPlan plan, Function<KnownWorkers, SharedModel> model, @Nullable PhasedOuter phased) {
+      ServerPlan plan,
+      Policies<?> policies,
+      Function<WeighedWorkers, SharedModel> model,
+      @Nullable PhasedOuter phased) {
     this.plan = plan;
-    this.model = model.apply(knownWorkers);
+    this.workers = policies.workers();
+    this.budget = policies.budget();
+    this.sharing = policies.sharing();
+    this.crew = new WeighedWorkers(workers, policies.weighting());
+    this.model = model.apply(crew);
     this.phased = phased;
-    this.crew = new WeighedWorkers(plan, knownWorkers);
-    this.scheduler = new RoundScheduler(plan, crew, this.model);
-    this.guard = new AdmissionGuard(plan, this.model, knownWorkers, bindsRounds());
-  }
-
-  /** Whether it matters which round a push comes from: for its steps, or for the model. */
-  private boolean bindsRounds() {
-    return plan.sharesSteps() || model.needsRound();
+    this.scheduler = new RoundScheduler(plan, policies, crew, this.model);
+    this.guard = new AdmissionGuard(plan, this.model, workers, budget);
   }
 
   @Override
@@ -75,7 +78,7 @@ abstract class AbstractServer implements Server {
       case Event.Started e -> started(e.view().generation(), effects);
       case Event.PeersChanged e -> {
         removeUnreachable(e.view(), effects);
-        onMembersChanged(e.at(), effects);
+        onWorkersChanged(e.at(), effects);
       }
       case Event.Received e -> received(e.message(), e.at(), effects);
       case Event.Rejected e -> rejected(e, effects);
@@ -98,20 +101,20 @@ abstract class AbstractServer implements Server {
   private void rejected(Event.Rejected e, Effects effects) {
     Outcome.Refused why = new Outcome.Refused(e.reason(), "refused by the mailbox");
     effects.decided(new Decision.Refused(e.header(), why.reason(), why.detail()));
-    if (guard.checkOrigin(e.header(), knownWorkers.find(e.header().sender())) == null) {
+    if (guard.checkOrigin(e.header()) == null) {
       onRefused(e.header(), why, e.at(), effects);
     }
   }
 
   /** Handles the pull of a registered worker. */
-  abstract void onPull(Pull pull, KnownWorkers.Member member, double at, Effects effects);
+  abstract void onPull(Pull pull, KnownWorker worker, double at, Effects effects);
 
-  abstract void onPushes(List<PseudoGradient> members, double at, Effects effects);
+  abstract void onPushes(List<PseudoGradient> pushes, double at, Effects effects);
 
   /** Handles the sender of a refused push, which still needs parameters and work. */
   abstract void onRefused(Header h, Outcome.Refused why, double at, Effects effects);
 
-  abstract void onMembersChanged(double at, Effects effects);
+  abstract void onWorkersChanged(double at, Effects effects);
 
   abstract void onTimer(String timer, double at, Effects effects);
 
@@ -119,8 +122,8 @@ abstract class AbstractServer implements Server {
   private void started(long newGeneration, Effects effects) {
     model.start();
     if (newGeneration != generation) {
-      for (KnownWorkers.Member m : knownWorkers.all()) {
-        leave(m, effects);
+      for (KnownWorker w : workers.all()) {
+        leave(w, effects);
       }
       abandonRounds(effects);
     }
@@ -132,141 +135,115 @@ abstract class AbstractServer implements Server {
 
   /** Removes the workers that can no longer be reached. */
   private void removeUnreachable(View view, Effects effects) {
-    for (KnownWorkers.Member m : knownWorkers.all()) {
-      if (m.live() && !view.live().contains(m.id)) {
-        leave(m, effects);
+    for (KnownWorker w : workers.all()) {
+      if (w.live() && !view.live().contains(w.id())) {
+        leave(w, effects);
       }
     }
   }
 
   private void pulled(Pull pull, double at, Effects effects) {
     Header h = pull.header();
-    Outcome.Refused origin = guard.checkOrigin(h, knownWorkers.find(h.sender()));
+    Outcome.Refused origin = guard.checkOrigin(h);
     if (origin != null) {
       effects.decided(new Decision.Refused(h, origin.reason(), origin.detail()));
       return;
     }
-    KnownWorkers.Member member = join(h, effects);
-    if (Double.isNaN(member.secondsPerStep())) {
-      knownWorkers.measured(member, pull.secondsPerStep());
-    }
-    member.begins = !pull.codecs().isEmpty();
-    onPull(pull, member, at, effects);
+    KnownWorker worker = join(h, effects);
+    worker.timings.pulled(pull);
+    onPull(pull, worker, at, effects);
   }
 
-  /** Makes the sender a live member; the round of its former incarnation is lost. */
-  final KnownWorkers.Member join(Header h, Effects effects) {
-    KnownWorkers.Member member = knownWorkers.find(h.sender());
-    boolean joins = member == null || member.incarnation != h.incarnation() || !member.live();
-    if (member == null) {
-      member = knownWorkers.add(h.sender());
-    } else if (member.incarnation != h.incarnation()) {
-      leave(member, effects);
-      member.lastSequence = 0;
-      if (scheduler.finishTogether()) {
-        scheduler.slowWorkers.startsAnew(member);
-      }
+  /** Makes the sender a live worker; the round of its former incarnation is lost. */
+  final KnownWorker join(Header h, Effects effects) {
+    KnownWorker worker = workers.find(h.sender());
+    boolean joins =
+        worker == null || worker.receipts.incarnation() != h.incarnation() || !worker.live();
+    if (worker == null) {
+      worker = workers.add(h.sender());
+      worker.receipts.restart(h.incarnation());
+    } else if (worker.receipts.incarnation() != h.incarnation()) {
+      leave(worker, effects);
+      worker.receipts.restart(h.incarnation());
+      sharing.onRestart(worker);
     }
-    if (bindsRounds()) {
+    if (guard.bindsRounds()) {
       // A worker may still be training a former server's round. If a round of other steps had its
       // number, the worker would push that work in its place.
-      member.round = Math.max(member.round, (generation - 1) * ROUNDS_PER_SERVER);
+      worker.skipRoundsTo((generation - 1) * ROUNDS_PER_SERVER);
     }
-    member.incarnation = h.incarnation();
-    knownWorkers.live(member, true);
+    worker.join();
     if (joins) {
       effects.decided(new Decision.Joined(h.sender(), h.incarnation()));
       joined(effects);
     }
-    return member;
-  }
-
-  /**
-   * Records a round's exchange time, excluding its local steps. If answers are encoded, the first
-   * round is skipped: it starts with whole parameters and is not representative.
-   */
-  static void recordOverhead(KnownWorkers.Member member, double seconds) {
-    if (!member.begins) {
-      member.overhead = seconds;
-    }
-    member.begins = false;
+    return worker;
   }
 
   /** Called after a worker has joined. */
   void joined(Effects effects) {}
 
-  private void leave(KnownWorkers.Member member, Effects effects) {
-    int lost = scheduler.reclaim(member);
-    guard.left(member);
-    model.forget(member.id);
-    member.waiting = false;
-    forget(member);
-    if (member.live()) {
-      effects.decided(new Decision.Left(member.id, member.incarnation, lost));
+  private void leave(KnownWorker worker, Effects effects) {
+    int lost = budget.reclaim(worker);
+    guard.left(worker);
+    model.forget(worker.id());
+    forget(worker);
+    if (worker.live()) {
+      effects.decided(new Decision.Left(worker.id(), worker.receipts.incarnation(), lost));
     }
-    knownWorkers.live(member, false);
+    worker.leave();
   }
 
   /** Called after a worker has left: no push is expected from it and no answer is due. */
-  abstract void forget(KnownWorkers.Member member);
+  abstract void forget(KnownWorker worker);
 
-  /**
-   * Refuses a push.
-   *
-   * @param refused the reason; null if the sender is unknown
-   */
-  final Outcome.Refused refuse(
-      PseudoGradient push, Outcome.@Nullable Refused refused, Effects effects) {
+  /** Discards a push, and records why. */
+  final void refuse(PseudoGradient push, Outcome.Refused why, Effects effects) {
     Header h = push.header();
-    Outcome.Refused why =
-        refused != null
-            ? refused
-            : new Outcome.Refused(Refusal.UNKNOWN_WORKER, h.sender().toString());
     push.discard();
     effects.decided(new Decision.Refused(h, why.reason(), why.detail()));
     guard.refused(h, why, effects);
-    return why;
   }
 
   /**
-   * Sends a worker the parameters and its current or next round.
+   * Sends a worker the parameters and its current or next round. If there is none, it waits.
    *
    * @param answers sequence number of the message that this answers
-   * @return whether there was a round to assign
    */
-  final boolean answer(
-      KnownWorkers.Member member, long answers, Outcome outcome, double at, Effects effects) {
+  final void answer(KnownWorker worker, long answers, Outcome outcome, double at, Effects effects) {
     Assignment assignment =
-        member.busySteps > 0 ? scheduler.reassign(member, at) : scheduler.next(member, at);
-    answer(member, answers, outcome, assignment, effects);
-    return assignment != null;
+        worker.training() ? scheduler.reassign(worker, at) : scheduler.next(worker, at);
+    answer(worker, answers, outcome, assignment, effects);
   }
 
   /** Sends a worker the parameters and that round; null for none. */
   final void answer(
-      KnownWorkers.Member member,
+      KnownWorker worker,
       long answers,
       Outcome outcome,
       @Nullable Assignment round,
       Effects effects) {
     Assignment assignment = round;
-    member.waiting = assignment == null;
     Header header =
-        new Header(plan.run(), PeerId.SERVER, 0, ++sent, generation, version, member.round);
-    if (assignment != null) {
+        new Header(plan.run(), PeerId.SERVER, 0, ++sent, generation, version, worker.roundNumber());
+    if (assignment == null) {
+      worker.startWaiting();
+    } else {
       assignment = phased == null ? assignment : assignment.atStage(phased.phase());
-      effects.decided(new Decision.Assigned(member.id, assignment, version));
-      scheduler.flagQuarantinedRound(member);
+      effects.decided(new Decision.Assigned(worker.id(), assignment, version));
+      if (worker.standing.quarantined()) {
+        budget.voidRound(worker, Voided.ON_PROBATION);
+      }
     }
-    Lease parameters = model.read(member.id, member.busyShard, version, effects);
-    effects.send(member.id, new GlobalModel(header, parameters, answers, outcome, assignment));
+    Lease parameters = model.read(worker.id(), worker.shard(), version, effects);
+    effects.send(worker.id(), new GlobalModel(header, parameters, answers, outcome, assignment));
   }
 
   /** Ends the run if its budget is used up. */
   final void finish(Effects effects) {
-    if (!finished && scheduler.exhausted()) {
+    if (!finished && budget.exhausted()) {
       finished = true;
-      effects.decided(new Decision.Finished(version, scheduler.localSteps(), tokens));
+      effects.decided(new Decision.Finished(version, budget.done(), tokens));
     }
   }
 
@@ -307,7 +284,9 @@ abstract class AbstractServer implements Server {
 
   @Override
   public final void budget(long localSteps) {
-    scheduler.budget(localSteps);
+    budget.resize(localSteps);
+    // Workers that join from now on have a schedule of another length.
+    scheduler.forgetRates();
     guard.forgetRates();
   }
 
@@ -329,17 +308,17 @@ abstract class AbstractServer implements Server {
         generation,
         version,
         counter(),
-        scheduler.localSteps(),
+        budget.done(),
         tokens,
         sent,
         finished,
-        scheduler.shardProgress(),
-        knownWorkers.records(),
+        budget.progressToSave(),
+        new SavedWorkers(workers).records(),
         held,
         windowEnds,
         model.vectors(),
         guard.state(),
-        scheduler.openSteps(),
+        budget.openSteps(),
         model.state());
   }
 
@@ -349,9 +328,8 @@ abstract class AbstractServer implements Server {
     present.keySet().removeIf(ParameterSnapshots::isKept);
     check(saved, present);
     model.restore(saved);
-    scheduler.restore(saved.localSteps(), saved.shardProgress(), saved.workers());
-    knownWorkers.restore(saved.workers());
-    scheduler.restoreOpenSteps(saved.open());
+    budget.restore(saved);
+    new SavedWorkers(workers).restore(saved);
     guard.restore(saved.guard(), scheduler::rateBefore);
 
     generation = saved.generation();

@@ -1,5 +1,6 @@
 package org.estafette.algorithm.server;
 
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.TreeMap;
@@ -19,6 +20,7 @@ import org.estafette.algorithm.guard.NormHistory;
 import org.estafette.algorithm.guard.Outliers;
 import org.estafette.algorithm.guard.PushSize;
 import org.estafette.algorithm.guard.Standing;
+import org.estafette.algorithm.server.Activity.Voided;
 import org.estafette.algorithm.train.ScaledRate;
 import org.estafette.algorithm.train.StepScale;
 import org.estafette.memory.Coverage;
@@ -33,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 final class AdmissionGuard {
   private final long run;
   private final SharedModel model;
-  private final KnownWorkers knownWorkers;
+  private final KnownWorkers workers;
   private final GuardPlan plan;
   private final boolean bindsRounds;
   private final NormHistory history;
@@ -50,19 +52,19 @@ final class AdmissionGuard {
   /** Pushes that were accepted, of all workers. */
   private long accepted;
 
+  /** By worker, the accepted pushes that are its own, or are older than its recent refusals. */
+  private final Map<PeerId, Long> acceptedBeforeRefusals = new HashMap<>();
+
   /** Of the push whose values were checked last. */
   private PushSize size = new PushSize(0, 0, 1, Double.NaN);
 
-  /**
-   * @param bindsRounds whether a push counts only for the round that is assigned
-   */
-  AdmissionGuard(
-      ServerPlan server, SharedModel model, KnownWorkers knownWorkers, boolean bindsRounds) {
-    this.knownWorkers = knownWorkers;
+  AdmissionGuard(ServerPlan server, SharedModel model, KnownWorkers workers, StepBudget budget) {
+    boolean sharedData = budget instanceof SharedSteps;
+    this.workers = workers;
     this.run = server.run();
     this.model = model;
     this.plan = server.guard();
-    this.bindsRounds = bindsRounds;
+    this.bindsRounds = sharedData || model.needsRound();
     this.scaled = server.rate() instanceof ScaledRate;
     this.normalized = server.stepScale() == StepScale.NORMALIZED;
     this.history =
@@ -70,7 +72,7 @@ final class AdmissionGuard {
             ? new NormHistory(plan, Math.sqrt(model.parameters().length()), peakRate(server))
             : new NormHistory(plan);
     // Otherwise a worker's own data may be fitted perfectly.
-    this.expectsMovement = comparesNorms() && (normalized || server.sharesSteps());
+    this.expectsMovement = comparesNorms() && (normalized || sharedData);
     this.outliers =
         plan.outliers() ? new Outliers(model.parameters().length(), server.seed()) : null;
   }
@@ -86,12 +88,12 @@ final class AdmissionGuard {
 
   private NormHistory.Voters voters() {
     NormHistory.Voters voters = new NormHistory.Voters(new HashSet<>(), new HashSet<>());
-    for (KnownWorkers.Member m : knownWorkers.all()) {
-      if (m.live() && !m.guardStatus.quarantined()) {
-        voters.live().add(m.id.slot());
+    for (KnownWorker w : workers.all()) {
+      if (w.live() && !w.standing.quarantined()) {
+        voters.live().add(w.id().slot());
       }
-      if (m.hasContributed() && !m.guardStatus.quarantined()) {
-        voters.contributors().add(m.id.slot());
+      if (w.receipts.hasContributed() && !w.standing.quarantined()) {
+        voters.contributors().add(w.id().slot());
       }
     }
     return voters;
@@ -101,24 +103,33 @@ final class AdmissionGuard {
     return Double.isFinite(plan.normFactor());
   }
 
+  /** Whether a push counts only for the round that is assigned: for its steps, or for the model. */
+  boolean bindsRounds() {
+    return bindsRounds;
+  }
+
   /** Refuses messages of another run or of an outdated incarnation. */
-  Outcome.@Nullable Refused checkOrigin(Header h, KnownWorkers.@Nullable Member member) {
+  Outcome.@Nullable Refused checkOrigin(Header h) {
+    KnownWorker worker = workers.find(h.sender());
     if (h.run() != run) {
       return new Outcome.Refused(Refusal.WRONG_RUN, "run=" + h.run() + " (expected " + run + ")");
     }
-    if (member != null && h.incarnation() < member.incarnation) {
+    if (worker != null && h.incarnation() < worker.receipts.incarnation()) {
       return new Outcome.Refused(
           Refusal.OLD_INCARNATION,
-          "incarnation=" + h.incarnation() + " (expected >= " + member.incarnation + ")");
+          "incarnation="
+              + h.incarnation()
+              + " (expected >= "
+              + worker.receipts.incarnation()
+              + ")");
     }
     return null;
   }
 
   /** Null if the push may be applied. */
-  Outcome.@Nullable Refused push(
-      PseudoGradient push, KnownWorkers.@Nullable Member member, long generation, long version) {
+  Outcome.@Nullable Refused push(PseudoGradient push, long generation, long version) {
     Header h = push.header();
-    Outcome.Refused origin = checkOrigin(h, member);
+    Outcome.Refused origin = checkOrigin(h);
     if (origin != null) {
       return origin;
     }
@@ -126,17 +137,18 @@ final class AdmissionGuard {
       return new Outcome.Refused(
           Refusal.OLD_EPOCH, "epoch=" + h.generation() + " (expected " + generation + ")");
     }
-    if (member == null || member.incarnation != h.incarnation()) {
+    KnownWorker worker = workers.find(h.sender());
+    if (worker == null || worker.receipts.incarnation() != h.incarnation()) {
       return new Outcome.Refused(
           Refusal.UNKNOWN_WORKER,
           h.sender() + " incarnation=" + h.incarnation() + " has not pulled");
     }
-    if (h.sequence() <= member.lastSequence) {
+    if (!worker.receipts.isNew(h)) {
       return new Outcome.Refused(
           Refusal.DUPLICATE,
-          "sequence=" + h.sequence() + " (expected > " + member.lastSequence + ")");
+          "sequence=" + h.sequence() + " (expected > " + worker.receipts.lastSequence() + ")");
     }
-    if (!member.live()) {
+    if (!worker.live()) {
       return new Outcome.Refused(
           Refusal.UNKNOWN_WORKER,
           h.sender() + " has left: the steps of round " + h.round() + " went back to the budget");
@@ -179,39 +191,40 @@ final class AdmissionGuard {
               + push.report().seconds()
               + " (expected steps >= 1, seconds >= 0)");
     }
-    if (member.busySteps > 0 && push.report().steps() > member.busySteps) {
+    if (worker.training() && push.report().steps() > worker.assignedSteps()) {
       return new Outcome.Refused(
           Refusal.WRONG_SHAPE,
           "report steps="
               + push.report().steps()
               + " (expected at most the "
-              + member.busySteps
+              + worker.assignedSteps()
               + " that were assigned)");
     }
-    if (member.overtaken) {
+    Voided voided = worker.activity().voided();
+    if (voided == Voided.OVERTAKEN) {
       return new Outcome.Refused(
           Refusal.ROUND_OVER, "round " + h.round() + " was late, and another worker has done it");
     }
-    boolean assigned = member.busySteps > 0 || member.quarantinedRound;
-    if (bindsRounds && (!assigned || h.round() != member.round)) {
+    boolean assigned = worker.training() || voided == Voided.ON_PROBATION;
+    if (bindsRounds && (!assigned || h.round() != worker.roundNumber())) {
       // Its steps went back to the queue, so another worker may have them by now, or its shard is
       // not known.
       return new Outcome.Refused(Refusal.ROUND_OVER, "round " + h.round() + " is not assigned");
     }
-    Outcome.Refused badValues = checkValues(push, member);
-    if (badValues == null && member.guardStatus.quarantined()) {
+    Outcome.Refused badValues = checkValues(push, worker);
+    if (badValues == null && worker.standing.quarantined()) {
       if (!history.isUsual(size)) {
         return new Outcome.Refused(Refusal.QUARANTINED, "its pushes are still unusually large");
       }
       return new Outcome.Refused(
           Refusal.QUARANTINED,
           "good pushes="
-              + (member.guardStatus.good() + 1)
+              + (worker.standing.good() + 1)
               + " (released after "
               + plan.probation()
               + " in a row)");
     }
-    if (badValues == null && member.quarantinedRound) {
+    if (badValues == null && voided == Voided.ON_PROBATION) {
       return new Outcome.Refused(
           Refusal.QUARANTINED,
           "the round was assigned during quarantine (the next one counts again)");
@@ -220,7 +233,7 @@ final class AdmissionGuard {
   }
 
   /** Checks the values in one pass: if the sum of squares is finite, so is every element. */
-  private Outcome.@Nullable Refused checkValues(PseudoGradient push, KnownWorkers.Member member) {
+  private Outcome.@Nullable Refused checkValues(PseudoGradient push, KnownWorker worker) {
     FlatVector delta = push.delta().vector();
     double squared = delta.squaredNorm();
     // The squares may overflow float64 even if the elements are finite.
@@ -229,8 +242,9 @@ final class AdmissionGuard {
           Refusal.NOT_FINITE,
           "the pseudo-gradient of round " + push.header().round() + " contains NaN or infinity");
     }
-    int slot = member.id.slot();
-    size = new PushSize(slot, wholeNorm(push, squared), push.report().steps(), member.busyRate);
+    int slot = worker.id().slot();
+    size =
+        new PushSize(slot, wholeNorm(push, squared), push.report().steps(), worker.round().rate());
     if (squared == 0 && shouldHaveMoved(push) && !history.zerosAreUsual(slot, voters())) {
       return new Outcome.Refused(
           Refusal.ONLY_ZEROS, "round " + push.header().round() + " has changed no parameter");
@@ -261,28 +275,28 @@ final class AdmissionGuard {
    *
    * @return weight in (0, 1] from the plan's norm clipping
    */
-  double recordAndWeigh(PseudoGradient push, KnownWorkers.Member member, Effects effects) {
+  double recordAndWeigh(PseudoGradient push, KnownWorker worker, Effects effects) {
     double factor = plan.clip().factor(size.norm(), history.typical(size.steps()));
     double ratio = history.ratio(size);
     history.accepted(size);
-    member.guardStatus.accepted();
+    worker.standing.accepted();
     accepted++;
-    member.acceptedBeforeRefusals++;
+    acceptedBeforeRefusals.merge(worker.id(), 1L, Long::sum);
     // Pushes of other parameters point elsewhere by design.
     if (outliers != null && push.report().coverage().isAll()) {
-      Outliers.Finding found = outliers.accepted(member.id.slot(), push.delta().vector(), ratio);
+      Outliers.Finding found = outliers.accepted(worker.id().slot(), push.delta().vector(), ratio);
       if (found != null) {
-        effects.decided(new Decision.Outlier(member.id, found.marked(), found.reason()));
+        effects.decided(new Decision.Outlier(worker.id(), found.marked(), found.reason()));
       }
     }
     return factor;
   }
 
   /** Removes a worker that left or was quarantined from the outlier statistics. */
-  void left(KnownWorkers.Member member) {
-    history.gone(member.id.slot());
+  void left(KnownWorker worker) {
+    history.gone(worker.id().slot());
     if (outliers != null) {
-      outliers.gone(member.id.slot());
+      outliers.gone(worker.id().slot());
     }
   }
 
@@ -291,16 +305,16 @@ final class AdmissionGuard {
    *
    * @param by the operator's name
    */
-  Release release(PeerId worker, String by, Effects effects) {
-    KnownWorkers.Member member = knownWorkers.find(worker);
-    if (member == null) {
+  Release release(PeerId id, String by, Effects effects) {
+    KnownWorker worker = workers.find(id);
+    if (worker == null) {
       return Release.UNKNOWN_WORKER;
     }
-    if (!member.guardStatus.quarantined()) {
+    if (!worker.standing.quarantined()) {
       return Release.NOT_IN_QUARANTINE;
     }
-    member.guardStatus.release();
-    effects.decided(new Decision.Released(worker, 0, by));
+    worker.standing.release();
+    effects.decided(new Decision.Released(id, 0, by));
     return Release.DONE;
   }
 
@@ -311,60 +325,58 @@ final class AdmissionGuard {
 
   /** Records a refused push or a round that diverged, which may quarantine its sender. */
   void refused(Header h, Outcome.Refused why, Effects effects) {
-    KnownWorkers.Member member = knownWorkers.find(h.sender());
-    if (member == null) {
+    KnownWorker worker = workers.find(h.sender());
+    if (worker == null) {
       return;
     }
-    Standing status = member.guardStatus;
+    Standing status = worker.standing;
     if (why.reason() == Refusal.QUARANTINED) {
       // A worker released by an operator may still push a round assigned in quarantine.
       if (status.quarantined() && !history.isUsual(size)) {
         status.quarantine();
       } else if (status.quarantined() && status.good(plan)) {
-        effects.decided(new Decision.Released(member.id, plan.probation(), ""));
+        effects.decided(new Decision.Released(worker.id(), plan.probation(), ""));
       }
     } else if (why.reason().badContent() || why.reason().badTraining()) {
       if (why.reason() == Refusal.NORM_TOO_LARGE) {
         history.refused(size, !status.quarantined(), voters());
       }
       if (status.bad(plan.within()) == 0) {
-        member.acceptedBeforeRefusals = accepted;
+        acceptedBeforeRefusals.put(worker.id(), accepted);
       }
       boolean tooMany = status.bad(plan);
       if (tooMany && why.reason() == Refusal.DIVERGED) {
         // A worker that reports its own NaN now and then is working as it should.
         tooMany = status.bad(plan.refusals()) == plan.refusals();
       }
-      if (tooMany && mayQuarantine(member)) {
+      if (tooMany && mayQuarantine(worker)) {
         status.quarantine();
-        left(member);
+        left(worker);
         effects.decided(
             new Decision.Quarantined(
-                member.id, status.bad(plan.within()), why.reason(), why.detail()));
+                worker.id(), status.bad(plan.within()), why.reason(), why.detail()));
       }
     }
   }
 
   /** Quarantine is only sound for a minority, or while another worker shows that training works. */
-  private boolean mayQuarantine(KnownWorkers.Member member) {
-    boolean othersPass = accepted > member.acceptedBeforeRefusals;
-    if (comparesNorms()
-        && othersPass
-        && knownWorkers.anyTrusted(KnownWorkers.Member::hasContributed)) {
+  private boolean mayQuarantine(KnownWorker worker) {
+    boolean othersPass = accepted > acceptedBeforeRefusals.getOrDefault(worker.id(), 0L);
+    if (comparesNorms() && othersPass && workers.anyTrusted(w -> w.receipts.hasContributed())) {
       return true;
     }
     int live = 0;
     int quarantined = 1;
-    for (KnownWorkers.Member m : knownWorkers.all()) {
-      live += m.live() ? 1 : 0;
-      quarantined += m.live() && m.guardStatus.quarantined() ? 1 : 0;
+    for (KnownWorker w : workers.all()) {
+      live += w.live() ? 1 : 0;
+      quarantined += w.live() && w.standing.quarantined() ? 1 : 0;
     }
     return 2 * quarantined < live;
   }
 
   GuardState state() {
     Map<Integer, Standing> statuses = new TreeMap<>();
-    knownWorkers.all().forEach(m -> statuses.put(m.id.slot(), m.guardStatus));
+    workers.all().forEach(w -> statuses.put(w.id().slot(), w.standing));
     return GuardState.of(history, statuses, outliers);
   }
 
@@ -375,13 +387,14 @@ final class AdmissionGuard {
    */
   void restore(GuardState state, LongToDoubleFunction rate) {
     history.restore(state, rate);
+    acceptedBeforeRefusals.clear();
     if (outliers != null) {
       outliers.restore(state.outliers());
     }
     for (GuardState.Suspect s : state.suspects()) {
-      KnownWorkers.Member member = knownWorkers.find(PeerId.worker(s.slot()));
-      if (member != null) {
-        member.guardStatus.restore(s);
+      KnownWorker worker = workers.find(PeerId.worker(s.slot()));
+      if (worker != null) {
+        worker.standing.restore(s);
       }
     }
   }

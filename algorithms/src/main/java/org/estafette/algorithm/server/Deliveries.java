@@ -1,6 +1,8 @@
 package org.estafette.algorithm.server;
 
 import java.util.function.IntToDoubleFunction;
+import org.estafette.algorithm.server.Activity.Voided;
+import org.estafette.algorithm.train.TrainOrder;
 
 /**
  * Tells from measured speeds and links who would deliver which steps when, so that workers that
@@ -10,26 +12,27 @@ final class Deliveries {
   /** Keeps rounding errors from breaking a tie. */
   private static final double TIE = 1e-6;
 
-  private final KnownWorkers knownWorkers;
+  private final KnownWorkers workers;
 
-  Deliveries(KnownWorkers knownWorkers) {
-    this.knownWorkers = knownWorkers;
+  Deliveries(KnownWorkers workers) {
+    this.workers = workers;
   }
 
-  /** When the push of the member's round should arrive; NaN if its speed is unknown. */
-  static double due(KnownWorkers.Member member) {
-    return member.busySince + member.roundSeconds(member.busySteps, member.prefetched);
+  /** When the push of the worker's round should arrive; NaN if its speed is unknown. */
+  static double due(KnownWorker worker) {
+    return worker.round().assignedAt()
+        + worker.timings.roundSeconds(worker.assignedSteps(), worker.round().prefetched());
   }
 
-  /** When it will have pushed all its rounds. One that is overdue may well take as long again. */
-  private static double free(KnownWorkers.Member member, double now) {
-    if (member.busySteps == 0 && member.overlapped == null) {
-      return now;
-    }
-    double pushed = member.busySteps == 0 ? now : now + Math.abs(due(member) - now);
-    return member.overlapped == null
+  /**
+   * When a worker will have pushed all its rounds. One that is overdue may well take as long again.
+   */
+  private static double free(KnownWorker worker, double now) {
+    double pushed = worker.training() ? now + Math.abs(due(worker) - now) : now;
+    TrainOrder overlapped = worker.overlapped();
+    return overlapped == null
         ? pushed
-        : pushed + member.roundSeconds(member.overlapped.steps(), true);
+        : pushed + worker.timings.roundSeconds(overlapped.steps(), true);
   }
 
   /**
@@ -37,21 +40,21 @@ final class Deliveries {
    * workers that count, the one that would deliver first always gets a step.
    *
    * @param left steps that nobody has
-   * @param prefetched whether they would follow the member's current round without a wait
+   * @param prefetched whether they would follow the worker's current round without a wait
    */
-  int stepsFor(KnownWorkers.Member member, int wanted, long left, boolean prefetched, double now) {
+  int stepsFor(KnownWorker worker, int wanted, long left, boolean prefetched, double now) {
     IntToDoubleFunction delivered;
-    if (Double.isNaN(member.secondsPerStep())) {
+    if (!worker.timings.speedKnown()) {
       // Nothing speaks against it yet. If it turns out to be slow, its round is repeated.
-      delivered = steps -> now + (steps + member.busySteps) / knownWorkers.fastestSpeed();
+      delivered = steps -> now + (steps + worker.assignedSteps()) / workers.active.fastestSpeed();
     } else {
-      double begins = free(member, now);
-      delivered = steps -> begins + member.roundSeconds(steps, prefetched);
+      double begins = free(worker, now);
+      delivered = steps -> begins + worker.timings.roundSeconds(steps, prefetched);
     }
     int fit = 0;
     int most = (int) Math.clamp(left, 0, wanted);
     for (int steps = most; fit < most; steps = (fit + most + 1) >>> 1) {
-      if (steps + othersBefore(delivered.applyAsDouble(steps), member, now) <= left) {
+      if (steps + othersBefore(delivered.applyAsDouble(steps), worker, now) <= left) {
         fit = steps;
       } else {
         most = steps - 1;
@@ -61,12 +64,12 @@ final class Deliveries {
   }
 
   /** The steps that all others could deliver before that time, beyond those that they have. */
-  private double othersBefore(double time, KnownWorkers.Member member, double now) {
+  private double othersBefore(double time, KnownWorker worker, double now) {
     double steps = 0;
-    for (KnownWorkers.Member other : knownWorkers.all()) {
-      if (other != member && counts(other)) {
-        double seconds = time - free(other, now) - other.exchange;
-        steps += seconds > 0 ? Math.floor(Math.max(0, seconds * other.speed() - TIE)) : 0;
+    for (KnownWorker other : workers.all()) {
+      if (other != worker && counts(other)) {
+        double seconds = time - free(other, now) - other.timings.exchange();
+        steps += seconds > 0 ? Math.floor(Math.max(0, seconds * other.timings.speed() - TIE)) : 0;
       }
     }
     return steps;
@@ -76,19 +79,19 @@ final class Deliveries {
    * Whether a third worker that is still busy would deliver the holder's round sooner than the idle
    * one.
    */
-  boolean anotherIsSooner(KnownWorkers.Member idle, KnownWorkers.Member holder, double now) {
-    double own = now + idle.roundSeconds(holder.busySteps, false);
-    return knownWorkers.all().stream()
-        .filter(m -> m != holder && !m.waiting && m.rival == null && counts(m))
-        .anyMatch(m -> free(m, now) + m.roundSeconds(holder.busySteps, false) < own - TIE);
+  boolean anotherIsSooner(KnownWorker idle, KnownWorker holder, double now) {
+    double own = now + idle.timings.roundSeconds(holder.assignedSteps());
+    return workers.all().stream()
+        .filter(w -> w != holder && !w.waiting() && w.rival() == null && counts(w))
+        .anyMatch(w -> free(w, now) + w.timings.roundSeconds(holder.assignedSteps()) < own - TIE);
   }
 
   /** Whether steps can be left to this worker. When a void round ends, nobody knows. */
-  private static boolean counts(KnownWorkers.Member member) {
-    return member.live()
-        && !member.aside()
-        && !member.guardStatus.suspect()
-        && !Double.isNaN(member.secondsPerStep())
-        && (member.waiting || !(member.overtaken || member.quarantinedRound));
+  private static boolean counts(KnownWorker worker) {
+    return worker.live()
+        && !worker.participation.aside()
+        && !worker.standing.suspect()
+        && worker.timings.speedKnown()
+        && !(worker.activity() instanceof Voided);
   }
 }

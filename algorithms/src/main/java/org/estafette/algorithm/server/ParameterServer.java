@@ -2,8 +2,8 @@ package org.estafette.algorithm.server;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import org.apiguardian.api.API;
-import org.estafette.algorithm.Assignment;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.Header;
@@ -12,44 +12,39 @@ import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.Pull;
 import org.estafette.algorithm.Refusal;
-import org.estafette.algorithm.codec.EncodedVector;
+import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.outer.OuterOptimizer;
 import org.estafette.algorithm.outer.PhasedOuter;
 import org.estafette.algorithm.path.PathModel;
+import org.estafette.algorithm.server.Activity.Voided;
 import org.estafette.memory.FlatVector;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The server of asynchronous Local-SGD (arXiv 2401.09135): each push is applied on arrival, and its
- * sender receives the new parameters and its next round without waiting for other workers, unless a
- * grace window is set. At the end of a run, idle workers repeat {@linkplain LateRounds late
- * rounds}.
+ * The server of asynchronous Local-SGD (arXiv 2401.09135, Algorithm 2). No worker waits for
+ * another, unless a grace window is set.
+ *
+ * <pre>
+ * when a worker pushes Δ, computed from version v:
+ *     refuse Δ if it is unusable                     AdmissionGuard
+ *     w ← weight · staleness(version − v) · clip     PushWeighting
+ *     x ← outer(x, w·Δ);  version ← version + 1      SharedModel
+ *     hold the answer                                HeldAnswers
+ * when the grace window closes, or at once without one:
+ *     send each held worker x and its next round     RoundScheduler
+ * when a worker has no round:
+ *     give it steps that came back, or are late      IdleWorkers
+ * </pre>
  */
 @API(status = API.Status.STABLE)
 public final class ParameterServer extends AbstractServer {
-  private static final String GRACE = "grace";
-  private static final String LATE = "late";
-  private static final double SHORTEST_TIMER = 0.01;
+  private final PushWeighting weighting;
+  private final AsyncSharing sharing;
+  private final HeldAnswers held;
+  private final IdleWorkers idle;
 
-  private final List<Reply> held = new ArrayList<>();
-
+  /** The weights of the pushes that are being applied. */
   private double[] weights = new double[1];
-  private double windowEnds = Double.NaN;
-
-  /** Whether the timer for late rounds is set. */
-  private boolean watchesLateRounds;
-
-  /** Whether a worker was overtaken, and so has lost any round that it had for overlap. */
-  private boolean stepsCameBack;
-
-  /** Seconds of the longest round among the pushes that are held. */
-  private double longestRound;
-
-  /** An answer that is due now or when the grace window closes. */
-  private record Reply(KnownWorkers.Member member, long answers, Outcome outcome) {}
-
-  /** A refused push whose sender has not been answered yet. */
-  private record RefusedPush(Header header, Outcome.Refused why) {}
 
   /**
    * A server for these parameters.
@@ -58,7 +53,10 @@ public final class ParameterServer extends AbstractServer {
    * @param outer for vectors of the same length and precision
    */
   public ParameterServer(ServerPlan plan, FlatVector parameters, OuterOptimizer outer) {
-    super(plan, known -> WholeModel.asynchronous(plan, known, parameters, outer), null);
+    this(
+        plan,
+        Policies.asynchronous(plan),
+        crew -> WholeModel.asynchronous(plan, crew, parameters, outer));
     if (outer instanceof PhasedOuter) {
       throw new IllegalArgumentException(
           "multi-exchange rounds (expected a RoundCoordinator: such rounds are synchronous)");
@@ -71,7 +69,7 @@ public final class ParameterServer extends AbstractServer {
    * @param model the server owns it from now on
    */
   ParameterServer(ServerPlan plan, SharedModel model) {
-    super(plan, known -> model, null);
+    this(plan, Policies.asynchronous(plan), crew -> model);
     if (plan.compensation() != 0) {
       throw new IllegalArgumentException(
           "delay compensation (expected none: it needs one vector of all parameters)");
@@ -88,237 +86,162 @@ public final class ParameterServer extends AbstractServer {
     this(plan, new SharedModules(initial, paths));
   }
 
+  private ParameterServer(
+      ServerPlan plan,
+      Policies<AsyncSharing> policies,
+      Function<WeighedWorkers, SharedModel> model) {
+    super(plan, policies, model, null);
+    this.weighting = policies.weighting();
+    this.sharing = policies.sharing();
+    this.held = new HeldAnswers(plan.grace(), workers, sharing);
+    this.idle = new IdleWorkers(this, sharing);
+  }
+
   @Override
-  void onTimer(String timer, double at, Effects effects) {
-    if (timer.equals(GRACE)) {
-      closeWindow(at, effects);
-      afterEvent(at, effects);
-    } else if (timer.equals(LATE)) {
-      watchesLateRounds = false;
-      scheduler.review(at);
-      employIdleWorkers(at, effects);
+  void onPushes(List<PseudoGradient> pushes, double at, Effects effects) {
+    reviewWorkers(at);
+    boolean overtook = applyOrRefuse(pushes, at, effects);
+    reviewWorkers(at);
+    answerIfDue(at, effects);
+    if (overtook) {
+      idle.wake(at, effects); // The rival has also lost any round that it had for overlap.
     }
-  }
-
-  /** Answers a worker, and looks out for late rounds if there is no work for it. */
-  private void reply(
-      KnownWorkers.Member member, long answers, Outcome outcome, double at, Effects effects) {
-    if (!answer(member, answers, outcome, at, effects)) {
-      watchLateRounds(effects);
-    }
-  }
-
-  /** Without shared steps, only the timer looks for late rounds. This starts it. */
-  private void watchLateRounds(Effects effects) {
-    if (!scheduler.finishTogether()
-        && !watchesLateRounds
-        && !scheduler.exhausted()
-        && scheduler.nearsItsEnd()) {
-      lookAgainIn(LateRounds.PATIENCE, effects);
-    }
-  }
-
-  /** With shared steps, any event may change who would deliver them first. */
-  private void afterEvent(double at, Effects effects) {
-    if (scheduler.finishTogether()) {
-      employIdleWorkers(at, effects);
-    }
+    sharing.afterEvent(idle, at, effects);
   }
 
   /**
-   * Gives the workers that wait shared steps or late rounds. They may get none because others are
-   * expected to be quicker, so this is repeated even if nothing happens.
+   * Applies all acceptable pushes, in order, in one pass.
+   *
+   * @return whether one of them has overtaken a rival
    */
-  private void employIdleWorkers(double at, Effects effects) {
-    if (finished || scheduler.exhausted()) {
-      return;
+  private boolean applyOrRefuse(List<PseudoGradient> pushes, double at, Effects effects) {
+    if (weights.length < pushes.size()) {
+      weights = new double[pushes.size()];
     }
-    double seconds = Double.POSITIVE_INFINITY;
-    if (scheduler.finishTogether()) {
-      wake(at, effects);
-      for (KnownWorkers.Member m : knownWorkers.all()) {
-        if (m.live() && m.waiting && scheduler.unassignedFor(m) > 0) {
-          double round = m.roundSeconds(1, false);
-          seconds = Math.min(seconds, round < LateRounds.PATIENCE ? round : LateRounds.PATIENCE);
-        }
+    List<PseudoGradient> admitted = new ArrayList<>(pushes.size());
+    List<RefusedPush> refused = new ArrayList<>();
+    PushWeighting.Weigher weigher = weighting.weigher();
+    boolean overtook = false;
+    for (PseudoGradient push : pushes) {
+      long staleness = version + admitted.size() - push.header().version();
+      Outcome.Refused why = check(push);
+      double discount = why == null ? plan.staleness().factor(staleness) : 0;
+      if (Double.isNaN(discount)) {
+        why = new Outcome.Refused(Refusal.TOO_STALE, "staleness=" + staleness);
       }
-    }
-    if (scheduler.nearsItsEnd()) {
-      double next =
-          new LateRounds(knownWorkers, plan.sharesSteps())
-              .pair(at, (idle, late) -> wake(idle, scheduler.repeat(idle, late, at), effects));
-      seconds = Math.min(seconds, next - at);
-    }
-    if (Double.isFinite(seconds)) {
-      lookAgainIn(seconds, effects);
-    }
-  }
-
-  private void lookAgainIn(double seconds, Effects effects) {
-    watchesLateRounds = true;
-    double least = scheduler.finishTogether() ? SHORTEST_TIMER : LateRounds.PATIENCE;
-    effects.setTimer(LATE, Math.max(least, seconds));
-  }
-
-  @Override
-  void abandonRounds(Effects effects) {
-    watchesLateRounds = false;
-    held.clear();
-    windowEnds = Double.NaN;
-    finish(effects); // The last push may have been applied in a grace window that never closed.
-  }
-
-  @Override
-  void onPushes(List<PseudoGradient> members, double at, Effects effects) {
-    scheduler.review(at);
-    admit(members, at, effects);
-    scheduler.review(at);
-    endGroup(at, effects);
-    if (stepsCameBack) {
-      stepsCameBack = false;
-      wake(at, effects);
-    }
-    afterEvent(at, effects);
-  }
-
-  @Override
-  void onPull(Pull pull, KnownWorkers.Member member, double at, Effects effects) {
-    Header h = pull.header();
-    Outcome outcome = member.welcome();
-    if (pull.diverged() && h.sequence() > member.lastSequence) {
-      outcome = guard.diverged(h, effects);
-      passOn(member, at, effects);
-    }
-    member.lastSequence = Math.max(member.lastSequence, h.sequence());
-    member.predictable = false;
-    scheduler.review(at);
-    // A worker asks again and again while it waits, and each answer would bring a whole model.
-    if (!(member.waiting && member.aside())) {
-      reply(member, h.sequence(), outcome, at, effects);
-    }
-    afterEvent(at, effects);
-  }
-
-  /** Ends the member's round. If it has spoiled the steps, the workers that wait get them first. */
-  private void passOn(KnownWorkers.Member member, double at, Effects effects) {
-    scheduler.reclaim(member);
-    if (member.guardStatus.suspect()) {
-      member.waiting = false; // It gets its own answer next.
-      wake(at, effects);
-    }
-  }
-
-  @Override
-  void forget(KnownWorkers.Member member) {
-    held.removeIf(r -> r.member() == member);
-  }
-
-  @Override
-  void onMembersChanged(double at, Effects effects) {
-    scheduler.review(at);
-    wake(at, effects);
-    watchLateRounds(effects);
-    endGroup(at, effects);
-    afterEvent(at, effects);
-  }
-
-  /** Applies all acceptable pushes, in order, in one pass. */
-  private void admit(List<PseudoGradient> members, double at, Effects effects) {
-    List<PseudoGradient> admitted = new ArrayList<>(members.size());
-    List<RefusedPush> senders = new ArrayList<>();
-    reserve(members.size());
-    double weight = plan.weighsBySpeed() ? knownWorkers.shareOfFastest() : plan.weight();
-    for (PseudoGradient push : members) {
-      KnownWorkers.Member member = knownWorkers.find(push.header().sender());
-      Outcome.Refused refused = guard.push(push, member, generation, version);
-      if (refused == null && finished) {
-        refused = new Outcome.Refused(Refusal.RUN_OVER, "version=" + version);
-      }
-      double factor = 1;
-      if (refused == null) {
-        long staleness = version + admitted.size() - push.header().version();
-        factor = plan.staleness().factor(staleness);
-        if (Double.isNaN(factor)) {
-          refused = new Outcome.Refused(Refusal.TOO_STALE, "staleness=" + staleness);
-        }
-      }
-      if (refused != null || member == null) {
-        senders.add(new RefusedPush(push.header(), refuse(push, refused, effects)));
+      if (why != null) {
+        refuse(push, why, effects);
+        refused.add(new RefusedPush(push.header(), why));
         continue;
       }
-      if (plan.weighsBySteps()) {
-        double steps = push.report().steps() * knownWorkers.stepsPerStepOf(member);
-        boolean compressed = EncodedVector.encoding(push.delta()) != null;
-        int delay = StepWeight.delay(knownWorkers.live(), member.overlaps, compressed);
-        weight = StepWeight.of(steps * delay, knownWorkers.shareOfFastest());
-      } else if (scheduler.averages()) {
-        weight = scheduler.shareOfSteps(member, push.report().steps());
-      }
-      member.lastSequence = push.header().sequence();
-      stepsCameBack |= member.rival != null;
-      scheduler.overtakeRival(member);
-
-      weights[admitted.size()] =
-          model.commonWeight(weight) * factor * guard.recordAndWeigh(push, member, effects);
+      KnownWorker sender = crew.sender(push);
+      sender.receipts.recordSeen(push.header());
+      overtook |= overtakeRival(sender);
+      double weight = model.commonWeight(weigher.weigh(push, sender));
+      weights[admitted.size()] = weight * discount * guard.recordAndWeigh(push, sender, effects);
       admitted.add(push);
       if (plan.compensation() != 0) {
         // Compensation depends on the parameters at the moment this push is applied.
-
-        apply(admitted, at, effects);
+        outerStep(admitted, at, effects);
         admitted.clear();
       }
     }
-    apply(admitted, at, effects);
+    outerStep(admitted, at, effects);
     // Answer refusals last: a duplicate's original may be among the pushes just applied.
-    for (RefusedPush r : senders) {
-      onRefused(r.header(), r.why(), at, effects);
+    for (RefusedPush push : refused) {
+      onRefused(push.header(), push.why(), at, effects);
     }
+    return overtook;
   }
 
-  private void apply(List<PseudoGradient> admitted, double at, Effects effects) {
+  private Outcome.@Nullable Refused check(PseudoGradient push) {
+    Outcome.Refused why = guard.push(push, generation, version);
+    return why == null && finished
+        ? new Outcome.Refused(Refusal.RUN_OVER, "version=" + version)
+        : why;
+  }
+
+  /** Voids the round of the worker's rival, and says whether there was one. */
+  private boolean overtakeRival(KnownWorker worker) {
+    KnownWorker rival = worker.rival();
+    if (rival != null) {
+      budget.voidRound(rival, Voided.OVERTAKEN);
+    }
+    return rival != null;
+  }
+
+  private void outerStep(List<PseudoGradient> admitted, double at, Effects effects) {
     if (!admitted.isEmpty()) {
       model.apply(
           admitted,
           weights,
           crew,
           effects,
-          j -> applied(admitted.get(j), weights[j], admitted.size() > 1, at, effects));
+          j -> publish(admitted.get(j), weights[j], admitted.size() > 1, at, effects));
     }
   }
 
   /** Publishes the version that a push has made, and holds the answer to it. */
-  private void applied(
+  private void publish(
       PseudoGradient push, double weight, boolean merged, double at, Effects effects) {
-    KnownWorkers.Member member = crew.sender(push);
-    long staleness = version - push.header().version();
+    KnownWorker sender = crew.sender(push);
+    Header h = push.header();
+    RoundReport report = push.report();
+    long staleness = version - h.version();
     version++;
-    tokens += push.report().tokens();
-    measured(member, push, at);
-    member.applied(push.header());
-    knownWorkers.covers(member, push.report().coverage());
-    scheduler.recordPush(member, push.report().steps());
-    effects.decided(
-        new Decision.Applied(push.header(), push.report(), staleness, weight, version, merged));
-    held.add(
-        new Reply(
-            member, push.header().sequence(), new Outcome.Applied(version, staleness, weight)));
+    tokens += report.tokens();
+    sender.timings.pushed(report, at);
+    if (sender.training()) {
+      sender.timings.measureLink(sender.round(), report.seconds());
+      held.roundTook(sender.timings.cycle());
+    }
+    sender.receipts.recordApplied(h);
+    workers.covers(sender, report.coverage());
+    budget.complete(sender, report.steps());
+    effects.decided(new Decision.Applied(h, report, staleness, weight, version, merged));
+    held.add(sender, h.sequence(), new Outcome.Applied(version, staleness, weight));
     push.discard();
   }
 
-  private void measured(KnownWorkers.Member member, PseudoGradient push, double at) {
-    knownWorkers.measured(member, push.report().secondsPerStep());
-    member.pushedAt = at;
-    if (member.busySteps > 0) {
-      longestRound = Math.max(longestRound, at - member.assignedAt);
-      double overhead = at - member.assignedAt - push.report().seconds();
-      if (!member.begins) {
-        member.overlap.measured(at - member.assignedAt, push.report().seconds(), member.overlaps);
-        member.timed(at - member.assignedAt, push.report().seconds());
-      }
-      // A worker that starts rounds early may arrive before its steps would be done: the overhead
-      // is negative then.
-      recordOverhead(member, member.overlaps ? overhead : Math.max(0, overhead));
+  private void answerIfDue(double at, Effects effects) {
+    if (held.updateWindow(version, at, effects)) {
+      closeWindow(at, effects);
     }
+  }
+
+  private void closeWindow(double at, Effects effects) {
+    for (HeldAnswers.Answer due : held.release()) {
+      reply(due.worker(), due.sequence(), due.outcome(), at, effects);
+    }
+    finish(effects);
+    if (finished) {
+      idle.cancelTimer(effects);
+    }
+  }
+
+  private void reply(
+      KnownWorker worker, long answers, Outcome outcome, double at, Effects effects) {
+    answer(worker, answers, outcome, at, effects);
+    if (worker.waiting()) {
+      sharing.onIdle(idle, effects);
+    }
+  }
+
+  @Override
+  void onPull(Pull pull, KnownWorker worker, double at, Effects effects) {
+    Header h = pull.header();
+    Outcome outcome = worker.receipts.welcome();
+    if (pull.diverged() && worker.receipts.isNew(h)) {
+      outcome = guard.diverged(h, effects);
+      passOn(worker, at, effects);
+    }
+    worker.receipts.recordSeen(h);
+    reviewWorkers(at);
+    // A worker asks again and again while it waits, and each answer would bring a whole model.
+    if (!(worker.waiting() && worker.participation.aside())) {
+      reply(worker, h.sequence(), outcome, at, effects);
+    }
+    sharing.afterEvent(idle, at, effects);
   }
 
   /** Answers the sender, unless it no longer belongs to the run. */
@@ -327,192 +250,90 @@ public final class ParameterServer extends AbstractServer {
     if (why.reason() == Refusal.WRONG_RUN || why.reason() == Refusal.OLD_INCARNATION) {
       return;
     }
-    KnownWorkers.Member member = join(h, effects);
-    if (held.stream().anyMatch(r -> r.member() == member)) {
+    KnownWorker worker = join(h, effects);
+    if (held.has(worker)) {
       return; // One of its pushes was applied; the answer follows when the window closes.
     }
     if (h.generation() == generation
-        && h.sequence() > member.lastSequence
-        && h.round() == member.round) {
+        && worker.receipts.isNew(h)
+        && h.round() == worker.roundNumber()) {
       // Only a new push for the current round ends that round, not a late or repeated one.
-      passOn(member, at, effects);
+      passOn(worker, at, effects);
     }
-    member.lastSequence = Math.max(member.lastSequence, h.sequence());
-    reply(member, h.sequence(), member.outcomeOfRefusal(h, why, generation), at, effects);
+    worker.receipts.recordSeen(h);
+    reply(worker, h.sequence(), worker.receipts.outcomeOfRefusal(h, why, generation), at, effects);
   }
 
-  /** After pushes were applied: opens, keeps or closes the window, or answers at once. */
-  private void endGroup(double at, Effects effects) {
-    if (held.isEmpty()) {
-      return;
-    }
-    if (!plan.grace().open()) {
-      closeWindow(at, effects);
-      return;
-    }
-    if (plan.grace().quorum() > 0) {
-      if (nobodyBusy()) {
-        effects.cancelTimer(GRACE);
-        closeWindow(at, effects);
-        return;
-      }
-      if (held.size() < plan.grace().quorum()
-          || plan.grace().waitsForAll(version - held.size(), version)) {
-        return;
-      }
-    }
-    if (Double.isNaN(windowEnds)) {
-      double window = plan.grace().slack() > 0 ? slack(at) : plan.grace().seconds(longestRound);
-      if (window == 0) {
-        closeWindow(at, effects);
-        return;
-      }
-      windowEnds = at + window;
-      effects.setTimer(GRACE, window);
-    }
-    if (plan.grace().predictive() && !anyExpected(at)) {
-      effects.cancelTimer(GRACE);
-      closeWindow(at, effects);
-    }
-  }
-
-  /** The longest window that stalls none of the workers whose answers are held. */
-  private double slack(double at) {
-    double window = Double.POSITIVE_INFINITY;
-    for (Reply reply : held) {
-      KnownWorkers.Member m = reply.member();
-      if (m.overlapped == null || Double.isNaN(m.secondsPerStep())) {
-        return 0;
-      }
-      double used = at - m.pushedAt + m.overlap.seconds();
-      window =
-          Math.min(
-              window, plan.grace().slackSeconds(m.overlapped.steps(), m.secondsPerStep(), used));
-    }
-    return window;
-  }
-
-  private boolean nobodyBusy() {
-    return knownWorkers.all().stream().noneMatch(m -> m.live() && m.busySteps > 0);
-  }
-
-  private boolean anyExpected(double at) {
-    for (KnownWorkers.Member m : knownWorkers.all()) {
-      if (m.live()
-          && m.busySteps > 0
-          && m.expectedArrival() <= windowEnds + 1e-9
-          && isWorthWaitingFor(m, at)) {
-        return true;
-      }
-    }
-    return false;
-  }
-
-  /**
-   * Steps that a worker does not take while it waits must be made up for by others. So a window
-   * that is a share of a round lets no worker wait for more than that share of its own round, or of
-   * the steps that it waits for. A push that is overdue by as much is not expected any more.
-   */
-  private boolean isWorthWaitingFor(KnownWorkers.Member other, double at) {
-    if (!plan.sharesSteps() || plan.grace().share() == 0) {
-      return true;
-    }
-    double arrives = at + Math.abs(other.expectedArrival() - at);
-    for (Reply reply : held) {
-      KnownWorkers.Member m = reply.member();
-      double round = Math.min(m.pushedAt - m.assignedAt, m.roundSeconds(other.busySteps, false));
-      if (m.active() && arrives - m.pushedAt > plan.grace().seconds(round) + 1e-9) {
-        return false;
-      }
-    }
-    return other.active();
-  }
-
-  private void closeWindow(double at, Effects effects) {
-    windowEnds = Double.NaN;
-    longestRound = 0;
-    List<Reply> due = List.copyOf(held);
-    held.clear();
-    for (Reply r : due) {
-      reply(r.member(), r.answers(), r.outcome(), at, effects);
-    }
-    finish(effects);
-    if (finished && watchesLateRounds) {
-      watchesLateRounds = false;
-      effects.cancelTimer(LATE);
-    }
-  }
-
-  /** Assigns steps that returned to the budget to waiting workers. */
-  void wake(double at, Effects effects) {
-    if (finished) {
-      return;
-    }
-    // If one worker's step would come too late, so would a slower one's. Asking costs a pass.
-    double tooLate = Double.POSITIVE_INFINITY;
-    for (KnownWorkers.Member m : knownWorkers.all()) {
-      if (m.live() && m.waiting && scheduler.unassignedFor(m) > 0) {
-        boolean competes = scheduler.finishTogether() && !m.aside() && !m.guardStatus.suspect();
-        double step = competes ? m.roundSeconds(1, false) : Double.NaN;
-        Assignment round = step >= tooLate ? null : scheduler.next(m, at);
-        if (round != null) {
-          wake(m, round, effects);
-          tooLate = Double.POSITIVE_INFINITY;
-        } else if (step < tooLate) {
-          tooLate = step;
-        }
-      }
-    }
-  }
-
-  private void wake(KnownWorkers.Member member, Assignment round, Effects effects) {
-    answer(member, member.lastSequence, member.lastOutcome(), round, effects);
-  }
-
-  private void reserve(int n) {
-    if (weights.length < n) {
-      weights = new double[n];
+  /** Ends the worker's round. If it has spoiled the steps, the workers that wait get them first. */
+  private void passOn(KnownWorker worker, double at, Effects effects) {
+    budget.reclaim(worker);
+    if (worker.standing.suspect()) {
+      worker.stopWaiting(); // It gets its own answer next.
+      idle.wake(at, effects);
     }
   }
 
   @Override
-  public ServerState state() {
-    List<ServerState.HeldAnswer> answers = new ArrayList<>();
-    for (Reply r : held) {
-      answers.add(new ServerState.HeldAnswer(r.member().id.slot(), r.answers(), r.outcome()));
-    }
-    return state(answers, windowEnds);
+  void onWorkersChanged(double at, Effects effects) {
+    reviewWorkers(at);
+    idle.wake(at, effects);
+    sharing.onIdle(idle, effects);
+    answerIfDue(at, effects);
+    sharing.afterEvent(idle, at, effects);
   }
 
-  @Nullable ScheduleState schedule() {
-    if (!scheduler.finishTogether() && !scheduler.averages()) {
-      return null;
+  @Override
+  void onTimer(String timer, double at, Effects effects) {
+    if (timer.equals(HeldAnswers.TIMER)) {
+      closeWindow(at, effects);
+      sharing.afterEvent(idle, at, effects);
+    } else if (timer.equals(IdleWorkers.TIMER)) {
+      reviewWorkers(at);
+      idle.onTimer(at, effects);
     }
-    return new ScheduleState(
-        scheduler.slowWorkers.reviewedAt,
-        longestRound,
-        watchesLateRounds,
-        scheduler.exactSteps(),
-        knownWorkers.all().stream().map(ScheduleState.Worker::of).toList());
   }
 
-  void restoreSchedule(ScheduleState state) {
-    scheduler.slowWorkers.reviewedAt = state.reviewedAt();
-    longestRound = state.longestRound();
-    watchesLateRounds = state.watchesLateRounds();
-    scheduler.restoreExactly(state.steps());
-    state.workers().forEach(worker -> worker.restore(knownWorkers));
+  /** Decides anew who is among the {@link ActiveWorkers}. */
+  private void reviewWorkers(double at) {
+    if (reviewsWorkers()) {
+      sharing.slowWorkers.review(at);
+      for (KnownWorker w : workers.all()) {
+        w.participation.passOver(sharing.isAbsent(w) || weighting.isAbsent(w));
+      }
+    }
+  }
+
+  /** A pass over thousands of workers at each event is worth saving if no policy needs it. */
+  private boolean reviewsWorkers() {
+    return sharing.passesOverWorkers() || weighting.passesOverWorkers();
+  }
+
+  @Override
+  void forget(KnownWorker worker) {
+    held.forget(worker);
+  }
+
+  @Override
+  void abandonRounds(Effects effects) {
+    idle.restoreTimer(false);
+    held.discard();
+    finish(effects); // The last push may have been applied in a grace window that never closed.
+  }
+
+  /** Offers the unassigned steps to the workers that wait. */
+  void wake(double at, Effects effects) {
+    idle.wake(at, effects);
   }
 
   @Override
   public void ownData(PeerId worker, boolean own) {
-    scheduler.slowWorkers.ownData(worker, own);
+    sharing.slowWorkers.ownData(worker, own);
   }
 
   @Override
   public String whyUnused(PeerId worker) {
-    KnownWorkers.Member member = knownWorkers.find(worker);
-    return member == null ? "" : scheduler.slowWorkers.whyUnused(member);
+    KnownWorker known = workers.find(worker);
+    return known == null ? "" : sharing.slowWorkers.whyUnused(known);
   }
 
   @Override
@@ -521,17 +342,35 @@ public final class ParameterServer extends AbstractServer {
   }
 
   @Override
+  public ServerState state() {
+    return state(held.state(), held.windowEnds());
+  }
+
+  @Override
   public void restore(ServerState state) {
     super.restore(state);
-    windowEnds = state.windowEnds();
+    held.restore(state);
     // A simulation restores its timers; any other run begins a new generation.
-    watchesLateRounds = !finished && knownWorkers.all().stream().anyMatch(m -> m.waiting);
-    held.clear();
-    for (ServerState.HeldAnswer h : state.held()) {
-      KnownWorkers.Member member = knownWorkers.find(PeerId.worker(h.slot()));
-      if (member != null) {
-        held.add(new Reply(member, h.answers(), h.outcome()));
-      }
+    idle.restoreTimer(!finished && workers.any(KnownWorker::waiting));
+  }
+
+  @Nullable ScheduleState schedule() {
+    if (!reviewsWorkers()) {
+      return null;
     }
+    return new ScheduleState(
+        sharing.slowWorkers.reviewedAt(),
+        held.longestRound(),
+        idle.timerSet(),
+        budget.exactState(),
+        new SavedWorkers(workers).details());
+  }
+
+  void restoreSchedule(ScheduleState state) {
+    sharing.slowWorkers.restore(state);
+    held.restore(state);
+    idle.restoreTimer(state.watchesLateRounds());
+    budget.restoreExactly(state.steps());
+    new SavedWorkers(workers).restoreDetails(state.workers());
   }
 }

@@ -261,8 +261,8 @@ public final class RegionServer implements ServerWorker {
       return;
     }
     if (order == null) {
-      region.scheduler.end(); // The whole budget is assigned.
-    } else if (!region.scheduler.available()) {
+      region.budget.end(); // The whole budget is assigned.
+    } else if (!region.budget.available()) {
       region.budget(Long.MAX_VALUE);
       region.finished = false;
     }
@@ -341,7 +341,7 @@ public final class RegionServer implements ServerWorker {
       }
       scheduleStep = assigned.scheduleStep();
       scheduleStride = assigned.scheduleStride();
-      stepsAtMerge = region.scheduler.localSteps();
+      stepsAtMerge = region.budget.done();
     }
 
     /** A region always keeps training while its push is in flight. */

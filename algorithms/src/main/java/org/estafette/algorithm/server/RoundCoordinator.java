@@ -54,7 +54,8 @@ public final class RoundCoordinator extends AbstractServer {
 
   private final RoundWeights roundWeights;
   private final Aggregation aggregation;
-  private final int workers;
+  private final SyncSharing sharing;
+  private final int quorum;
   private final double quorumTimeout;
 
   /** Participants of the open round that have not pushed yet. */
@@ -101,8 +102,9 @@ public final class RoundCoordinator extends AbstractServer {
       double quorumTimeout) {
     this(
         plan,
-        known -> WholeModel.synchronous(plan, known, parameters, outer, aggregation),
-        outer instanceof PhasedOuter several ? several : null,
+        Policies.synchronous(plan, phasesOf(outer)),
+        crew -> WholeModel.synchronous(plan, crew, parameters, outer, aggregation),
+        phasesOf(outer),
         averaging,
         aggregation,
         workers,
@@ -116,32 +118,41 @@ public final class RoundCoordinator extends AbstractServer {
    */
   public RoundCoordinator(
       ServerPlan plan, SharedModel model, Averaging averaging, int workers, double quorumTimeout) {
-    this(plan, known -> model, null, averaging, new Mean(), workers, quorumTimeout);
+    this(
+        plan,
+        Policies.synchronous(plan, null),
+        crew -> model,
+        null,
+        averaging,
+        new Mean(),
+        workers,
+        quorumTimeout);
   }
 
   private RoundCoordinator(
       ServerPlan plan,
-      Function<KnownWorkers, SharedModel> model,
+      Policies<SyncSharing> policies,
+      Function<WeighedWorkers, SharedModel> model,
       @Nullable PhasedOuter phased,
       Averaging averaging,
       Aggregation aggregation,
-      int workers,
+      int quorum,
       double quorumTimeout) {
-    super(plan, model, phased);
+    super(plan, policies, model, phased);
     if (plan.overlaps()) {
       throw new IllegalArgumentException(
           "overlapped rounds (expected none: a synchronous round begins when all have"
               + " pushed)");
     }
-    scheduler.synchronous = true;
-
-    if (phased != null) {
-      scheduler.phaseSteps = phased::steps;
-    }
-    this.roundWeights = new PlannedRoundWeights(plan, averaging);
+    this.sharing = policies.sharing();
+    this.roundWeights = new PlannedRoundWeights(plan, policies.weighting(), averaging);
     this.aggregation = aggregation;
-    this.workers = workers;
+    this.quorum = quorum;
     this.quorumTimeout = quorumTimeout;
+  }
+
+  private static @Nullable PhasedOuter phasesOf(OuterOptimizer outer) {
+    return outer instanceof PhasedOuter several ? several : null;
   }
 
   @Override
@@ -152,7 +163,7 @@ public final class RoundCoordinator extends AbstractServer {
   }
 
   @Override
-  void onMembersChanged(double at, Effects effects) {
+  void onWorkersChanged(double at, Effects effects) {
     advance(at, effects);
   }
 
@@ -168,59 +179,61 @@ public final class RoundCoordinator extends AbstractServer {
   }
 
   @Override
-  void onPull(Pull pull, KnownWorkers.Member member, double at, Effects effects) {
+  void onPull(Pull pull, KnownWorker worker, double at, Effects effects) {
     Header h = pull.header();
-    member.lastSequence = Math.max(member.lastSequence, h.sequence());
-    if (pull.diverged() && h.round() == member.round && expected.remove(member.id)) {
+    worker.receipts.recordSeen(h);
+    if (pull.diverged() && h.round() == worker.roundNumber() && expected.remove(worker.id())) {
       // The round continues without this worker; it learns the outcome with the next one.
       Outcome.Refused why = guard.diverged(h, effects);
-      scheduler.reclaim(member);
-      outcomes.put(member.id, why);
-      member.waiting = true;
+      budget.reclaim(worker);
+      outcomes.put(worker.id(), why);
+      worker.startWaiting();
       advance(at, effects);
       return;
     }
-    if (finished || (running && expected.contains(member.id))) {
+    if (finished || (running && expected.contains(worker.id()))) {
       // Its answer was lost: send the same round again. After the run's end this has no work, but
       // stops the worker from asking.
-      send(member, at, effects, member.welcome());
+      send(worker, at, effects, worker.receipts.welcome());
       return;
     }
-    outcomes.remove(member.id);
-    member.waiting = true;
+    outcomes.remove(worker.id());
+    worker.startWaiting();
     advance(at, effects);
   }
 
   @Override
   void joined(Effects effects) {
-    if (!running && !finished && knownWorkers.all().stream().noneMatch(this::waits)) {
+    if (!running && !finished && !workers.any(KnownWorker::waiting)) {
       effects.setTimer(QUORUM, quorumTimeout);
     }
   }
 
   @Override
-  void onPushes(List<PseudoGradient> members, double at, Effects effects) {
-    members.forEach(push -> pushed(push, at, effects));
+  void onPushes(List<PseudoGradient> pushes, double at, Effects effects) {
+    pushes.forEach(push -> pushed(push, at, effects));
   }
 
   private void pushed(PseudoGradient push, double at, Effects effects) {
     Header h = push.header();
-    KnownWorkers.Member member = knownWorkers.find(h.sender());
-    Outcome.Refused refused = guard.push(push, member, generation, version);
-    if (refused == null && (!running || h.version() != version || !expected.contains(h.sender()))) {
-      refused =
+    Outcome.Refused why = guard.push(push, generation, version);
+    if (why == null && (!running || h.version() != version || !expected.contains(h.sender()))) {
+      why =
           new Outcome.Refused(
               finished ? Refusal.RUN_OVER : Refusal.ROUND_OVER,
               "base version=" + h.version() + " (expected " + version + ")");
     }
-    if (refused != null || member == null) {
-      Outcome.Refused why = refuse(push, refused, effects);
-      if (why.reason() == Refusal.DUPLICATE && member != null && member.live()) {
+    if (why != null) {
+      refuse(push, why, effects);
+      KnownWorker worker = workers.find(h.sender());
+      if (why.reason() == Refusal.DUPLICATE && worker != null && worker.live()) {
         // The answer is to the worker's newest message, not to this older copy.
-        boolean older = h.sequence() < member.lastSequence;
+        boolean older = h.sequence() < worker.receipts.lastSequence();
         askedAgain(
-            member,
-            older ? member.lastOutcome() : member.outcomeOfRefusal(h, why, generation),
+            worker,
+            older
+                ? worker.receipts.lastOutcome()
+                : worker.receipts.outcomeOfRefusal(h, why, generation),
             at,
             effects);
       } else if (why.reason() != Refusal.WRONG_RUN && why.reason() != Refusal.OLD_INCARNATION) {
@@ -228,47 +241,48 @@ public final class RoundCoordinator extends AbstractServer {
       }
       return;
     }
-    guard.recordAndWeigh(push, member, effects);
-    member.lastSequence = h.sequence();
-    member.waiting = true;
-    knownWorkers.measured(member, push.report().secondsPerStep());
-    recordOverhead(member, Math.max(0, at - member.assignedAt - push.report().seconds()));
-    scheduler.recordPush(member, push.report().steps());
+    KnownWorker worker = crew.sender(push);
+    guard.recordAndWeigh(push, worker, effects);
+    worker.receipts.recordSeen(h);
+    worker.timings.pushed(push.report(), at);
+    worker.timings.measureLink(worker.round(), push.report().seconds());
+    budget.complete(worker, push.report().steps());
+    worker.startWaiting();
     tokens += push.report().tokens();
-    expected.remove(member.id);
-    arrived.put(member.id, push);
+    expected.remove(worker.id());
+    arrived.put(worker.id(), push);
     advance(at, effects);
   }
 
   /** Removes the sender of a refused push from this round; it joins the next one. */
   @Override
   void onRefused(Header h, Outcome.Refused why, double at, Effects effects) {
-    KnownWorkers.Member member = knownWorkers.find(h.sender());
-    boolean late = member != null && member.live() && h.sequence() <= member.lastSequence;
-    if (late || (member != null && member.live() && h.generation() != generation)) {
+    KnownWorker worker = workers.find(h.sender());
+    boolean late = worker != null && worker.live() && !worker.receipts.isNew(h);
+    if (late || (worker != null && worker.live() && h.generation() != generation)) {
       return; // The worker has sent a newer message, which is answered instead.
     }
-    member = join(h, effects);
-    member.lastSequence = Math.max(member.lastSequence, h.sequence());
-    scheduler.reclaim(member);
-    outcomes.put(member.id, member.outcomeOfRefusal(h, why, generation));
-    member.waiting = true;
-    expected.remove(member.id);
+    worker = join(h, effects);
+    worker.receipts.recordSeen(h);
+    budget.reclaim(worker);
+    outcomes.put(worker.id(), worker.receipts.outcomeOfRefusal(h, why, generation));
+    worker.startWaiting();
+    expected.remove(worker.id());
     advance(at, effects);
   }
 
   /** Answers a repeated push if its round is over, which means that the answer was lost. */
-  private void askedAgain(KnownWorkers.Member member, Outcome why, double at, Effects effects) {
-    if (finished || (running && expected.contains(member.id))) {
+  private void askedAgain(KnownWorker worker, Outcome why, double at, Effects effects) {
+    if (finished || (running && expected.contains(worker.id()))) {
       // After the run's end this has no work, but stops the worker from asking.
-      send(member, at, effects, why);
+      send(worker, at, effects, why);
     }
   }
 
   @Override
-  void forget(KnownWorkers.Member member) {
-    outcomes.remove(member.id);
-    expected.remove(member.id);
+  void forget(KnownWorker worker) {
+    outcomes.remove(worker.id());
+    expected.remove(worker.id());
   }
 
   /** Ends the round if all pushes have arrived, and starts the next one if possible. */
@@ -276,17 +290,13 @@ public final class RoundCoordinator extends AbstractServer {
     if (running && expected.isEmpty()) {
       close(effects);
     }
-    int needed = awaitingQuorum ? Math.max(1, workers) : 1;
-    if (running || finished || knownWorkers.all().size() < needed) {
+    int needed = awaitingQuorum ? Math.max(1, quorum) : 1;
+    if (running || finished || workers.all().size() < needed) {
       return;
     }
-    if (knownWorkers.all().stream().filter(this::waits).count() >= needed) {
+    if (workers.all().stream().filter(KnownWorker::waiting).count() >= needed) {
       begin(at, effects);
     }
-  }
-
-  private boolean waits(KnownWorkers.Member m) {
-    return m.live() && m.waiting;
   }
 
   /**
@@ -294,7 +304,7 @@ public final class RoundCoordinator extends AbstractServer {
    * live, as secure aggregation requires.
    */
   public void requireSeveralWorkers() {
-    scheduler.splitsEvenly = true;
+    sharing.splitEvenly();
   }
 
   /** Aborts a multi-exchange round that cannot continue. */
@@ -306,8 +316,9 @@ public final class RoundCoordinator extends AbstractServer {
   }
 
   /** Whether a worker can take part in the next exchange. */
-  private boolean takesPart(KnownWorkers.Member m) {
-    return waits(m) && (phased == null || phased.phase() == 0 || phaseParticipants.contains(m.id));
+  private boolean takesPart(KnownWorker w) {
+    return w.waiting()
+        && (phased == null || phased.phase() == 0 || phaseParticipants.contains(w.id()));
   }
 
   private void begin(double at, Effects effects) {
@@ -315,26 +326,24 @@ public final class RoundCoordinator extends AbstractServer {
     expected.clear();
     boolean ends = !aggregation.allows(version);
     if (ends) {
-      scheduler.end();
+      budget.end();
     }
-    if (phased != null && knownWorkers.all().stream().noneMatch(this::takesPart)) {
+    if (phased != null && !workers.any(this::takesPart)) {
       restartPhases();
     }
-    scheduler.unassignedWorkers = (int) knownWorkers.all().stream().filter(this::takesPart).count();
-    if (scheduler.splitsEvenly && scheduler.unassigned() < 2) {
-      scheduler.end();
-    }
-    Set<KnownWorkers.Member> selected = new LinkedHashSet<>();
-    for (KnownWorkers.Member m : knownWorkers.all()) {
-      if (takesPart(m) && (ends || aggregation.selects(version, m.id.slot()))) {
-        selected.add(m);
+    int candidates = (int) workers.all().stream().filter(this::takesPart).count();
+    Set<KnownWorker> selected = new LinkedHashSet<>();
+    for (KnownWorker w : workers.all()) {
+      if (takesPart(w) && (ends || aggregation.selects(version, w.id().slot()))) {
+        selected.add(w);
       }
     }
-    scheduler.selected = selected::contains;
-    for (KnownWorkers.Member m : selected) {
-      // A quarantined worker gets the round too, but the round does not wait for it.
-      if (send(m, at, effects, outcomeOf(m)) && !m.guardStatus.quarantined()) {
-        expected.add(m.id);
+    sharing.openRound(candidates, selected);
+    for (KnownWorker w : selected) {
+      send(w, at, effects, outcomeOf(w));
+      // A quarantined worker gets the round too, but on probation, so nobody waits for it.
+      if (w.training()) {
+        expected.add(w.id());
       }
     }
     running = !expected.isEmpty();
@@ -342,7 +351,7 @@ public final class RoundCoordinator extends AbstractServer {
     if (!running
         && selected.isEmpty()
         && aggregation.aggregatesEmptyRounds()
-        && knownWorkers.all().stream().anyMatch(this::waits)) {
+        && workers.any(KnownWorker::waiting)) {
       close(effects);
       begin(at, effects);
     } else if (!running) {
@@ -350,13 +359,13 @@ public final class RoundCoordinator extends AbstractServer {
     }
   }
 
-  private Outcome outcomeOf(KnownWorkers.Member m) {
-    Outcome outcome = outcomes.remove(m.id);
-    return outcome == null ? m.welcome() : outcome;
+  private Outcome outcomeOf(KnownWorker w) {
+    Outcome outcome = outcomes.remove(w.id());
+    return outcome == null ? w.receipts.welcome() : outcome;
   }
 
-  private boolean send(KnownWorkers.Member member, double at, Effects effects, Outcome outcome) {
-    return answer(member, member.lastSequence, outcome, at, effects);
+  private void send(KnownWorker worker, double at, Effects effects, Outcome outcome) {
+    answer(worker, worker.receipts.lastSequence(), outcome, at, effects);
   }
 
   /** Aggregates the pushes in order of their slots and takes the outer step. */
@@ -376,11 +385,12 @@ public final class RoundCoordinator extends AbstractServer {
     int j = 0;
     for (PseudoGradient push : arrived.values()) {
       Header h = push.header();
-      KnownWorkers.Member member = knownWorkers.find(h.sender());
-      if (member != null) {
-        member.applied(h);
+      KnownWorker worker = workers.find(h.sender());
+      if (worker != null) {
+        worker.receipts.recordApplied(h);
         // A worker that has pulled in the meantime, such as a replacement, gets a welcome instead.
-        if (member.incarnation == h.incarnation() && member.lastSequence == h.sequence()) {
+        if (worker.receipts.incarnation() == h.incarnation()
+            && worker.receipts.lastSequence() == h.sequence()) {
           outcomes.put(h.sender(), new Outcome.Applied(version, 0, weights[j]));
         }
       }
@@ -413,10 +423,10 @@ public final class RoundCoordinator extends AbstractServer {
   public void restore(ServerState state) {
     super.restore(state);
     expected.clear();
-    for (KnownWorkers.Member m : knownWorkers.all()) {
-      if (m.live() && m.busySteps > 0) {
-        expected.add(m.id);
-        phaseParticipants.add(m.id);
+    for (KnownWorker w : workers.all()) {
+      if (w.training()) {
+        expected.add(w.id());
+        phaseParticipants.add(w.id());
       }
     }
     running = !expected.isEmpty();

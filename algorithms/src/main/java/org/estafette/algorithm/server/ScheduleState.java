@@ -1,8 +1,6 @@
 package org.estafette.algorithm.server;
 
 import java.util.List;
-import java.util.Objects;
-import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.train.TrainOrder;
 import org.jspecify.annotations.Nullable;
 
@@ -36,10 +34,10 @@ public record ScheduleState(
     }
   }
 
-  /** The counts of the scheduler and its queue, with repeated rounds. */
+  /** The accounts of the {@link StepBudget}, with repeated rounds. */
   record Steps(long outstanding, List<Long> shardProgress, long fresh, List<OpenSteps> returned) {}
 
-  /** The fields of a {@link KnownWorkers.Member} that its {@link WorkerRecord} lacks. */
+  /** What {@link SavedWorkers} stores of a worker beyond its {@link WorkerRecord}. */
   record Worker(
       int slot,
       int rival,
@@ -64,60 +62,5 @@ public record ScheduleState(
       boolean overtaken,
       boolean quarantinedRound,
       boolean overlaps,
-      @Nullable TrainOrder order) {
-
-    static Worker of(KnownWorkers.Member m) {
-      return new Worker(
-          m.id.slot(),
-          m.rival == null ? OpenSteps.NOBODY : m.rival.id.slot(),
-          m.aside(),
-          m.passedOver(),
-          m.overlap.last(),
-          m.overlap.seconds(),
-          m.exchange,
-          m.predictable,
-          m.tried,
-          m.unused,
-          m.rate,
-          m.othersRate,
-          m.busySteps,
-          m.busyStart,
-          m.busyStride,
-          m.busyRate,
-          m.doneAtAssignment,
-          m.busySince,
-          m.pushedAt,
-          m.repeats,
-          m.overtaken,
-          m.quarantinedRound,
-          m.overlaps,
-          m.order);
-    }
-
-    void restore(KnownWorkers known) {
-      KnownWorkers.Member m = Objects.requireNonNull(known.find(PeerId.worker(slot)));
-      m.rival = rival == OpenSteps.NOBODY ? null : known.find(PeerId.worker(rival));
-      known.setAside(m, aside);
-      known.passOver(m, passedOver);
-      m.overlap.restore(lastOverlap, overlapSeconds);
-      m.exchange = exchange;
-      m.predictable = predictable;
-      m.tried = tried;
-      m.unused = unused;
-      m.rate = rate;
-      m.othersRate = othersRate;
-      m.busySteps = busySteps;
-      m.busyStart = busyStart;
-      m.busyStride = busyStride;
-      m.busyRate = busyRate;
-      m.doneAtAssignment = doneAtAssignment;
-      m.busySince = busySince;
-      m.pushedAt = pushedAt;
-      m.repeats = repeats;
-      m.overtaken = overtaken;
-      m.quarantinedRound = quarantinedRound;
-      m.overlaps = overlaps;
-      m.order = order;
-    }
-  }
+      @Nullable TrainOrder order) {}
 }

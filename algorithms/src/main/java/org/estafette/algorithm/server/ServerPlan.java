@@ -168,21 +168,6 @@ public record ServerPlan(
         LearningRate.constant(Double.NaN));
   }
 
-  /** Whether the weight is {@link #BY_SPEED}. */
-  boolean weighsBySpeed() {
-    return Double.isNaN(weight);
-  }
-
-  /** Whether the weight is {@link #BY_STEPS}. */
-  boolean weighsBySteps() {
-    return weight == BY_STEPS;
-  }
-
-  /** Whether all workers share one shard, each step of which must enter the model once. */
-  boolean sharesSteps() {
-    return shards instanceof ShardChoice.Shared;
-  }
-
   /** This plan with another guard. */
   public ServerPlan with(GuardPlan other) {
     return with(other, overlapAbove, rate, stepScale);

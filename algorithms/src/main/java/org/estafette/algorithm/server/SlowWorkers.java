@@ -6,6 +6,7 @@ import java.util.Locale;
 import java.util.Set;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.pace.LocalSteps;
+import org.estafette.algorithm.server.Activity.Voided;
 
 /**
  * Sets workers aside that would add too little to a run on shared steps. They wait, apart from a
@@ -22,27 +23,65 @@ final class SlowWorkers {
   /** A worker is measured against those that are so much faster, so equals never displace it. */
   private static final double FASTER = 2;
 
-  /** It waits as long as so many of its rounds take, which leaves it below 1 % of the steps. */
+  /**
+   * A slow worker waits as long as so many of its rounds take, which leaves it below 1 % of the
+   * steps.
+   */
   private static final double ROUNDS_BETWEEN_TRIALS = 10;
 
   /** A wait or a round that is shorter may be a cold start or the end, and is not worth a word. */
   private static final double NOTABLE_SECONDS = 30;
 
-  private final KnownWorkers knownWorkers;
+  /** How one worker compared with the others at the latest review. */
+  static final class Rating {
+    private double rate = Double.NaN;
+    private double othersRate;
+    private boolean tried;
+    private boolean unused;
+
+    /** The worker's steps per second over its link. */
+    double rate() {
+      return rate;
+    }
+
+    /** The steps per second of the workers that it is measured against. */
+    double othersRate() {
+      return othersRate;
+    }
+
+    /** Whether the worker was set aside when it got its latest round. */
+    boolean tried() {
+      return tried;
+    }
+
+    /** Whether the worker has been out of use for more than a moment. */
+    boolean unused() {
+      return unused;
+    }
+
+    void restore(ScheduleState.Worker saved) {
+      rate = saved.rate();
+      othersRate = saved.othersRate();
+      tried = saved.tried();
+      unused = saved.unused();
+    }
+  }
+
+  private final KnownWorkers workers;
   private final LocalSteps schedule;
   final boolean enabled;
   private final Set<PeerId> withOwnData = new HashSet<>();
-  double reviewedAt;
+  private double reviewedAt;
 
   /** The trusted workers' rates in ascending order, and the sum of the rates from each one on. */
   private double[] rates = {};
 
   private double[] sums = {0};
 
-  SlowWorkers(ServerPlan plan, KnownWorkers knownWorkers) {
-    this.knownWorkers = knownWorkers;
-    this.schedule = plan.localSteps();
-    this.enabled = plan.sharesSteps() && !schedule.usesAll();
+  SlowWorkers(LocalSteps schedule, KnownWorkers workers, boolean enabled) {
+    this.workers = workers;
+    this.schedule = schedule;
+    this.enabled = enabled;
   }
 
   /** Nobody can train in the place of such a worker. */
@@ -59,78 +98,99 @@ final class SlowWorkers {
     if (!enabled) {
       return;
     }
-    for (KnownWorkers.Member m : knownWorkers.all()) {
-      m.rate = rate(m);
-      if (m.busySteps > 0 && !(m.rate * (now - m.busySince) <= m.busySteps)) {
-        // A round that is still out shows how slow a worker is before its push does.
-        m.rate = m.busySteps / (now - m.busySince);
-      }
+    for (KnownWorker w : workers.all()) {
+      w.rating.rate = currentRate(w, now);
     }
     sortRates();
-    for (KnownWorkers.Member m : knownWorkers.all()) {
-      // A single slow step of the others must not end a wait, so their speed is remembered for
-      // about one step of this worker.
-      double faster = fasterThan(m.rate);
-      double before = m.othersRate * Math.exp(-(now - reviewedAt) * m.rate);
-      m.othersRate = faster > 0 && before > faster ? before : faster;
-      knownWorkers.setAside(
-          m, m.live() && !withOwnData.contains(m.id) && m.rate < LEAST_GAIN * m.othersRate);
-      double round = m.busySteps > 0 ? now - m.busySince : m.roundSeconds(1, false);
-      m.unused &= !m.active() || m.waiting || m.overtaken;
-      m.unused |= (m.aside() && m.waiting) || (!m.active() && round > NOTABLE_SECONDS);
+    for (KnownWorker w : workers.all()) {
+      judge(w, now);
     }
     reviewedAt = now;
+  }
+
+  /** A round that is still out shows how slow a worker is before its push does. */
+  private double currentRate(KnownWorker worker, double now) {
+    double measured = rate(worker);
+    double out = now - worker.round().assignedAt();
+    int steps = worker.assignedSteps();
+    return !worker.training() || measured * out <= steps ? measured : steps / out;
+  }
+
+  private void judge(KnownWorker worker, double now) {
+    Rating rating = worker.rating;
+    // A single slow step of the others must not end a wait, so their speed is remembered for
+    // about one step of this worker.
+    double faster = fasterThan(rating.rate);
+    double before = rating.othersRate * Math.exp(-(now - reviewedAt) * rating.rate);
+    rating.othersRate = faster > 0 && before > faster ? before : faster;
+    boolean aside =
+        worker.live()
+            && !withOwnData.contains(worker.id())
+            && rating.rate < LEAST_GAIN * rating.othersRate;
+    worker.participation.setAside(aside);
+
+    boolean active = worker.participation.active();
+    double round =
+        worker.training() ? now - worker.round().assignedAt() : worker.timings.roundSeconds(1);
+    rating.unused &= !active || worker.waiting() || worker.activity() == Voided.OVERTAKEN;
+    rating.unused |= (aside && worker.waiting()) || (!active && round > NOTABLE_SECONDS);
+  }
+
+  /** Records that the worker gets a round, which is its trial if it is set aside. */
+  static void getsRound(KnownWorker worker) {
+    worker.rating.tried = worker.participation.aside();
   }
 
   /**
    * Lets a new incarnation, which may be another machine, begin like any new worker if its slot was
    * slow. It might otherwise never get the round that shows its own speed.
    */
-  void startsAnew(KnownWorkers.Member member) {
-    double step = member.roundSeconds(1, false);
-    if (knownWorkers.all().stream().anyMatch(m -> FASTER * m.roundSeconds(1, false) < step)) {
-      knownWorkers.forgetSpeed(member);
+  void startsAnew(KnownWorker worker) {
+    double step = worker.timings.roundSeconds(1);
+    if (workers.any(w -> FASTER * w.timings.roundSeconds(1) < step)) {
+      worker.timings.forget();
     }
-    member.tried = false;
+    worker.rating.tried = false;
   }
 
   /** See {@link Server#whyUnused}. */
-  String whyUnused(KnownWorkers.Member member) {
-    if (!member.unused || !member.live()) {
+  String whyUnused(KnownWorker worker) {
+    if (!worker.rating.unused || !worker.live()) {
       return "";
     }
-    double others = member.othersRate;
-    if (member.busySteps > 0 && !(member.rate >= rate(member))) {
+    double others = worker.rating.othersRate;
+    if (worker.training() && !(worker.rating.rate >= rate(worker))) {
       return String.format(
           Locale.ROOT,
           "its round is not back after %.0f s, in which the others have taken %,.0f steps; a faster"
               + " link, a GPU or more free cores would help",
-          member.busySteps / member.rate,
-          others * member.busySteps / member.rate);
+          worker.assignedSteps() / worker.rating.rate,
+          others * worker.assignedSteps() / worker.rating.rate);
     }
     String remedy =
-        member.exchange > member.secondsPerStep()
+        worker.timings.exchange() > worker.timings.secondsPerStep()
             ? "a faster link would help"
             : "a GPU or more free cores would help";
-    return member.aside()
+    return worker.participation.aside()
         ? String.format(
             Locale.ROOT,
             "it would add only %.1f %% to the others' speed (expected at least %.0f %%); %s",
-            100 * member.rate / others,
+            100 * worker.rating.rate / others,
             100 * LEAST_GAIN,
             remedy)
         : "the others will be done before its next step would arrive; " + remedy;
   }
 
   private void sortRates() {
-    if (rates.length != knownWorkers.all().size()) {
-      rates = new double[knownWorkers.all().size()];
+    if (rates.length != workers.all().size()) {
+      rates = new double[workers.all().size()];
       sums = new double[rates.length + 1];
     }
     int next = 0;
-    for (KnownWorkers.Member m : knownWorkers.all()) {
-      boolean proven = m.live() && !m.guardStatus.suspect() && !Double.isNaN(m.secondsPerStep());
-      rates[next++] = proven && !(m.overtaken && !m.waiting) && m.rate > 0 ? m.rate : 0;
+    for (KnownWorker w : workers.all()) {
+      boolean proven = w.live() && !w.standing.suspect() && w.timings.speedKnown();
+      rates[next++] =
+          proven && w.activity() != Voided.OVERTAKEN && w.rating.rate > 0 ? w.rating.rate : 0;
     }
     Arrays.sort(rates);
     for (int i = rates.length - 1; i >= 0; i--) {
@@ -152,24 +212,37 @@ final class SlowWorkers {
     return sums[first];
   }
 
-  /** Steps per second in the rounds that suit the member's link; NaN if its speed is unknown. */
-  private double rate(KnownWorkers.Member member) {
-    int steps = usualSteps(member);
-    return steps / member.roundSeconds(steps, member.overlaps);
+  /** Steps per second in the rounds that suit the worker's link; NaN if its speed is unknown. */
+  private double rate(KnownWorker worker) {
+    int steps = usualSteps(worker);
+    return steps / worker.timings.roundSeconds(steps, worker.round().overlaps());
   }
 
-  private int usualSteps(KnownWorkers.Member member) {
-    double speed = member.speed();
+  private int usualSteps(KnownWorker worker) {
+    double speed = worker.timings.speed();
     return schedule.steps(
         new LocalSteps.Situation(
-            speed, speed, Double.NaN, 0, member.exchange, () -> new LocalSteps.Share(0, 0.5)));
+            speed,
+            speed,
+            Double.NaN,
+            0,
+            worker.timings.exchange(),
+            () -> new LocalSteps.Share(0, 0.5)));
   }
 
-  /** Whether the member gets no round now. One slow round may be a cold start or a pause. */
-  boolean waits(KnownWorkers.Member member, double now) {
-    double round = member.roundSeconds(usualSteps(member), false);
-    return member.aside()
-        && member.tried
-        && now < member.assignedAt + (1 + ROUNDS_BETWEEN_TRIALS) * round;
+  /** Whether the worker gets no round now. One slow round may be a cold start or a pause. */
+  boolean waits(KnownWorker worker, double now) {
+    double round = worker.timings.roundSeconds(usualSteps(worker));
+    return worker.participation.aside()
+        && worker.rating.tried
+        && now < worker.timings.sentAt() + (1 + ROUNDS_BETWEEN_TRIALS) * round;
+  }
+
+  double reviewedAt() {
+    return reviewedAt;
+  }
+
+  void restore(ScheduleState saved) {
+    reviewedAt = saved.reviewedAt();
   }
 }

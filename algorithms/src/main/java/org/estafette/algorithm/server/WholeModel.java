@@ -40,13 +40,13 @@ final class WholeModel implements SharedModel {
 
   private WholeModel(
       ServerPlan plan,
-      KnownWorkers known,
+      WeighedWorkers crew,
       FlatVector parameters,
       OuterOptimizer outer,
       Aggregation aggregation,
       boolean compensates) {
     this.plan = plan;
-    this.crew = new WeighedWorkers(plan, known);
+    this.crew = crew;
     this.parameters = new GlobalParameters(parameters);
     this.outer = outer;
     this.aggregation = aggregation;
@@ -60,18 +60,18 @@ final class WholeModel implements SharedModel {
 
   /** For pushes that are applied on arrival, with the plan's delay compensation. */
   static WholeModel asynchronous(
-      ServerPlan plan, KnownWorkers known, FlatVector parameters, OuterOptimizer outer) {
-    return new WholeModel(plan, known, parameters, outer, new Mean(), plan.compensation() != 0);
+      ServerPlan plan, WeighedWorkers crew, FlatVector parameters, OuterOptimizer outer) {
+    return new WholeModel(plan, crew, parameters, outer, new Mean(), plan.compensation() != 0);
   }
 
   /** For rounds whose pushes are combined like this. */
   static WholeModel synchronous(
       ServerPlan plan,
-      KnownWorkers known,
+      WeighedWorkers crew,
       FlatVector parameters,
       OuterOptimizer outer,
       Aggregation aggregation) {
-    WholeModel model = new WholeModel(plan, known, parameters, outer, aggregation, false);
+    WholeModel model = new WholeModel(plan, crew, parameters, outer, aggregation, false);
     model.sum(); // Memory that is missing should be missed at the start.
     return model;
   }
@@ -182,19 +182,18 @@ final class WholeModel implements SharedModel {
    */
   private void applyToParts(PseudoGradient push, double weight, Effects effects) {
     Coverage own = push.report().coverage();
-    crew.known().covers(crew.sender(push), own);
-    List<KnownWorkers.Member> live = crew.all().stream().filter(KnownWorkers.Member::live).toList();
+    KnownWorkers known = crew.known();
+    KnownWorker sender = crew.sender(push);
+    known.covers(sender, own);
+    List<KnownWorker> live = crew.all().stream().filter(KnownWorker::live).toList();
     FlatVector[] delta = {push.delta().vector()};
     FlatVector weighed = sum();
     weighed.fill(0);
     for (Coverage part :
-        parts.of(live.stream().flatMap(m -> Stream.ofNullable(m.coverage())).toList())) {
+        parts.of(live.stream().flatMap(w -> Stream.ofNullable(known.coverage(w))).toList())) {
       if (CoverageParts.has(own, part)) {
-        List<KnownWorkers.Member> covering = live.stream().filter(m -> m.mayCover(part)).toList();
-        double factor =
-            plan.weighsBySpeed() || plan.weighsBySteps()
-                ? crew.weightAmong(covering, push) / crew.weightAmong(live, push)
-                : (double) live.size() / covering.size();
+        List<KnownWorker> covering = live.stream().filter(w -> known.mayCover(w, part)).toList();
+        double factor = crew.weighting().boost(covering, live, push, sender);
         CoverageParts.weightedSum(part, weighed, delta, new double[] {factor});
       }
     }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.estafette.algorithm.server.TwoWorkers.BAD;
 import static org.estafette.algorithm.server.TwoWorkers.GOOD;
 
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.estafette.algorithm.Decision;
@@ -12,6 +11,7 @@ import org.estafette.algorithm.MergedPush;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Pull;
 import org.estafette.algorithm.Refusal;
+import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.outer.LinearOuter;
 import org.estafette.algorithm.outer.Rules;
 import org.estafette.algorithm.outer.StalenessPolicy;
@@ -112,19 +112,19 @@ class LateRoundsTest {
 
   @Test
   void theIdleWorkerThatIsQuickestForTheRoundShouldRepeatIt() {
-    KnownWorkers known = new KnownWorkers();
-    KnownWorkers.Member a = known.add(PeerId.worker(0));
-    KnownWorkers.Member b = known.add(PeerId.worker(1));
-    known.add(PeerId.worker(2)).busySteps = 8;
-    known.measured(a, 1);
-    known.measured(b, 0.5);
-    b.overhead = 1;
-    b.exchange = 1;
-    a.waiting = true;
-    b.waiting = true;
-    List<PeerId> repeating = new ArrayList<>();
-    new LateRounds(known, true).pair(100, (idle, late) -> repeating.add(idle.id));
-    assertThat(repeating).containsExactly(b.id);
+    Policies<AsyncSharing> policies = Policies.asynchronous(TwoWorkers.plan(BUDGET, true));
+    KnownWorker near = measured(policies.workers(), 0, 1, 0);
+    KnownWorker fast = measured(policies.workers(), 1, 0.5, 1);
+    assertThat(policies.sharing().backupAmong(List.of(near, fast), 1)).isSameAs(near);
+    assertThat(policies.sharing().backupAmong(List.of(near, fast), 8)).isSameAs(fast);
+  }
+
+  private static KnownWorker measured(
+      KnownWorkers workers, int slot, double step, double exchange) {
+    KnownWorker worker = workers.add(PeerId.worker(slot));
+    worker.timings.pushed(new RoundReport(1, 1, step, 1, 0), step + exchange);
+    worker.timings.measureLink(worker.round(), step);
+    return worker;
   }
 
   @Test

@@ -1,0 +1,81 @@
+package org.estafette.algorithm.server;
+
+import java.util.List;
+import org.estafette.algorithm.Effects;
+
+/**
+ * Shares steps among workers that do not wait for each other. Some of them run out of work while
+ * others still train, so the policy also says when {@link IdleWorkers} repeat late rounds.
+ */
+abstract sealed class AsyncSharing extends StepSharing
+    permits FirstComeFirstServed, FinishTogether {
+  /** Seconds that any round is allowed on top, so that a hiccup wastes no work. */
+  static final double PATIENCE = 5;
+
+  final SlowWorkers slowWorkers;
+
+  AsyncSharing(KnownWorkers workers, StepBudget budget, SlowWorkers slowWorkers) {
+    super(workers, budget);
+    this.slowWorkers = slowWorkers;
+  }
+
+  @Override
+  final boolean standsBack(KnownWorker worker) {
+    return worker.standing.suspect() && workers.anyTrusted(other -> true);
+  }
+
+  /** Finds work for the idle workers, and sets the timer for the next attempt. */
+  abstract void employ(IdleWorkers idle, double at, Effects effects);
+
+  /** Called when a worker may have been left without work. */
+  void onIdle(IdleWorkers idle, Effects effects) {}
+
+  /** Called when the server has handled an event. */
+  void afterEvent(IdleWorkers idle, double at, Effects effects) {}
+
+  /**
+   * The idle worker that would repeat a round of so many steps.
+   *
+   * @param idle the fastest first
+   */
+  abstract KnownWorker backupAmong(List<KnownWorker> idle, int steps);
+
+  /** The time from which the backup should repeat the holder's round. */
+  abstract double repeatAt(KnownWorker holder, KnownWorker backup, double now);
+
+  /**
+   * The worker's rank in the competition for steps. If it gets none, neither does a worker whose
+   * rank is as high or higher. NaN if it does not compete.
+   */
+  double rank(KnownWorker worker) {
+    return Double.NaN;
+  }
+
+  /** Whether a grace window that holds these answers should stay open for the other's push. */
+  boolean isWorthWaitingFor(KnownWorker other, List<HeldAnswers.Answer> held, double at) {
+    return true;
+  }
+
+  /** Whether {@link #isAbsent} can ever be true. */
+  boolean passesOverWorkers() {
+    return false;
+  }
+
+  /** Whether the worker gets no steps although some are left. */
+  boolean isAbsent(KnownWorker worker) {
+    return false;
+  }
+
+  /**
+   * When a round has taken twice as long as it should over the backup's link, and some seconds
+   * more.
+   *
+   * @param standard whose speed the round should have
+   * @param fallback whose speed counts if that one is unknown
+   */
+  static double overdueAt(Round round, KnownWorker backup, Timings standard, Timings fallback) {
+    Timings known = standard.speedKnown() ? standard : fallback;
+    double training = known.speedKnown() ? round.steps() * known.secondsPerStep() : 0;
+    return round.assignedAt() + 2 * (training + Math.max(0, backup.timings.overhead())) + PATIENCE;
+  }
+}

@@ -1,0 +1,141 @@
+package org.estafette.algorithm.server;
+
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import org.estafette.algorithm.Effects;
+import org.estafette.algorithm.pace.GraceWindow;
+
+/**
+ * Gives each step of a shared shard to whoever would deliver it first, so that all workers finish
+ * together. A slow worker may get none, and a round is repeated as soon as an idle worker can be
+ * seen to be quicker.
+ */
+final class FinishTogether extends AsyncSharing {
+  /** Measured times vary, so a repetition must promise to be that much quicker. */
+  private static final double MARGIN = 1.25;
+
+  private static final double SHORTEST_TIMER = 0.01;
+
+  private final Deliveries deliveries;
+  private final GraceWindow grace;
+
+  FinishTogether(ServerPlan plan, KnownWorkers workers, SharedSteps budget) {
+    super(
+        workers, budget, new SlowWorkers(plan.localSteps(), workers, !plan.localSteps().usesAll()));
+    this.deliveries = new Deliveries(workers);
+    this.grace = plan.grace();
+  }
+
+  @Override
+  boolean isEligible(KnownWorker worker, double at) {
+    return super.isEligible(worker, at) && !slowWorkers.waits(worker, at);
+  }
+
+  @Override
+  int grant(KnownWorker worker, int wanted, double at) {
+    int steps = super.grant(worker, wanted, at);
+    // One slow round must not rule a worker out. If it stays slow, its steps are repeated.
+    boolean secondChance = worker.participation.aside() && !worker.rating.tried();
+    return secondChance ? steps : deliveries.stepsFor(worker, steps, leftFor(worker), false, at);
+  }
+
+  @Override
+  int grantOverlapped(KnownWorker worker, int wanted, double at) {
+    return worker.timings.predictable()
+        ? deliveries.stepsFor(worker, wanted, leftFor(worker), true, at)
+        : super.grantOverlapped(worker, wanted, at);
+  }
+
+  @Override
+  void onRestart(KnownWorker worker) {
+    slowWorkers.startsAnew(worker);
+  }
+
+  /** Any event may change who would deliver the steps first. */
+  @Override
+  void afterEvent(IdleWorkers idle, double at, Effects effects) {
+    idle.employ(at, effects);
+  }
+
+  /**
+   * A worker may get nothing because others should be quicker, so the timer checks that they are.
+   */
+  @Override
+  void employ(IdleWorkers idle, double at, Effects effects) {
+    idle.wake(at, effects);
+    double seconds = Double.POSITIVE_INFINITY;
+    for (KnownWorker w : workers.all()) {
+      if (w.waiting() && leftFor(w) > 0) {
+        double round = w.timings.roundSeconds(1);
+        seconds = Math.min(seconds, round < PATIENCE ? round : PATIENCE);
+      }
+    }
+    double untilLate = idle.repeatLateRounds(at, effects);
+    idle.lookAgainIn(Math.max(SHORTEST_TIMER, Math.min(seconds, untilLate)), effects);
+  }
+
+  @Override
+  KnownWorker backupAmong(List<KnownWorker> idle, int steps) {
+    return Collections.min(idle, Comparator.comparingDouble(w -> w.timings.roundSeconds(steps)));
+  }
+
+  @Override
+  double repeatAt(KnownWorker holder, KnownWorker backup, double now) {
+    double late = lateAt(holder, backup, now);
+    // A round is repeated only once, so it is kept for a quicker worker that is still busy.
+    return late > now || !deliveries.anotherIsSooner(backup, holder, now) ? late : now + PATIENCE;
+  }
+
+  private double lateAt(KnownWorker holder, KnownWorker backup, double now) {
+    Round round = holder.round();
+    double again = MARGIN * backup.timings.roundSeconds(round.steps());
+    if (now + again < Deliveries.due(holder)) {
+      return now;
+    }
+    return holder.timings.predictable() || Double.isNaN(again)
+        ? overdueAt(round, backup, backup.timings, holder.timings)
+        : round.assignedAt() + again;
+  }
+
+  /** If one worker's step would come too late, so would a slower one's. */
+  @Override
+  double rank(KnownWorker worker) {
+    return worker.participation.aside() || worker.standing.suspect()
+        ? Double.NaN
+        : worker.timings.roundSeconds(1);
+  }
+
+  /**
+   * Steps that a worker does not take while it waits must be made up for by others. So a window
+   * that is a share of a round lets no worker wait for more than that share of its own round, or of
+   * the steps that it waits for. A push that is overdue by as much is not expected any more.
+   */
+  @Override
+  boolean isWorthWaitingFor(KnownWorker other, List<HeldAnswers.Answer> held, double at) {
+    if (grace.share() == 0) {
+      return true;
+    }
+    int steps = other.assignedSteps();
+    double arrives = at + Math.abs(other.timings.expectedArrival(steps) - at);
+    for (HeldAnswers.Answer answer : held) {
+      KnownWorker w = answer.worker();
+      double round = Math.min(w.timings.cycle(), w.timings.roundSeconds(steps));
+      if (w.participation.active()
+          && arrives - w.timings.pushedAt() > grace.seconds(round) + HeldAnswers.TIE) {
+        return false;
+      }
+    }
+    return other.participation.active();
+  }
+
+  @Override
+  boolean passesOverWorkers() {
+    return true;
+  }
+
+  @Override
+  boolean isAbsent(KnownWorker worker) {
+    return worker.waiting() && budget.available();
+  }
+}

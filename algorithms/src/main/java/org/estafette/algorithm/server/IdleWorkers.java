@@ -1,0 +1,128 @@
+package org.estafette.algorithm.server;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.estafette.algorithm.Assignment;
+import org.estafette.algorithm.Effects;
+
+/**
+ * Finds work for the waiting workers of an asynchronous server: steps that have come back, or the
+ * rounds that hold up the end of a run, like the backup tasks of MapReduce. The {@link
+ * AsyncSharing} says when.
+ */
+final class IdleWorkers {
+  static final String TIMER = "late";
+
+  private final AbstractServer server;
+  private final AsyncSharing sharing;
+  private boolean timerSet;
+
+  IdleWorkers(AbstractServer server, AsyncSharing sharing) {
+    this.server = server;
+    this.sharing = sharing;
+  }
+
+  void onTimer(double at, Effects effects) {
+    timerSet = false;
+    employ(at, effects);
+  }
+
+  /** Lets the policy look for work, unless the run is over. */
+  void employ(double at, Effects effects) {
+    if (!server.finished() && !server.budget.exhausted()) {
+      sharing.employ(this, at, effects);
+    }
+  }
+
+  /** Offers the unassigned steps to the workers that wait. */
+  void wake(double at, Effects effects) {
+    if (server.finished()) {
+      return;
+    }
+    // Asking costs a pass over all workers, so those that rank behind a loser are not asked.
+    double loser = Double.POSITIVE_INFINITY;
+    for (KnownWorker w : server.workers.all()) {
+      if (w.waiting() && sharing.leftFor(w) > 0) {
+        double rank = sharing.rank(w);
+        Assignment round = rank >= loser ? null : server.scheduler.next(w, at);
+        if (round != null) {
+          send(w, round, effects);
+          loser = Double.POSITIVE_INFINITY;
+        } else if (rank < loser) {
+          loser = rank;
+        }
+      }
+    }
+  }
+
+  /**
+   * Once all steps are assigned, pairs the workers that are late with idle ones.
+   *
+   * @return seconds until the next round is late; infinite if there is none, or nobody to repeat it
+   */
+  double repeatLateRounds(double now, Effects effects) {
+    if (!server.budget.nearsItsEnd()) {
+      return Double.POSITIVE_INFINITY;
+    }
+    List<KnownWorker> idle =
+        server.workers.all().stream()
+            .filter(w -> w.waiting() && !w.standing.suspect())
+            .sorted(
+                Comparator.comparingDouble(w -> w.timings.secondsPerStep() + w.timings.overhead()))
+            .collect(Collectors.toCollection(ArrayList::new));
+    Map<Integer, KnownWorker> bySteps = new HashMap<>();
+    double next = Double.POSITIVE_INFINITY;
+    for (KnownWorker holder : server.workers.all()) {
+      if (idle.isEmpty()) {
+        break;
+      }
+      if (holder.training() && holder.rival() == null) {
+        KnownWorker backup =
+            bySteps.computeIfAbsent(
+                holder.assignedSteps(), steps -> sharing.backupAmong(idle, steps));
+        double repeatAt = sharing.repeatAt(holder, backup, now);
+        if (repeatAt > now) {
+          next = Math.min(next, repeatAt);
+        } else {
+          idle.remove(backup);
+          bySteps.clear();
+          send(backup, server.scheduler.repeat(backup, holder, now), effects);
+        }
+      }
+    }
+    return idle.isEmpty() ? Double.POSITIVE_INFINITY : next - now;
+  }
+
+  private void send(KnownWorker worker, Assignment round, Effects effects) {
+    server.answer(
+        worker, worker.receipts.lastSequence(), worker.receipts.lastOutcome(), round, effects);
+  }
+
+  /** Sets the timer, unless the time is infinite. */
+  void lookAgainIn(double seconds, Effects effects) {
+    if (Double.isFinite(seconds)) {
+      timerSet = true;
+      effects.setTimer(TIMER, seconds);
+    }
+  }
+
+  void cancelTimer(Effects effects) {
+    if (timerSet) {
+      timerSet = false;
+      effects.cancelTimer(TIMER);
+    }
+  }
+
+  boolean timerSet() {
+    return timerSet;
+  }
+
+  /** Says whether the timer has outlasted a restart. */
+  void restoreTimer(boolean set) {
+    timerSet = set;
+  }
+}

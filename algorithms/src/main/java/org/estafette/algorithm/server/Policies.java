@@ -1,0 +1,59 @@
+package org.estafette.algorithm.server;
+
+import org.estafette.algorithm.outer.PhasedOuter;
+import org.estafette.algorithm.pace.ShardChoice;
+import org.estafette.algorithm.train.ScaledRate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The policies of a server, and the workers that they look at. They are chosen here, once, so that
+ * the server does not ask what kind of run it serves.
+ *
+ * @param budget which steps a round gets
+ * @param sharing how many of the last steps each worker gets
+ * @param weighting how much a push counts
+ */
+record Policies<S extends StepSharing>(
+    KnownWorkers workers, StepBudget budget, S sharing, PushWeighting weighting) {
+
+  static Policies<AsyncSharing> asynchronous(ServerPlan plan) {
+    KnownWorkers workers = new KnownWorkers();
+    StepBudget budget = budgetOf(plan, workers);
+    AsyncSharing sharing =
+        switch (budget) {
+          case OwnSteps own -> new FirstComeFirstServed(plan.localSteps(), workers, own);
+          case SharedSteps shared -> new FinishTogether(plan, workers, shared);
+        };
+    PushWeighting weighting = weightingOf(plan, workers);
+    if (weighting instanceof PushWeighting.BySpeed && plan.rate() instanceof ScaledRate rate) {
+      weighting =
+          new PushWeighting.ByShareOfSteps(workers.active, budget, sharing.slowWorkers, rate);
+    }
+    return new Policies<>(workers, budget, sharing, weighting);
+  }
+
+  /**
+   * @param phased the outer optimizer, if a round takes several exchanges
+   */
+  static Policies<SyncSharing> synchronous(ServerPlan plan, @Nullable PhasedOuter phased) {
+    KnownWorkers workers = new KnownWorkers();
+    StepBudget budget = budgetOf(plan, workers);
+    return new Policies<>(
+        workers, budget, new SyncSharing(workers, budget, phased), weightingOf(plan, workers));
+  }
+
+  private static StepBudget budgetOf(ServerPlan plan, KnownWorkers workers) {
+    return plan.shards() instanceof ShardChoice.Shared
+        ? new SharedSteps(plan, workers)
+        : new OwnSteps(plan, workers);
+  }
+
+  private static PushWeighting weightingOf(ServerPlan plan, KnownWorkers workers) {
+    if (Double.compare(plan.weight(), ServerPlan.BY_SPEED) == 0) {
+      return new PushWeighting.BySpeed(workers.active);
+    }
+    return plan.weight() == ServerPlan.BY_STEPS
+        ? new PushWeighting.BySteps(workers.active)
+        : new PushWeighting.Fixed(plan.weight());
+  }
+}

@@ -1,0 +1,48 @@
+package org.estafette.algorithm.server;
+
+import org.estafette.algorithm.train.TrainOrder;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A worker's round, as the server has assigned it.
+ *
+ * @param start where the steps begin in the shard
+ * @param stride the steps that all workers were expected to take for each of these
+ * @param rate the mean learning rate; NaN if the size of the push need not follow it
+ * @param doneBefore the steps that were in the model at the assignment
+ * @param assignedAt when the round was first sent
+ * @param prefetched whether it was assigned together with the round before
+ * @param overlaps whether the worker's rounds overlap its exchanges from this one on
+ * @param fixedOrder what a worker that asks again gets; null if the round may then move to the
+ *     schedule's current position
+ */
+record Round(
+    int steps,
+    int shard,
+    long start,
+    double stride,
+    double rate,
+    long doneBefore,
+    double assignedAt,
+    boolean prefetched,
+    boolean overlaps,
+    @Nullable TrainOrder fixedOrder) {
+  static final int NO_SHARD = -1;
+
+  /** Stands for the latest round of a worker that has had none. */
+  static final Round NONE = new Round(0, NO_SHARD, 0, 1, Double.NaN, 0, 0, false, false, null);
+
+  Round withoutRate() {
+    return new Round(
+        steps,
+        shard,
+        start,
+        stride,
+        Double.NaN,
+        doneBefore,
+        assignedAt,
+        prefetched,
+        overlaps,
+        fixedOrder);
+  }
+}

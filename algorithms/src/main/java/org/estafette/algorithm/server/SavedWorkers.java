@@ -1,0 +1,175 @@
+package org.estafette.algorithm.server;
+
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.server.Activity.Gone;
+import org.estafette.algorithm.server.Activity.Training;
+import org.estafette.algorithm.server.Activity.Unanswered;
+import org.estafette.algorithm.server.Activity.Voided;
+import org.estafette.algorithm.server.Activity.Waiting;
+import org.estafette.memory.Coverage;
+import org.estafette.memory.CoverageBytes;
+
+/** Translates between a server's workers and the flat records in which they are stored. */
+final class SavedWorkers {
+  private final KnownWorkers workers;
+
+  SavedWorkers(KnownWorkers workers) {
+    this.workers = workers;
+  }
+
+  /** What a server that takes over needs to know. */
+  List<WorkerRecord> records() {
+    return workers.all().stream()
+        .map(this::recordOf)
+        .collect(Collectors.toCollection(ArrayList::new));
+  }
+
+  private WorkerRecord recordOf(KnownWorker w) {
+    Coverage coverage = workers.coverage(w);
+    return new WorkerRecord(
+        w.id().slot(),
+        w.receipts.incarnation(),
+        w.receipts.lastSequence(),
+        w.roundNumber(),
+        w.timings.secondsPerStep(),
+        w.timings.overhead(),
+        w.live(),
+        w.waiting(),
+        w.isBackup() ? 0 : w.assignedSteps(),
+        w.shard(),
+        w.timings.sentAt(),
+        w.receipts.appliedIncarnation(),
+        w.receipts.applied(),
+        w.timings.warmingUp(),
+        coverage == null || coverage.isAll()
+            ? null
+            : Base64.getEncoder().encodeToString(CoverageBytes.write(coverage)));
+  }
+
+  /** Replaces all workers by those of the state. */
+  void restore(ServerState saved) {
+    Map<Integer, Long> starts = new HashMap<>();
+    saved.open().forEach(open -> starts.put(open.slot(), open.start()));
+    workers.clear();
+    for (WorkerRecord r : saved.workers()) {
+      KnownWorker worker = workers.add(PeerId.worker(r.slot()));
+      worker.restore(
+          activityOf(r), roundOf(r, starts.getOrDefault(r.slot(), 0L), saved.localSteps()));
+      worker.skipRoundsTo(r.round());
+      worker.receipts.restore(r);
+      worker.timings.restore(r);
+      if (r.coverage() != null) {
+        workers.covers(worker, CoverageBytes.read(Base64.getDecoder().decode(r.coverage())));
+      } else if (r.applied() != 0) {
+        workers.covers(worker, Coverage.ALL);
+      }
+    }
+  }
+
+  private static Activity activityOf(WorkerRecord r) {
+    if (r.busySteps() > 0) {
+      return new Training(null, null);
+    }
+    if (!r.live()) {
+      return new Gone(null);
+    }
+    // A live worker that neither waits nor has assigned steps is in a round that will not count.
+    return r.waiting() ? new Waiting(null) : Voided.ON_PROBATION;
+  }
+
+  private static Round roundOf(WorkerRecord r, long start, long done) {
+    int shard = r.round() > 0 || r.busySteps() > 0 ? r.busyShard() : Round.NO_SHARD;
+    return new Round(
+        r.busySteps(), shard, start, 1, Double.NaN, done, r.assignedAt(), false, false, null);
+  }
+
+  /** What a simulation needs beyond the {@link #records}. */
+  List<ScheduleState.Worker> details() {
+    return workers.all().stream().map(SavedWorkers::detailsOf).toList();
+  }
+
+  private static ScheduleState.Worker detailsOf(KnownWorker w) {
+    KnownWorker rival = w.rival();
+    Round round = w.round();
+    return new ScheduleState.Worker(
+        w.id().slot(),
+        rival == null ? OpenSteps.NOBODY : rival.id().slot(),
+        w.participation.aside(),
+        w.participation.passedOver(),
+        w.timings.overlap.last(),
+        w.timings.overlap.seconds(),
+        w.timings.exchange(),
+        w.timings.predictable(),
+        w.rating.tried(),
+        w.rating.unused(),
+        w.rating.rate(),
+        w.rating.othersRate(),
+        w.assignedSteps(),
+        round.start(),
+        round.stride(),
+        round.rate(),
+        round.doneBefore(),
+        round.assignedAt(),
+        w.timings.pushedAt(),
+        w.isBackup(),
+        w.activity().voided() == Voided.OVERTAKEN,
+        w.activity().voided() == Voided.ON_PROBATION,
+        round.overlaps(),
+        w.training() ? round.fixedOrder() : null);
+  }
+
+  /** Completes the workers that were just restored. */
+  void restoreDetails(List<ScheduleState.Worker> details) {
+    for (ScheduleState.Worker d : details) {
+      KnownWorker worker = inSlot(d.slot());
+      Round round =
+          new Round(
+              d.busySteps(),
+              worker.round().shard(),
+              d.busyStart(),
+              d.busyStride(),
+              d.busyRate(),
+              d.doneAtAssignment(),
+              d.busySince(),
+              false,
+              d.overlaps(),
+              d.order());
+      worker.restore(exactActivity(worker, d), round);
+      worker.participation.setAside(d.aside());
+      worker.participation.passOver(d.passedOver());
+      worker.timings.restore(d);
+      worker.rating.restore(d);
+    }
+    for (ScheduleState.Worker d : details) {
+      if (d.repeats()) {
+        inSlot(d.slot()).backUp(inSlot(d.rival()));
+      }
+    }
+  }
+
+  private static Activity exactActivity(KnownWorker worker, ScheduleState.Worker d) {
+    if (d.busySteps() > 0) {
+      return new Training(null, null);
+    }
+    Voided voided =
+        d.overtaken() ? Voided.OVERTAKEN : d.quarantinedRound() ? Voided.ON_PROBATION : null;
+    if (!worker.live()) {
+      return new Gone(voided);
+    }
+    if (worker.waiting()) {
+      return new Waiting(voided);
+    }
+    return voided == null ? new Unanswered(null) : voided;
+  }
+
+  private KnownWorker inSlot(int slot) {
+    return Objects.requireNonNull(workers.find(PeerId.worker(slot)));
+  }
+}

@@ -1,0 +1,170 @@
+package org.estafette.algorithm.server;
+
+import java.util.function.DoubleConsumer;
+import org.estafette.algorithm.Pull;
+import org.estafette.algorithm.RoundReport;
+
+/** What a server has measured of one worker's steps and link. All times are in seconds. */
+final class Timings {
+  final OverlapEstimator overlap = new OverlapEstimator();
+
+  private final DoubleConsumer speedChanged;
+  private double secondsPerStep = Double.NaN;
+  private double overhead;
+  private double exchange;
+  private double sentAt;
+  private double pushedAt;
+  private boolean predictable;
+  private boolean warmingUp;
+
+  /**
+   * @param speedChanged is given the former speed after each change
+   */
+  Timings(DoubleConsumer speedChanged) {
+    this.speedChanged = speedChanged;
+  }
+
+  /** Records a pull. The speed that it claims counts only until one is known. */
+  void pulled(Pull pull) {
+    if (!speedKnown()) {
+      measuredStep(pull.secondsPerStep());
+    }
+    warmingUp = !pull.codecs().isEmpty();
+    getsWholeModel();
+  }
+
+  /** Records that the next answer brings whole parameters, which take an unknown time. */
+  void getsWholeModel() {
+    predictable = false;
+  }
+
+  /** Starts the clock of a round, also of one that is sent again. */
+  void sent(double at) {
+    sentAt = at;
+  }
+
+  /** Records an accepted push. */
+  void pushed(RoundReport report, double at) {
+    measuredStep(report.secondsPerStep());
+    pushedAt = at;
+  }
+
+  /** Measures the link by the round that was just pushed, whose steps took {@code training}. */
+  void measureLink(Round round, double training) {
+    if (warmingUp) {
+      warmingUp = false;
+      return;
+    }
+    double cycle = cycle();
+    double beyondSteps = Math.max(0, cycle - training);
+    overlap.measured(cycle, training, round.overlaps());
+    overhead = round.overlaps() ? cycle - training : beyondSteps;
+    if (round.prefetched()) {
+      exchange = OverlapEstimator.waited(cycle, training) ? cycle : Math.min(exchange, cycle);
+    } else {
+      exchange = beyondSteps;
+    }
+    predictable = true;
+  }
+
+  /** Forgets the speeds of steps and link. */
+  void forget() {
+    changeStep(Double.NaN);
+    overhead = 0;
+    exchange = 0;
+    overlap.restore(0, 0);
+  }
+
+  private void measuredStep(double seconds) {
+    if (seconds > 0 && seconds != secondsPerStep) {
+      changeStep(seconds);
+    }
+  }
+
+  private void changeStep(double seconds) {
+    double before = speed();
+    secondsPerStep = seconds;
+    speedChanged.accept(before);
+  }
+
+  boolean speedKnown() {
+    return !Double.isNaN(secondsPerStep);
+  }
+
+  /** The time of a step; NaN if it is unknown, as are all speeds and forecasts then. */
+  double secondsPerStep() {
+    return secondsPerStep;
+  }
+
+  /** Steps per second. */
+  double speed() {
+    return 1 / secondsPerStep;
+  }
+
+  /** What the latest round took beyond its steps; negative if the worker began it early. */
+  double overhead() {
+    return overhead;
+  }
+
+  /** What an exchange adds to a round that does not hide it. */
+  double exchange() {
+    return exchange;
+  }
+
+  double sentAt() {
+    return sentAt;
+  }
+
+  double pushedAt() {
+    return pushedAt;
+  }
+
+  /** The time from sending a round to its push, until the next round is sent. */
+  double cycle() {
+    return pushedAt - sentAt;
+  }
+
+  /** Whether speed and link are measured, and no whole model holds the round up. */
+  boolean predictable() {
+    return predictable;
+  }
+
+  /**
+   * Whether the round began with whole parameters while later answers are encoded, so that it says
+   * nothing about the link.
+   */
+  boolean warmingUp() {
+    return warmingUp;
+  }
+
+  /** When the push of the round that was last sent should arrive, if that has so many steps. */
+  double expectedArrival(int steps) {
+    return sentAt + steps * secondsPerStep + overhead;
+  }
+
+  /** The time from the assignment of so many steps to their push, with a wait for the exchange. */
+  double roundSeconds(int steps) {
+    return roundSeconds(steps, false);
+  }
+
+  double roundSeconds(int steps, boolean overlapping) {
+    double training = steps * secondsPerStep;
+    return overlapping ? Math.max(training, exchange) : training + exchange;
+  }
+
+  void restore(WorkerRecord saved) {
+    changeStep(saved.secondsPerStep());
+    overhead = saved.overhead();
+    exchange = Math.max(0, saved.overhead());
+    sentAt = saved.assignedAt();
+    warmingUp = saved.begins();
+    predictable = saved.applied() != 0 && !saved.begins();
+  }
+
+  void restore(ScheduleState.Worker saved) {
+    overlap.restore(saved.lastOverlap(), saved.overlapSeconds());
+    exchange = saved.exchange();
+    pushedAt = saved.pushedAt();
+    predictable = saved.predictable();
+  }
+}
