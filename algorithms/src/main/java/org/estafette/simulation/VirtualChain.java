@@ -12,7 +12,6 @@ import java.util.PriorityQueue;
 import org.estafette.algorithm.Packet;
 import org.estafette.algorithm.PacketSender;
 import org.estafette.algorithm.stage.ChainLink;
-import org.estafette.algorithm.stage.ChainLostException;
 import org.estafette.algorithm.stage.ChainPlan;
 import org.estafette.algorithm.stage.Operation;
 import org.estafette.algorithm.stage.Stage;
@@ -59,7 +58,6 @@ public final class VirtualChain implements ChainLink {
 
   private double now;
   private long sequence;
-  private @Nullable String lost;
 
   /** A chain in which nothing takes any time. */
   public VirtualChain(ChainPlan plan, Stages stages) {
@@ -126,11 +124,6 @@ public final class VirtualChain implements ChainLink {
     members.get(stage).slowdowns.add(from, until, factor);
   }
 
-  /** Loses a stage, so that the driver fails when it next waits. */
-  public void kill(int stage) {
-    lost = "stage " + stage + " (" + plan.stages().get(stage).layers() + ") was killed";
-  }
-
   /** The number of payloads that have not been closed. */
   public int outstanding() {
     return pools.values().stream().mapToInt(VectorPool::outstanding).sum();
@@ -169,9 +162,6 @@ public final class VirtualChain implements ChainLink {
    */
   @Override
   public Received receive() {
-    if (lost != null) {
-      throw new ChainLostException(lost);
-    }
     for (Event event = queue.poll(); event != null; event = queue.poll()) {
       now = event.time();
       Packet packet = event.packet();

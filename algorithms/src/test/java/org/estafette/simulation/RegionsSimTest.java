@@ -128,7 +128,7 @@ class RegionsSimTest {
           new RegionServer(
               new LocalSgdWorker(1, 20, Double.NaN),
               server(new LocalSteps.Fixed(STEPS), Long.MAX_VALUE, 3, 0.5),
-              new RegionServer.Plan(PUSHES, 0.25, new int[] {slot, slot + 2, slot + 4}));
+              new RegionServer.Plan(PUSHES, 0.25, new int[] {slot, slot + 2, slot + 4}, false));
       return new SimulatedWorkerParts<>(
           flushDuringExchange ? new Flushed(region) : region, trainer(), StepTime.constant(1));
     }

@@ -1,14 +1,12 @@
 package org.estafette.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.estafette.algorithm.model.LayerRange;
-import org.estafette.algorithm.stage.ChainLostException;
 import org.estafette.algorithm.stage.ChainPlan;
 import org.estafette.algorithm.stage.ChainTrainer;
 import org.estafette.algorithm.stage.Flush;
@@ -114,12 +112,5 @@ class VirtualChainTest {
     assertThat(step(2, 1, false, INSTANT, chain -> chain.slow(0, 1.5, 3.5, frozen)).seconds())
         .as("while it waits anyway")
         .isEqualTo(6);
-  }
-
-  @Test
-  void aKilledStageShouldEndTheChain() {
-    assertThatThrownBy(() -> step(2, 1, false, INSTANT, chain -> chain.kill(1)))
-        .isInstanceOf(ChainLostException.class)
-        .hasMessageContaining("stage 1");
   }
 }

@@ -167,11 +167,6 @@ public final class ExampleDataset implements CountedValidation, CountedEpochs, R
     return examples;
   }
 
-  /** Tokens of a sequence, T. */
-  public int sequenceLength() {
-    return length;
-  }
-
   /** The most tokens that examples take of a sequence; the rest of it is always padding. */
   public int filledLength() {
     return Math.max(limit, longest);

@@ -96,11 +96,6 @@ public final class TableDataset implements CountedValidation, IndexedDataset {
     return present.get(shard).get(column);
   }
 
-  /** Whether any training row at this node has a value in that column of the schema. */
-  public boolean has(int column) {
-    return present.stream().anyMatch(filled -> filled.get(column));
-  }
-
   @Override
   public int shards() {
     return shards.count();

@@ -1,10 +1,8 @@
 package org.estafette.algorithm.data;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -80,7 +78,6 @@ public final class TableSchema {
   private final List<Modality> modalities;
   private final String label;
   private final List<String> classes;
-  private final Map<String, Integer> numbers = new HashMap<>();
   private final int[] offsets;
 
   /**
@@ -107,7 +104,6 @@ public final class TableSchema {
     checkDistinct("class", classes);
     offsets = new int[columns.size() + 1];
     for (int c = 0; c < columns.size(); c++) {
-      numbers.put(columns.get(c).name(), c);
       offsets[c + 1] = Math.addExact(offsets[c], columns.get(c).width());
     }
     modalities = completed(groups);
@@ -165,11 +161,6 @@ public final class TableSchema {
     return columns;
   }
 
-  /** The number of the column with that name, or −1. */
-  public int indexOf(String name) {
-    return numbers.getOrDefault(name, -1);
-  }
-
   /** The place of a column's first feature in a row. */
   public int offset(int column) {
     return offsets[column];
@@ -183,11 +174,6 @@ public final class TableSchema {
   /** The modalities. Every column is in exactly one. */
   public List<Modality> modalities() {
     return modalities;
-  }
-
-  /** The name of the column that is predicted. */
-  public String label() {
-    return label;
   }
 
   /** The values of the label. */

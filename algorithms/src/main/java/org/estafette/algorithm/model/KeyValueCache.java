@@ -36,14 +36,8 @@ public final class KeyValueCache implements AutoCloseable {
    * Allocates room for one sequence.
    *
    * @param shape of the attention to the maximum number of tokens
-   * @throws org.estafette.device.DeviceMemoryException if the device has too little memory
-   */
-  public KeyValueCache(Device device, AttentionShape shape, int layers) {
-    this(device, shape, layers, Integer.MAX_VALUE, 1);
-  }
-
-  /**
    * @param shortTexts see {@link DecoderConfig#shortTexts}
+   * @throws org.estafette.device.DeviceMemoryException if the device has too little memory
    */
   KeyValueCache(Device device, AttentionShape shape, int layers, int shortTexts, int texts) {
     this.texts = texts;

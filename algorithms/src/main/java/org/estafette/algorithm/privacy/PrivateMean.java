@@ -1,7 +1,6 @@
 package org.estafette.algorithm.privacy;
 
 import java.util.Arrays;
-import java.util.List;
 import org.estafette.algorithm.privacy.PrivacyAccount.Rounds;
 import org.estafette.algorithm.random.KeyStream;
 import org.estafette.algorithm.random.KeyedNoise;
@@ -38,11 +37,6 @@ public final class PrivateMean implements Aggregation {
       int workers,
       int shards,
       boolean masked) {
-    /** For workers that each have their own data, and send their pushes openly. */
-    public Plan(
-        double epsilon, double delta, double clip, double noise, double sampling, int workers) {
-      this(epsilon, delta, clip, noise, sampling, workers, workers, false);
-    }
 
     /** This plan with other noise. */
     public Plan withNoise(double other) {
@@ -83,11 +77,6 @@ public final class PrivateMean implements Aggregation {
   private final int[] candidates;
 
   private long round;
-
-  /** Creates the rule for a run that has spent nothing yet. */
-  public PrivateMean(Plan plan, Layout layout, byte[] key) {
-    this(plan, new PrivacyAccount(List.of()), layout, key);
-  }
 
   /**
    * Creates the rule; whoever knows the key can remove the noise.

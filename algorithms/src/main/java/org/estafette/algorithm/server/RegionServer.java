@@ -82,10 +82,6 @@ public final class RegionServer implements ServerWorker {
    *     then tells a replacement how far into the data its predecessors have got
    */
   public record Plan(int pushes, double merge, int[] shards, boolean continues) {
-    /** For a region that begins at the start of its shards. */
-    public Plan(int pushes, double merge, int[] shards) {
-      this(pushes, merge, shards, false);
-    }
 
     /** Checks the numbers. */
     public Plan {

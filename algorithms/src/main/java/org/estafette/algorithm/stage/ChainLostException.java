@@ -10,9 +10,4 @@ public final class ChainLostException extends RuntimeException {
   public ChainLostException(String message) {
     super(message);
   }
-
-  /** With the failure that caused the loss. */
-  public ChainLostException(String message, Throwable cause) {
-    super(message, cause);
-  }
 }

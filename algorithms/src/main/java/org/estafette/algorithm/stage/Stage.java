@@ -43,16 +43,6 @@ public final class Stage implements AutoCloseable {
     return plan;
   }
 
-  /** Its place in the plan, from 0. */
-  public int index() {
-    return index;
-  }
-
-  /** Whether it has begun a round of training and not yet ended it. */
-  public boolean training() {
-    return round.active();
-  }
-
   /**
    * Takes a packet over. Those of another chain or an earlier round are dropped, and pieces of
    * vectors are answered at once.

@@ -23,11 +23,6 @@ public record StageNeeds(int slots, int stashes, boolean recomputes, boolean las
         last);
   }
 
-  /** The needs with less memory and more computing, where that saves anything. */
-  StageNeeds recomputing() {
-    return new StageNeeds(slots, stashes, recomputes || slots > 1, last);
-  }
-
   /** The slots that its {@link StageModel} must have. */
   public int modelSlots() {
     return recomputes ? 1 : slots;

@@ -54,10 +54,6 @@ final class StageRound implements AutoCloseable {
     this.common = new CommonStep(plan, stage, work, post);
   }
 
-  boolean active() {
-    return begin != null && !ended;
-  }
-
   /** Handles a message from a host that may send it, and returns whether the packet is kept. */
   boolean receive(int host, ChainMessage message, Packet packet) {
     Boundary after = inFlight.after;

@@ -3,6 +3,7 @@ package org.estafette.algorithm.privacy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import java.util.List;
 import org.estafette.algorithm.random.KeyedNoise;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float64Vector;
@@ -14,7 +15,11 @@ class PrivateMeanTest {
   private static final byte[] KEY = new byte[KeyedNoise.KEY_BYTES];
 
   private static PrivateMean mean(double clip, double noise, double sampling) {
-    return new PrivateMean(new PrivateMean.Plan(8, 1e-5, clip, noise, sampling, 10), LAYOUT, KEY);
+    return new PrivateMean(
+        new PrivateMean.Plan(8, 1e-5, clip, noise, sampling, 10, 10, false),
+        new PrivacyAccount(List.of()),
+        LAYOUT,
+        KEY);
   }
 
   private static Float64Vector of(double value) {

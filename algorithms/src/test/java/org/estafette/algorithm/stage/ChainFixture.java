@@ -165,7 +165,10 @@ final class ChainFixture implements Dataset, AutoCloseable {
       List<Layout> layouts = new ArrayList<>();
       for (int s = 0; s < stages; s++) {
         StageNeeds least = StageNeeds.of(schedule, plan.position(s));
-        StageNeeds needs = recompute ? least.recomputing() : least;
+        StageNeeds needs =
+            recompute && least.slots() > 1
+                ? new StageNeeds(least.slots(), least.stashes(), true, least.last())
+                : least;
         StageModel model =
             parts.create(plan.stages().get(s).layers(), microBatch, needs.modelSlots());
         layouts.add(model.layout());

@@ -221,7 +221,8 @@ class TableProviderTest {
     options.put("table.schema", describe(file(CLEAN)).json(false));
 
     TableDataset site = open(file("dose,outcome\n1,ill\n2,well\n3,ill"));
-    assertThat(List.of(site.has(0), site.has(1), site.has(2))).containsExactly(false, true, false);
+    assertThat(List.of(site.has(0, 0), site.has(0, 1), site.has(0, 2)))
+        .containsExactly(false, true, false);
     assertThatThrownBy(() -> open(file("dose,pulse,outcome\n1,60,ill\n2,70,well")))
         .hasMessageContaining("the run has no column \"pulse\"");
     assertThatThrownBy(() -> open(file("town,outcome\nZürich,ill\nBern,well")))

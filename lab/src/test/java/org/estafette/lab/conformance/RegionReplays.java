@@ -138,7 +138,10 @@ final class RegionReplays {
           new LinearOuter(delayedNesterov(e.get("regional")), length, Precision.FLOAT64);
       RegionServer.Plan exchange =
           new RegionServer.Plan(
-              e.get("forward_after").asInt(), e.get("merge_weight").asDouble(), new int[] {0});
+              e.get("forward_after").asInt(),
+              e.get("merge_weight").asDouble(),
+              new int[] {0},
+              false);
       ParameterServer own =
           new ParameterServer(plan(1, GraceWindow.NONE), Float64Vector.zeros(length), outer);
       LocalSgdWorker worker = new LocalSgdWorker(1, Double.POSITIVE_INFINITY, 1);

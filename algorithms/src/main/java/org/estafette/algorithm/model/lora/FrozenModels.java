@@ -14,14 +14,6 @@ public final class FrozenModels {
   private FrozenModels() {}
 
   /**
-   * Whether a model cannot compute on stored weights, as a user's own cannot. It then takes {@link
-   * FrozenBase#widened}, and a merged copy of that for each instance.
-   */
-  static boolean needsWidening(LanguageModel base) {
-    return !(base instanceof Decoder);
-  }
-
-  /**
    * A model whose parameters are the adapters alone. It allocates nothing on the device yet.
    *
    * @param base is closed with the result

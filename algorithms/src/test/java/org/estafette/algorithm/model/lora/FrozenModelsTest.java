@@ -306,13 +306,6 @@ class FrozenModelsTest {
   }
 
   @Test
-  void onlyAUsersOwnModelShouldNeedWidening() {
-    assertThat(FrozenModels.needsWidening(LLAMA.create(DEVICE, LIMITS))).isFalse();
-    assertThat(FrozenModels.needsWidening(GPT.create(DEVICE, LIMITS))).isFalse();
-    assertThat(FrozenModels.needsWidening(foreign(GPT))).isTrue();
-  }
-
-  @Test
   void modelsOnSeveralThreadsShouldShareEachMatrix() {
     List<String> calls = new CopyOnWriteArrayList<>();
     Device device =
