@@ -41,22 +41,28 @@ final class ActiveWorkers {
     }
 
     void setAside(boolean slow) {
-      aside = slow;
-      recount();
+      if (aside != slow) {
+        aside = slow;
+        recount();
+      }
     }
 
     void passOver(boolean absent) {
-      passedOver = absent;
-      recount();
+      if (passedOver != absent) {
+        passedOver = absent;
+        recount();
+      }
     }
 
     void joined() {
-      passOver(false);
+      passedOver = false;
+      recount();
     }
 
     void left() {
-      setAside(false);
-      passOver(false);
+      aside = false;
+      passedOver = false;
+      recount();
     }
 
     /** Brings the totals in line with the worker's state. */

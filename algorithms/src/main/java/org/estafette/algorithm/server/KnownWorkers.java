@@ -1,10 +1,13 @@
 package org.estafette.algorithm.server;
 
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.estafette.algorithm.PeerId;
 import org.estafette.memory.Coverage;
@@ -12,9 +15,11 @@ import org.jspecify.annotations.Nullable;
 
 /** The workers that a server knows, by slot, and the parameters that each of them trains. */
 final class KnownWorkers {
-  private final Map<Integer, KnownWorker> bySlot = new TreeMap<>();
+  private static final Comparator<KnownWorker> BY_SLOT =
+      Comparator.comparingInt(w -> w.id().slot());
 
-  /** The same workers. Searching the tree took a quarter of a large simulation's time. */
+  // A list to pass over and a map to search: a tree does both too slowly for a large simulation.
+  private final List<KnownWorker> bySlot = new ArrayList<>();
   private final Map<Integer, KnownWorker> index = new HashMap<>();
 
   private final Map<KnownWorker, Coverage> coverages = new IdentityHashMap<>();
@@ -22,7 +27,7 @@ final class KnownWorkers {
   /** The number of workers that cover only some of the parameters. */
   private int partial;
 
-  final ActiveWorkers active = new ActiveWorkers(bySlot.values());
+  final ActiveWorkers active = new ActiveWorkers(bySlot);
 
   @Nullable KnownWorker find(PeerId id) {
     return index.get(id.slot());
@@ -31,13 +36,13 @@ final class KnownWorkers {
   /** Adds a worker that has yet to join. */
   KnownWorker add(PeerId id) {
     KnownWorker worker = new KnownWorker(id, active);
-    bySlot.put(id.slot(), worker);
+    bySlot.add(-1 - Collections.binarySearch(bySlot, worker, BY_SLOT), worker);
     index.put(id.slot(), worker);
     return worker;
   }
 
   Collection<KnownWorker> all() {
-    return bySlot.values();
+    return bySlot;
   }
 
   boolean any(Predicate<KnownWorker> condition) {

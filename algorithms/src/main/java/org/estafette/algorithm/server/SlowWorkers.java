@@ -130,10 +130,12 @@ final class SlowWorkers {
     worker.participation.setAside(aside);
 
     boolean active = worker.participation.active();
-    double round =
-        worker.training() ? now - worker.round().assignedAt() : worker.timings.roundSeconds(1);
     rating.unused &= !active || worker.waiting() || worker.activity() == Voided.OVERTAKEN;
-    rating.unused |= (aside && worker.waiting()) || (!active && round > NOTABLE_SECONDS);
+    if (!active) {
+      double round =
+          worker.training() ? now - worker.round().assignedAt() : worker.timings.roundSeconds(1);
+      rating.unused |= (aside && worker.waiting()) || round > NOTABLE_SECONDS;
+    }
   }
 
   /** Records that the worker gets a round, which is its trial if it is set aside. */
