@@ -11,7 +11,9 @@ record PlannedRoundWeights(
     implements RoundWeights {
   @Override
   public double[] of(List<PseudoGradient> pushes) {
-    return weighting.ofRound(pushes, plan.localSteps(), averaging);
+    return pushes.isEmpty()
+        ? new double[0]
+        : weighting.ofRound(pushes, plan.localSteps(), averaging);
   }
 
   /** The limit of a push's norm is relative to the round's median. */
@@ -21,7 +23,7 @@ record PlannedRoundWeights(
     double[] factors = new double[n];
     Arrays.fill(factors, 1);
     Clipping clip = plan.guard().clip();
-    if (!clip.active()) {
+    if (n == 0 || !clip.active()) {
       return factors;
     }
     double[] norms = new double[n];

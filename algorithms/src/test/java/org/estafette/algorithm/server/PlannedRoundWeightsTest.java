@@ -1,0 +1,30 @@
+package org.estafette.algorithm.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.estafette.algorithm.guard.Clipping;
+import org.estafette.algorithm.guard.GuardPlan;
+import org.estafette.algorithm.pace.LocalSteps;
+import org.estafette.testing.ServerRig;
+import org.junit.jupiter.api.Test;
+
+/** A private run closes a round even if it has sampled no worker. */
+class PlannedRoundWeightsTest {
+  private final ServerPlan plan =
+      ServerRig.bySteps(10, new LocalSteps.Fixed(1))
+          .with(new GuardPlan(20, 8, 3, new Clipping(2, 5), 2, 4, 2, false));
+  private final RoundWeights weights =
+      new PlannedRoundWeights(
+          plan, Policies.synchronous(plan, null).weighting(), RoundCoordinator.Averaging.UNIFORM);
+
+  @Test
+  void anEmptyRoundShouldHaveNoWeights() {
+    assertThat(weights.of(List.of())).isEmpty();
+  }
+
+  @Test
+  void anEmptyRoundShouldHaveNothingToClip() {
+    assertThat(weights.clipping(List.of())).isEmpty();
+  }
+}
