@@ -128,9 +128,9 @@ final class EvaluateCommand implements Callable<Integer> {
   @Option(names = "--json", description = "Print JSON.")
   boolean json;
 
-  /** The settings of {@code --set}, without those that {@link #inference} stands for. */
   private static final String OTHER_DATA = "the run's value was meant for its own data";
 
+  /** The settings of {@code --set}, without those that {@link #inference} stands for. */
   private Settings given = Settings.NONE;
 
   /** What {@code --data} names, if that is a run. */

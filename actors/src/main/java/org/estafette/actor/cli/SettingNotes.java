@@ -91,6 +91,11 @@ final class SettingNotes {
   }
 
   private static Optional<String> effect(RunConfig config, String key) {
+    if (key.equals("model.digest")
+        && config.model().digest().isEmpty()
+        && !config.model().init().isEmpty()) {
+      return Optional.of("the run computes it from the model's files when it starts");
+    }
     Optional<String> needs = UnusedKeys.needs(key, config);
     if (needs.isEmpty()
         && key.equals(HyperparameterOptions.RATE)

@@ -213,7 +213,7 @@ final class TrainingOptions {
   Request request() {
     Settings given = settings();
     try {
-      Request request = Request.of(conf, given).with(Preset.TRAINING);
+      Request request = Request.of(conf, given).with(Preset.COMMAND_LINE);
       return adapters() ? request.with(Preset.ADAPTERS) : request;
     } catch (ConfigException e) {
       if (conf != null

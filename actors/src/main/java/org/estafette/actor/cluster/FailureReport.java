@@ -9,6 +9,7 @@ import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.PlainCause;
+import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.cache.UserCache;
@@ -51,11 +52,11 @@ final class FailureReport {
             UserCache.folder().toString(),
             Path.of("").toAbsolutePath().toString(),
             System.getProperty("user.home"));
+    RunConfig own = plan.own();
     Stream<String> named =
-        plan.own().source().entrySet().stream()
+        own.source().entrySet().stream()
             .filter(e ->
-                e.getKey().startsWith("akka.")
-                    || plan.overrides().has(ConfigReader.currentName(e.getKey())))
+                e.getKey().startsWith("akka.") || own.typed(ConfigReader.currentName(e.getKey())))
             .map(e -> String.valueOf(e.getValue().unwrapped()));
     return Stream.concat(known, named)
         .filter(place -> place.matches(".*[/\\\\].+"))

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.estafette.actor.config.ChangedSetting;
 import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.RedactedConfig;
 import org.estafette.actor.monitor.RunView;
 
 /** The endpoints that show a run. */

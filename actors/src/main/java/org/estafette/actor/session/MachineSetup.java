@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Opens a run on this machine: it tells the rules which workers suit the machine, and resolves the
- * settings anew if fewer fit into its memory. A request without {@link Preset#TRAINING} gets the
- * workers that it has configured, on any machine.
+ * settings anew if fewer fit into its memory. A request without {@link Preset#COMMAND_LINE} gets
+ * the workers that it has configured, on any machine.
  */
 public final class MachineSetup {
   private static final String WORKERS = "workers.count";
@@ -97,7 +97,7 @@ public final class MachineSetup {
   }
 
   private boolean adapts() {
-    return start.request().presets().contains(Preset.TRAINING);
+    return start.request().presets().contains(Preset.COMMAND_LINE);
   }
 
   /** The worker of a chain is here, wherever its stages are. */
@@ -119,7 +119,7 @@ public final class MachineSetup {
     int workers = choice == null ? asked.workers().count() : choice.count();
     String reason = choice == null ? "" : choice.reason();
     if (reason.isEmpty() && workers != asked.workers().count()) {
-      reason = "more workers on the same processors would only take turns";
+      reason = "one for each chain of stages, or for each device that PyTorch computes on";
     }
     Known.Layout layout =
         !local

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.LocalDateTime;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigWriter;
@@ -51,14 +52,9 @@ public record OpenedRun(
    * @param text of its config.conf
    * @param metricsBytes size of its metrics file
    */
-  record Previous(RunConfig config, String text, long metricsBytes) {}
+  record Previous(Supplier<RunConfig> config, String text, long metricsBytes) {}
 
   /** A new run. */
-  public static OpenedRun fresh(RunConfig config, @Nullable Path out) {
-    return fresh(config, out, ConfigSource.SAME);
-  }
-
-  /** A new run, some of whose settings follow its data. */
   public static OpenedRun fresh(RunConfig config, @Nullable Path out, ConfigSource source) {
     return new OpenedRun(config, null, out, null, source);
   }
@@ -68,16 +64,16 @@ public record OpenedRun(
    *
    * @throws org.estafette.actor.config.ConfigException if that would break its privacy guarantee
    */
-  static OpenedRun resumed(RunFolder folder, RunConfig before, RunConfig config)
+  static OpenedRun resumed(RunFolder folder, Supplier<RunConfig> before, RunConfig config)
       throws IOException {
     PrivateResume.check(folder, config);
     RegionPlacement.checkResume(before, config);
     if (TableSettings.apply(config)) {
-      TableSettings.checkResume(before, config);
+      TableSettings.checkResume(before.get(), config);
     }
     boolean hasEpochs = !config.epochs().off() || config.data().size() > 0;
     return new OpenedRun(
-        hasEpochs ? ResumedEpochs.asBegun(before, config) : config,
+        hasEpochs ? ResumedEpochs.asBegun(before.get(), config) : config,
         folder,
         null,
         new Previous(before, Files.readString(folder.config()), metricsBytes(folder)),
@@ -98,7 +94,9 @@ public record OpenedRun(
     DataUse use =
         previous == null
             ? new DataUse.New(source)
-            : config.epochs().off() ? DataUse.RECORDED : new DataUse.Resumed(previous.config());
+            : config.epochs().off()
+                ? DataUse.RECORDED
+                : new DataUse.Resumed(previous.config().get());
     return RunInputs.open(config, use, progress, notices);
   }
 

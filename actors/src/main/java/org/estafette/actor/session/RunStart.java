@@ -1,12 +1,18 @@
 package org.estafette.actor.session;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import org.estafette.actor.config.Known;
 import org.estafette.actor.config.Request;
 import org.estafette.actor.feed.ConfigSource;
+import org.estafette.actor.feed.Feed;
+import org.estafette.actor.feed.TableSettings;
 import org.estafette.actor.model.BaseSettings;
 import org.estafette.actor.model.FoundSettings;
 import org.estafette.actor.record.RunFolder;
+import org.estafette.algorithm.data.ExampleDataset;
+import org.estafette.format.data.TableColumns;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +31,24 @@ public record RunStart(Request request, @Nullable Path out, @Nullable RunFolder 
   /** Opens the run with a later form of its request. */
   OpenedRun open(Request complete) throws IOException {
     return resumed == null
-        ? OpenedRun.fresh(complete.resolve(), out, ConfigSource.of(complete))
-        : OpenedRun.resumed(resumed, complete.asBegun(), complete.resolve());
+        ? OpenedRun.fresh(complete.resolve(), out, withData(complete))
+        : OpenedRun.resumed(resumed, complete::asBegun, complete.resolve());
+  }
+
+  /** Resolves the request again, once the data is open. */
+  private static ConfigSource withData(Request request) {
+    return (first, data, found) -> {
+      boolean preferences = Feed.isPreferences(data);
+      long rows = TableSettings.columns(first).map(TableColumns::rows).orElse(0L);
+      try {
+        return request
+            .knowing(new Known.Data(data instanceof ExampleDataset, preferences, rows))
+            .withFound(found)
+            .withFound(BaseSettings.reference(first, preferences))
+            .resolve();
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    };
   }
 }

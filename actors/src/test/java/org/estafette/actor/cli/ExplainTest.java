@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -148,5 +149,16 @@ final class ExplainTest {
             TinyFolders.queries(2, 0, 1));
     RunConfig config = program(TrainingConfig.defaults().model(adapter).lora(), "pairs.jsonl");
     assertThat(config.loss().adapterDigest()).isEqualTo(FileDigests.ofModel(adapter).text());
+  }
+
+  @Test
+  void aSecretShouldStayHiddenAndAnOptionsOtherSpellingShouldBeNamed() {
+    RunConfig config =
+        ConfigReader.read(
+            null,
+            Map.of("strategy-options.password", "opensesame", "inner.options.momentum", "0.5"));
+    assertThat(SettingNotes.explain(config, List.of("strategy-options", "inner.momentum")))
+        .contains("(hidden)", "yields to inner.options.momentum = 0.5")
+        .doesNotContain("opensesame");
   }
 }

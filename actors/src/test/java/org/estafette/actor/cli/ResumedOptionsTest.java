@@ -203,4 +203,10 @@ final class ResumedOptionsTest {
             line -> assertThat(line).contains("keeps --nodes-only"),
             line -> assertThat(line).contains("without --processes --standby=1"));
   }
+
+  @Test
+  void aResumeShouldBeAbleToReplaceAValueThatIsRefused() throws IOException {
+    RunFolder.createAt(dir).writeConfig("estafette.checkpoint.keep = -1");
+    assertThat(config("--resume --set checkpoint.keep=3").number("checkpoint.keep")).isEqualTo(3);
+  }
 }

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.feed.ConfigSource;
 import org.estafette.actor.record.RunFolder;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,7 +18,8 @@ final class OpenedRunTest {
   void eachRunShouldGetItsLogEvenIfLoggersExistAlready(@TempDir Path dir) throws Exception {
     Logger early = LoggerFactory.getLogger(OpenedRunTest.class);
     for (String name : List.of("first", "second")) {
-      OpenedRun.fresh(ConfigReader.read(null, Map.of()), dir.resolve(name)).begin();
+      OpenedRun.fresh(ConfigReader.read(null, Map.of()), dir.resolve(name), ConfigSource.SAME)
+          .begin();
       early.info("during the {} run", name);
     }
     assertThat(dir.resolve("first/logs/estafette.log"))
@@ -29,8 +31,9 @@ final class OpenedRunTest {
 
   @Test
   void aRunThatCannotStartShouldCloseItsOwnLogOnly(@TempDir Path dir) throws Exception {
-    OpenedRun first = OpenedRun.fresh(ConfigReader.read(null, Map.of()), dir.resolve("first"));
-    OpenedRun second = OpenedRun.fresh(first.config(), dir.resolve("second"));
+    OpenedRun first =
+        OpenedRun.fresh(ConfigReader.read(null, Map.of()), dir.resolve("first"), ConfigSource.SAME);
+    OpenedRun second = OpenedRun.fresh(first.config(), dir.resolve("second"), ConfigSource.SAME);
     RunFolder ofFirst = first.begin();
     RunFolder ofSecond = second.begin();
     first.rollBack(ofFirst);

@@ -21,6 +21,7 @@ import org.estafette.actor.config.ConfigWriter;
 import org.estafette.actor.config.Processors;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.config.Settings;
+import org.estafette.actor.feed.ConfigSource;
 import org.estafette.actor.machine.DeviceCosts;
 import org.estafette.actor.machine.DeviceProof;
 import org.estafette.actor.machine.DeviceTrial;
@@ -116,7 +117,7 @@ class EmulatedRunTest {
     Set<Saving> savings = Set.of(Saving.BATCH, Saving.RECOMPUTE);
     Placement placement = new Placement(new WorkerChoice(1, ""), true, false, 0, savings, savings);
     try (FittedInputs fitted =
-        OpenedRun.fresh(config, null)
+        OpenedRun.fresh(config, null, ConfigSource.SAME)
             .fit(placement, ReadProgress.NONE, Notices.asLines(notices::add))) {
       return RunBuilder.build(fitted.inputs(), fitted.machine(), Settings.NONE);
     }

@@ -20,7 +20,7 @@ public final class ConfigWriter {
 
   private ConfigWriter() {}
 
-  /** Every key, with the reasons for the values that were chosen or typed. */
+  /** Every key, with the reasons for the values that were chosen or given. */
   public static String render(RunConfig config) {
     Settings settings = lasting(config);
     Config all = settings.tree();
@@ -40,9 +40,11 @@ public final class ConfigWriter {
     Reason reason = setting.reason();
     if (setting.source() == Source.RULE && reason != null) {
       comments.add(WHY + reason.text());
-    } else if (setting.source().isTyped()) {
+    } else if (setting.source() == Source.OPTION) {
+      comments.add(WHY + "given with " + origin.description());
+    } else if (setting.source().isUser()) {
       comments.add(
-          WHY + "given with " + (setting.source() == Source.SET ? "--set" : origin.description()));
+          WHY + (setting.source() == Source.FILE ? "given in the file" : "set by the user"));
     }
     return setting.value().withOrigin(origin.withComments(comments));
   }

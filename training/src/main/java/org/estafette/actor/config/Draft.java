@@ -87,19 +87,23 @@ final class Draft {
    * such keys steer tuning: files were written for releases in which a key merely replaced the
    * choice for that key.
    */
-  boolean typed(String key) {
-    return source(key).isTyped()
-        || source(key.replaceFirst("\\.([^.]+)$", ".options.$1")).isTyped();
+  boolean onCommandLine(String key) {
+    return source(key).isTyped() || source(asOption(key)).isTyped();
+  }
+
+  /** The other spelling of a method's option, which wins. */
+  static String asOption(String key) {
+    return key.replaceFirst("\\.([^.]+)$", ".options.$1");
   }
 
   /** Whether the user's file sets the key, or the run has begun with another value than usual. */
   boolean inFile(String key) {
-    return (source(key) == Source.FILE || source(key) == Source.BEGUN_RUN) && !typed(key);
+    return (source(key) == Source.FILE || source(key) == Source.BEGUN_RUN) && !onCommandLine(key);
   }
 
   /** Whether the key is typed for a new run, whose methods can still be chosen to use it. */
   boolean asksFor(String key) {
-    return isNew() && typed(key);
+    return isNew() && onCommandLine(key);
   }
 
   /**

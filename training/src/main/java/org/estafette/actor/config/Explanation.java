@@ -3,6 +3,7 @@ package org.estafette.actor.config;
 import com.typesafe.config.ConfigOrigin;
 import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigValue;
+import com.typesafe.config.ConfigValueFactory;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,7 +42,7 @@ public final class Explanation {
   public static List<String> of(RunConfig config, String key) {
     Setting setting = config.settings().get(key);
     List<String> lines = new ArrayList<>();
-    lines.add(key + " = " + shown(setting.value()));
+    lines.add(key + " = " + shown(key, setting.value()));
     lines.add("  from      " + source(setting));
     reason(setting).ifPresent(why -> lines.add("  why       " + why));
     setting
@@ -50,14 +51,22 @@ public final class Explanation {
         .forEach(s ->
             lines.add(
                 "  replaces  "
-                    + shown(s.value())
+                    + shown(key, s.value())
                     + " from "
                     + source(s)
                     + reason(s).map(why -> ": " + why).orElse("")));
+    config
+        .settings()
+        .in(Draft.asOption(key))
+        .filter(s -> !s.key().equals(key))
+        .forEach(s ->
+            lines.add(
+                "  yields to " + s.key() + " = " + shown(key, s.value()) + " from " + source(s)));
     String path = Settings.ROOT + key;
     if (Reference.CONFIG.hasPath(path)) {
       if (!config.hasDefault(key)) {
-        lines.add("  default   " + shown(Reference.allDefaults(config.source()).getValue(path)));
+        lines.add(
+            "  default   " + shown(key, Reference.allDefaults(config.source()).getValue(path)));
       }
       List<String> comments = Reference.CONFIG.getValue(path).origin().comments();
       if (!comments.isEmpty()) {
@@ -89,10 +98,14 @@ public final class Explanation {
     };
   }
 
-  private static String shown(ConfigValue value) {
-    return !value.atKey("value").isResolved() || !(value.unwrapped() instanceof Double number)
-        ? value.render(ConfigRenderOptions.concise().setJson(false))
-        : number(number);
+  private static String shown(String key, ConfigValue given) {
+    ConfigValue value =
+        given.atKey("value").isResolved()
+            ? RedactedConfig.of(key, given)
+            : ConfigValueFactory.fromAnyRef("a reference");
+    return value.unwrapped() instanceof Double number
+        ? number(number)
+        : value.render(ConfigRenderOptions.concise().setJson(false));
   }
 
   /** 0.0002, where Java would write 2.0E-4. */

@@ -38,11 +38,6 @@ public final class FaultPlanReader {
     return plan(config, file.toString(), workers);
   }
 
-  /** Reads a plan from text; see {@link #read}. */
-  static FaultPlan parse(String text, int workers) {
-    return plan(HoconFile.parse(text, "the plan"), "the plan", workers);
-  }
-
   /**
    * Reads one fault, {@code { kind = … }}, that is triggered by a version or, without {@code
    * at-version}, after {@code at} seconds.
@@ -70,7 +65,7 @@ public final class FaultPlanReader {
         : "";
   }
 
-  private static FaultPlan plan(Config config, String what, int workers) {
+  static FaultPlan plan(Config config, String what, int workers) {
     for (String top : config.root().keySet()) {
       if (!top.equals("faults")) {
         throw new ConfigException(

@@ -51,7 +51,7 @@ final class FineTuneRules {
           choose(
               "epochs",
               "auto",
-              run -> run.isNew() && run.has(Preset.TRAINING) && run.isOpen("tokens"),
+              run -> run.isNew() && run.has(Preset.COMMAND_LINE) && run.isOpen("tokens"),
               "the size of its data decides the length of a fine-tune"));
 
   private static final List<Rule> ADAPTERS =
@@ -120,7 +120,7 @@ final class FineTuneRules {
   /** Whoever sets the batch means sequences that fill the context. */
   private static boolean packsLessThanContext(Draft run) {
     return run.data().examples()
-        && !run.typed("model.batch")
+        && !run.onCommandLine("model.batch")
         && run.hasDefault("model.batch")
         && tokensPerStep(run) < context(run);
   }

@@ -3,10 +3,11 @@ package org.estafette.actor.config;
 /** A group of defaults that a {@link Request} asks for. */
 public enum Preset {
   /**
-   * The defaults of the commands that train: for tables, and for the length of a fine-tune.
-   * Programs written for earlier releases do not ask for them, and so keep their results.
+   * The defaults of the commands that train: for tables, for the length of a fine-tune, and for the
+   * workers that suit the machine. Programs written for earlier releases do not ask for them, and
+   * so keep their results.
    */
-  TRAINING,
+  COMMAND_LINE,
 
   /** The defaults of {@code --lora}. */
   ADAPTERS,

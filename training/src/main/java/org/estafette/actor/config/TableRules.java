@@ -51,7 +51,7 @@ final class TableRules {
 
   private static boolean isTable(Draft run) {
     return run.isNew()
-        && run.has(Preset.TRAINING)
+        && run.has(Preset.COMMAND_LINE)
         && (run.is("data.kind", TableProvider.KIND) || !run.hasDefault("data.table.label"));
   }
 

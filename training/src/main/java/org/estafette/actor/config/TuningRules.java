@@ -61,7 +61,7 @@ final class TuningRules {
           keep(COUNT, TuningRules::isPrivate, "every round adds noise for privacy").listed(),
           keep(
                   COUNT,
-                  run -> run.typed("inner.state") && resets(run),
+                  run -> run.onCommandLine("inner.state") && resets(run),
                   "moments that are reset need rounds this long")
               .listed(),
           keep(
@@ -79,7 +79,7 @@ final class TuningRules {
               .listed(),
           keep(
                   SCHEDULE,
-                  run -> run.meantForDefault(COUNT) && !run.typed("local-steps.share"),
+                  run -> run.meantForDefault(COUNT) && !run.onCommandLine("local-steps.share"),
                   "keeps your local-steps.count, which by-cost would raise on slow links")
               .listed());
 
@@ -132,7 +132,7 @@ final class TuningRules {
               .listed(),
           compute(
                   "outer.rate",
-                  run -> outerMomentum(run) > 1 - 1 / GAIN && !run.typed("outer.weight"),
+                  run -> outerMomentum(run) > 1 - 1 / GAIN && !run.onCommandLine("outer.weight"),
                   run -> twoDigits(GAIN * (1 - outerMomentum(run))),
                   "a higher one would overshoot with this much momentum")
               .listed(),
@@ -200,7 +200,7 @@ final class TuningRules {
                   "exchange.overlap",
                   run ->
                       isAsync(run)
-                          && run.typed("staleness.max")
+                          && run.onCommandLine("staleness.max")
                           && !run.is("staleness.max", "off")
                           && !run.is("grace.window", "slack"),
                   "overlap would make pushes staler, and staleness.max refuse more of them")
@@ -460,7 +460,7 @@ final class TuningRules {
 
   /** A user's server may know neither encoded pushes nor a weight that is not a number. */
   private static boolean typedOwnStrategy(Draft run) {
-    return run.typed("strategy") && run.values().text("strategy").contains(".");
+    return run.onCommandLine("strategy") && run.values().text("strategy").contains(".");
   }
 
   private static boolean isPrivate(Draft run) {
@@ -497,7 +497,7 @@ final class TuningRules {
         .methods()
         .find(inner.name())
         .map(known -> known.stages(inner.values(), 1, Precision.FLOAT32).isPresent())
-        .orElseGet(() -> run.typed("inner.optimizer"));
+        .orElseGet(() -> run.onCommandLine("inner.optimizer"));
   }
 
   private static Optional<OuterProvider> outerRule(Draft run) {
@@ -507,7 +507,8 @@ final class TuningRules {
   /** The momentum that the command line brings to a rule whose steps it lengthens; otherwise 0. */
   private static double outerMomentum(Draft run) {
     boolean typed =
-        run.typed("outer.momentum") || (run.typed("outer.rule") && run.isOpen("outer.momentum"));
+        run.onCommandLine("outer.momentum")
+            || (run.onCommandLine("outer.rule") && run.isOpen("outer.momentum"));
     if (!typed || !run.hasServer() || outerRule(run).isEmpty()) {
       return 0;
     }

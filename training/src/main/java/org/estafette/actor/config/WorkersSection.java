@@ -45,11 +45,6 @@ public record WorkersSection(
 
   static final Keys KEYS = new Keys().add(COUNT, SPEEDS, STEP_SECONDS, TIMEOUT, AWAIT_NODES);
 
-  /** For a run that begins with its first worker. */
-  public WorkersSection(int count, List<Double> speeds, double stepSeconds, Duration timeout) {
-    this(count, speeds, stepSeconds, timeout, 1);
-  }
-
   static WorkersSection read(SectionReader v) {
     int count = v.get(COUNT);
     List<Double> speeds = v.get(SPEEDS);

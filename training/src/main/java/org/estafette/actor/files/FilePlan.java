@@ -265,6 +265,6 @@ final class FilePlan {
   }
 
   private void set(String key, String value) {
-    config = config.withDerived(key, value, "goes with the fetched data");
+    config = config.withDerived(key, value, "goes with this machine's data");
   }
 }

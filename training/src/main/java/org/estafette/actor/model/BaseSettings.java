@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.estafette.actor.config.ModelSection;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.config.Settings;
@@ -123,13 +124,13 @@ public final class BaseSettings {
    * The commits that a resumed run keeps, where its options or its file give the same names again
    * without a revision.
    */
-  public static Settings keptCommits(RunConfig recorded, RunConfig now) {
+  public static Settings keptCommits(Supplier<RunConfig> recorded, RunConfig now) {
     Settings settings = Settings.NONE;
     for (String key : NAMED) {
       Path given = Path.of(value(now, key));
       HubName name = HubName.of(given);
       if (name != null && name.isLatest()) {
-        settings = settings.withDerived(key, text(asBegun(recorded, given)), AS_BEGUN);
+        settings = settings.withDerived(key, text(asBegun(recorded.get(), given)), AS_BEGUN);
       }
     }
     return DataSettings.keptCommits(recorded, now).over(settings);

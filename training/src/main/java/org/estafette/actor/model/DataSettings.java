@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.estafette.actor.config.DataSection;
 import org.estafette.actor.config.MethodKind;
@@ -102,7 +103,11 @@ public final class DataSettings {
   }
 
   /** The commits that a resumed run keeps, where it is given the same names without a revision. */
-  static Settings keptCommits(RunConfig recorded, RunConfig now) {
+  static Settings keptCommits(Supplier<RunConfig> begun, RunConfig now) {
+    if (names(now).noneMatch(name -> name.hub().isLatest())) {
+      return Settings.NONE;
+    }
+    RunConfig recorded = begun.get();
     return changes(
         now,
         asBegun(recorded, now.data().paths()),

@@ -30,7 +30,7 @@ public final class FoundSettings {
   public static Request withKeptCommits(Request request) {
     return request.isNew()
         ? request
-        : request.withFound(BaseSettings.keptCommits(request.asBegun(), request.resolve()));
+        : request.withFound(BaseSettings.keptCommits(request::asBegun, request.resolve()));
   }
 
   private static Request ofNewModel(Request request) throws IOException {

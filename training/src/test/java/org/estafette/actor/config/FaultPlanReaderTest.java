@@ -22,7 +22,7 @@ final class FaultPlanReaderTest {
   private static final PeerId W1 = PeerId.worker(1);
 
   private static FaultPlan list(String faults) {
-    return FaultPlanReader.parse("faults { list = [" + faults + "] }", 4);
+    return parsePlan("faults { list = [" + faults + "] }", 4);
   }
 
   static Stream<Fault> oneOfEachKind() {
@@ -81,10 +81,10 @@ final class FaultPlanReaderTest {
     String random =
         "random { from = 1s, for = 1 minute, mean-between = 2, least = 1, most = 2, kinds = [lose]"
             + " }";
-    FaultPlan plan = FaultPlanReader.parse("faults { seed = 5, " + random + " }", 4);
+    FaultPlan plan = parsePlan("faults { seed = 5, " + random + " }", 4);
     assertThat(plan.seed()).isEqualTo(5);
     assertThat(plan.faults()).isNotEmpty().allMatch(t -> t.fault() instanceof Fault.Lose);
-    assertThat(FaultPlanReader.parse("faults { seed = 6, " + random + " }", 4)).isNotEqualTo(plan);
+    assertThat(parsePlan("faults { seed = 6, " + random + " }", 4)).isNotEqualTo(plan);
   }
 
   @ParameterizedTest
@@ -131,7 +131,7 @@ final class FaultPlanReaderTest {
         "faults { list = [ | not valid HOCON | ",
       })
   void shouldRefuseWhatIsNoPlan(String text, String where, String expected) {
-    var thrown = assertThatThrownBy(() -> FaultPlanReader.parse(text, 4));
+    var thrown = assertThatThrownBy(() -> parsePlan(text, 4));
     thrown.isInstanceOf(ConfigException.class).hasMessageContaining(where);
     if (expected != null) {
       thrown.hasMessageContaining(expected);
@@ -170,5 +170,9 @@ final class FaultPlanReaderTest {
     assertThatThrownBy(() -> FaultPlanReader.named("plan=x, kind=kill"))
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining("fault.kind");
+  }
+
+  private static FaultPlan parsePlan(String text, int workers) {
+    return FaultPlanReader.plan(HoconFile.parse(text, "the plan"), "the plan", workers);
   }
 }

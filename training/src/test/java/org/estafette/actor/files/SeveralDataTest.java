@@ -98,7 +98,8 @@ final class SeveralDataTest {
 
       hub.publish("datasets/org/set", "main", disks.a.resolve("set"));
       Path recorded = Files.writeString(dir.resolve("config.conf"), ConfigWriter.render(begun));
-      assertThat(BaseSettings.keptCommits(ConfigReader.recorded(recorded), given)).isEqualTo(pins);
+      assertThat(BaseSettings.keptCommits(() -> ConfigReader.recorded(recorded), given))
+          .isEqualTo(pins);
 
       hub.stop();
       long tokens = tokens(begun);

@@ -2,6 +2,7 @@ package org.estafette.actor.feature.regions;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.RegionsSection;
 import org.estafette.actor.config.RunConfig;
@@ -17,11 +18,11 @@ public final class RegionPlacement {
    *
    * @throws ConfigException if their number differs
    */
-  public static void checkResume(RunConfig before, RunConfig now) {
+  public static void checkResume(Supplier<RunConfig> before, RunConfig now) {
     if (!now.features().regions().enabled() && !now.typed("regions.names")) {
       return;
     }
-    List<String> names = before.features().regions().names();
+    List<String> names = before.get().features().regions().names();
     if (names.size() != now.features().regions().names().size()) {
       throw new ConfigException(
           "--resume with regions.names = "

@@ -82,8 +82,9 @@ class RegionPlacementTest {
 
   @Test
   void shouldRefuseToResumeWithAnotherNumberOfRegions() {
-    RegionPlacement.checkResume(config(), config("regions.names", "[eu, asia]"));
-    assertThatThrownBy(() -> RegionPlacement.checkResume(config(), config("regions.names", "[]")))
+    RegionPlacement.checkResume(() -> config(), config("regions.names", "[eu, asia]"));
+    assertThatThrownBy(
+            () -> RegionPlacement.checkResume(() -> config(), config("regions.names", "[]")))
         .hasMessageContaining("as the run began");
   }
 

@@ -1,8 +1,9 @@
-package org.estafette.actor.manage;
+package org.estafette.actor.config;
 
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigList;
 import com.typesafe.config.ConfigObject;
+import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
 import java.util.Locale;
@@ -13,7 +14,7 @@ import java.util.Set;
  * The configuration for display: only the run's own section, without secrets. Options of users'
  * classes may contain some, and not everyone who may see a run may know them.
  */
-final class RedactedConfig {
+public final class RedactedConfig {
   private static final String ROOT = "estafette";
   private static final Set<String> SECRET =
       Set.of("password", "secret", "token", "credential", "credentials");
@@ -22,9 +23,16 @@ final class RedactedConfig {
 
   private RedactedConfig() {}
 
-  static ConfigObject of(String hocon) {
+  public static ConfigObject of(String hocon) {
     ConfigObject all = ConfigFactory.parseString(hocon).root();
     return redactObject(all.containsKey(ROOT) ? all.withOnlyKey(ROOT) : all.withoutKey("akka"));
+  }
+
+  /** One value for display. */
+  static ConfigValue of(String key, ConfigValue value) {
+    return ConfigUtil.splitPath(key).stream().anyMatch(RedactedConfig::secret)
+        ? HIDDEN
+        : redact(value);
   }
 
   private static ConfigObject redactObject(ConfigObject object) {
