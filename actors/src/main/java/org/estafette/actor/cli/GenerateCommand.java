@@ -237,7 +237,7 @@ final class GenerateCommand implements Callable<Integer> {
     private void load(ModelFolder folder, TorchDevices devices) throws IOException {
       closers.push(devices::close);
       if (speed) {
-        tell(Notice.of(Label.DEVICE, devices.facts(1).get("device")));
+        tell(Notice.of(Label.DEVICE, String.valueOf(devices.facts(1).get("device"))));
       }
       generator = inTorch(devices, map(folder));
     }

@@ -376,13 +376,13 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
       if (waitingParent == null || e.isPermanent()) {
         throw e;
       }
-      plan.notices().accept(Notice.of(Label.LOST, e.getMessage()));
+      plan.notices().accept(Notice.of(Label.LOST, String.valueOf(e.getMessage())));
       return NextAttempt.LOST.code();
     } catch (RuntimeException e) {
       if (waitingParent == null || Shortage.behind(e).isEmpty()) {
         throw e;
       }
-      plan.notices().accept(Notice.of(Label.NO_ROOM, e.getMessage()));
+      plan.notices().accept(Notice.of(Label.NO_ROOM, String.valueOf(e.getMessage())));
       return NextAttempt.NO_ROOM.code();
     }
   }

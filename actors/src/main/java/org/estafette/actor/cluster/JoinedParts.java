@@ -209,7 +209,9 @@ final class JoinedParts {
         Optional.ofNullable(parts.engine().facts().get("core"))
             .ifPresent(core -> plan.notices().accept(Notice.of(Label.CORE, core)));
         if (parts.engine().site() != Engine.Site.CPU) {
-          plan.notices().accept(Notice.of(Label.DEVICE, parts.engine().facts().get("device")));
+          plan.notices()
+              .accept(
+                  Notice.of(Label.DEVICE, String.valueOf(parts.engine().facts().get("device"))));
         }
         plan.notices().accept(Notice.of(Label.COMPUTE, parts.threads().describe()));
         plan.notices().accept(Notice.of(Label.MEMORY, parts.memory().orElseThrow().describe()));
