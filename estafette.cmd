@@ -27,7 +27,7 @@ call :print_class_path >"%_es_temp%\classpath"
 chcp 65001 <nul >nul 2>nul
 
 rem On one line, because after Ctrl+C cmd.exe may read no further one.
-"%_es_java%" "@%_es_lib%\jvm.options" "@%_es_lib%\launcher.options" "@%_es_lib%\windows.options" "-Destafette.home=%_es_home%" "-Destafette.options=%_es_lib%\jvm.options" "-Destafette.command=%~0" %ESTAFETTE_OPTS% "@%_es_temp%\classpath" org.estafette.actor.cli.Main %* & call :clean_up
+"%_es_java%" "@%_es_lib%\jvm.options" "@%_es_lib%\launcher.options" "@%_es_lib%\windows.options" "-Destafette.home=%_es_home%" "-Destafette.options=%_es_lib%\jvm.options" "-Destafette.command=%~0" %ESTAFETTE_OPTS% "@%_es_temp%\classpath" org.estafette.cli.Main %* & call :clean_up
 exit /b %_es_status%
 
 :clean_up

@@ -22,6 +22,7 @@
     <module>methods</module>
     <module>training</module>
     <module>actors</module>
+    <module>cli</module>
     <module>lab</module>
     <module>bench</module>
     <module>system-tests</module>
@@ -186,6 +187,17 @@
       <dependency>
         <groupId>org.estafette</groupId>
         <artifactId>estafette-actors</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>org.estafette</groupId>
+        <artifactId>estafette-cli</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.estafette</groupId>
+        <artifactId>estafette-cli</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
       </dependency>

@@ -7,7 +7,7 @@ import java.io.PrintStream;
 import java.util.Arrays;
 import java.util.concurrent.Callable;
 import org.estafette.actor.cli.CommandProvider;
-import org.estafette.actor.cli.Main;
+import org.estafette.cli.Main;
 import picocli.CommandLine.Command;
 
 /**

@@ -123,6 +123,7 @@
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>
+    <!-- For the commands that other projects write as a CommandProvider. -->
     <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
@@ -172,7 +173,7 @@
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>
-            <!-- The command line in process, for the tests of later modules. Maven needs the jar even if it skips tests. -->
+            <!-- Small clusters, for the tests of later modules. Maven needs the jar even if it skips tests. -->
             <goals>
               <goal>test-jar</goal>
             </goals>

@@ -47,7 +47,7 @@ build_if_needed() {
 sources_of() {
   local module
   sources=(pom.xml conf/jvm.options)
-  for module in topology native algorithms formats methods training actors lab bench system-tests; do
+  for module in topology native algorithms formats methods training actors cli lab bench system-tests; do
     sources+=("$module/pom.xml" "$module/src/main")
     [ "$module" != "$1" ] || break
   done
@@ -125,7 +125,7 @@ list_classes() {
   work=$(mktemp -d) && class_path_of "$folder" || return 0
   (cd "$work" && ESTAFETTE_CACHE=$(for_java "$work/cache") "$JAVA" @"$(for_java "$folder/jvm.options")" \
     -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:DumpLoadedClassList=classes.list -cp "$CLASS_PATH" \
-    org.estafette.actor.cli.Rehearsal) </dev/null >>"$here/target/build.log" 2>&1 ||
+    org.estafette.cli.Rehearsal) </dev/null >>"$here/target/build.log" 2>&1 ||
     echo "estafette: the rehearsal failed, so commands may start more slowly; see $here/target/build.log" >&2
   # Only classes of other loaders need their numbers, and the archive leaves those out.
   sed '/ source: /d; s/ id: .*//' "$work/classes.list" >"$folder/classes.list" || true

@@ -144,5 +144,5 @@ launch() {
   # shellcheck disable=SC2086 # options are words
   exec "$JAVA" "${flags[@]}" ${ARCHIVE[@]+"${ARCHIVE[@]}"} -Destafette.home="$(for_java "$here")" \
     -Destafette.options="$options" -Destafette.command="$0" ${ESTAFETTE_OPTS:-} \
-    -cp "$CLASS_PATH${ESTAFETTE_CLASSPATH:+$SEPARATOR$ESTAFETTE_CLASSPATH}" org.estafette.actor.cli.Main "$@"
+    -cp "$CLASS_PATH${ESTAFETTE_CLASSPATH:+$SEPARATOR$ESTAFETTE_CLASSPATH}" org.estafette.cli.Main "$@"
 }

@@ -19,6 +19,10 @@
     </dependency>
     <dependency>
       <groupId>org.estafette</groupId>
+      <artifactId>estafette-cli</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.estafette</groupId>
       <artifactId>estafette-methods</artifactId>
     </dependency>
     <dependency>
@@ -46,6 +50,12 @@
     <dependency>
       <groupId>org.estafette</groupId>
       <artifactId>estafette-actors</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.estafette</groupId>
+      <artifactId>estafette-cli</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>

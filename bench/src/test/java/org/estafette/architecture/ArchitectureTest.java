@@ -1,5 +1,6 @@
 package org.estafette.architecture;
 
+import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -23,6 +24,9 @@ import org.junit.jupiter.api.TestFactory;
 
 /** Enforces the dependency rules between packages. */
 final class ArchitectureTest {
+  /** Former names that lead to their successors, against the direction of the rules. */
+  private static final Set<String> ALIASES = Set.of("org.estafette.actor.cli.Main");
+
   private static JavaClasses product;
 
   @BeforeAll
@@ -31,13 +35,22 @@ final class ArchitectureTest {
         new ClassFileImporter()
             .withImportOption(location ->
                 !location.contains("/test-classes/") && !location.contains("-tests.jar"))
-            .importPackages("org.estafette");
+            .importPackages("org.estafette")
+            .that(describe("are no aliases", type -> !ALIASES.contains(type.getName())));
   }
 
   @TestFactory
   Stream<DynamicTest> projectShouldFollowRule() {
     return Rules.all().entrySet().stream()
         .map(r -> DynamicTest.dynamicTest(r.getKey(), () -> r.getValue().check(product)));
+  }
+
+  @Test
+  void productShouldUseNoAlias() {
+    noClasses()
+        .should()
+        .dependOnClassesThat(describe("are aliases", type -> ALIASES.contains(type.getName())))
+        .check(product);
   }
 
   /** The tests run on JDK 25, where such a timeout does no harm. */
@@ -68,6 +81,7 @@ final class ArchitectureTest {
             "simulation",
             "format",
             "actor",
+            "cli",
             "lab",
             "bench");
   }
@@ -87,13 +101,13 @@ final class ArchitectureTest {
     return Pattern.compile(pattern).matcher(text).results().map(r -> r.group(1)).toList();
   }
 
-  /** The page has the packages of {@code actors} in the order that the rules enforce. */
+  /** The page has the packages in the order that the rules enforce. */
   @Test
   void pageOnArchitectureShouldListThePackagesInOrder() throws IOException {
     String page =
         Files.readString(
             Path.of(System.getProperty("estafette.root", ".."), "docs", "architecture.md"));
-    int from = page.indexOf("| packages of `org.estafette.actor`, in order |");
+    int from = page.indexOf("| packages, in order |");
     assertThat(from).isPositive();
     assertThat(
             Pattern.compile("`([a-z]+)`")

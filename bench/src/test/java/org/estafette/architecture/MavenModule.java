@@ -16,7 +16,8 @@ enum MavenModule {
   METHODS(List.of("methods", "algorithm.peer.gossip"), FORMATS),
   TRAINING(List.of(), FORMATS),
   ACTORS(List.of("actor", ""), TRAINING),
-  LAB(List.of("lab"), ACTORS, METHODS),
+  CLI(List.of("cli"), ACTORS),
+  LAB(List.of("lab"), CLI, METHODS),
   BENCH(List.of("bench"), LAB),
   SYSTEM_TESTS(List.of(), LAB);
 

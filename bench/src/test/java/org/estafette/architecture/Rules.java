@@ -55,6 +55,7 @@ final class Rules {
     "org.estafette.device..",
     "org.estafette.channel.."
   };
+  private static final String[] ORDERED = {"org.estafette.actor..", "org.estafette.cli.."};
   private static final String SERVER = "org.estafette.algorithm.server..";
   private static final String PATHS = "org.estafette.algorithm.path..";
   private static final Set<String> CLOCKS =
@@ -89,12 +90,12 @@ final class Rules {
           "java.text.NumberFormat",
           Set.of("getInstance", "getNumberInstance", "getIntegerInstance", "getPercentInstance"));
 
-  /** It and the packages after it are in {@code actors/}, those before it in {@code training/}. */
+  /** The first package of {@code actors/}; those before it are in {@code training/}. */
   static final String FIRST_WITH_AKKA = "mailbox";
 
   /**
-   * The packages of {@code org.estafette.actor}, from the ground up: each may use those before it
-   * and none after it. A package that is not listed counts as its parent.
+   * The packages of {@code training/}, {@code actors/} and {@code cli/}, from the ground up: each
+   * may use those before it and none after it. A package that is not listed counts as its parent.
    */
   static final List<String> ACTORS =
       List.of(
@@ -226,7 +227,7 @@ final class Rules {
         noClasses()
             .that(PURE.or(resideInAnyPackage(NATIVE)))
             .should()
-            .dependOnClassesThat(resideInAPackage("org.estafette.actor..")));
+            .dependOnClassesThat(resideInAnyPackage(ORDERED)));
     rules.put(
         "native packages know nothing of algorithms",
         noClasses().that().resideInAnyPackage(NATIVE).should().dependOnClassesThat(PURE));
@@ -302,7 +303,7 @@ final class Rules {
             "org.estafette.bench.."));
     rules.put(
         "packages of actors use only those before them",
-        classes().that().resideInAPackage("org.estafette.actor..").should(new OnlyThoseBefore()));
+        classes().that().resideInAnyPackage(ORDERED).should(new OnlyThoseBefore()));
     FEATURES.forEach((section, folders) ->
         rules.put(
             "only the planner and its own folders read the section of " + section,
@@ -319,8 +320,8 @@ final class Rules {
     rules.put(
         "only commands know the command line",
         onlyIn(
-            resideInAnyPackage("org.estafette.actor.cli..", "org.estafette.lab.cli.."),
-            "org.estafette.actor.cli..",
+            resideInAnyPackage("org.estafette.cli..", "org.estafette.lab.cli.."),
+            "org.estafette.cli..",
             "org.estafette.lab.cli..",
             "org.estafette.bench.."));
     rules.put(
@@ -346,7 +347,8 @@ final class Rules {
 
   /** Index of a package in {@link #ACTORS}; −1 for one that has no place there. */
   static int rank(String packageName) {
-    String prefix = "org.estafette.actor.";
+    String prefix =
+        packageName.startsWith("org.estafette.cli") ? "org.estafette." : "org.estafette.actor.";
     String name = packageName;
     while (name.startsWith(prefix)) {
       int at = ACTORS.indexOf(name.substring(prefix.length()));

@@ -51,7 +51,11 @@ final class Product {
   static Optional<Class<?>> find(String name) throws ClassNotFoundException {
     for (String file : CLASS_FILES) {
       if (file.endsWith("." + name + ".class")) {
-        return Optional.of(Class.forName(file.substring(0, file.lastIndexOf('.'))));
+        Class<?> type = Class.forName(file.substring(0, file.lastIndexOf('.')));
+        // A class that has moved may have left an alias.
+        if (!type.isAnnotationPresent(Deprecated.class)) {
+          return Optional.of(type);
+        }
       }
     }
     return Optional.empty();

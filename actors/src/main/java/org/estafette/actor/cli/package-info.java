@@ -1,8 +1,6 @@
 /**
- * The command line: commands, exit statuses, and the output during a run.
- *
- * <p>Allowed here: everything else of the actors. Only the commands of other modules ({@link
- * org.estafette.actor.cli.CommandProvider}) depend on this package.
+ * The names that other people's commands and logging configurations use. The command line itself is
+ * in {@code org.estafette.cli}.
  */
 @NullMarked
 package org.estafette.actor.cli;

@@ -1,9 +1,9 @@
 package org.estafette.algorithm.wrong;
 
 import java.lang.foreign.Linker;
-import org.estafette.actor.cli.Main;
 import org.estafette.bench.wrong.Measured;
 import org.estafette.channel.TensorChannel;
+import org.estafette.cli.Main;
 import org.estafette.device.cuda.KernelReport;
 import org.estafette.memory.wrong.Upward;
 

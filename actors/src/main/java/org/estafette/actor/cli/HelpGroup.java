@@ -1,6 +1,0 @@
-package org.estafette.actor.cli;
-
-import java.util.List;
-
-/** The commands or options that serve one task, in the order of {@code --help}. */
-record HelpGroup<T>(String heading, List<T> members) {}

@@ -1,0 +1,405 @@
+package org.estafette.cli;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.estafette.actor.cluster.RouteRequest;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.Processors;
+import org.estafette.actor.config.Request;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.Settings;
+import org.estafette.actor.invitation.GivenInvitation;
+import org.estafette.actor.machine.WorkerDevices;
+import org.estafette.actor.model.BaseSettings;
+import org.estafette.actor.python.EnginePython;
+import org.estafette.actor.python.Gpus;
+import org.estafette.actor.python.Interpreter;
+import org.estafette.actor.security.KeyFolder;
+import org.estafette.actor.security.KeyInspection;
+import org.estafette.channel.ShmCheck;
+import org.estafette.channel.StaleDirectories;
+import org.estafette.device.DeviceProvider;
+import org.estafette.device.Devices;
+import org.estafette.format.data.CorpusReader;
+import org.estafette.format.data.UnreadableDataException;
+import org.estafette.format.hub.HubName;
+import org.estafette.format.hub.Snapshot;
+import org.estafette.format.model.HubModel;
+import org.estafette.format.tokenizer.HubTokenizer;
+import org.estafette.kernel.GemmBfloat16;
+import org.estafette.kernel.GemmProvider;
+import org.estafette.kernel.GemmProviders;
+import org.estafette.kernel.VectorModule;
+import org.estafette.platform.Platform;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Checks whether this machine can run Estafette, and says what to do if it cannot. */
+@Command(
+    name = "doctor",
+    description = "Checks whether this machine can run Estafette, and says what to do if not.",
+    mixinStandardHelpOptions = true,
+    footer = {
+      "",
+      "Examples:",
+      "  estafette doctor",
+      "  estafette doctor --self-test                   for a report on a new machine",
+      "  estafette doctor conf/shakespeare.conf --port 25520",
+      "  estafette doctor --keys keys",
+      "  estafette doctor --join 192.168.1.10:25520     why a node cannot join"
+    })
+final class DoctorCommand implements Callable<Integer> {
+  @Parameters(arity = "0..1", paramLabel = "CONF", description = "Configuration to check.")
+  @Nullable Path conf;
+
+  @Option(
+      names = "--self-test",
+      description =
+          "Instead, prove this machine: check the kernels against scalar code, compare and time"
+              + " each device, write and read a checkpoint, and train with two processes. Takes"
+              + " about a minute.")
+  boolean selfTest;
+
+  @Spec @Nullable CommandSpec spec;
+
+  @Option(
+      names = "--port",
+      paramLabel = "N",
+      description =
+          "A port to check as well; may be repeated. With --join, a single one is the node's.")
+  List<Integer> ports = new ArrayList<>();
+
+  @Option(names = "--keys", paramLabel = "DIR", description = "A key folder to check.")
+  @Nullable Path keys;
+
+  @Option(
+      names = "--join",
+      paramLabel = "WHERE",
+      description =
+          "A run to check from here, in the format of `node --join`: takes all steps of a join but"
+              + " starts no worker. Files that this machine lacks are fetched into its cache.")
+  @Nullable String join;
+
+  @Mixin RouteOption route = new RouteOption();
+
+  @Mixin WorkerOptions machine = new WorkerOptions();
+
+  @Option(
+      names = "--host",
+      paramLabel = "H",
+      description =
+          "Address at which other nodes reach this machine. Default: the local address of the route"
+              + " to the cluster.")
+  String host = "auto";
+
+  @Option(
+      names = "--set",
+      paramLabel = "key=value",
+      description = "Sets a configuration key; may be repeated.")
+  List<String> set = new ArrayList<>();
+
+  // Enough for the sockets, log buffers and checkpoints of a node with a few dozen peers.
+  private static final long MIN_OPEN_FILES = 1024;
+
+  private int problems;
+
+  @Override
+  public Integer call() throws IOException {
+    if (selfTest) {
+      if (Objects.requireNonNull(spec).commandLine().getParseResult().matchedArgs().size() > 1) {
+        throw new ConfigException(
+            "--self-test has its own configuration (expected no other argument)");
+      }
+      return SelfTest.run();
+    }
+    Settings settings =
+        machine
+            .settings()
+            .over(ConfigReader.set(TrainingOptions.parse(set)))
+            .withOption(
+                "--keys", "security.keys", keys == null ? null : TrainingOptions.absolute(keys));
+    boolean joins =
+        join != null || !System.getenv().getOrDefault(GivenInvitation.VARIABLE, "").isBlank();
+    if (!joins && (machine.workers != null || route.mode != RouteRequest.Mode.AUTO)) {
+      throw new ConfigException("--workers and --route describe a join (expected --join too)");
+    }
+    JoinTarget target = joins ? JoinTarget.of(join, settings, System.getenv()) : null;
+    Request request =
+        Request.of(conf, target == null ? settings : target.withoutInvitation(settings));
+    RunConfig config = request.resolve();
+    jdk();
+    flags();
+    processors();
+    sharedMemory(config);
+    ports(config);
+    if (target == null || !config.network().security().keys().isEmpty()) {
+      keys(config);
+    }
+    gemmProviders();
+    gpu(config);
+    engine();
+    data();
+    hub("model", config.model().init(), HubModel::inspect);
+    hub("adapter", config.model().adapter(), HubModel::inspect);
+    hub("tokenizer", BaseSettings.tokenizer(config), HubTokenizer::fetch);
+    files();
+    ReachDiagnostics reach = new ReachDiagnostics(DoctorCommand::print);
+    if (target == null) {
+      try {
+        reach.ofMachine();
+      } catch (IOException | ConfigException e) {
+        report(false, "pairing", String.valueOf(e.getMessage()));
+      }
+    } else {
+      Optional.ofNullable(target.invitation()).ifPresent(reach::towards);
+      int port = ports.size() == 1 ? ports.getFirst() : 0;
+      int workers = Objects.requireNonNullElse(machine.workers, 0);
+      new JoinDiagnostics(host, port, workers, route.mode, this::report).diagnose(target, request);
+    }
+    System.out.println(
+        problems == 0 ? "all well" : problems + (problems == 1 ? " problem" : " problems"));
+    return problems == 0 ? ExitStatus.OK.code() : ExitStatus.UNEXPECTED.code();
+  }
+
+  private void report(boolean ok, String what, String found) {
+    print(ok ? "ok" : "BAD", what, found);
+    problems += ok ? 0 : 1;
+  }
+
+  private static void print(String verdict, String what, @Nullable String found) {
+    System.out.printf(Locale.ROOT, "  %-4s %-14s %s%n", verdict, what, found);
+  }
+
+  private void jdk() {
+    boolean later = Runtime.version().feature() > LaterJdk.TESTED;
+    Optional<String> refusal = later ? LaterJdk.current().refusal() : Optional.empty();
+    String found = Runtime.version() + " at " + System.getProperty("java.home");
+    report(
+        refusal.isEmpty(),
+        "JDK",
+        refusal.orElse(later ? found + ", on which the kernels have passed" : found));
+  }
+
+  private void flags() {
+    boolean vector = VectorModule.load();
+    boolean exported =
+        Object.class.getModule().isExported("jdk.internal.misc", getClass().getModule());
+    report(
+        vector,
+        "vector flag",
+        vector
+            ? "jdk.incubator.vector is loaded"
+            : "missing: add --add-modules=jdk.incubator.vector, or start with ./estafette");
+    report(
+        exported,
+        "Agrona's flag",
+        exported
+            ? "jdk.internal.misc is exported"
+            : "missing: add --add-exports=java.base/jdk.internal.misc=ALL-UNNAMED, or start with"
+                + " ./estafette");
+  }
+
+  private void processors() {
+    report(
+        true,
+        "processors",
+        Runtime.getRuntime().availableProcessors()
+            + ", which the workers share; heap at most "
+            + (Runtime.getRuntime().maxMemory() >> 20)
+            + " MiB");
+  }
+
+  private void sharedMemory(RunConfig config) {
+    ShmCheck check =
+        ShmCheck.of(
+            ShmCheck.sharedMemory(),
+            Math.max(
+                config.network().channel().shm(),
+                ShmCheck.needed(config.workers().count() + 1, config.network().channel().term())));
+    report(
+        check.enough(),
+        Platform.current().sharedMemory().name(),
+        check.enough()
+            ? String.format(
+                Locale.ROOT,
+                "%,d MiB free, %,d needed",
+                check.freeBytes() >> 20,
+                check.neededBytes() >> 20)
+            : check.message());
+    List<Path> stale = StaleDirectories.find();
+    if (!stale.isEmpty()) {
+      long bytes = stale.stream().mapToLong(StaleDirectories::bytes).sum();
+      report(
+          true,
+          "left over",
+          String.format(
+              Locale.ROOT,
+              "%d folders of killed nodes in %s, %,d MiB; the next node that starts here removes"
+                  + " them",
+              stale.size(),
+              ShmCheck.sharedMemory(),
+              bytes >> 20));
+    }
+  }
+
+  private void ports(RunConfig config) {
+    List<Integer> all = new ArrayList<>(ports);
+    if (config.network().cluster().port() > 0) {
+      all.add(config.network().cluster().port());
+    }
+    for (int port : all) {
+      try (ServerSocket socket = new ServerSocket()) {
+        socket.bind(
+            new InetSocketAddress(InetAddress.getByName(config.network().cluster().host()), port));
+        report(true, "port " + port, "free on " + config.network().cluster().host());
+      } catch (IOException e) {
+        report(
+            false,
+            "port " + port,
+            e.getMessage()
+                + " on "
+                + config.network().cluster().host()
+                + "; choose another: --port N, or 0 for any");
+      }
+    }
+    if (all.isEmpty()) {
+      report(true, "ports", "any free port will be used (estafette.cluster.port = 0)");
+    }
+  }
+
+  private void keys(RunConfig config) {
+    if (config.network().security().keys().isEmpty()) {
+      report(true, "keys", "none (security.keys): nodes trust their network");
+      return;
+    }
+    KeyInspection found = KeyFolder.inspect(Path.of(config.network().security().keys()));
+    found.problems().forEach(problem -> report(false, "keys", problem));
+    found.warnings().forEach(warning -> print("note", "keys", warning));
+    if (found.problems().isEmpty()) {
+      found
+          .certificates()
+          .forEach(c ->
+              report(
+                  true,
+                  "keys",
+                  found.folder().resolve(c.file())
+                      + ": "
+                      + c.subject()
+                      + ", valid until "
+                      + c.until()));
+    }
+  }
+
+  private void gemmProviders() {
+    for (GemmProvider p : GemmProviders.all()) {
+      report(p.available() || !p.name().equals("java"), p.name(), p.reason());
+      Optional.ofNullable(p.gemm())
+          .flatMap(GemmBfloat16::of)
+          .ifPresent(mixed -> report(true, "bfloat16", mixed.description() + "."));
+    }
+  }
+
+  /** A missing GPU is not a problem: training then runs on the CPU. */
+  private void gpu(RunConfig config) {
+    for (DeviceProvider provider : Devices.providers()) {
+      for (DeviceProvider.Finding f : provider.findings()) {
+        print(f.there() ? "ok" : "note", f.what(), f.found());
+      }
+    }
+    Gpus.forTraining().forEach(gpu -> print("ok", "GPU", gpu.describe()));
+    Gpus.cautions().forEach(caution -> print("note", "GPU", caution));
+    if (Devices.gpus().isEmpty()) {
+      report(true, "device", Devices.autoReason());
+      return;
+    }
+    try (WorkerDevices devices =
+        WorkerDevices.open(
+            new Processors("auto", config.device().precision()),
+            notice -> print("note", "device", notice.text()))) {
+      report(true, "device", "auto selects " + devices.describe());
+    }
+  }
+
+  /** Imports nothing, which would take seconds. */
+  private void engine() {
+    List<Interpreter> pythons;
+    try {
+      pythons = EnginePython.find().ranked();
+    } catch (ConfigException e) {
+      report(false, "engine", String.valueOf(e.getMessage()));
+      return;
+    }
+    boolean gpu = !Gpus.forTraining().isEmpty();
+    if (pythons.isEmpty()) {
+      print(
+          gpu ? "note" : "ok",
+          "engine",
+          "auto takes the built-in one; `estafette engine install` gets PyTorch, for "
+              + (gpu ? "the GPU and " : "")
+              + "further families of models");
+      return;
+    }
+    report(
+        true,
+        "engine",
+        pythons.getFirst().describe()
+            + (gpu
+                ? "; auto takes it for a pretrained model, if it proves itself on the GPU"
+                : "; without a GPU, auto takes it only for families that the built-in engine"
+                    + " lacks"));
+  }
+
+  private void data() {
+    try {
+      report(true, "JDK sources", CorpusReader.jdkSources().toString());
+    } catch (UnreadableDataException e) {
+      print("note", "JDK sources", e.getMessage());
+    }
+  }
+
+  private interface HubLookup {
+    Snapshot find(HubName name) throws IOException;
+  }
+
+  private void hub(String what, String location, HubLookup lookup) {
+    HubName name = HubName.of(Path.of(location));
+    try {
+      if (name != null) {
+        report(true, what, lookup.find(name).name().toString());
+      }
+    } catch (IOException e) {
+      report(false, what, String.valueOf(e.getMessage()));
+    }
+  }
+
+  private void files() {
+    long limit = Platform.current().machine().openFiles();
+    if (limit >= 0) {
+      report(
+          limit >= MIN_OPEN_FILES,
+          "open files",
+          limit >= MIN_OPEN_FILES
+              ? "at most " + limit
+              : "at most "
+                  + limit
+                  + " (expected >= "
+                  + MIN_OPEN_FILES
+                  + "): ulimit -n 4096, or LimitNOFILE= in the service's unit");
+    }
+  }
+}

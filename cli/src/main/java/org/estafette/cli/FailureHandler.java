@@ -1,0 +1,112 @@
+package org.estafette.cli;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import org.estafette.actor.checkpoint.ServerGenerations;
+import org.estafette.actor.cluster.Shortage;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.discovery.JoinException;
+import org.estafette.actor.discovery.PortInUseException;
+import org.estafette.actor.invitation.Invitation;
+import org.estafette.actor.process.ProcessFailure;
+import org.estafette.actor.record.PlainText;
+import org.estafette.channel.ChannelException;
+import org.estafette.cli.client.RefusedException;
+import org.estafette.cli.client.UnreachableException;
+import org.estafette.device.DeviceLostException;
+import org.estafette.format.ModelFileException;
+import org.estafette.format.data.UnreadableDataException;
+import org.slf4j.LoggerFactory;
+import picocli.CommandLine;
+
+/** Prints one clear message for each failure and returns its documented exit status. */
+final class FailureHandler implements CommandLine.IExecutionExceptionHandler {
+  /** Begins every message about a failure. */
+  static final String PREFIX = "estafette: ";
+
+  @Override
+  public int handleExecutionException(
+      Exception thrown, CommandLine command, CommandLine.ParseResult parsed) {
+    Throwable cause = cause(thrown);
+    ExitStatus status = status(cause);
+    System.err.println(
+        PREFIX + PlainText.lines(Invitation.redact(message(cause, status, command))));
+    if (status == ExitStatus.UNEXPECTED) {
+      LoggerFactory.getLogger(FailureHandler.class).error("unexpected", cause);
+      if (Boolean.getBoolean("estafette.stacktraces")) {
+        cause.printStackTrace();
+      } else {
+        System.err.println(
+            "  (ESTAFETTE_OPTS=-Destafette.stacktraces=true prints the stack trace)");
+      }
+    }
+    return status.code();
+  }
+
+  private static Throwable cause(Throwable t) {
+    Throwable cause = t;
+    while ((cause instanceof ExecutionException
+            || cause instanceof CompletionException
+            || cause instanceof UncheckedIOException)
+        && cause.getCause() != null) {
+      cause = cause.getCause();
+    }
+    ProcessFailure process = ProcessFailure.in(cause);
+    DeviceLostException device = DeviceLostException.in(cause);
+    return process != null ? process : device != null ? device : cause;
+  }
+
+  private static ExitStatus status(Throwable t) {
+    return switch (t) {
+      case ConfigException e -> ExitStatus.USAGE;
+      case CommandLine.ParameterException e -> ExitStatus.USAGE;
+      case UnreadableDataException e -> ExitStatus.DATA;
+      case ModelFileException e -> ExitStatus.CHECKPOINT;
+      case JsonProcessingException e -> ExitStatus.CHECKPOINT;
+      case PortInUseException e -> ExitStatus.PORT;
+      case ChannelException e -> ExitStatus.CHANNEL;
+      case RunFailedException e -> ExitStatus.RUN;
+      case ProcessFailure e -> ExitStatus.RUN;
+      case DeviceLostException e -> ExitStatus.RUN;
+      case ServerGenerations.SupersededException e -> ExitStatus.RUN;
+      case UnreachableException e -> ExitStatus.UNREACHABLE;
+      case RefusedException e -> ExitStatus.REFUSED;
+      case JoinException e -> ExitStatus.JOIN;
+      case IOException e when diskFull(e) -> ExitStatus.RUN;
+      case IOException e -> ExitStatus.DATA;
+      default -> ExitStatus.UNEXPECTED;
+    };
+  }
+
+  private static boolean diskFull(Throwable t) {
+    return Shortage.isFullDisk(String.valueOf(t.getMessage()));
+  }
+
+  private static String message(Throwable t, ExitStatus status, CommandLine command) {
+    String text = t.getMessage();
+    if (diskFull(t)) {
+      return text + ": " + afterFullDisk(command.getCommand());
+    }
+    if (status == ExitStatus.UNEXPECTED || text == null) {
+      return t.toString();
+    }
+    CommandLine.ParseResult typed = command.getParseResult();
+    return typed == null ? text : OptionNames.in(text, typed);
+  }
+
+  /** Only the machine with the run's folder has something to resume. */
+  private static String afterFullDisk(Object command) {
+    if (command instanceof TrainCommand
+        || command instanceof ServerCommand
+        || command instanceof SimulateCommand
+        || command instanceof SweepCommand) {
+      return "free up space for the run's folder, then continue with --resume";
+    }
+    return command instanceof NodeCommand
+        ? "free up space on this machine, then start the node again"
+        : "free up space, then try again";
+  }
+}

@@ -1,0 +1,104 @@
+package org.estafette.cli;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.estafette.actor.checkpoint.HeartbeatFile;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.Request;
+import org.estafette.actor.record.RunFolder;
+import org.estafette.actor.session.OpenedRun;
+import org.estafette.actor.session.RunStart;
+import org.estafette.cli.client.ManagementFile;
+
+/** Finds the run that a command starts or resumes, and reads its configuration. */
+final class FolderChoice {
+  private FolderChoice() {}
+
+  /**
+   * Opens the run that the options describe: a new one, or an existing one with {@code --resume}.
+   */
+  static OpenedRun open(TrainingOptions options) throws IOException {
+    return start(options, options.request()).open();
+  }
+
+  /** The run's folder, and the request with the model and with what the run has begun with. */
+  static RunStart start(TrainingOptions options, Request request) throws IOException {
+    if (!options.resume) {
+      if (options.out != null && !isNewOrEmpty(options.out)) {
+        throw new ConfigException(
+            "--out "
+                + options.out
+                + " (expected a new or an empty folder; to continue the run in it, add --resume)");
+      }
+      return new RunStart(options.withModel(request), options.out, null);
+    }
+    RunFolder folder = resumed(options, request);
+    return new RunStart(options.withModel(request.resuming(folder.config())), null, folder);
+  }
+
+  /** The folder that {@code --resume} continues. */
+  private static RunFolder resumed(TrainingOptions options, Request request) throws IOException {
+    Path path =
+        options.out != null ? options.out : newest(Path.of(request.resolve().output().runFolder()));
+    try {
+      return RunFolder.open(path);
+    } catch (IOException e) {
+      throw new ConfigException("--resume: " + e.getMessage());
+    }
+  }
+
+  /**
+   * Refuses to resume a run that a process of this machine is still training.
+   *
+   * @throws ConfigException if there is one
+   */
+  static void checkInactive(RunFolder folder) throws InterruptedException {
+    // A copy of the folder names the same process, but gets no heartbeats. Nor does a frozen run.
+    if (ManagementFile.isRunning(folder.path())
+        && new HeartbeatFile(folder.checkpoints(), System::nanoTime).awaitBeat()) {
+      throw new ConfigException(
+          "--resume: the run in "
+              + folder.path()
+              + " is still active (expected one that has ended); watch it with `"
+              + SummaryPrinter.command("status --run", folder.path())
+              + "`, or end it first with `"
+              + SummaryPrinter.command("stop --run", folder.path())
+              + "`");
+    }
+  }
+
+  private static boolean isNewOrEmpty(Path out) throws IOException {
+    if (!Files.isDirectory(out)) {
+      return !Files.exists(out);
+    }
+    try (Stream<Path> content = Files.list(out)) {
+      return content.findAny().isEmpty();
+    }
+  }
+
+  private static Path newest(Path runs) throws IOException {
+    if (!Files.isDirectory(runs)) {
+      throw new ConfigException(
+          "--resume: there is no folder " + runs + "; select the run with --out DIR");
+    }
+    return newestIn(runs)
+        .orElseThrow(() ->
+            new ConfigException("--resume: no run in " + runs + "; select one with --out DIR"));
+  }
+
+  /** The run below that folder which was started or resumed last. */
+  static Optional<Path> newestIn(Path runs) throws IOException {
+    if (!Files.isDirectory(runs)) {
+      return Optional.empty();
+    }
+    try (Stream<Path> folders = Files.list(runs)) {
+      return folders
+          .filter(f -> Files.isRegularFile(f.resolve("config.conf")))
+          .max(Comparator.comparing((Path f) -> f.resolve("config.conf").toFile().lastModified()));
+    }
+  }
+}

@@ -1,0 +1,37 @@
+package org.estafette.cli;
+
+import java.util.concurrent.atomic.AtomicInteger;
+import org.estafette.platform.Platform;
+
+/**
+ * Handles Ctrl+C, SIGTERM and SIGHUP, which closing the terminal sends: the first signal ends the
+ * run properly, the third ends the process at once. A signal that was ignored when the process
+ * started, as SIGHUP is under {@code nohup}, remains so.
+ */
+public final class InterruptHandler {
+  private InterruptHandler() {}
+
+  /**
+   * Calls {@code stop} at the first SIGTERM. SIGINT and SIGHUP, which a terminal sends to the whole
+   * process group, are ignored: the parent process handles them.
+   */
+  static void onTermination(Runnable stop) {
+    onFirst(stop);
+    Platform.current().signals().ignoreTerminal();
+  }
+
+  /** Calls {@code stop} at the first SIGINT, SIGTERM or SIGHUP. */
+  public static void onFirst(Runnable stop) {
+    AtomicInteger seen = new AtomicInteger();
+    Runnable handler =
+        () -> {
+          int n = seen.incrementAndGet();
+          if (n == 1) {
+            stop.run();
+          } else if (n >= 3) {
+            Runtime.getRuntime().halt(ExitStatus.INTERRUPTED.code());
+          }
+        };
+    Platform.current().signals().onStop(handler);
+  }
+}

@@ -1,0 +1,180 @@
+package org.estafette.cli;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.ServiceLoader;
+import org.estafette.actor.cli.CommandProvider;
+import org.estafette.actor.config.WholeNumber;
+import org.estafette.actor.session.SoftwareVersions;
+import org.estafette.format.hub.Hub;
+import org.estafette.kernel.VectorModule;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.IVersionProvider;
+
+/** The command {@code estafette}. */
+@Command(
+    name = "estafette",
+    description = "Trains one model on many workers of unequal speed, without waiting.",
+    synopsisSubcommandLabel = "COMMAND",
+    mixinStandardHelpOptions = true,
+    versionProvider = Main.Version.class,
+    footer = {
+      "",
+      "Examples:",
+      "  estafette train --model Qwen/Qwen3-0.6B --data chats.jsonl --lora",
+      "  estafette train                          a GPT on the JDK's own sources",
+      "  estafette node --join est1...            join a run that has --invite",
+      "  estafette status                         progress of the active run",
+      "  estafette runs                           all runs with their results",
+      "  estafette COMMAND --help                 details of a command",
+    })
+public final class Main {
+  /** The built-in commands by task, in the order of {@code --help}. */
+  private static final List<HelpGroup<Class<?>>> GROUPS =
+      List.of(
+          new HelpGroup<>(
+              "Fine-tune or train a model, and use it",
+              List.of(
+                  TrainCommand.class,
+                  GenerateCommand.class,
+                  EvaluateCommand.class,
+                  PredictCommand.class,
+                  CheckpointCommand.class,
+                  DataCommand.class,
+                  TokenizerCommand.class)),
+          new HelpGroup<>(
+              "Add machines",
+              List.of(
+                  NodeCommand.class,
+                  ServerCommand.class,
+                  MachinesCommand.class,
+                  InviteCommand.class,
+                  KeysCommand.class)),
+          new HelpGroup<>(
+              "Watch and steer a run",
+              List.of(
+                  StatusCommand.class,
+                  WorkersCommand.class,
+                  EventsCommand.class,
+                  ControlCommands.Pause.class,
+                  ControlCommands.Resume.class,
+                  ControlCommands.Stop.class,
+                  ControlCommands.Change.class,
+                  ControlCommands.Release.class)),
+          new HelpGroup<>(
+              "Compare runs and settings",
+              List.of(RunsCommand.class, ReportCommand.class, SweepCommand.class)),
+          new HelpGroup<>(
+              "Study methods and faults",
+              List.of(
+                  SimulateCommand.class,
+                  TopologyCommand.class,
+                  FaultCommand.class,
+                  HistoryCommand.class)),
+          new HelpGroup<>(
+              "Set up and extend",
+              List.of(
+                  DoctorCommand.class,
+                  EngineCommand.class,
+                  CacheCommand.class,
+                  CompileCommand.class,
+                  ClasspathCommand.class)));
+
+  private static final List<Class<?>> BUILT_IN =
+      GROUPS.stream().flatMap(group -> group.members().stream()).toList();
+
+  private Main() {}
+
+  /** Runs a command and exits with its status. */
+  public static void main(String[] args) {
+    OutOfMemoryExit.install();
+    if (Runtime.version().feature() > LaterJdk.TESTED && LaterJdk.concerns(args)) {
+      Optional<String> refusal = LaterJdk.current().refusal();
+      if (refusal.isPresent()) {
+        System.err.println(FailureHandler.PREFIX + refusal.get());
+        System.exit(ExitStatus.UNEXPECTED.code());
+      }
+    }
+    VectorModule.load();
+    Hub.allowProxyPassword();
+    int status = execute(args);
+    System.out.flush();
+    System.err.flush();
+    // Exits even if threads of libraries are still running.
+    System.exit(status);
+  }
+
+  /**
+   * Runs a command and returns its status. Only that command's options are loaded, and a built-in
+   * command looks for no others, which speeds up startup.
+   */
+  static int execute(String... args) {
+    return commandLine(args.length > 0 ? args[0] : "").execute(args);
+  }
+
+  /** With only the command of that name, or with all if there is none. */
+  static CommandLine commandLine(String name) {
+    List<Class<?>> commands = named(name, BUILT_IN);
+    if (commands.isEmpty()) {
+      List<Class<?>> all = allCommands();
+      List<Class<?>> provided = named(name, all);
+      commands = provided.isEmpty() ? all : provided;
+    }
+    return commandLine(commands);
+  }
+
+  /** The built-in commands and those of other modules, in the order of {@code --help}. */
+  private static List<Class<?>> allCommands() {
+    List<Class<?>> all = new ArrayList<>(BUILT_IN);
+    for (CommandProvider command : ServiceLoader.load(CommandProvider.class)) {
+      List<Class<?>> before = named(command.after(), BUILT_IN);
+      all.add(
+          before.isEmpty() ? all.size() : all.indexOf(before.getFirst()) + 1, command.getClass());
+    }
+    return all;
+  }
+
+  private static List<Class<?>> named(String name, List<Class<?>> commands) {
+    return commands.stream()
+        .filter(c -> c.getAnnotation(Command.class).name().equals(name))
+        .toList();
+  }
+
+  /** The command line, with exceptions mapped to exit statuses. */
+  public static CommandLine commandLine() {
+    return commandLine(allCommands());
+  }
+
+  private static CommandLine commandLine(List<Class<?>> commands) {
+    CommandLine main = new CommandLine(new Main());
+    commands.forEach(c -> main.addSubcommand(c));
+    GroupedHelp.commands(main, GROUPS);
+    main.getSubcommands().values().forEach(GroupedHelp::options);
+    return main.registerConverter(Long.class, Main::number)
+        .registerConverter(long.class, Main::number)
+        .registerConverter(Integer.class, text -> Math.toIntExact(number(text)))
+        .registerConverter(int.class, text -> Math.toIntExact(number(text)))
+        .setExecutionExceptionHandler(new FailureHandler())
+        .setParameterExceptionHandler(new UsageErrorHandler())
+        .setUsageHelpAutoWidth(true)
+        .setCaseInsensitiveEnumValuesAllowed(true);
+  }
+
+  private static long number(String text) {
+    try {
+      return WholeNumber.parse(text);
+    } catch (NumberFormatException e) {
+      throw new CommandLine.TypeConversionException(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** What {@code --version} prints. */
+  static final class Version implements IVersionProvider {
+    @Override
+    public String[] getVersion() {
+      return new String[] {"estafette " + SoftwareVersions.own(), "JDK " + Runtime.version()};
+    }
+  }
+}

@@ -1,0 +1,96 @@
+package org.estafette.cli;
+
+import static java.util.Map.entry;
+
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.estafette.actor.config.ConfigReader;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParseResult;
+
+/**
+ * Puts the options that a user has typed into a message. The code that checks a value knows only
+ * its key.
+ */
+final class OptionNames {
+  /** The options that give their value to a key. */
+  private static final Map<String, String> KEYS =
+      Map.ofEntries(
+          entry("--base-format", "model.base"),
+          entry("--batch", HyperparameterOptions.BATCH),
+          entry("--categorical", "data.table.categorical"),
+          entry("--chat-template", "data.chat-template"),
+          entry("--context", HyperparameterOptions.CONTEXT),
+          entry("--data", "data.path"),
+          entry("--device", "device"),
+          entry("--engine", "engine"),
+          entry("--epochs", "epochs"),
+          entry("--faults", "faults.plan"),
+          entry("--field", "data.field"),
+          entry("--fields", "data.fields"),
+          entry("--host", "cluster.host"),
+          entry("--ignore", TableFlags.IGNORE),
+          entry("--keys", "security.keys"),
+          entry("--label", "data.table.label"),
+          entry("--loss", "loss.kind"),
+          entry("--lr", HyperparameterOptions.RATE),
+          entry("--memory", "compute.memory"),
+          entry("--modality", "data.table.modalities"),
+          entry("--paths", "paths.modules"),
+          entry("--port", "cluster.port"),
+          entry("--rank", HyperparameterOptions.RANK),
+          entry("--region", "regions.join"),
+          entry("--regions", "regions.names"),
+          entry("--score", "evaluation.score"),
+          entry("--seed", "seed"),
+          entry("--stages", "stages.count"),
+          entry("--threads", "compute.threads"),
+          entry("--tokenizer", "data.tokenizer"),
+          entry("--tokens", "tokens"),
+          entry("--validation", "data.validation"),
+          entry("--workers", "workers.count"));
+
+  private OptionNames() {}
+
+  static String in(String message, ParseResult typed) {
+    OptionSpec set = typed.matchedOption("--set");
+    List<String> keys =
+        set == null
+            ? List.of()
+            : set.originalStringValues().stream()
+                .map(pair -> ConfigReader.currentName(pair.split("=", 2)[0].strip()))
+                .toList();
+    // Nobody types the kind of data that --data implies.
+    String text =
+        keys.contains("data.kind")
+            ? message
+            : message.replaceFirst("^estafette\\.data\\.kind = (text|table): ", "");
+    for (OptionSpec option : typed.matchedOptionsSet()) {
+      String key = KEYS.get(option.longestName());
+      if (key != null && !keys.contains(key)) {
+        text = replaced(text, key, option);
+      }
+    }
+    return text;
+  }
+
+  private static String replaced(String message, String key, OptionSpec option) {
+    String name = option.longestName();
+    String given = name + " " + String.join(" " + name + " ", option.originalStringValues());
+    String quoted = Pattern.quote(key);
+    // Not within a path, a longer key, a quotation or a command to type.
+    String word = "(?<![^\\s(])(?<!--set |--range )(?:estafette\\.)?" + quoted;
+    String text =
+        message.replaceAll(
+            word + " = .* \\(" + name + "\\); expected (.*)",
+            Matcher.quoteReplacement(given) + " (expected $1)");
+    // A key such as "tokens" is an ordinary word too.
+    return key.contains(".")
+        ? text.replaceAll(word + " ?= ?", name + " ").replaceAll(word + "(?![\\w/-]|\\.\\w)", name)
+        : text.replace("estafette." + key + ": " + key + "=", name + " ")
+            .replace("estafette." + key + ":", name + ":")
+            .replaceAll(word + " = ", name + " ");
+  }
+}

@@ -1,0 +1,66 @@
+package org.estafette.cli;
+
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.regex.Pattern;
+import org.estafette.actor.invitation.Invitation;
+import org.estafette.format.chat.VisibleText;
+import org.estafette.kernel.KernelCheck.Verdict;
+
+/** Prints the self-test's findings so that they can be published: paths do not name the user. */
+final class SelfTestReport {
+  private final PrintStream out;
+  private final String user;
+  private final String home;
+  private int problems;
+
+  SelfTestReport(PrintStream out, String user, String home) {
+    this.out = out;
+    this.user = user;
+    this.home = home;
+  }
+
+  /** Prints a finding, which may have several lines. */
+  void add(Verdict verdict, String what, String found) {
+    problems += verdict == Verdict.BAD ? 1 : 0;
+    String word =
+        switch (verdict) {
+          case OK -> "ok";
+          case ABSENT -> "note";
+          case BAD -> "BAD";
+        };
+    String head = String.format(Locale.ROOT, "  %-4s %-14s ", word, what);
+    for (String line : found.split("\\R", -1)) {
+      out.println(head + anonymous(line));
+      head = " ".repeat(head.length());
+    }
+  }
+
+  /** Prints the verdict; after a failure also the folder with the logs. */
+  ExitStatus end(Path logs) {
+    if (problems == 0) {
+      out.println("all well");
+      return ExitStatus.OK;
+    }
+    out.println(
+        problems
+            + (problems == 1 ? " problem" : " problems")
+            + "; the logs are in "
+            + anonymous(logs.toString()));
+    return ExitStatus.UNEXPECTED;
+  }
+
+  private String anonymous(String line) {
+    String text = line;
+    if (home.length() > 1) { // A service's home may be the root.
+      text = text.replaceAll(Pattern.quote(home) + "(?![\\p{L}\\p{N}])", "~");
+    }
+    if (!user.isEmpty()) {
+      text =
+          text.replaceAll(
+              "(?iu)(?<=[/\\\\_-])" + Pattern.quote(user) + "(?![\\p{L}\\p{N}])", "USER");
+    }
+    return VisibleText.of(Invitation.redact(text));
+  }
+}

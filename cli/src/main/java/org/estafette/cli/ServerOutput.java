@@ -1,0 +1,109 @@
+package org.estafette.cli;
+
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import org.estafette.actor.checkpoint.StoredCheckpoint;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.monitor.RunView;
+import org.estafette.actor.plan.Privacy;
+import org.estafette.actor.protocol.RunEnd;
+import org.estafette.actor.record.RunFolder;
+import org.estafette.actor.record.Summary;
+import org.estafette.actor.run.StateCheckpoints;
+import org.estafette.actor.security.KeyFolder;
+import org.estafette.actor.server.RunResult;
+import org.estafette.cli.client.ManagementFile;
+import org.estafette.platform.Platform;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the process with the server tells the outside: where the run is managed while it lasts, and
+ * its summary and exit status at the end.
+ */
+final class ServerOutput {
+  private final RunFolder folder;
+  private final RunConfig config;
+  private final PrintStream out;
+  private final boolean json;
+  private boolean published;
+
+  ServerOutput(RunFolder folder, RunConfig config, PrintStream out, boolean json) {
+    this.folder = folder;
+    this.config = config;
+    this.out = out;
+    this.json = json;
+  }
+
+  /**
+   * Writes the file with which {@code estafette status} and similar commands find the run.
+   *
+   * @param url of its management; null if it has none
+   */
+  void publish(@Nullable String url, RunView view) throws IOException {
+    if (url == null) {
+      return;
+    }
+    new ManagementFile(
+            view.status().identity().run(),
+            url,
+            ProcessHandle.current().pid(),
+            KeyFolder.forManagement(config.network().security())
+                .map(k -> k.path().toString())
+                .orElse(null),
+            config.network().management().user(),
+            absolute(config.network().management().passwordFile()))
+        .write(folder.path());
+    published = true;
+  }
+
+  private static @Nullable String absolute(String path) {
+    return path.isEmpty() ? null : Path.of(path).toAbsolutePath().toString();
+  }
+
+  /** Deletes that file, if this process has written it. */
+  void withdraw() throws IOException {
+    if (published) {
+      Platform.current().files().deleteIfExists(ManagementFile.in(folder.path()));
+    }
+  }
+
+  /** Prints how to resume a run that has failed, unless another server has taken it over. */
+  void failed(StateCheckpoints checkpoints, String resumeWith) {
+    try {
+      StoredCheckpoint newest = checkpoints.latest().checkpoint();
+      if (newest != null && checkpoints.isNewestServer()) {
+        out.println("  model     " + newest.folder());
+        SummaryPrinter.resumption(out, resumeWith);
+      }
+    } catch (IOException e) {
+      // The failure itself is reported next, and must not be hidden.
+    }
+  }
+
+  /**
+   * Prints the summary and returns the exit status.
+   *
+   * @param resumeWith the arguments that resume the run
+   * @throws RunFailedException if the run has neither finished nor been stopped
+   */
+  int end(RunResult ended, Summary summary, String resumeWith) throws IOException {
+    SummaryPrinter.print(out, folder, config, summary, ended.checkpoint(), ended.finished());
+    // Steps of examples may fall a few tokens short of the budget; only privacy ends a run early.
+    boolean complete = ended.finished() && !Privacy.of(config).contains(Privacy.NOISE);
+    if (ended.checkpoint() != null && !complete && summary.tokens() < config.tokens()) {
+      SummaryPrinter.resumption(out, resumeWith);
+    }
+    if (json) {
+      System.out.println(summary.toJson());
+    }
+    if (!ended.failure().isEmpty()) {
+      throw new RunFailedException("the last checkpoint could not be written: " + ended.failure());
+    }
+    return switch (ended.end()) {
+      case RunEnd.Finished _ -> ExitStatus.OK.code();
+      case RunEnd.Interrupted _, RunEnd.Stopped _ -> ExitStatus.INTERRUPTED.code();
+      case RunEnd.Other(String why) -> throw RunFailedException.endedEarly(why);
+    };
+  }
+}

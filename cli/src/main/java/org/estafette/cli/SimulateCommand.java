@@ -1,0 +1,214 @@
+package org.estafette.cli;
+
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.estafette.actor.checkpoint.CheckpointException;
+import org.estafette.actor.checkpoint.StoredCheckpoint;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.feature.paths.PathExchange;
+import org.estafette.actor.method.ConfiguredMailbox;
+import org.estafette.actor.monitor.RunMonitor;
+import org.estafette.actor.plan.EngineKind;
+import org.estafette.actor.record.RunFolder;
+import org.estafette.actor.record.Summary;
+import org.estafette.actor.run.RunBuilder;
+import org.estafette.actor.run.RunInputs;
+import org.estafette.actor.run.RunParts;
+import org.estafette.actor.run.StateCheckpoints;
+import org.estafette.actor.session.OpenedRun;
+import org.estafette.actor.session.RecordedRun;
+import org.estafette.actor.session.Resumption;
+import org.estafette.actor.simulation.SimulatedHistory;
+import org.estafette.actor.simulation.SimulatedRun;
+import org.estafette.cli.progress.ProgressDisplay;
+import org.estafette.history.HistoryListener;
+import org.estafette.notice.Notice;
+import org.estafette.notice.Notices;
+import org.estafette.simulation.SimulationState;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code estafette simulate}: runs the same algorithms in virtual time. */
+@Command(
+    name = "simulate",
+    description =
+        "Runs the same algorithms in virtual time: real gradients, a virtual clock, bit for bit"
+            + " repeatable.",
+    mixinStandardHelpOptions = true,
+    footer = {
+      "",
+      "Examples:",
+      "  estafette simulate conf/sim/mixture.conf",
+      "  estafette simulate conf/sim/mixture.conf --seed 43 --set outer.rate=0.35",
+      "  estafette simulate conf/sim/mixture.conf --faults kill-worker",
+      "  estafette simulate --stages 4 --workers 1   a chain of four machines",
+      "  estafette simulate --resume                 continue the newest run",
+    })
+final class SimulateCommand implements Callable<Integer> {
+  @Mixin TrainingOptions options = new TrainingOptions();
+
+  @Override
+  public Integer call() throws Exception {
+    PrintStream out = options.json ? System.err : System.out;
+    OpenedRun run = FolderChoice.open(options);
+    SettingNotes.of(options, run.config()).forEach(Notices.printer(out));
+    try (RunInputs inputs =
+            run.openInputs(new ReadProgressPrinter(out, options.plain), Notices.printer(out));
+        RunParts parts = RunBuilder.build(inputs)) {
+      ConfiguredMailbox.check(parts.config());
+      if (parts.config().network().gateway().open()) {
+        out.println(
+            Notice.caution("no effect in this run: gateway.* (needs `estafette train`)")
+                .indented());
+      }
+      if (parts.exchange() instanceof PathExchange paths && paths.servers() > 0) {
+        out.println(
+            Notice.caution("no effect in this run: paths.servers (needs `estafette train`)")
+                .indented());
+      }
+      if (parts.plan().engine() == EngineKind.CHAIN) {
+        parts.stages().orElseThrow().caution().ifPresent(Notices.printer(out));
+      }
+      parts.threads().divide(0); // The workers take turns.
+      RunFolder folder = run.with(parts).begin();
+      try {
+        return simulate(folder, parts.config(), parts, out);
+      } catch (Exception e) {
+        run.rollBack(folder);
+        throw e;
+      }
+    }
+  }
+
+  private int simulate(RunFolder folder, RunConfig config, RunParts parts, PrintStream out)
+      throws Exception {
+    StateCheckpoints checkpoints = RecordedRun.checkpoints(folder, parts);
+    AtomicBoolean interrupted = new AtomicBoolean();
+    InterruptHandler.onFirst(() -> interrupted.set(true));
+    try (ProgressDisplay display = ProgressDisplay.of(out, options.plain, config.tokens());
+        RecordedRun record =
+            RecordedRun.simulated(
+                folder,
+                parts,
+                checkpoints,
+                metric -> ProgressPrinter.showSimulated(display, metric),
+                display::show);
+        SimulatedHistory history = history(folder, config, out);
+        SimulatedRun run =
+            new SimulatedRun(
+                parts,
+                record.monitor(),
+                checkpoints,
+                history == null ? HistoryListener.NONE : history)) {
+      RunMonitor monitor = record.monitor();
+      if (options.resume) {
+        if (config.withoutServer()) {
+          throw new ConfigException(
+              "--resume: a simulated run without a server does not save its workers' state"
+                  + " (expected a run with a server; or continue from its model with `estafette"
+                  + " train --resume`)");
+        }
+        if (run.cannotResume()) {
+          throw new ConfigException(
+              "--resume: a simulated run with faults, nodes or overlap cannot be resumed (expected"
+                  + " a run without estafette.faults.plan and simulation.nodes, with"
+                  + " exchange.overlap = false)");
+        }
+        resume(folder, checkpoints, run, out);
+      } else {
+        run.start();
+      }
+      ProgressPrinter.header(display, parts.overview(), true);
+      display.message("  run       " + folder.path() + " (seconds are virtual)");
+      run.reportDivision();
+      monitor.activity().showOn(display::activity);
+      var shown = new ProgressPrinter.LastShownValidation();
+      long[] savedAt = {System.nanoTime()};
+      run.run(
+          () -> interrupted.get() || !monitor.divergenceReason().isEmpty(),
+          at -> {
+            display.expect(monitor.secondsLeft());
+            display.update(shown.next(monitor.now(), at));
+            if (System.nanoTime() - savedAt[0] > config.output().checkpoint().every().toNanos()
+                && run.atRest()) {
+              save(checkpoints, run);
+              savedAt[0] = System.nanoTime();
+            }
+          });
+      if (!interrupted.get()) {
+        run.validate();
+      }
+      run.reportBusyShares();
+      Path checkpoint;
+      if (run.cannotResume()) {
+        run.endFaults();
+        checkpoint = checkpoints.write(run.model(), monitor.counters());
+      } else {
+        run.runToRest();
+        checkpoint = save(checkpoints, run);
+      }
+      display.close();
+      Summary summary = record.finish(checkpoint);
+      SummaryPrinter.print(out, folder, config, summary, checkpoint, run.finished());
+      if (options.json) {
+        System.out.println(summary.toJson());
+      }
+      if (!interrupted.get() && !run.finished()) {
+        throw endedEarly(summary, config, monitor.divergenceReason());
+      }
+    }
+    return interrupted.get() ? ExitStatus.INTERRUPTED.code() : ExitStatus.OK.code();
+  }
+
+  /** Null if none is recorded. */
+  private @Nullable SimulatedHistory history(RunFolder folder, RunConfig config, PrintStream out) {
+    if (!config.output().history().record() || config.withoutServer()) {
+      return null;
+    }
+    if (options.resume) {
+      // The pushes in flight, which the first part has recorded as lost, would arrive after all.
+      out.println(
+          Notice.caution("the history ends where this simulation was interrupted").indented());
+      return null;
+    }
+    return new SimulatedHistory(config, folder.path());
+  }
+
+  private static RunFailedException endedEarly(Summary summary, RunConfig config, String why) {
+    return RunFailedException.endedEarly(
+        summary.tokens(),
+        config.tokens(),
+        why.isEmpty() ? "no events are left (have all workers died?)" : why);
+  }
+
+  private static Path save(StateCheckpoints checkpoints, SimulatedRun run) {
+    try {
+      return checkpoints.write(run.state());
+    } catch (IOException e) {
+      throw new RunFailedException("the checkpoint could not be written: " + e.getMessage());
+    }
+  }
+
+  private static void resume(
+      RunFolder folder, StateCheckpoints checkpoints, SimulatedRun run, PrintStream out)
+      throws IOException {
+    StoredCheckpoint from = Resumption.newest(folder, checkpoints, Notices.printer(out));
+    SimulationState state = checkpoints.readSimulation(from, run::lease);
+    if (state.server().finished()) {
+      throw new ConfigException(
+          "the simulated run has finished: there is nothing to resume (a longer run has a different"
+              + " schedule, so it must start from scratch)");
+    }
+    try {
+      run.restore(state);
+    } catch (IllegalArgumentException e) {
+      throw new CheckpointException("--resume: " + e.getMessage());
+    }
+    out.println("  resumed from " + from.folder() + ", virtual second " + run.now());
+  }
+}

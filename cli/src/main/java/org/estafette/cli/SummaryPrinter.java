@@ -1,0 +1,340 @@
+package org.estafette.cli;
+
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.plan.EngineKind;
+import org.estafette.actor.plan.Privacy;
+import org.estafette.actor.plan.SharedModelKind;
+import org.estafette.actor.record.BytesPerToken;
+import org.estafette.actor.record.Exchanges;
+import org.estafette.actor.record.FineTuneResult;
+import org.estafette.actor.record.NumberFormats;
+import org.estafette.actor.record.PrivacySpent;
+import org.estafette.actor.record.RunFolder;
+import org.estafette.actor.record.Summary;
+import org.estafette.actor.record.WorkerDoubt;
+import org.estafette.actor.record.WorkerLosses;
+import org.estafette.format.model.ModelFolder;
+import org.estafette.notice.Notice;
+import org.estafette.platform.Platform;
+import org.jspecify.annotations.Nullable;
+
+/** Prints the end of a run: its results, where they are, and what can be done with them. */
+final class SummaryPrinter {
+  private static final int LISTED_WORKERS = 8;
+
+  private SummaryPrinter() {}
+
+  /**
+   * @param finished whether the run has ended by itself; nobody expects all tokens of another
+   */
+  static void print(
+      PrintStream out,
+      RunFolder folder,
+      RunConfig config,
+      Summary s,
+      @Nullable Path checkpoint,
+      boolean finished) {
+    out.println();
+    out.printf(
+        Locale.ROOT,
+        "  %s: %,d tokens in %.0f s (%,.0f tokens/s), loss %s, validation %s%n",
+        s.strategy(),
+        s.tokens(),
+        s.seconds(),
+        s.tokensPerSecond(),
+        Double.isNaN(s.finalLoss())
+            ? "not measured"
+            : String.format(Locale.ROOT, "%.3f", s.finalLoss()),
+        validation(s.validationLoss(), s.validationAccuracy()));
+    if (s.coreLoss() != null) {
+      out.println("  core      validation " + validation(s.coreLoss(), s.coreAccuracy()));
+    }
+    Exchanges e = s.exchanges();
+    if (e == null) {
+      pushes(out, s);
+    } else {
+      exchanges(out, s, e);
+    }
+    shares(out, s);
+    otherData(out, s);
+    fairnessAndPrivacy(out, s);
+    if (s.workerRestarts() > 0) {
+      out.printf(
+          Locale.ROOT,
+          "  restarts  %d (a lost worker costs its round; see report.html)%n",
+          s.workerRestarts());
+    }
+    if (s.wasted() != null) {
+      out.printf(
+          Locale.ROOT,
+          "  wasted    %d local steps (%,d tokens) in abandoned rounds%n",
+          s.wasted().steps(),
+          s.wasted().tokens());
+    }
+    if (finished) {
+      otherLength(out, config, s);
+    }
+    for (WorkerDoubt doubt : s.doubts()) {
+      out.println("  doubt     " + doubt.finding());
+      out.println("            " + doubt.advice(folder.path().toString()));
+    }
+    FineTuneResult fineTune = s.fineTune();
+    if (fineTune != null) {
+      FineTunePrinter.print(out, fineTune);
+    }
+    out.println("  report    " + folder.report());
+    if (checkpoint == null) {
+      return;
+    }
+    out.println("  model     " + checkpoint);
+    FineTuneResult.Best best = fineTune == null ? null : fineTune.best();
+    if (best != null) {
+      out.printf(
+          Locale.ROOT,
+          "  best      %s (validation loss %.3f, after %,d tokens)%n",
+          folder.best(),
+          best.loss(),
+          best.tokens());
+    }
+    if (ModelFolder.is(checkpoint)) {
+      Path model = fineTune != null && fineTune.worsened() ? folder.best() : checkpoint;
+      nextCommands(out, config, model, fineTune != null && fineTune.chat());
+    }
+  }
+
+  /** Says if the run has not kept its length. Rounding to whole steps is not worth a line. */
+  private static void otherLength(PrintStream out, RunConfig config, Summary s) {
+    Long planned = s.plannedTokens();
+    Long steps = s.steps();
+    if (planned == null || steps == null) {
+      return;
+    }
+    long more = s.tokens() - planned;
+    // Steps of examples differ in size, so the last one may be larger than the mean.
+    long rounding = Math.max(2 * s.tokens() / Math.max(1, steps), planned / 100);
+    // A run by epochs has counted its steps, so whatever is missing is a part of the data.
+    boolean counted = !config.epochs().off() && !config.withoutServer();
+    if (more < rounding && more >= (counted ? 0 : -rounding)) {
+      return;
+    }
+    out.println(
+        Notice.caution(
+                String.format(
+                    Locale.ROOT,
+                    "trained on %,d tokens instead of the planned %,d%s",
+                    s.tokens(),
+                    planned,
+                    more > 0 ? whyLonger(config) : whyShorter(config)))
+            .indented());
+  }
+
+  private static String whyLonger(RunConfig config) {
+    return config.withoutServer()
+        ? ": without a server only whole rounds are trained; a lower local-steps.count comes closer"
+        : "";
+  }
+
+  private static String whyShorter(RunConfig config) {
+    if (Privacy.of(config).contains(Privacy.NOISE)) {
+      return ": the privacy budget does not cover another round";
+    }
+    if (EngineKind.of(config) == EngineKind.SCRIPT) {
+      return ": your program ended, or ran out of data";
+    }
+    return config.epochs().off() ? "" : ", so a part of the data was left out";
+  }
+
+  private static void nextCommands(PrintStream out, RunConfig config, Path model, boolean chat) {
+    String path = quoted(model.toString());
+    if (chat) {
+      out.println("  chat      " + command() + " generate " + path + " --chat");
+      out.println(
+          "  export    "
+              + command()
+              + " checkpoint export "
+              + path
+              + " my-model.gguf --dtype q8_0"
+              + (SharedModelKind.of(config) == SharedModelKind.MODULES ? " --path 0" : ""));
+    } else {
+      out.println(
+          "  sample    "
+              + command()
+              + " generate "
+              + path
+              + " --prompt \""
+              + prompt(config)
+              + "\"");
+    }
+  }
+
+  /** Prints the command that resumes a run that ended early. */
+  static void resumption(PrintStream out, String arguments) {
+    out.println("  resume    " + command() + " " + arguments);
+  }
+
+  /**
+   * The arguments of that command, for a shell.
+   *
+   * @param repeated as {@link TrainCommand#repeated}
+   */
+  static String resumeArguments(RunFolder folder, List<String> repeated) {
+    return Stream.concat(
+            Stream.of("train", "--resume", "--out", folder.path().toString()), repeated.stream())
+        .map(SummaryPrinter::quoted)
+        .collect(Collectors.joining(" "));
+  }
+
+  /** Prints each worker's share of the steps; of many workers, the largest and the smallest. */
+  private static void shares(PrintStream out, Summary s) {
+    List<Map.Entry<String, Long>> each = new ArrayList<>(s.workerSteps().entrySet());
+    long all = each.stream().mapToLong(Map.Entry::getValue).sum();
+    if (each.size() < 2 || all == 0) {
+      return;
+    }
+    boolean many = each.size() > LISTED_WORKERS;
+    if (many) {
+      each.sort(Map.Entry.comparingByValue());
+      each = List.of(each.getFirst(), each.getLast());
+    }
+    Long steps = s.steps();
+    out.println(
+        each.stream()
+            .map(w -> w.getKey() + " " + NumberFormats.percent((double) w.getValue() / all))
+            .collect(
+                Collectors.joining(
+                    many ? " … " : ", ",
+                    "  steps     ",
+                    steps != null && all < steps
+                        ? String.format(Locale.ROOT, " of the last %,d", all)
+                        : "")));
+  }
+
+  private static void otherData(PrintStream out, Summary s) {
+    Map<String, Long> hosts = s.otherDataSteps();
+    Long all = s.steps();
+    if (hosts.isEmpty() || all == null) {
+      return;
+    }
+    // A run that has gone back to a checkpoint has counted some steps twice.
+    long other = Math.min(all, hosts.values().stream().mapToLong(Long::longValue).sum());
+    out.println(
+        Notice.caution(
+                String.format(
+                    Locale.ROOT,
+                    "%,d of %,d steps (%s) were not on the run's data, but on the --data of %s",
+                    other,
+                    all,
+                    NumberFormats.percent((double) other / all),
+                    hosts.size() > LISTED_WORKERS
+                        ? hosts.size() + " machines"
+                        : String.join(", ", hosts.keySet())))
+            .indented());
+  }
+
+  private static void fairnessAndPrivacy(PrintStream out, Summary s) {
+    WorkerLosses losses = s.workerLosses();
+    if (losses != null && losses.each().size() > 1) {
+      out.printf(
+          Locale.ROOT,
+          "  workers   training loss %.3f … %.3f, highest on %s%n",
+          losses.best(),
+          losses.worstLoss(),
+          losses.worst());
+    }
+    PrivacySpent privacy = s.privacy();
+    if (privacy != null) {
+      out.printf(
+          Locale.ROOT,
+          "  privacy   epsilon %.2f of %.2f for delta %.1e, after %d rounds%n",
+          privacy.epsilon(),
+          privacy.budget(),
+          privacy.delta(),
+          privacy.rounds());
+    }
+  }
+
+  private static void pushes(PrintStream out, Summary s) {
+    out.printf(
+        Locale.ROOT,
+        "  pushes    %d accepted, %d merged, %d refused%s; staleness %.2f mean, %d max; gain G ="
+            + " %.2f%n",
+        s.pushes().accepted(),
+        s.pushes().merged(),
+        s.pushes().refusals(),
+        s.pushes().refused().isEmpty() ? "" : " " + s.pushes().refused(),
+        s.staleness().mean(),
+        s.staleness().max(),
+        s.gain());
+    BytesPerToken bytes = s.pushes().bytesPerToken();
+    if (bytes != null) {
+      out.printf(
+          Locale.ROOT,
+          "  link      %s bytes per token from workers to server, %s back%n",
+          NumberFormats.count(bytes.pushes()),
+          NumberFormats.count(bytes.answers()));
+    }
+  }
+
+  private static void exchanges(PrintStream out, Summary s, Exchanges e) {
+    out.printf(
+        Locale.ROOT,
+        "  exchanges %d rounds; messages: %d fresh, %d held, %d superseded, %d refused%s;"
+            + " consensus distance %s%n",
+        s.pushes().accepted(),
+        e.fresh(),
+        e.held(),
+        e.superseded(),
+        s.pushes().refusals(),
+        s.pushes().refused().isEmpty() ? "" : " " + s.pushes().refused(),
+        e.consensus() == null ? "not measured" : String.format(Locale.ROOT, "%.4g", e.consensus()));
+    if (e.repairs() > 0) {
+      out.printf(
+          Locale.ROOT,
+          "  repairs   %d (the graph was rewired around a lost worker)%n",
+          e.repairs());
+    }
+  }
+
+  private static String validation(@Nullable Double nats, @Nullable Double accuracy) {
+    if (nats == null) {
+      return "not measured";
+    }
+    String loss = String.format(Locale.ROOT, "%.3f nats", nats);
+    return accuracy == null ? loss : loss + ", " + NumberFormats.percent(accuracy) + " correct";
+  }
+
+  /** A command for the user to type, which ends with a path. */
+  static String command(String words, Path path) {
+    return command() + " " + words + " " + quoted(path.toString());
+  }
+
+  /** How the launcher was called, or the wheel's command in front of it. */
+  private static String command() {
+    String launcher = System.getProperty("estafette.command", "./estafette");
+    return quoted(System.getenv().getOrDefault("ESTAFETTE_COMMAND", launcher));
+  }
+
+  private static String quoted(String word) {
+    boolean windows = Platform.current().os() == Platform.Os.WINDOWS;
+    if (!windows && word.matches("(?s).*[\"$`\\\\!].*")) {
+      return "'"
+          + word.replace("'", "'\\''")
+          + "'"; // A shell reads these within double quotes too.
+    }
+    return word.matches("[^\\s\"'&|;<>()*?\\[\\]{}#]+")
+        ? word
+        : "\"" + word.replace("\"", "\\\"") + "\"";
+  }
+
+  private static String prompt(RunConfig config) {
+    return config.data().path().isEmpty() ? "public class " : "The ";
+  }
+}

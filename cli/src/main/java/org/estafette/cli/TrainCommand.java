@@ -1,0 +1,613 @@
+package org.estafette.cli;
+
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Consumer;
+import org.estafette.actor.checkpoint.StoredCheckpoint;
+import org.estafette.actor.cluster.Coordinator;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.Explanation;
+import org.estafette.actor.config.GatewaySection;
+import org.estafette.actor.config.Preset;
+import org.estafette.actor.config.Request;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.Settings;
+import org.estafette.actor.feed.DataUse;
+import org.estafette.actor.feed.StepBudget;
+import org.estafette.actor.invitation.Invitation;
+import org.estafette.actor.monitor.WorkerStatus;
+import org.estafette.actor.plan.Circumstance;
+import org.estafette.actor.plan.EngineKind;
+import org.estafette.actor.plan.Facts;
+import org.estafette.actor.process.ProcessShare;
+import org.estafette.actor.process.Processes;
+import org.estafette.actor.protocol.RunEnd;
+import org.estafette.actor.record.LongWait;
+import org.estafette.actor.record.RunFolder;
+import org.estafette.actor.run.RunBuilder;
+import org.estafette.actor.run.RunInputs;
+import org.estafette.actor.run.RunParts;
+import org.estafette.actor.run.StateCheckpoints;
+import org.estafette.actor.server.RunResult;
+import org.estafette.actor.session.GatewayPlan;
+import org.estafette.actor.session.InvitedRun;
+import org.estafette.actor.session.MachineSetup;
+import org.estafette.actor.session.OpenedRun;
+import org.estafette.actor.session.PairedRun;
+import org.estafette.actor.session.RecordedRun;
+import org.estafette.actor.session.Resumption;
+import org.estafette.actor.session.RunStart;
+import org.estafette.cache.UserCache;
+import org.estafette.cli.progress.ProgressDisplay;
+import org.estafette.kernel.KernelWarmUp;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
+import org.estafette.notice.Notices;
+import org.estafette.notice.Topic;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code estafette train}: trains a model on a cluster. */
+@Command(
+    name = "train",
+    description = {
+      "Fine-tunes a model or trains a new one, on this machine and on those that join.",
+      "After --: your own training program, started once per worker."
+    },
+    preprocessor = TrainingProgram.AfterDashes.class,
+    mixinStandardHelpOptions = true,
+    footer = {
+      "",
+      "Examples:",
+      "  estafette train --model Qwen/Qwen3-0.6B --data chats.jsonl --lora",
+      "  estafette train --model my/base --data chats.jsonl --rank 8 --lr 2e-4",
+      "  estafette train                             a GPT on the JDK's own sources",
+      "  estafette train --data book.txt --workers 4 --tokens 6000000",
+      "  estafette train --data patients.csv --label outcome",
+      "  estafette train conf/shakespeare.conf --set outer.rate=0.5",
+      "  estafette train --processes --workers 4     one JVM per worker",
+      "  estafette train --invite                    other machines can join",
+      "  estafette train --machines                  the paired machines join",
+      "  estafette train --invite --stages 2         two machines share the layers",
+      "  estafette train --resume                    continue the newest run",
+      "  estafette train --workers 2 -- python3 train.py    PyTorch",
+    })
+final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
+  /**
+   * A run chooses these keys anew at each start if they have their defaults, unless they are typed.
+   */
+  private static final List<String> PINNED_BY_TYPING = List.of("cluster.host", "channel.mtu");
+
+  @Mixin TrainingOptions options = new TrainingOptions();
+  private final TrainingProgram program = new TrainingProgram();
+
+  @Option(names = "--processes", description = "One JVM per worker.")
+  boolean processes;
+
+  @Option(
+      names = "--nodes-only",
+      description =
+          "No local workers: all `workers.count` workers join with `estafette node`. A resumed run"
+              + " keeps this, unless you give --nodes-only=false.")
+  @Nullable Boolean askedNodesOnly;
+
+  /** Also true if this machine turns out to be unable to compute the model. */
+  private boolean nodesOnly;
+
+  @Option(
+      names = "--invite",
+      description = "Print an invitation, which is all that another machine needs to join.")
+  boolean invite;
+
+  @Option(
+      names = "--machines",
+      description = "Let the machines join that `estafette machines invite` has paired.")
+  boolean machines;
+
+  @Option(
+      names = "--port",
+      paramLabel = "N",
+      description =
+          "Port at which other nodes join. Default: a free one; with --invite, "
+              + GatewaySection.DEFAULT_PORT
+              + ".")
+  @Nullable Integer port;
+
+  @Option(
+      names = "--keys",
+      paramLabel = "DIR",
+      description = "Keys made by `estafette keys`; the same as security.keys.")
+  @Nullable Path keys;
+
+  @Option(
+      names = "--host",
+      paramLabel = "H",
+      description =
+          "Address at which other nodes reach this machine. Default: 127.0.0.1. With --invite, also"
+              + " HOST:PORT of a router or the https:// URL of a proxy; default: this machine's"
+              + " own.")
+  @Nullable String host;
+
+  @Option(
+      names = "--join",
+      paramLabel = "WHERE",
+      description =
+          "Where to look for an existing cluster, as for `node --join`; one that already has a run"
+              + " is left alone.")
+  @Nullable String join;
+
+  @Option(
+      names = "--init",
+      paramLabel = "FILE",
+      description = "Initial parameters, in the format of a checkpoint's model.safetensors.")
+  @Nullable Path init;
+
+  @Option(
+      names = "--site",
+      paramLabel = "FILE",
+      description =
+          "Another site's columns, as `data columns` prints them; may be repeated. The run waits"
+              + " for a node of each site.")
+  List<Path> sites = List.of();
+
+  @Option(
+      names = "--standby",
+      arity = "0..1",
+      fallbackValue = "1",
+      paramLabel = "N",
+      description =
+          "With --processes: the server has a process of its own, and N more stand by (default 1)"
+              + " to resume from the newest checkpoint if it dies; with 0 it is only restarted.")
+  @Nullable Integer standby;
+
+  @Option(
+      names = "--dry-run",
+      description =
+          "Print what the run would choose, and the time and memory it needs; do not train.")
+  boolean dryRun;
+
+  @Option(
+      names = "--explain",
+      paramLabel = "KEY",
+      description =
+          "Print the value that a key would get, where it comes from and why; do not train. May be"
+              + " a section, and may be repeated.")
+  List<String> explained = List.of();
+
+  @Option(
+      names = "--verbose",
+      description =
+          "Also in a fine-tune, print how updates are merged and all that was chosen. The run's log"
+              + " always has it.")
+  boolean verbose;
+
+  @Override
+  public TrainingProgram program() {
+    return program;
+  }
+
+  /** Opens the run with the settings that the options stand for. */
+  MachineSetup setUp(Consumer<Notice> screen) throws IOException {
+    Request request = options.request();
+    request = request.withGiven(settings().over(request.given()));
+    RunStart start =
+        FolderChoice.start(options, program.given() ? request.with(Preset.SCRIPT) : request);
+    recallLaunch(start.resumed(), screen);
+    start = new RunStart(withAddress(start.request()), start.out(), start.resumed());
+
+    Facts facts =
+        Facts.of(Circumstance.OPEN_LENGTH)
+            .with(Circumstance.PROGRAM, program.given())
+            .with(Circumstance.STANDBY, standby != null);
+    return new MachineSetup(start, !nodesOnly, processes, standby == null ? 0 : standby + 1, facts);
+  }
+
+  private Settings settings() {
+    return Settings.NONE
+        .withOption("--invite", "gateway.enabled", invite ? true : null)
+        .withOption("--machines", "gateway.machines", machines ? true : null)
+        .withOption("--join", "cluster.join", join)
+        .withOption("--keys", "security.keys", keys == null ? null : TrainingOptions.absolute(keys))
+        .withOption(
+            "--init", "model.init", init == null ? null : TrainingOptions.nameOrLocation(init))
+        .withOption(
+            "--site",
+            "data.table.sites",
+            TableFlags.list(sites.stream().map(TrainingOptions::absolute).toList()));
+  }
+
+  /** The address is the gateway's if that is enabled, be it by the run's folder or a file. */
+  private Request withAddress(Request request) {
+    if (host == null && port == null) {
+      return request;
+    }
+    String section = request.resolve().network().gateway().enabled() ? "gateway" : "cluster";
+    return request.withGiven(
+        request
+            .given()
+            .withOption("--host", section + ".host", host)
+            .withOption("--port", section + ".port", port));
+  }
+
+  @Override
+  public Integer call() throws Exception {
+    try (var _ = options.model == null ? null : KernelWarmUp.ofTraining()) {
+      return start();
+    }
+  }
+
+  private int start() throws Exception {
+    if (program.given()) {
+      if (options.model != null) {
+        throw new ConfigException(
+            "--model with a program of your own (expected the program to load its model itself)");
+      }
+      if (options.table.label != null) {
+        throw new ConfigException(
+            "--label with a program of your own (expected the program to read its table itself)");
+      }
+      Collection<String> own = options.hyperparameters.given().values();
+      if (!own.isEmpty()) {
+        throw new ConfigException(
+            String.join(" ", own)
+                + " with a program of your own (expected the program to set this itself)");
+      }
+    }
+    if (machines && !invite && (host != null || port != null)) {
+      throw new ConfigException(
+          (host != null ? "--host" : "--port")
+              + " with --machines (expected it after `estafette machines invite`, as their line"
+              + " says where they dial); the cluster's own are cluster.host and cluster.port");
+    }
+    PrintStream out = options.json ? System.err : System.out;
+    if (!explained.isEmpty()) {
+      return explainKeys();
+    }
+    if (!dryRun) {
+      EngineOffer.enable(out, options.plain, true);
+    }
+    MachineSetup setup = setUp(Notices.printer(out));
+    if (!program.given()) {
+      setup.use(TrainingProgram.withoutProgram(setup.run(), nodesOnly));
+    }
+    OpenedRun run = setup.run();
+    RunConfig config = run.config();
+
+    if (config.workers().count() > 1024) {
+      throw new ConfigException(
+          "estafette.workers.count = "
+              + config.workers().count()
+              + "; expected 1 … 1024 for a cluster (simulate allows more)");
+    }
+    if (Invitation.looksLike(config.network().cluster().join())) {
+      throw new ConfigException(
+          "`train --join` with an invitation (expected `estafette node --join`, which adds this"
+              + " machine to that run)");
+    }
+    // Before the data is read, which can take minutes.
+    RunFolder existing = run.existing();
+    if (existing != null && !dryRun) {
+      FolderChoice.checkInactive(existing);
+    }
+    Optional<GatewayPlan> gateway =
+        InvitedRun.plan(config, existing != null ? existing.path() : run.out());
+    PairedRun.check(config)
+        .ifPresent(who -> out.println(Notice.of(Label.MACHINES, who).indented()));
+    if (config.network().gateway().machines() && gateway.isEmpty()) {
+      JoinLines.terms(config).forEach(out::println);
+    }
+    SettingNotes.of(options, config).forEach(Notices.printer(out));
+    if (dryRun) {
+      return describe(setup, gateway.map(JoinLines::of).orElse(List.of()), out);
+    }
+    if (program.given() && standby == null) {
+      return trainInProcesses(run, out);
+    }
+    if (standby != null) {
+      return LauncherProcess.start(
+          program.given() ? probeModel(run, out) : settled(setup, out),
+          setup.stages(),
+          launch(),
+          nodesOnly,
+          program.command,
+          repeated(config),
+          options.plain,
+          options.json,
+          verbose,
+          out);
+    }
+    try (RunParts parts =
+        setup.openParts(new ReadProgressPrinter(out, options.plain), Notices.printer(out))) {
+      nodesOnly = !setup.local();
+      Optional<Notice> time = expectedTime(parts);
+      parts.engine().prepare();
+      RunFolder folder = setup.run().begin();
+      try {
+        return train(folder, parts, time, out);
+      } catch (Exception e) {
+        setup.run().rollBack(folder);
+        throw e;
+      }
+    }
+  }
+
+  /** Keeps what decides who trains. The other options of a launch do not change the result. */
+  private void recallLaunch(@Nullable RunFolder resumed, Consumer<Notice> screen)
+      throws IOException {
+    if (resumed != null) {
+      Launch earlier = Launch.of(resumed);
+      if (askedNodesOnly == null && earlier.nodesOnly()) {
+        askedNodesOnly = true;
+        screen.accept(
+            Notice.note(
+                "the run keeps --nodes-only; with --nodes-only=false, this machine trains"
+                    + " too"));
+      }
+      List<String> omitted = launch().omitted(earlier);
+      if (!omitted.isEmpty()) {
+        screen.accept(
+            Notice.note(
+                "the run goes on without "
+                    + String.join(" ", omitted)
+                    + ", which it had before; add that to --resume to keep it"));
+      }
+    }
+    nodesOnly = launch().nodesOnly();
+  }
+
+  Launch launch() {
+    return new Launch(Boolean.TRUE.equals(askedNodesOnly), processes, standby);
+  }
+
+  /** What the command that resumes this run must repeat, because the configuration lacks it. */
+  List<String> repeated(RunConfig run) {
+    List<String> words = new ArrayList<>(launch().options());
+    if (options.plain) {
+      words.add("--plain");
+    }
+    if (options.json) {
+      words.add("--json");
+    }
+    if (verbose) {
+      words.add("--verbose");
+    }
+    for (String key : PINNED_BY_TYPING) {
+      String usual = ConfigReader.reference().getString("estafette." + key);
+      if (run.typed(key) && run.source().getString("estafette." + key).equals(usual)) {
+        words.add("--set=" + key + "=" + usual);
+      }
+    }
+    if (program.given()) {
+      words.add("--");
+      words.addAll(program.command);
+    }
+    return words;
+  }
+
+  /** A resumed run has less to do than a trial would say. */
+  private Optional<Notice> expectedTime(RunParts parts) {
+    return options.resume ? Optional.empty() : ExpectedTime.ofRun(parts);
+  }
+
+  /** Plans the run as {@code --dry-run} does, and prints only the keys that were asked for. */
+  private int explainKeys() throws IOException {
+    if (options.json) {
+      throw new ConfigException(
+          "--explain with --json (expected only one of them: there is no summary)");
+    }
+    explained.forEach(name -> Explanation.check("--explain", name));
+    MachineSetup setup = setUp(_ -> {});
+    RunConfig config = setup.run().config();
+    if (EngineKind.of(config) != EngineKind.SCRIPT) {
+      Runnable endDryRun = UserCache.beginDryRun();
+      try (RunParts parts =
+          setup.fit(new ReadProgressPrinter(System.err, options.plain), _ -> {})) {
+        config = parts.config().with(parts.machine().orElseThrow().savings(parts.config()));
+      } finally {
+        endDryRun.run();
+      }
+    }
+    System.out.println(SettingNotes.explain(config, explained));
+    return ExitStatus.OK.code();
+  }
+
+  /** Prints the first lines of the run, and what its memory is for. */
+  private int describe(MachineSetup setup, List<String> gateway, PrintStream out)
+      throws IOException {
+    if (program.given() || options.json) {
+      throw new ConfigException(
+          program.given()
+              ? "--dry-run with a program of your own (expected none: only it knows its model)"
+              : "--dry-run with --json (expected only one of them: there is no summary)");
+    }
+    Runnable endDryRun = UserCache.beginDryRun();
+    try (RunParts parts =
+            setup.fit(new ReadProgressPrinter(out, options.plain), Notices.printer(out));
+        ProgressDisplay display = ProgressDisplay.of(out, true, parts.config().tokens())) {
+      ProgressPrinter.header(display, parts.overview(), true);
+      display.show(ExpectedTime.ofDryRun(parts));
+      parts.memory().orElseThrow().lines().forEach(line -> display.message("  " + line));
+      gateway.forEach(display::message);
+    } finally {
+      endDryRun.run();
+    }
+    return ExitStatus.OK.code();
+  }
+
+  /**
+   * For a server in another process, which gets the settings that follow from the data. It prints
+   * the notices itself, but cannot know what a resume has changed, or how the run fits here.
+   */
+  private OpenedRun settled(MachineSetup setup, PrintStream out) throws IOException {
+    Consumer<Notice> notices =
+        notice -> {
+          if (notice.topic() == Topic.RESUMED_EPOCHS || notice.label() == Label.MEMORY) {
+            out.println(notice.indented());
+          }
+        };
+    try (RunParts parts = setup.openParts(new ReadProgressPrinter(out, options.plain), notices)) {
+      nodesOnly = !setup.local();
+      out.println(Notice.of(Label.COMPUTE, parts.threads().describe()).indented());
+      out.println(Notice.of(Label.MEMORY, parts.memory().orElseThrow().describe()).indented());
+      expectedTime(parts).ifPresent(Notices.printer(out));
+      return setup.run();
+    }
+  }
+
+  /** The folder comes first, because the processes need a place for their output. */
+  private int trainInProcesses(OpenedRun run, PrintStream out) throws Exception {
+    boolean here = !processes && !nodesOnly;
+    OpenedRun known = here ? run : probeModel(run, out);
+    RunFolder folder = known.begin();
+    int workers = run.config().workers().count();
+    try (Processes trainers =
+        program.processes(folder.logs(), "", ProcessShare.of(known.config().device(), workers))) {
+      RunConfig config = known.config();
+      if (here) {
+        config = model(trainers, config, folder, out);
+      }
+      try (RunInputs inputs =
+              RunInputs.open(
+                  config,
+                  DataUse.of(config),
+                  new ReadProgressPrinter(out, options.plain),
+                  Notices.printer(out),
+                  here ? trainers : null);
+          RunParts parts = RunBuilder.build(inputs)) {
+        parts.threads().divide(nodesOnly ? 0 : workers);
+        return train(folder, parts, Optional.empty(), out);
+      }
+    } catch (Exception e) {
+      run.rollBack(folder);
+      throw e;
+    }
+  }
+
+  /** For a run without workers in this JVM: starts one process only to obtain the model. */
+  private OpenedRun probeModel(OpenedRun run, PrintStream out) throws Exception {
+    RunFolder folder = run.begin();
+    try (Processes one =
+        program.processes(folder.logs(), "first-", ProcessShare.of(run.config().device(), 1))) {
+      return run.with(model(one, run.config(), folder, out), folder);
+    } catch (Exception e) {
+      run.rollBack(folder);
+      throw e;
+    }
+  }
+
+  private static RunConfig model(
+      Processes trainers, RunConfig config, RunFolder folder, PrintStream out) throws IOException {
+    if (!TrainingProgram.needsModel(config)) {
+      return config;
+    }
+    InterruptHandler.onFirst(trainers::stopLaunching);
+    out.println(
+        Notice.of(Label.WAITING, "until " + trainers + " joins; its output is in " + folder.logs())
+            .indented());
+    return TrainingProgram.fetchModel(trainers, config, folder);
+  }
+
+  private int train(RunFolder folder, RunParts built, Optional<Notice> time, PrintStream out)
+      throws Exception {
+    Optional<InvitedRun> invited = InvitedRun.prepare(built.config(), folder);
+    RunParts parts = invited.map(InvitedRun::config).map(built::listeningAs).orElse(built);
+    RunConfig config = parts.config();
+    StateCheckpoints checkpoints = RecordedRun.checkpoints(folder, parts);
+    Resumption resumed = options.resume ? resume(folder, checkpoints, parts.budget(), out) : null;
+    launch().write(folder);
+    long began = System.nanoTime();
+    boolean elsewhere = processes || nodesOnly;
+    int workers = config.workers().count();
+    try (ProgressDisplay display = ProgressDisplay.of(out, options.plain, config.tokens());
+        RecordedRun run =
+            RecordedRun.open(
+                folder,
+                parts,
+                checkpoints,
+                resumed,
+                metric -> ProgressPrinter.show(display, metric),
+                display::show)) {
+      // Before the start, which takes seconds.
+      ProgressPrinter.header(display, folder, parts.overview(), verbose);
+      time.ifPresent(display::show);
+      Coordinator.Plan plan = run.plan(elsewhere ? 0 : workers, elsewhere ? workers : 0);
+      RunResult ended;
+      String resumeWith = SummaryPrinter.resumeArguments(folder, repeated(config));
+      ServerOutput output = new ServerOutput(folder, config, out, options.json);
+      try (Coordinator coordinator = Coordinator.start(plan);
+          WorkerChildren children =
+              new WorkerChildren(
+                  coordinator.address(),
+                  config,
+                  folder.logs(),
+                  program.command,
+                  display::show,
+                  coordinator::died)) {
+        coordinator.processes(children::kill);
+        InterruptHandler.onFirst(() -> {
+          children.stopRestarting(); // Ctrl+C in a terminal reaches the child processes, too.
+          parts.engine().stopLaunching();
+          coordinator.stop(RunEnd.INTERRUPTED);
+        });
+        String seeds = config.network().cluster().join();
+        try (var _ =
+            LongWait.during(
+                seeds.isEmpty()
+                    ? "the run's cluster to start"
+                    : "a cluster to answer at " + seeds + " (--join)",
+                display::show)) {
+          CompletableFuture.anyOf(coordinator.begun(), coordinator.result()).get();
+        }
+        output.publish(coordinator.management(), coordinator.view());
+        ProgressPrinter.addresses(
+            display,
+            invited
+                .map(i -> JoinLines.of(coordinator.address(), i, folder, config))
+                .orElseGet(() -> JoinLines.of(coordinator.address(), config)),
+            coordinator.management());
+        children.onLastFinished(() -> coordinator.stop(RunEnd.FINISHED));
+        children.onNoneAble(() -> {
+          if (coordinator.view().workers().stream().noneMatch(WorkerStatus::live)) {
+            coordinator.stop(
+                new RunEnd.Other("no worker's process can start, for the reason above"));
+          }
+        });
+        if (processes && !nodesOnly) {
+          children.start(parts.localStages().orElse(null));
+        }
+        ended = ProgressPrinter.await(coordinator.result(), display, run.monitor(), began);
+      } catch (ExecutionException e) {
+        // A run that could not even start would fail again.
+        if (run.monitor().now().version() > (resumed == null ? 0 : resumed.from().version())) {
+          display.close();
+          output.failed(checkpoints, resumeWith);
+        }
+        throw e;
+      } finally {
+        output.withdraw();
+      }
+      display.close();
+      return output.end(ended, run.finish(ended.checkpoint()), resumeWith);
+    }
+  }
+
+  private static Resumption resume(
+      RunFolder folder, StateCheckpoints checkpoints, StepBudget budget, PrintStream out)
+      throws IOException {
+    Resumption resumed = Resumption.read(folder, checkpoints, budget, Notices.printer(out));
+    StoredCheckpoint from = resumed.from();
+    out.println("  resumed from " + from.folder() + ", version " + from.version());
+    return resumed;
+  }
+}

@@ -1,0 +1,174 @@
+package org.estafette.cli.client;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+import org.estafette.actor.monitor.RunStatus;
+import org.estafette.actor.monitor.StageStatus;
+import org.estafette.actor.record.Exchanges;
+import org.estafette.actor.record.NumberFormats;
+import org.estafette.actor.record.Pushes;
+import org.estafette.actor.record.Telemetry;
+import org.estafette.algorithm.model.LayerRange;
+import org.jspecify.annotations.Nullable;
+
+/** Formats a run's status as text. */
+public final class StatusFormatter {
+  private static final double GIB = 1L << 30;
+
+  private StatusFormatter() {}
+
+  /** The lines of text. */
+  public static List<String> of(RunStatus s) {
+    List<String> lines = new ArrayList<>();
+    String state = s.state().json();
+    lines.add(
+        s.identity().name()
+            + ": "
+            + (s.reason().startsWith(state) ? "" : state + ", ")
+            + s.reason());
+    fact(lines, "strategy", s.identity().strategy());
+    fact(lines, "tokens", tokens(s));
+    fact(
+        lines,
+        "loss",
+        NumberFormats.loss(s.scores().trainLoss())
+            + " training, "
+            + NumberFormats.loss(s.scores().validationLoss())
+            + " validation"
+            + (s.scores().validationAccuracy() == null
+                ? ""
+                : ", accuracy " + NumberFormats.percent(s.scores().validationAccuracy())));
+    Telemetry t = s.telemetry();
+    if (t != null) {
+      fact(
+          lines,
+          "training",
+          "learning rate "
+              + number(t.learningRate(), "")
+              + ", gradient norm "
+              + number(t.gradientNorm(), " before clipping"));
+      if (!t.figures().isEmpty()) {
+        fact(
+            lines,
+            "figures",
+            t.figures().entrySet().stream()
+                .map(figure -> figure.getKey() + " " + number(figure.getValue(), ""))
+                .collect(Collectors.joining(", ")));
+      }
+      fact(
+          lines,
+          "use",
+          number(t.memoryBytes() == null ? null : t.memoryBytes() / GIB, " GiB of memory")
+              + ", "
+              + number(t.processors(), " processors busy"));
+      if (t.gpuMemoryBytes() != null) {
+        String busy =
+            t.gpuBusy() == null ? "" : ", " + NumberFormats.percent(t.gpuBusy()) + " busy";
+        fact(lines, "gpu", number(t.gpuMemoryBytes() / GIB, " GiB of memory in use") + busy);
+      }
+    }
+    fact(lines, "workers", workers(s));
+    if (s.stages() != null) {
+      s.stages().forEach(stage -> fact(lines, "stage", stage(stage)));
+    }
+    fact(lines, "pushes", pushes(s.pushes()) + "; version " + s.version());
+    fact(
+        lines,
+        "staleness",
+        String.format(Locale.ROOT, "mean %.1f, max %d", s.staleness().mean(), s.staleness().max()));
+    // Earlier releases report an ε for runs without a server, which are not private.
+    if (s.epsilon() != null && s.exchanges() == null) {
+      fact(lines, "privacy", String.format(Locale.ROOT, "epsilon %.2f spent", s.epsilon()));
+    }
+    Exchanges e = s.exchanges();
+    if (e != null) {
+      fact(
+          lines,
+          "exchanges",
+          String.format(
+              Locale.ROOT,
+              "%d fresh, %d held, %d superseded; graph epoch %d, %d repairs; consensus %s",
+              e.fresh(),
+              e.held(),
+              e.superseded(),
+              e.generation(),
+              e.repairs(),
+              NumberFormats.loss(e.consensus())));
+    }
+    RunStatus.CheckpointStatus c = s.checkpoint();
+    fact(
+        lines,
+        "checkpoint",
+        c == null
+            ? "none yet"
+            : "version "
+                + c.version()
+                + ", "
+                + NumberFormats.duration(Math.max(0, s.progress().seconds() - c.seconds()))
+                + " ago, "
+                + c.path());
+    if (s.folder() != null) {
+      fact(lines, "log", s.folder() + "/logs/estafette.log");
+    }
+    s.warnings().forEach(w -> fact(lines, "warning", w));
+    return lines;
+  }
+
+  private static String number(@Nullable Double value, String unit) {
+    return value == null ? "–" : String.format(Locale.ROOT, "%.3g%s", value, unit);
+  }
+
+  private static String tokens(RunStatus s) {
+    String left =
+        s.progress().etaSeconds() == null
+            ? ""
+            : ", " + NumberFormats.duration(s.progress().etaSeconds()) + " left";
+    return NumberFormats.count(s.progress().tokens())
+        + " of "
+        + NumberFormats.count(s.progress().budgetTokens())
+        + " ("
+        + NumberFormats.percent(s.progress().tokens() / (double) s.progress().budgetTokens())
+        + "), "
+        + NumberFormats.count(s.progress().tokensPerSecond())
+        + "/s"
+        + left;
+  }
+
+  private static String workers(RunStatus s) {
+    return s.crew().workers()
+        + (s.crew().workers() < s.crew().workersExpected()
+            ? " of " + s.crew().workersExpected()
+            : "")
+        + (s.crew().restarts() == 0
+            ? ""
+            : ", " + s.crew().restarts() + (s.crew().restarts() == 1 ? " restart" : " restarts"));
+  }
+
+  private static String stage(StageStatus s) {
+    return String.format(
+        Locale.ROOT,
+        "%d of %s: %s on %s%s",
+        s.stage(),
+        s.chain(),
+        new LayerRange(s.firstLayer(), s.lastLayer() + 1),
+        s.host(),
+        s.busy() == null ? "" : ", " + NumberFormats.percent(s.busy()) + " busy");
+  }
+
+  private static String pushes(Pushes p) {
+    String reasons = WorkersFormatter.reasons(p.refused());
+    return p.accepted()
+        + " accepted, "
+        + p.merged()
+        + " merged, "
+        + p.refusals()
+        + " refused"
+        + (reasons.isEmpty() ? "" : " (" + reasons + ")");
+  }
+
+  private static void fact(List<String> lines, String name, String value) {
+    lines.add(String.format(Locale.ROOT, "  %-10s %s", name, value));
+  }
+}

@@ -1,0 +1,111 @@
+package org.estafette.cli.progress;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import org.estafette.actor.record.NumberFormats;
+import org.estafette.cli.progress.ProgressLine.Piece;
+
+/** What all workers of a node have done in one run, and how that is worded. */
+final class NodeTotals {
+  private long rounds;
+  private long refused;
+  private long steps;
+  private long tokens;
+  private double loss = Double.NaN;
+  private long sent;
+  private long received;
+  private double seconds;
+  private double tokensPerSecond;
+
+  /** Adds time in which the node took part in rounds. */
+  void elapsed(double more) {
+    seconds += more;
+  }
+
+  void trained(int moreSteps, long moreTokens, double meanLoss, boolean roundOver) {
+    rounds += roundOver ? 1 : 0;
+    steps += moreSteps;
+    tokens += moreTokens;
+    loss = moreSteps > 0 ? meanLoss : loss;
+    tokensPerSecond = seconds > 0 ? tokens / seconds : 0;
+  }
+
+  /** The server has refused a round for its content. */
+  void refused() {
+    refused++;
+  }
+
+  void exchanged(long moreSent, long moreReceived) {
+    sent += moreSent;
+    received += moreReceived;
+  }
+
+  long steps() {
+    return steps;
+  }
+
+  /**
+   * The line for a terminal.
+   *
+   * @param waiting what the node waits for; empty if it trains
+   */
+  String terminal(String waiting, int columns, boolean colour) {
+    List<Piece> pieces = new ArrayList<>();
+    if (steps > 0) {
+      pieces.add(new Piece(counted(rounds, "round"), 4, ""));
+      pieces.add(new Piece(counted(steps, "step"), 5, ""));
+      pieces.add(new Piece("loss " + NumberFormats.loss(loss), 6, "1"));
+      pieces.add(new Piece(NumberFormats.count(tokensPerSecond) + " tok/s", 3, ""));
+      pieces.add(new Piece(bytes(), 2, ""));
+    }
+    if (refused > 0) {
+      pieces.add(new Piece(refused + " refused", 7, "33"));
+    }
+    if (!waiting.isEmpty() || steps == 0) {
+      String text = waiting.isEmpty() ? "training" : waiting;
+      pieces.add(new Piece(text.substring(0, Math.clamp(columns - 2L, 0, text.length())), 7, "36"));
+    }
+    return "  " + ProgressLine.fitted(pieces, columns - 2, colour);
+  }
+
+  /** The line for a log. */
+  String plain(String waiting) {
+    return String.format(
+        Locale.ROOT,
+        "%9s  rounds %,d  steps %,d  loss %s  tokens/s %s  sent %s  received %s%s%s",
+        NumberFormats.duration(seconds),
+        rounds,
+        steps,
+        NumberFormats.loss(loss),
+        NumberFormats.count(tokensPerSecond),
+        NumberFormats.bytes(sent),
+        NumberFormats.bytes(received),
+        refused == 0 ? "" : "  refused " + refused,
+        waiting.isEmpty() ? "" : "  " + waiting);
+  }
+
+  String summary() {
+    return "  trained   "
+        + counted(rounds, "round")
+        + ", "
+        + counted(steps, "step")
+        + " and "
+        + NumberFormats.count(tokens)
+        + " tokens in "
+        + NumberFormats.duration(seconds)
+        + "; sent "
+        + NumberFormats.bytes(sent)
+        + ", received "
+        + NumberFormats.bytes(received)
+        + (refused == 0 ? "" : "; the server refused " + counted(refused, "round"));
+  }
+
+  private String bytes() {
+    return NumberFormats.bytes(sent) + " up, " + NumberFormats.bytes(received) + " down";
+  }
+
+  private static String counted(long count, String noun) {
+    return String.format(Locale.ROOT, "%,d %s%s", count, noun, count == 1 ? "" : "s");
+  }
+}

@@ -1,0 +1,233 @@
+package org.estafette.cli.progress;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+import org.estafette.actor.record.BytesPerToken;
+import org.estafette.actor.record.Exchanges;
+import org.estafette.actor.record.Metric;
+import org.estafette.actor.record.NumberFormats;
+import org.estafette.actor.record.Pushes;
+
+/**
+ * Formats a run's progress line, as pure functions. In a terminal the line fits the width: the
+ * least important pieces are omitted first, the loss and the remaining time last.
+ */
+final class ProgressLine {
+  private static final int LONGEST_BAR = 30;
+  private static final int SHORTEST_BAR = 8;
+  private static final String GAP = "  ";
+
+  /** Pieces with a lower rank are omitted to make room for the bar. */
+  private static final int BAR_RANK = 4;
+
+  /**
+   * How a line is drawn.
+   *
+   * @param unicode whether the terminal's encoding has block characters
+   * @param colour whether escape sequences for colours may be used
+   */
+  record Style(boolean unicode, boolean colour) {}
+
+  /** A piece of the line; pieces with the lowest rank are omitted first. */
+  record Piece(String text, int rank, String colour) {
+    int width() {
+      return text.codePointCount(0, text.length());
+    }
+  }
+
+  private ProgressLine() {}
+
+  /** The line for a terminal with that many columns. */
+  static String terminal(ProgressView view, int columns, Style style) {
+    List<Piece> pieces = pieces(view);
+    boolean bar = !Double.isNaN(view.fraction());
+    while (pieces.size() > 1) {
+      Piece lowest = pieces.stream().min(Comparator.comparingInt(Piece::rank)).orElseThrow();
+      int needed = bar && lowest.rank() < BAR_RANK ? SHORTEST_BAR + GAP.length() : 0;
+      if (width(pieces) + needed <= columns) {
+        break;
+      }
+      pieces.remove(lowest);
+    }
+    int free = Math.min(LONGEST_BAR, columns - width(pieces) - GAP.length());
+    StringBuilder line = new StringBuilder();
+    if (bar && free >= SHORTEST_BAR) {
+      line.append(drawBar(view.fraction(), free, style)).append(GAP);
+    }
+    return line.append(joined(pieces, style.colour())).toString();
+  }
+
+  /** The most important pieces that fit into that many columns; at least one. */
+  static String fitted(List<Piece> all, int columns, boolean colour) {
+    List<Piece> pieces = new ArrayList<>(all);
+    while (pieces.size() > 1 && width(pieces) > columns) {
+      pieces.remove(Collections.min(pieces, Comparator.comparingInt(Piece::rank)));
+    }
+    return joined(pieces, colour);
+  }
+
+  private static String joined(List<Piece> pieces, boolean colour) {
+    return pieces.stream().map(piece -> coloured(piece, colour)).collect(Collectors.joining(GAP));
+  }
+
+  /** The line for a log: complete, labels before numbers, columns of nearly constant width. */
+  static String plain(ProgressView view) {
+    var point = view.point();
+    StringBuilder line = new StringBuilder();
+    line.append(String.format(Locale.ROOT, "%9s", NumberFormats.duration(point.seconds())));
+    if (!Double.isNaN(view.fraction())) {
+      line.append(String.format(Locale.ROOT, "  %5.1f %%", 100 * view.fraction()));
+    }
+    line.append("  steps ").append(steps(point));
+    line.append("  tokens ").append(NumberFormats.count(point.tokens()));
+    line.append("  loss ").append(NumberFormats.loss(point.trainLoss()));
+    line.append("  validation ").append(NumberFormats.loss(view.validationLoss()));
+    if (view.validationAccuracy() != null) {
+      line.append("  accuracy ").append(NumberFormats.percent(view.validationAccuracy()));
+    }
+    if (view.coreLoss() != null) {
+      line.append("  core ").append(NumberFormats.loss(view.coreLoss()));
+    }
+    line.append("  tokens/s ").append(NumberFormats.count(point.tokensPerSecond()));
+    line.append("  workers ").append(point.workers());
+    Exchanges exchanges = point.exchanges();
+    if (exchanges != null) {
+      line.append("  consensus ").append(distance(exchanges));
+      line.append("  rounds ").append(point.pushes().accepted());
+      line.append("  messages ").append(exchanges.fresh()).append(" fresh, ");
+      line.append(exchanges.held()).append(" held, ");
+      line.append(exchanges.superseded()).append(" superseded, ");
+      line.append(point.pushes().refusals()).append(" refused");
+    } else {
+      line.append("  pushes ").append(point.pushes().accepted()).append(" accepted, ");
+      line.append(point.pushes().merged()).append(" merged, ");
+      line.append(point.pushes().refusals()).append(" refused");
+      line.append(
+          String.format(
+              Locale.ROOT,
+              "  staleness %.2f mean, %d max",
+              point.staleness().mean(),
+              point.staleness().max()));
+      BytesPerToken bytes = point.pushes().bytesPerToken();
+      if (bytes != null) {
+        line.append("  bytes/token ").append(NumberFormats.count(bytes.pushes())).append(" up, ");
+        line.append(NumberFormats.count(bytes.answers())).append(" down");
+      }
+    }
+    if (point.epsilon() != null) {
+      line.append(String.format(Locale.ROOT, "  epsilon %.2f", point.epsilon()));
+    }
+    if (!Double.isNaN(view.etaSeconds())) {
+      line.append("  ETA ").append(NumberFormats.duration(view.etaSeconds()));
+    }
+    return line.toString();
+  }
+
+  private static List<Piece> pieces(ProgressView view) {
+    var point = view.point();
+    List<Piece> pieces = new ArrayList<>();
+    if (!Double.isNaN(view.fraction())) {
+      pieces.add(new Piece(String.format(Locale.ROOT, "%3.0f %%", 100 * view.fraction()), 7, ""));
+    }
+    pieces.add(new Piece("step " + steps(point), 5, ""));
+    String of = view.targetTokens() > 0 ? "/" + NumberFormats.count(view.targetTokens()) : "";
+    pieces.add(new Piece(NumberFormats.count(point.tokens()) + of + " tokens", 3, ""));
+    pieces.add(new Piece("loss " + NumberFormats.loss(point.trainLoss()), 9, "1"));
+    if (view.validationLoss() != null) {
+      pieces.add(new Piece("val " + NumberFormats.loss(view.validationLoss()), 8, "1"));
+    }
+    if (view.validationAccuracy() != null) {
+      pieces.add(new Piece("acc " + NumberFormats.percent(view.validationAccuracy()), 8, "1"));
+    }
+    if (view.coreLoss() != null) {
+      pieces.add(new Piece("core " + NumberFormats.loss(view.coreLoss()), 8, "1"));
+    }
+    pieces.add(new Piece(NumberFormats.count(point.tokensPerSecond()) + " tok/s", 5, ""));
+    Exchanges exchanges = point.exchanges();
+    if (exchanges != null) {
+      pieces.add(new Piece("consensus " + distance(exchanges), 6, ""));
+      pieces.add(new Piece(NumberFormats.count(point.pushes().accepted()) + " rounds", 2, ""));
+      if (exchanges.held() > 0) {
+        pieces.add(new Piece(NumberFormats.count(exchanges.held()) + " held", 2, ""));
+      }
+    } else {
+      pieces.add(new Piece(pushes(point.pushes()), 4, ""));
+      pieces.add(
+          new Piece(
+              String.format(
+                  Locale.ROOT, "stale %.1f/%d", point.staleness().mean(), point.staleness().max()),
+              2,
+              ""));
+      BytesPerToken bytes = point.pushes().bytesPerToken();
+      if (bytes != null) {
+        String both = NumberFormats.count(bytes.pushes() + bytes.answers());
+        pieces.add(new Piece(both + " B/token", 2, ""));
+      }
+    }
+    if (point.epsilon() != null) {
+      pieces.add(new Piece(String.format(Locale.ROOT, "ε %.2f", point.epsilon()), 6, ""));
+    }
+    pieces.add(new Piece(point.workers() + (point.workers() == 1 ? " worker" : " workers"), 1, ""));
+    if (!Double.isNaN(view.etaSeconds())) {
+      pieces.add(new Piece("ETA " + clock(view.etaSeconds()), 6, "36"));
+    }
+    return pieces;
+  }
+
+  /** Not rounded, so that each step shows. */
+  private static String steps(Metric.ProgressPoint point) {
+    return String.format(Locale.ROOT, "%,d", point.localSteps());
+  }
+
+  private static String distance(Exchanges exchanges) {
+    return exchanges.consensus() == null
+        ? "–"
+        : String.format(Locale.ROOT, "%.3g", exchanges.consensus());
+  }
+
+  private static String pushes(Pushes pushes) {
+    String applied = NumberFormats.count(pushes.accepted() + pushes.merged()) + " pushes";
+    return pushes.refusals() == 0
+        ? applied
+        : applied + " (" + NumberFormats.count(pushes.refusals()) + " refused)";
+  }
+
+  private static String drawBar(double fraction, int width, Style style) {
+    StringBuilder bar = new StringBuilder();
+    if (style.unicode()) {
+      int eighths = (int) Math.round(fraction * width * 8);
+      int full = eighths / 8;
+      bar.append("█".repeat(full));
+      if (eighths % 8 > 0) {
+        bar.append((char) ('█' + (8 - eighths % 8)));
+      }
+      bar.append("░".repeat(width - bar.length()));
+    } else {
+      int full = (int) Math.round(fraction * width);
+      bar.append("#".repeat(full)).append(".".repeat(width - full));
+    }
+    return style.colour() ? "\u001b[34m" + bar + "\u001b[0m" : bar.toString();
+  }
+
+  private static String coloured(Piece piece, boolean colour) {
+    return colour && !piece.colour().isEmpty()
+        ? "\u001b[" + piece.colour() + "m" + piece.text() + "\u001b[0m"
+        : piece.text();
+  }
+
+  private static int width(List<Piece> pieces) {
+    return pieces.stream().mapToInt(Piece::width).sum() + GAP.length() * (pieces.size() - 1);
+  }
+
+  /** Formats a duration: 0:34, 12:05, 3:02:10. */
+  private static String clock(double seconds) {
+    long s = Math.round(Math.min(seconds, 1e9));
+    return s < 3600
+        ? String.format(Locale.ROOT, "%d:%02d", s / 60, s % 60)
+        : String.format(Locale.ROOT, "%d:%02d:%02d", s / 3600, s / 60 % 60, s % 60);
+  }
+}

@@ -1,0 +1,34 @@
+package org.estafette.cli.progress;
+
+import org.estafette.actor.record.Metric;
+import org.jspecify.annotations.Nullable;
+
+/** What a display keeps between two points: the last validation and the forecast. */
+final class ProgressState {
+  private long targetTokens;
+  private @Nullable Double validationLoss;
+  private @Nullable Double validationAccuracy;
+  private @Nullable Double coreLoss;
+  private double eta = Double.NaN;
+
+  ProgressState(long targetTokens) {
+    this.targetTokens = targetTokens;
+  }
+
+  void target(long tokens) {
+    targetTokens = tokens;
+  }
+
+  void expect(double seconds) {
+    eta = seconds;
+  }
+
+  ProgressView next(Metric.ProgressPoint point) {
+    if (point.validationLoss() != null) {
+      validationLoss = point.validationLoss();
+      validationAccuracy = point.validationAccuracy();
+      coreLoss = point.coreLoss();
+    }
+    return new ProgressView(point, validationLoss, validationAccuracy, coreLoss, targetTokens, eta);
+  }
+}

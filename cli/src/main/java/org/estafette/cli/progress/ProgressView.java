@@ -1,0 +1,38 @@
+package org.estafette.cli.progress;
+
+import org.estafette.actor.record.Metric;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The contents of a progress line.
+ *
+ * @param point the run's progress
+ * @param validationLoss the last one measured; null before the first
+ * @param validationAccuracy the last one measured, 0 … 1; null before the first, and if the model
+ *     is not a classifier
+ * @param coreLoss the last one measured of the model's core; null if there is none
+ * @param targetTokens tokens at which the run ends; 0 if it has no end
+ * @param etaSeconds estimated remaining time; NaN if unknown
+ */
+record ProgressView(
+    Metric.ProgressPoint point,
+    @Nullable Double validationLoss,
+    @Nullable Double validationAccuracy,
+    @Nullable Double coreLoss,
+    long targetTokens,
+    double etaSeconds) {
+  /** Of a model without a core. */
+  ProgressView(
+      Metric.ProgressPoint point,
+      @Nullable Double validationLoss,
+      @Nullable Double validationAccuracy,
+      long targetTokens,
+      double etaSeconds) {
+    this(point, validationLoss, validationAccuracy, null, targetTokens, etaSeconds);
+  }
+
+  /** Completed share of the run, 0 … 1; NaN if it has no end. */
+  double fraction() {
+    return targetTokens > 0 ? Math.min(1, (double) point.tokens() / targetTokens) : Double.NaN;
+  }
+}

@@ -1,0 +1,66 @@
+package org.estafette.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.Releases;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.format.model.PretrainedModelsTest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Run folders of commit 1e0611e0, whose settings were chosen by tuning, go on as they began. */
+@Tag("system")
+final class ReleasedTunedRunsTest {
+  private static final Path RELEASED = Releases.FOLDER;
+
+  @TempDir Path dir;
+
+  @ParameterizedTest
+  @ValueSource(strings = {"tuned", "lora"})
+  void shouldResumeWithItsSettingsAfterItsFilesHaveMoved(String name) throws Exception {
+    Path run = copy(RELEASED.resolve("1e0611e0").resolve(name));
+    JsonNode before = new ObjectMapper().readTree(run.resolve("summary.json").toFile());
+    RunConfig began = ConfigReader.recorded(run.resolve("config.conf"));
+    long tokens = before.get("tokens").asLong() + 640;
+    List<String> command = new ArrayList<>(List.of("train", "--resume", "--out", run.toString()));
+    command.addAll(List.of("--plain", "--tokens", Long.toString(tokens)));
+    command.addAll(List.of("--data", RELEASED.resolve("d8cf15c/run-folders/text.txt").toString()));
+    command.addAll(List.of("--set", "data.cache=" + dir.resolve("cache")));
+    if (name.equals("lora")) {
+      command.addAll(List.of("--base", PretrainedModelsTest.folder("stories260K").toString()));
+    }
+    InProcessCli.Result resumed = InProcessCli.call(command.toArray(String[]::new));
+    assertThat(resumed.status()).as(resumed.err()).isZero();
+
+    JsonNode after = new ObjectMapper().readTree(run.resolve("summary.json").toFile());
+    assertThat(after.get("tokens").asLong()).isGreaterThanOrEqualTo(tokens);
+    assertThat(after.get("validation_loss").asDouble())
+        .isLessThan(before.get("validation_loss").asDouble() + 0.1);
+    RunConfig now = ConfigReader.recorded(run.resolve("config.conf"));
+    for (String key : List.of("inner", "outer", "local-steps", "exchange", "data.rules")) {
+      assertThat(now.source().getAnyRef("estafette." + key))
+          .isEqualTo(began.source().getAnyRef("estafette." + key));
+    }
+  }
+
+  /** Resuming writes into a folder. */
+  private Path copy(Path folder) throws Exception {
+    Path copy = dir.resolve("run");
+    try (Stream<Path> all = Files.walk(folder)) {
+      for (Path from : all.toList()) {
+        Files.copy(from, copy.resolve(folder.relativize(from).toString()));
+      }
+    }
+    return copy;
+  }
+}

@@ -1,0 +1,221 @@
+package org.estafette.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.estafette.actor.checkpoint.HeartbeatFile;
+import org.estafette.actor.checkpoint.ServerGenerations;
+import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.ConfigWriter;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.monitor.RunMonitor;
+import org.estafette.actor.record.RunFolder;
+import org.estafette.actor.record.Summary;
+import org.estafette.actor.record.WorkerMachine;
+import org.estafette.actor.run.RunBuilder;
+import org.estafette.actor.run.RunParts;
+import org.estafette.actor.run.StateCheckpoints;
+import org.estafette.actor.run.TinyRuns;
+import org.estafette.actor.session.RecordedRun;
+import org.estafette.actor.session.Resumption;
+import org.estafette.algorithm.Decision;
+import org.estafette.algorithm.Header;
+import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.RoundReport;
+import org.estafette.algorithm.data.ReadProgress;
+import org.estafette.algorithm.server.Server;
+import org.estafette.cli.client.ManagementFile;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a run says about its length and its loss when it ends, and what a resume makes of it. */
+@Tag("system")
+final class RunEndTest {
+  @TempDir Path dir;
+
+  private RunFolder folder() {
+    return new RunFolder(dir.resolve("run"));
+  }
+
+  /** A step has 32 tokens. */
+  private String simulate(String... settings) throws IOException {
+    List<String> command =
+        new ArrayList<>(List.of("simulate", "--plain", "--out", folder().path().toString()));
+    TinyRuns.settings(TinyRuns.text(dir), settings)
+        .forEach((key, value) -> command.addAll(List.of("--set", key + "=" + value)));
+    InProcessCli.Result result = InProcessCli.call(command.toArray(String[]::new));
+    assertThat(result.status()).as(result.err()).isZero();
+    return result.out();
+  }
+
+  @Test
+  void wholeRoundsShouldNotLengthenARunWithoutAWord() throws IOException {
+    assertThat(simulate("strategy", "gossip", "local-steps.count", "20", "tokens", "250"))
+        .contains("250 tokens in 8 steps, but whole rounds of 20 steps make it at least 20")
+        .contains("trained on 640 tokens instead of the planned 250: without a server");
+    assertThat(folder().summary()).content().contains("\"planned_tokens\" : 250");
+  }
+
+  @Test
+  void roundingUpToAStepShouldNeedNoWords() throws IOException {
+    assertThat(simulate("local-steps.count", "20", "tokens", "250"))
+        .contains("256 tokens in")
+        .doesNotContain("instead of the planned", "whole rounds");
+  }
+
+  @Test
+  void shouldSayWhoTookWhichShareOfTheSteps() throws IOException {
+    assertThat(
+            simulate("workers.count", "2", "workers.speeds", "[1, 0.25]", "local-steps.count", "4"))
+        .containsPattern("steps     worker-0 [78]\\d\\.\\d %, worker-1 [12]\\d\\.\\d %\\R");
+    assertThat(folder().summary()).content().contains("\"worker_steps\"");
+  }
+
+  @Test
+  void aRunThatEndsShortShouldSayWhy() throws IOException {
+    assertThat(simulate("strategy", "sync", "privacy.epsilon", "8", "privacy.noise", "1"))
+        .contains("instead of the planned 12,800: the privacy budget does not cover another round");
+  }
+
+  @Test
+  void aRunByEpochsShouldSayThatItLeftDataOut() throws IOException {
+    simulate("tokens", "3200");
+    Path file = folder().summary();
+    Files.writeString(
+        file, Files.readString(file).replace("\"tokens\" : 3200", "\"tokens\" : 3190"));
+    RunConfig config =
+        ConfigReader.recorded(folder().config(), ConfigReader.set(Map.of("epochs", "1")));
+    ByteArrayOutputStream said = new ByteArrayOutputStream();
+    PrintStream out = new PrintStream(said, true, StandardCharsets.UTF_8);
+    SummaryPrinter.print(out, folder(), config, Summary.read(file), null, true);
+    assertThat(said.toString(StandardCharsets.UTF_8))
+        .contains("3,190 tokens instead of the planned 3,200, so a part of the data was left out");
+  }
+
+  @Test
+  void aServerThatTakesOverAtTheEndShouldKnowTheLoss() throws IOException {
+    simulate("tokens", "640");
+    double before = Summary.read(folder().summary()).finalLoss();
+    RunConfig config =
+        ConfigReader.recorded(folder().config(), ConfigReader.set(Map.of("tokens", "6400")));
+    try (RunParts parts = RunBuilder.open(config, ReadProgress.NONE, _ -> {})) {
+      StateCheckpoints checkpoints = RecordedRun.checkpoints(folder(), parts);
+      Resumption from = Resumption.read(folder(), checkpoints, parts.budget(), _ -> {});
+      try (RecordedRun run =
+          RecordedRun.open(folder(), parts, checkpoints, from, _ -> {}, _ -> {})) {
+        assertThat(run.finish(null).finalLoss()).isEqualTo(before);
+      }
+    }
+  }
+
+  @Test
+  void anActiveRunShouldNotBeResumed() throws IOException {
+    simulate("tokens", "640");
+    long pid = ProcessHandle.current().pid();
+    new ManagementFile("1", "http://127.0.0.1:1", pid, null, "u", null).write(folder().path());
+    Path checkpoints = folder().checkpoints();
+    Files.createDirectories(checkpoints.resolve(ServerGenerations.FOLDER));
+    HeartbeatFile.beat(checkpoints);
+    String recorded = Files.readString(folder().config());
+    try (ScheduledExecutorService server = Executors.newSingleThreadScheduledExecutor()) {
+      var _ = server.scheduleAtFixedRate(() -> beat(checkpoints), 0, 20, TimeUnit.MILLISECONDS);
+      InProcessCli.Result result =
+          InProcessCli.call(
+              "train", "--resume", "--out", folder().path().toString(), "--tokens", "1280");
+      assertThat(result.status()).isEqualTo(2);
+      assertThat(result.err()).contains("is still active", "stop --run");
+    }
+    assertThat(folder().config()).hasContent(recorded);
+  }
+
+  private static void beat(Path checkpoints) {
+    try {
+      HeartbeatFile.beat(checkpoints);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Test
+  void aRunThatWasKilledInItsLastValidationShouldBeResumedForItsResults() throws IOException {
+    simulate("tokens", "640");
+    String[] resume = {
+      "train", "--resume", "--out", folder().path().toString(), "--set", "management.enabled=false"
+    };
+    assertThat(InProcessCli.call(resume).err()).contains("has finished");
+    Summary whole = Summary.read(folder().summary());
+    Files.delete(folder().summary());
+
+    InProcessCli.Result result = InProcessCli.call(resume);
+
+    assertThat(result.status()).as(result.err()).isZero();
+    assertThat(Summary.read(folder().summary()))
+        .extracting(Summary::tokens, Summary::validationLoss)
+        .containsExactly(whole.tokens(), whole.validationLoss());
+  }
+
+  @Test
+  void stepsOnOtherDataShouldBeCountedOverAResume() throws IOException {
+    RunFolder folder = RunFolder.createAt(folder().path());
+    try (RunParts parts = TinyRuns.parts(TinyRuns.text(dir))) {
+      folder.writeConfig(ConfigWriter.render(parts.config()));
+      StateCheckpoints checkpoints = RecordedRun.checkpoints(folder, parts);
+      RunMonitor first = new RunMonitor(parts.config().tokens(), _ -> {});
+      push(first, 0, "laptop", true, 3);
+      try (Server server = parts.servers().newServer(1, parts.model().initialParameters())) {
+        assertThat(checkpoints.write(server.state(), first.counters()).resolve("run.json"))
+            .as("what earlier releases parse strictly")
+            .content()
+            .doesNotContain("laptop");
+      }
+      Resumption from = Resumption.read(folder, checkpoints, parts.budget(), _ -> {});
+      try (RecordedRun run = RecordedRun.open(folder, parts, checkpoints, from, _ -> {}, _ -> {})) {
+        run.monitor().resume(96, 3, 1);
+        push(run.monitor(), 0, "mini", false, 15);
+        push(run.monitor(), 1, "laptop", true, 2);
+        run.finish(null);
+      }
+      Summary summary = Summary.read(folder.summary());
+      ByteArrayOutputStream said = new ByteArrayOutputStream();
+      SummaryPrinter.print(
+          new PrintStream(said, true, StandardCharsets.UTF_8),
+          folder,
+          parts.config(),
+          summary,
+          null,
+          false);
+
+      assertThat(summary.otherDataSteps()).isEqualTo(Map.of("laptop", 5L));
+      assertThat(said.toString(StandardCharsets.UTF_8))
+          .contains(
+              "5 of 20 steps (25.0 %) were not on the run's data, but on the --data of laptop");
+    }
+  }
+
+  private static void push(RunMonitor monitor, int slot, String host, boolean ownData, int steps) {
+    PeerId worker = PeerId.worker(slot);
+    monitor.machines().registered(worker, new WorkerMachine(host, "1 core", "TLS", ownData, false));
+    monitor.decided(
+        1,
+        new Decision.Applied(
+            new Header(1, worker, 1, 1, 1, 0, 1),
+            new RoundReport(steps, 32L * steps, 1, 2, 0),
+            0,
+            1,
+            1,
+            false));
+  }
+}
