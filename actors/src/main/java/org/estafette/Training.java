@@ -13,12 +13,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.apiguardian.api.API;
 import org.estafette.actor.cluster.Coordinator;
-import org.estafette.actor.monitor.RunControl;
-import org.estafette.actor.record.Metric;
-import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.record.Summary;
-import org.estafette.actor.run.RunParts;
-import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.server.RunResult;
 import org.estafette.actor.session.InvitedRun;
 import org.estafette.actor.session.JvmFlags;
@@ -28,6 +23,11 @@ import org.estafette.actor.session.PairedRun;
 import org.estafette.actor.session.RecordedRun;
 import org.estafette.actor.session.Resumption;
 import org.estafette.algorithm.data.ReadProgress;
+import org.estafette.training.monitor.RunControl;
+import org.estafette.training.record.Metric;
+import org.estafette.training.record.RunFolder;
+import org.estafette.training.run.RunParts;
+import org.estafette.training.run.StateCheckpoints;
 import org.jspecify.annotations.Nullable;
 
 /** A run in progress. Thread-safe. */

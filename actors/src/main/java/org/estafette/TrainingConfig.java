@@ -11,15 +11,15 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apiguardian.api.API;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.config.ConfigReader;
-import org.estafette.actor.config.Preset;
-import org.estafette.actor.config.Request;
-import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.session.MachineSetup;
 import org.estafette.actor.session.PretrainedModel;
 import org.estafette.actor.session.RunStart;
 import org.estafette.format.data.TableProvider;
 import org.estafette.notice.Notice;
+import org.estafette.training.config.ConfigReader;
+import org.estafette.training.config.Preset;
+import org.estafette.training.config.Request;
+import org.estafette.training.record.RunFolder;
 import org.jspecify.annotations.Nullable;
 
 /**

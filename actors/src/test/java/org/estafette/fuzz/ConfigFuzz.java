@@ -5,9 +5,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.config.ConfigReader;
-import org.estafette.actor.config.ConfigWriter;
-import org.estafette.actor.config.Settings;
+import org.estafette.training.config.ConfigReader;
+import org.estafette.training.config.ConfigWriter;
+import org.estafette.training.config.Settings;
 
 /** Configurations as another node sends them: read, or refused with a message. */
 public final class ConfigFuzz {

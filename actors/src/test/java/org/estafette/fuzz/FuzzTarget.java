@@ -2,19 +2,19 @@ package org.estafette.fuzz;
 
 import java.util.List;
 import java.util.Locale;
-import org.estafette.actor.checkpoint.SafetensorsFuzz;
-import org.estafette.actor.files.ManifestFuzz;
 import org.estafette.actor.gateway.ControlFuzz;
 import org.estafette.actor.gateway.GuestFrameFuzz;
 import org.estafette.actor.https.HttpsFuzz;
-import org.estafette.actor.invitation.InvitationFuzz;
-import org.estafette.actor.invitation.NodeKeysFuzz;
 import org.estafette.actor.manage.HttpFuzz;
-import org.estafette.actor.transport.PacketFuzz;
 import org.estafette.channel.FrameFuzz;
 import org.estafette.format.data.ChatFuzz;
 import org.estafette.format.hub.HubFuzz;
 import org.estafette.format.tokenizer.TemplateFuzz;
+import org.estafette.training.checkpoint.SafetensorsFuzz;
+import org.estafette.training.files.ManifestFuzz;
+import org.estafette.training.invitation.InvitationFuzz;
+import org.estafette.training.invitation.NodeKeysFuzz;
+import org.estafette.training.transport.PacketFuzz;
 
 /** The fuzz targets; {@code dev/fuzz TARGET} takes these names in lower case. */
 public enum FuzzTarget {

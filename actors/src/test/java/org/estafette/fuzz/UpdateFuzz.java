@@ -2,8 +2,6 @@ package org.estafette.fuzz;
 
 import java.nio.ByteBuffer;
 import java.util.List;
-import org.estafette.actor.wire.UnreadableUpdateException;
-import org.estafette.actor.wire.UpdateCodec;
 import org.estafette.algorithm.Assignment;
 import org.estafette.algorithm.ExchangeTag;
 import org.estafette.algorithm.GlobalModel;
@@ -18,6 +16,8 @@ import org.estafette.algorithm.Update;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Lease;
+import org.estafette.training.wire.UnreadableUpdateException;
+import org.estafette.training.wire.UpdateCodec;
 
 /** An update's header either survives a round trip or is rejected. */
 public final class UpdateFuzz {

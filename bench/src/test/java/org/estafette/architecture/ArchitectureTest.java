@@ -25,7 +25,12 @@ import org.junit.jupiter.api.TestFactory;
 /** Enforces the dependency rules between packages. */
 final class ArchitectureTest {
   /** Former names that lead to their successors, against the direction of the rules. */
-  private static final Set<String> ALIASES = Set.of("org.estafette.actor.cli.Main");
+  private static final Set<String> ALIASES =
+      Set.of(
+          "org.estafette.actor.cli.Main",
+          "org.estafette.actor.config.ConfigReader",
+          "org.estafette.actor.config.RunConfig",
+          "org.estafette.actor.run.RunFactory");
 
   private static JavaClasses product;
 
@@ -80,6 +85,7 @@ final class ArchitectureTest {
             "algorithm",
             "simulation",
             "format",
+            "training",
             "actor",
             "cli",
             "lab",
@@ -169,7 +175,7 @@ final class ArchitectureTest {
     JavaClasses wrong =
         new ClassFileImporter()
             .withImportOption(l -> l.contains("/config/wrong/KnowsTheSystem"))
-            .importPackages("org.estafette.actor.config.wrong");
+            .importPackages("org.estafette.training.config.wrong");
     assertThat(String.join("\n", broken(Rules.all().get(Rules.BEHIND_PLATFORM), wrong)))
         .contains("/proc/", "sys/fs/cgroup", "/dev/shm", "unix:ino", "posix:permissions")
         .contains("os.name", "kill -", "sigprocmask", "PosixFilePermission", "Process.destroy")

@@ -14,7 +14,7 @@ enum MavenModule {
   ALGORITHMS(List.of("algorithm", "simulation", "history", "fault"), TOPOLOGY, NATIVE),
   FORMATS(List.of("format"), ALGORITHMS),
   METHODS(List.of("methods", "algorithm.peer.gossip"), FORMATS),
-  TRAINING(List.of(), FORMATS),
+  TRAINING(List.of("training"), FORMATS),
   ACTORS(List.of("actor", ""), TRAINING),
   CLI(List.of("cli"), ACTORS),
   LAB(List.of("lab"), CLI, METHODS),
@@ -26,7 +26,8 @@ enum MavenModule {
 
   /**
    * @param packages below {@code org.estafette}, without those that a later module lists; "" is
-   *     that package itself. {@link Rules#ACTORS} divides {@code actor} between two modules.
+   *     that package itself. {@link Rules#ACTORS} tells which released names in {@code actor} are
+   *     those of {@code training/}.
    * @param uses it may also use what these use
    */
   MavenModule(List<String> packages, MavenModule... uses) {

@@ -28,8 +28,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.estafette.actor.config.FeatureSections;
-import org.estafette.actor.config.ModelSection;
+import org.estafette.training.config.FeatureSections;
+import org.estafette.training.config.ModelSection;
 
 /** The architecture rules, by name. */
 final class Rules {
@@ -55,7 +55,9 @@ final class Rules {
     "org.estafette.device..",
     "org.estafette.channel.."
   };
-  private static final String[] ORDERED = {"org.estafette.actor..", "org.estafette.cli.."};
+  private static final String[] ORDERED = {
+    "org.estafette.training..", "org.estafette.actor..", "org.estafette.cli.."
+  };
   private static final String SERVER = "org.estafette.algorithm.server..";
   private static final String PATHS = "org.estafette.algorithm.path..";
   private static final Set<String> CLOCKS =
@@ -100,6 +102,7 @@ final class Rules {
   static final List<String> ACTORS =
       List.of(
           // Parts of a run, independent of nodes.
+          "text",
           "config",
           "data",
           "record",
@@ -157,7 +160,7 @@ final class Rules {
           "cli.client",
           "cli");
 
-  /** The sections of features, and the packages of {@code actor} that hold each feature. */
+  /** The sections of features, and the packages that hold each feature. */
   private static final Map<String, List<String>> FEATURES =
       new TreeMap<>(
           Map.of(
@@ -245,6 +248,7 @@ final class Rules {
             .should()
             .dependOnClassesThat(
                 resideInAnyPackage(
+                    "org.estafette.training..",
                     "org.estafette.actor..",
                     "org.estafette.channel..",
                     "org.estafette.simulation..",
@@ -347,9 +351,8 @@ final class Rules {
 
   /** Index of a package in {@link #ACTORS}; −1 for one that has no place there. */
   static int rank(String packageName) {
-    String prefix =
-        packageName.startsWith("org.estafette.cli") ? "org.estafette." : "org.estafette.actor.";
-    String name = packageName;
+    String prefix = "org.estafette.actor.";
+    String name = packageName.replaceFirst("^org\\.estafette\\.(training\\.|(?=cli\\b))", prefix);
     while (name.startsWith(prefix)) {
       int at = ACTORS.indexOf(name.substring(prefix.length()));
       if (at >= 0) {
@@ -372,11 +375,12 @@ final class Rules {
     return describe("in " + all, c -> MavenModule.of(c).filter(all::contains).isPresent());
   }
 
-  /** Apart from these packages of {@code actor}, only the configuration and the planner call it. */
+  /** Apart from these packages, only the configuration and the planner call it. */
   private static ArchRule onlyCalledIn(Class<?> owner, String method, List<String> folders) {
     String[] allowed =
         Stream.concat(Stream.of("config", "plan"), folders.stream())
-            .map(folder -> "org.estafette.actor." + folder)
+            .flatMap(folder ->
+                Stream.of("org.estafette.training." + folder, "org.estafette.actor." + folder))
             .toArray(String[]::new);
     return noClasses()
         .that(not(resideInAnyPackage(allowed)))

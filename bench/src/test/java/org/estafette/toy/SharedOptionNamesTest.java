@@ -6,9 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.auto.service.AutoService;
 import java.util.List;
 import java.util.Map;
-import org.estafette.actor.config.ConfigReader;
-import org.estafette.actor.config.InnerSection;
-import org.estafette.actor.config.RunConfig;
 import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.OptionValues;
@@ -17,6 +14,9 @@ import org.estafette.algorithm.pace.LocalSteps;
 import org.estafette.algorithm.pace.LocalStepsProvider;
 import org.estafette.algorithm.train.InnerOptimizer;
 import org.estafette.algorithm.train.InnerOptimizerProvider;
+import org.estafette.training.config.ConfigReader;
+import org.estafette.training.config.InnerSection;
+import org.estafette.training.config.RunConfig;
 import org.junit.jupiter.api.Test;
 
 /** A new method may name its options as it likes: that affects only the runs that choose it. */

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.estafette.actor.config.MethodKind;
 import org.estafette.cli.Main;
 import org.estafette.topology.Topologies;
+import org.estafette.training.config.MethodKind;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;

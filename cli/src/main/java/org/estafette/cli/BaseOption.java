@@ -4,12 +4,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.config.Settings;
-import org.estafette.actor.model.BaseSettings;
 import org.estafette.actor.session.StoredModel;
 import org.estafette.format.hub.HubName;
 import org.estafette.format.model.ModelFolder;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.Settings;
+import org.estafette.training.model.BaseSettings;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 

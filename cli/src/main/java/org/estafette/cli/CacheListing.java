@@ -7,7 +7,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.estafette.actor.config.ConfigReader;
 import org.estafette.cache.Cache;
 import org.estafette.cache.CacheFiles;
 import org.estafette.cache.CacheKind;
@@ -16,6 +15,7 @@ import org.estafette.cache.UserCache;
 import org.estafette.cli.client.TextTable;
 import org.estafette.format.chat.VisibleText;
 import org.estafette.format.hub.Hub;
+import org.estafette.training.config.ConfigReader;
 
 /**
  * What {@code estafette cache} prints. The components are names in its JSON.

@@ -6,9 +6,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.config.Settings;
 import org.estafette.algorithm.data.UnicodeText;
 import org.estafette.format.tokenizer.ChatTokenizer;
+import org.estafette.training.config.Settings;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 

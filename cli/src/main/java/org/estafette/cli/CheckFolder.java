@@ -6,8 +6,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.estafette.actor.invitation.GivenInvitation;
 import org.estafette.platform.Platform;
+import org.estafette.training.invitation.GivenInvitation;
 
 /** A temporary folder for a check of this machine, and the processes that the check starts. */
 record CheckFolder(Path path) {

@@ -7,9 +7,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import org.estafette.actor.config.ClusterSection.Survivors;
-import org.estafette.actor.config.RunConfig;
 import org.estafette.platform.Platform;
+import org.estafette.training.config.ClusterSection.Survivors;
+import org.estafette.training.config.RunConfig;
 
 /** Child processes, which use the same java, JVM options and class path as this process. */
 public final class ChildJvm {

@@ -13,7 +13,7 @@ import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.config.OptionalLibraries;
+import org.estafette.training.config.OptionalLibraries;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;

@@ -6,18 +6,18 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.engine.torch.TorchTrials;
-import org.estafette.actor.machine.DeviceProof;
-import org.estafette.actor.machine.DeviceTrial;
-import org.estafette.actor.process.ProcessFailure;
-import org.estafette.actor.python.EnginePython;
-import org.estafette.actor.python.Gpus;
-import org.estafette.actor.python.Interpreter;
 import org.estafette.device.Devices;
 import org.estafette.kernel.KernelCheck.Finding;
 import org.estafette.kernel.KernelCheck.Verdict;
 import org.estafette.kernel.VectorModule;
 import org.estafette.platform.Gpu;
+import org.estafette.training.engine.torch.TorchTrials;
+import org.estafette.training.machine.DeviceProof;
+import org.estafette.training.machine.DeviceTrial;
+import org.estafette.training.process.ProcessFailure;
+import org.estafette.training.python.EnginePython;
+import org.estafette.training.python.Gpus;
+import org.estafette.training.python.Interpreter;
 
 /**
  * The self-test's rows about GPUs, drivers and devices. They come from a JVM of their own, which a

@@ -3,10 +3,10 @@ package org.estafette.cli;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;
-import org.estafette.actor.run.RunParts;
 import org.estafette.actor.session.MachineSetup;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.notice.Notice;
+import org.estafette.training.run.RunParts;
 import picocli.CommandLine;
 
 /** What {@code train} would make of its options, for commands that measure its defaults. */

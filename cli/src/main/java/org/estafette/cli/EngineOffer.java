@@ -8,15 +8,15 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.BiPredicate;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.python.EngineInstall;
-import org.estafette.actor.python.EnginePython;
-import org.estafette.actor.record.PlainText;
 import org.estafette.cli.progress.ProgressDisplay;
 import org.estafette.format.download.Retries;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
 import org.estafette.platform.Platform;
 import org.estafette.platform.Terminal;
+import org.estafette.training.python.EngineInstall;
+import org.estafette.training.python.EnginePython;
+import org.estafette.training.record.PlainText;
 import org.jspecify.annotations.Nullable;
 
 /** Asks the user of a terminal whether to install the PyTorch engine: once, whoever wants it. */

@@ -5,9 +5,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
-import org.estafette.actor.record.NumberFormats;
 import org.estafette.algorithm.model.Score;
 import org.estafette.algorithm.train.Measurement;
+import org.estafette.training.record.NumberFormats;
 
 /**
  * The result of {@code evaluate}.

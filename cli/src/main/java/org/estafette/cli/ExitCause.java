@@ -2,7 +2,7 @@ package org.estafette.cli;
 
 import java.nio.file.Path;
 import java.util.List;
-import org.estafette.actor.process.OutputTail;
+import org.estafette.training.process.OutputTail;
 
 /** Says why a child JVM has ended, from its exit status and from what it printed. */
 final class ExitCause {

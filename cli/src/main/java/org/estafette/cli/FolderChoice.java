@@ -6,13 +6,13 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.estafette.actor.checkpoint.HeartbeatFile;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.config.Request;
-import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.session.OpenedRun;
 import org.estafette.actor.session.RunStart;
 import org.estafette.cli.client.ManagementFile;
+import org.estafette.training.checkpoint.HeartbeatFile;
+import org.estafette.training.config.Request;
+import org.estafette.training.record.RunFolder;
 
 /** Finds the run that a command starts or resumes, and reads its configuration. */
 final class FolderChoice {

@@ -2,8 +2,8 @@ package org.estafette.cli;
 
 import java.io.PrintStream;
 import java.util.Locale;
-import org.estafette.actor.config.RunConfig;
 import org.estafette.algorithm.train.GradientReport;
+import org.estafette.training.config.RunConfig;
 
 /** Says what a model's gradients mean for a run's settings. */
 final class GradientAdvice {

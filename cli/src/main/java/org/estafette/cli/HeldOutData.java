@@ -6,17 +6,17 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.config.ConfigReader;
-import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.config.Settings;
-import org.estafette.actor.model.BaseSettings;
-import org.estafette.actor.plan.EngineKind;
 import org.estafette.actor.session.CheckpointLocator;
 import org.estafette.actor.session.StoredModel;
 import org.estafette.algorithm.tokenizer.Tokenizer;
 import org.estafette.format.data.DataSetName;
 import org.estafette.format.model.ModelFolder;
 import org.estafette.format.tokenizer.TokenizerFolder;
+import org.estafette.training.config.ConfigReader;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.Settings;
+import org.estafette.training.model.BaseSettings;
+import org.estafette.training.plan.EngineKind;
 import org.jspecify.annotations.Nullable;
 
 /** {@code evaluate MODEL --data RUN}: what a run has held out, for measuring another model. */

@@ -6,12 +6,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.config.ConfigReader;
-import org.estafette.actor.config.ModelSection;
-import org.estafette.actor.config.Request;
-import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.config.Settings;
 import org.estafette.algorithm.model.lora.LoraConfig;
+import org.estafette.training.config.ConfigReader;
+import org.estafette.training.config.ModelSection;
+import org.estafette.training.config.Request;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.Settings;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 

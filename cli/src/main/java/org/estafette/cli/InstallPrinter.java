@@ -2,12 +2,12 @@ package org.estafette.cli;
 
 import java.io.IOException;
 import java.io.PrintStream;
-import org.estafette.actor.python.EngineInstall;
-import org.estafette.actor.python.Interpreter;
 import org.estafette.cache.Sizes;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
 import org.estafette.platform.Platform;
+import org.estafette.training.python.EngineInstall;
+import org.estafette.training.python.Interpreter;
 
 /** Shows an installation: in a terminal with a line that is updated, elsewhere one now and then. */
 final class InstallPrinter implements EngineInstall.Listener {

@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.invitation.Invitation;
-import org.estafette.actor.invitation.InvitationFile;
+import org.estafette.training.invitation.Invitation;
+import org.estafette.training.invitation.InvitationFile;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 

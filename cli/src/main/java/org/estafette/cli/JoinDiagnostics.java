@@ -5,10 +5,6 @@ import java.util.Map;
 import org.estafette.actor.cluster.JoinCheck;
 import org.estafette.actor.cluster.RouteRequest;
 import org.estafette.actor.cluster.WorkerRole;
-import org.estafette.actor.config.ConfigReader;
-import org.estafette.actor.config.Request;
-import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.config.Settings;
 import org.estafette.actor.discovery.AddressProbe;
 import org.estafette.actor.discovery.AddressSource;
 import org.estafette.actor.discovery.AddressSources;
@@ -17,6 +13,10 @@ import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.discovery.LocalAddress;
 import org.estafette.actor.discovery.LookupException;
 import org.estafette.actor.discovery.ProbeResult;
+import org.estafette.training.config.ConfigReader;
+import org.estafette.training.config.Request;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.Settings;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -5,15 +5,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.invitation.Invitation;
-import org.estafette.actor.invitation.InvitationFile;
-import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.session.GatewayPlan;
 import org.estafette.actor.session.InvitedRun;
 import org.estafette.format.hub.Hub;
 import org.estafette.format.hub.HubName;
 import org.estafette.notice.Notice;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.invitation.Invitation;
+import org.estafette.training.invitation.InvitationFile;
+import org.estafette.training.record.RunFolder;
 
 /** The lines that tell how other machines join a run. They are for the terminal, never a log. */
 final class JoinLines {

@@ -2,10 +2,10 @@ package org.estafette.cli;
 
 import java.util.Map;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.config.Request;
-import org.estafette.actor.config.Settings;
-import org.estafette.actor.invitation.GivenInvitation;
-import org.estafette.actor.invitation.Invitation;
+import org.estafette.training.config.Request;
+import org.estafette.training.config.Settings;
+import org.estafette.training.invitation.GivenInvitation;
+import org.estafette.training.invitation.Invitation;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -3,9 +3,9 @@ package org.estafette.cli;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.Consumer;
-import org.estafette.actor.record.Metric;
-import org.estafette.actor.record.MetricsLog;
 import org.estafette.actor.server.ResumePosition;
+import org.estafette.training.record.Metric;
+import org.estafette.training.record.MetricsLog;
 
 /**
  * Derives from a run's metrics the position that its earlier servers reached: each event is logged

@@ -8,9 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.record.Json;
-import org.estafette.actor.record.RunFolder;
 import org.estafette.platform.Platform;
+import org.estafette.training.record.RunFolder;
+import org.estafette.training.text.Json;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -9,21 +9,21 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.estafette.actor.checkpoint.HeartbeatFile;
 import org.estafette.actor.cluster.LauncherRole;
 import org.estafette.actor.cluster.Node;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.config.Processors;
-import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.memory.LocalStages;
-import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.session.InvitedRun;
 import org.estafette.actor.session.OpenedRun;
-import org.estafette.actor.transport.ChannelSettings;
 import org.estafette.channel.SharedDriver;
 import org.estafette.cli.client.ManagementFile;
 import org.estafette.notice.Notices;
 import org.estafette.platform.Platform;
+import org.estafette.training.checkpoint.HeartbeatFile;
+import org.estafette.training.config.Processors;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.memory.LocalStages;
+import org.estafette.training.record.RunFolder;
+import org.estafette.training.transport.ChannelSettings;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -10,10 +10,10 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.config.ConfigReader;
-import org.estafette.actor.record.Json;
 import org.estafette.cli.client.ManagementClient;
 import org.estafette.cli.client.ManagementTarget;
+import org.estafette.training.config.ConfigReader;
+import org.estafette.training.text.Json;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 

@@ -11,11 +11,7 @@ import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.config.ConfigReader;
-import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.record.FineTuneResult;
-import org.estafette.actor.record.PlainText;
-import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.record.Summary;
 import org.estafette.actor.record.TaskScores;
 import org.estafette.actor.session.StoredModel;
@@ -24,6 +20,10 @@ import org.estafette.format.hub.HubName;
 import org.estafette.format.model.ModelFolder;
 import org.estafette.format.model.ModelTerms;
 import org.estafette.format.model.StoredAdapter;
+import org.estafette.training.config.ConfigReader;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.record.PlainText;
+import org.estafette.training.record.RunFolder;
 import org.jspecify.annotations.Nullable;
 
 /**

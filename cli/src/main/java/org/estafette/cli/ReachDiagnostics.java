@@ -3,11 +3,11 @@ package org.estafette.cli;
 import java.io.IOException;
 import org.estafette.actor.gateway.GuestLink;
 import org.estafette.actor.https.Dialer;
-import org.estafette.actor.invitation.Invitation;
-import org.estafette.actor.invitation.PairedMachines;
-import org.estafette.actor.invitation.Pairing;
-import org.estafette.actor.invitation.Reach;
-import org.estafette.actor.record.PlainText;
+import org.estafette.training.invitation.Invitation;
+import org.estafette.training.invitation.PairedMachines;
+import org.estafette.training.invitation.Pairing;
+import org.estafette.training.invitation.Reach;
+import org.estafette.training.record.PlainText;
 
 /** The part of {@code doctor} that says how this machine and others can reach each other. */
 record ReachDiagnostics(Printer printer) {

@@ -1,7 +1,7 @@
 package org.estafette.cli;
 
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.config.Settings;
+import org.estafette.training.config.Settings;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 

@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.estafette.actor.record.FolderOverview;
-import org.estafette.actor.record.NumberFormats;
 import org.estafette.cli.client.TextTable;
+import org.estafette.training.record.FolderOverview;
+import org.estafette.training.record.NumberFormats;
 
 /** Formats a list of runs as text: a table, followed by what could not be read. */
 final class RunsFormatter {

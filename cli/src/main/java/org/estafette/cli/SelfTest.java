@@ -9,14 +9,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.UnaryOperator;
-import org.estafette.actor.checkpoint.Checkpoint;
-import org.estafette.actor.checkpoint.CheckpointStore;
 import org.estafette.actor.session.SoftwareVersions;
 import org.estafette.format.tokenizer.TokenizerCheck;
 import org.estafette.kernel.KernelCheck.Verdict;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 import org.estafette.platform.Platform;
+import org.estafette.training.checkpoint.Checkpoint;
+import org.estafette.training.checkpoint.CheckpointStore;
 
 /** {@code doctor --self-test}: proves that this machine computes, stores and trains correctly. */
 final class SelfTest {

@@ -4,9 +4,9 @@ import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.regex.Pattern;
-import org.estafette.actor.invitation.Invitation;
 import org.estafette.format.chat.VisibleText;
 import org.estafette.kernel.KernelCheck.Verdict;
+import org.estafette.training.invitation.Invitation;
 
 /** Prints the self-test's findings so that they can be published: paths do not name the user. */
 final class SelfTestReport {

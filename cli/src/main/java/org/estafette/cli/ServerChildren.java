@@ -11,10 +11,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import org.estafette.actor.checkpoint.ServerGenerations;
-import org.estafette.actor.fault.CrashInjection;
-import org.estafette.actor.record.RunFolder;
 import org.estafette.notice.Notice;
+import org.estafette.training.checkpoint.ServerGenerations;
+import org.estafette.training.fault.CrashInjection;
+import org.estafette.training.record.RunFolder;
 
 /**
  * Starts the processes that may run the server, and replaces those that die. The run is over when

@@ -3,7 +3,7 @@ package org.estafette.cli;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
-import org.estafette.actor.config.Settings;
+import org.estafette.training.config.Settings;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

@@ -3,18 +3,18 @@ package org.estafette.cli;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
-import org.estafette.actor.checkpoint.StoredCheckpoint;
-import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.monitor.RunView;
-import org.estafette.actor.plan.Privacy;
 import org.estafette.actor.protocol.RunEnd;
-import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.record.Summary;
-import org.estafette.actor.run.StateCheckpoints;
-import org.estafette.actor.security.KeyFolder;
 import org.estafette.actor.server.RunResult;
 import org.estafette.cli.client.ManagementFile;
 import org.estafette.platform.Platform;
+import org.estafette.training.checkpoint.StoredCheckpoint;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.monitor.RunView;
+import org.estafette.training.plan.Privacy;
+import org.estafette.training.record.RunFolder;
+import org.estafette.training.run.StateCheckpoints;
+import org.estafette.training.security.KeyFolder;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.estafette.actor.config.Explanation;
-import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.model.BaseSettings;
-import org.estafette.actor.plan.UnusedKeys;
 import org.estafette.format.model.ModelArchitecture;
 import org.estafette.notice.Notice;
+import org.estafette.training.config.Explanation;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.model.BaseSettings;
+import org.estafette.training.plan.UnusedKeys;
 
 /** Tells users what their settings do, where that is not what they would expect. */
 final class SettingNotes {

@@ -7,18 +7,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import org.estafette.actor.checkpoint.ModuleFiles;
-import org.estafette.actor.checkpoint.StoredCheckpoint;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.config.ModelSection;
-import org.estafette.actor.run.RunParts;
-import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.CountedValidation;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 import org.estafette.notice.Notice;
+import org.estafette.training.checkpoint.ModuleFiles;
+import org.estafette.training.checkpoint.StoredCheckpoint;
+import org.estafette.training.config.ModelSection;
+import org.estafette.training.run.RunParts;
+import org.estafette.training.run.StateCheckpoints;
 import org.jspecify.annotations.Nullable;
 
 /**

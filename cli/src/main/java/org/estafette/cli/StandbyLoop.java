@@ -7,15 +7,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.estafette.actor.checkpoint.HeartbeatFile;
-import org.estafette.actor.checkpoint.ServerGenerations;
 import org.estafette.actor.cluster.Node;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.config.Settings;
 import org.estafette.actor.discovery.HostPort;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.discovery.LocalAddress;
-import org.estafette.actor.record.RunFolder;
+import org.estafette.training.checkpoint.HeartbeatFile;
+import org.estafette.training.checkpoint.ServerGenerations;
+import org.estafette.training.config.Settings;
+import org.estafette.training.record.RunFolder;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,8 +1,8 @@
 package org.estafette.cli;
 
-import org.estafette.actor.monitor.RunStatus;
 import org.estafette.cli.client.ManagementClient;
 import org.estafette.cli.client.StatusFormatter;
+import org.estafette.training.monitor.RunStatus;
 import picocli.CommandLine.Command;
 
 /** {@code estafette status}: shows the status of a running cluster. */

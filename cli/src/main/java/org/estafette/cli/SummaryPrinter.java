@@ -8,22 +8,22 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.plan.EngineKind;
-import org.estafette.actor.plan.Privacy;
-import org.estafette.actor.plan.SharedModelKind;
 import org.estafette.actor.record.BytesPerToken;
 import org.estafette.actor.record.Exchanges;
 import org.estafette.actor.record.FineTuneResult;
-import org.estafette.actor.record.NumberFormats;
 import org.estafette.actor.record.PrivacySpent;
-import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.record.Summary;
 import org.estafette.actor.record.WorkerDoubt;
 import org.estafette.actor.record.WorkerLosses;
 import org.estafette.format.model.ModelFolder;
 import org.estafette.notice.Notice;
 import org.estafette.platform.Platform;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.plan.EngineKind;
+import org.estafette.training.plan.Privacy;
+import org.estafette.training.plan.SharedModelKind;
+import org.estafette.training.record.NumberFormats;
+import org.estafette.training.record.RunFolder;
 import org.jspecify.annotations.Nullable;
 
 /** Prints the end of a run: its results, where they are, and what can be done with them. */

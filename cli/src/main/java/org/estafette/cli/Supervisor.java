@@ -10,9 +10,9 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import org.estafette.actor.record.LongWait;
 import org.estafette.notice.Notices;
 import org.estafette.platform.Platform;
+import org.estafette.training.record.LongWait;
 import org.jspecify.annotations.Nullable;
 
 /**

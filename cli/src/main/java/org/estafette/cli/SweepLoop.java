@@ -8,15 +8,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.estafette.actor.record.LongWait;
-import org.estafette.actor.sweep.Goal;
-import org.estafette.actor.sweep.SearchSpace;
-import org.estafette.actor.sweep.Standings;
-import org.estafette.actor.sweep.SweepFolder;
-import org.estafette.actor.sweep.SweepPlan;
-import org.estafette.actor.sweep.SweepReport;
-import org.estafette.actor.sweep.Trial;
 import org.estafette.notice.Notice;
+import org.estafette.training.record.LongWait;
+import org.estafette.training.sweep.Goal;
+import org.estafette.training.sweep.SearchSpace;
+import org.estafette.training.sweep.Standings;
+import org.estafette.training.sweep.SweepFolder;
+import org.estafette.training.sweep.SweepPlan;
+import org.estafette.training.sweep.SweepReport;
+import org.estafette.training.sweep.Trial;
 
 /** Runs and records the trials of a sweep that are missing from its folder. */
 final class SweepLoop {

@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
-import org.estafette.actor.record.NumberFormats;
-import org.estafette.actor.sweep.SearchSpace;
-import org.estafette.actor.sweep.Standings;
-import org.estafette.actor.sweep.SweepFolder;
-import org.estafette.actor.sweep.SweepPlan;
-import org.estafette.actor.sweep.SweepReport;
-import org.estafette.actor.sweep.Trial;
 import org.estafette.cli.client.TextTable;
+import org.estafette.training.record.NumberFormats;
+import org.estafette.training.sweep.SearchSpace;
+import org.estafette.training.sweep.Standings;
+import org.estafette.training.sweep.SweepFolder;
+import org.estafette.training.sweep.SweepPlan;
+import org.estafette.training.sweep.SweepReport;
+import org.estafette.training.sweep.Trial;
 
 /** What a sweep prints: its plan, a line for each trial, and the results. */
 record SweepPrinter(SweepFolder folder, SweepPlan plan, PrintStream out) {

@@ -1,8 +1,8 @@
 package org.estafette.cli;
 
 import java.util.List;
-import org.estafette.actor.config.Settings;
 import org.estafette.format.data.TableProvider;
+import org.estafette.training.config.Settings;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 

@@ -6,18 +6,18 @@ import java.nio.file.Files;
 import java.nio.file.attribute.FileTime;
 import java.util.Objects;
 import java.util.Optional;
-import org.estafette.actor.checkpoint.CheckpointStore;
-import org.estafette.actor.checkpoint.ServerGenerations;
-import org.estafette.actor.checkpoint.StoredCheckpoint;
 import org.estafette.actor.cluster.StandbyRole;
-import org.estafette.actor.record.RunFolder;
-import org.estafette.actor.run.RunParts;
-import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.server.ResumePosition;
 import org.estafette.actor.session.RecordedRun;
 import org.estafette.actor.session.Resumption;
 import org.estafette.cli.progress.ProgressDisplay;
 import org.estafette.notice.Notices;
+import org.estafette.training.checkpoint.CheckpointStore;
+import org.estafette.training.checkpoint.ServerGenerations;
+import org.estafette.training.checkpoint.StoredCheckpoint;
+import org.estafette.training.record.RunFolder;
+import org.estafette.training.run.RunParts;
+import org.estafette.training.run.StateCheckpoints;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -12,14 +12,14 @@ import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.estafette.actor.cluster.Shortage;
-import org.estafette.actor.monitor.Divergence;
 import org.estafette.actor.record.Summary;
-import org.estafette.actor.sweep.SweepFolder;
-import org.estafette.actor.sweep.SweepPlan;
-import org.estafette.actor.sweep.Trial;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
 import org.estafette.platform.Platform;
+import org.estafette.training.monitor.Divergence;
+import org.estafette.training.sweep.SweepFolder;
+import org.estafette.training.sweep.SweepPlan;
+import org.estafette.training.sweep.Trial;
 
 /**
  * Runs the trials of a sweep, each in a JVM of its own. A trial is then exactly the command that a

@@ -1,7 +1,7 @@
 package org.estafette.cli;
 
 import java.io.PrintWriter;
-import org.estafette.actor.invitation.Invitation;
+import org.estafette.training.invitation.Invitation;
 import picocli.CommandLine;
 import picocli.CommandLine.MissingParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;

@@ -11,14 +11,14 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
-import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.feature.paths.ConfiguredModules;
-import org.estafette.actor.feature.regions.RegionPlacement;
-import org.estafette.actor.machine.ConfiguredThreads;
-import org.estafette.actor.memory.LocalStages;
 import org.estafette.device.Devices;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.feature.paths.ConfiguredModules;
+import org.estafette.training.feature.regions.RegionPlacement;
+import org.estafette.training.machine.ConfiguredThreads;
+import org.estafette.training.memory.LocalStages;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -4,12 +4,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.estafette.actor.config.CoreSection;
-import org.estafette.actor.config.Processors;
-import org.estafette.actor.config.Settings;
 import org.estafette.actor.session.StoredModel;
 import org.estafette.format.data.HubData;
 import org.estafette.format.data.SplitUse;
+import org.estafette.training.config.CoreSection;
+import org.estafette.training.config.Processors;
+import org.estafette.training.config.Settings;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 

@@ -1,9 +1,9 @@
 package org.estafette.cli;
 
 import java.util.List;
-import org.estafette.actor.monitor.WorkerStatus;
 import org.estafette.cli.client.ManagementClient;
 import org.estafette.cli.client.WorkersFormatter;
+import org.estafette.training.monitor.WorkerStatus;
 import picocli.CommandLine.Command;
 
 /** {@code estafette workers}: shows statistics for each worker. */

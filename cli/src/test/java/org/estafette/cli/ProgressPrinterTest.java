@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.util.List;
-import org.estafette.actor.record.EventTopic;
-import org.estafette.actor.record.Metric;
-import org.estafette.actor.record.WorkerMachine;
 import org.estafette.cli.progress.ProgressDisplay;
+import org.estafette.training.record.EventTopic;
+import org.estafette.training.record.Metric;
+import org.estafette.training.record.WorkerMachine;
 import org.junit.jupiter.api.Test;
 
 final class ProgressPrinterTest {

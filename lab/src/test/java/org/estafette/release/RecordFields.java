@@ -27,11 +27,11 @@ final class RecordFields {
 
   /** The fields of each output that the {@link Product} has. */
   static Map<String, Set<String>> byOutput() throws ReflectiveOperationException {
-    ObjectMapper lines = Product.mapper("record.Json", "LINES");
+    ObjectMapper lines = Product.mapper("Json", "LINES");
     Map<String, Set<String>> all = new LinkedHashMap<>();
     all.put(
         "summary.json, train --json, simulate --json",
-        of(Product.mapper("record.Json", "PRETTY"), "record.Summary"));
+        of(Product.mapper("Json", "PRETTY"), "record.Summary"));
     all.put("metrics.jsonl, events --json", of(lines, "record.Metric"));
     all.put("runs --json", of(lines, "FolderOverview", "RunOverview"));
     all.put("topology --json", of(Product.mapper("TopologyReport", "MAPPER"), "TopologyReport"));

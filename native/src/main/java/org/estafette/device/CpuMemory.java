@@ -32,7 +32,7 @@ final class CpuMemory implements DeviceArena {
 
   static CpuMemory allocate(String purpose, long elements) {
     long bytes = Math.multiplyExact(Math.max(elements, 16), (long) Float.BYTES);
-    long available = HostMemory.available();
+    long available = ProcessMemory.available();
     if (bytes > available) {
       throw new DeviceMemoryException(
           String.format(

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
 import java.util.Map;
-import org.estafette.actor.config.ConfigReader;
-import org.estafette.actor.config.Settings;
-import org.estafette.actor.invitation.GatewayAddress;
-import org.estafette.actor.invitation.GivenInvitation;
-import org.estafette.actor.invitation.Invitation;
-import org.estafette.actor.invitation.Invitations;
+import org.estafette.training.config.ConfigReader;
+import org.estafette.training.config.Settings;
+import org.estafette.training.invitation.GatewayAddress;
+import org.estafette.training.invitation.GivenInvitation;
+import org.estafette.training.invitation.Invitation;
+import org.estafette.training.invitation.Invitations;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

@@ -14,13 +14,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CountDownLatch;
-import org.estafette.actor.config.SecuritySection;
 import org.estafette.actor.manage.FakeNode;
 import org.estafette.actor.manage.FakeRun;
-import org.estafette.actor.monitor.RunControl.Reply;
-import org.estafette.actor.security.KeyFolderGenerator;
 import org.estafette.cli.InProcessCli.Result;
 import org.estafette.cli.client.ManagementFile;
+import org.estafette.training.config.SecuritySection;
+import org.estafette.training.monitor.RunControl.Reply;
+import org.estafette.training.security.KeyFolderGenerator;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -275,7 +275,7 @@ final class OperateCommandsTest {
   @Test
   void shouldFollowEventsUntilTheNodeEnds() throws Exception {
     FakeRun run = new FakeRun();
-    run.state = org.estafette.actor.monitor.RunState.ENDED;
+    run.state = org.estafette.training.monitor.RunState.ENDED;
     List<String> lines = new ArrayList<>();
     CountDownLatch seen = new CountDownLatch(1);
     try (FakeNode short_ = FakeNode.withRun(run, false)) {

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.estafette.actor.run.TinyRuns;
+import org.estafette.training.run.TinyRuns;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -214,7 +214,7 @@ final class ProcessesTest {
   @Test
   void shouldPassTheKeysToWorkerProcesses() throws Exception {
     Path keys = dir.resolve("keys");
-    org.estafette.actor.security.KeyFolderGenerator.create(keys, List.of(), 9, false);
+    org.estafette.training.security.KeyFolderGenerator.create(keys, List.of(), 9, false);
     Process p = start(train(TinyRuns.text(dir), "60000", "--processes", "--keys", keys.toString()));
     assertThat(status(p)).as(output()).isZero();
     assertThat(pushes("worker-0")).as(output()).isPositive();

@@ -15,8 +15,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.estafette.actor.run.TinyRuns;
-import org.estafette.actor.security.KeyFolderGenerator;
+import org.estafette.training.run.TinyRuns;
+import org.estafette.training.security.KeyFolderGenerator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -193,7 +193,7 @@ final class StandbyNodeTest {
       }
     }
     assertThat(
-            new org.estafette.actor.checkpoint.CheckpointStore(run().resolve("checkpoints"), 1)
+            new org.estafette.training.checkpoint.CheckpointStore(run().resolve("checkpoints"), 1)
                 .latest()
                 .checkpoint()
                 .version())

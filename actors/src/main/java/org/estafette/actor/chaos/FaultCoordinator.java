@@ -11,19 +11,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import org.estafette.actor.config.FaultFormat;
 import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.host.HostInfo;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
-import org.estafette.actor.run.PausableClock;
 import org.estafette.actor.server.ResumePosition;
-import org.estafette.actor.transport.TensorPort;
 import org.estafette.algorithm.PeerId;
 import org.estafette.fault.Fault;
 import org.estafette.fault.FaultPlan;
 import org.estafette.fault.FaultTracker;
 import org.estafette.fault.VersionTriggers;
+import org.estafette.training.config.FaultFormat;
+import org.estafette.training.run.PausableClock;
+import org.estafette.training.transport.TensorPort;
 
 /**
  * Injects the faults of a run. At its time or model version each fault is sent to the nodes that it

@@ -6,10 +6,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.estafette.actor.chaos.FaultInjection;
-import org.estafette.actor.monitor.RunControl;
 import org.estafette.actor.protocol.ServerMessage;
-import org.estafette.actor.run.PausableClock;
 import org.estafette.actor.server.RunResult;
+import org.estafette.training.monitor.RunControl;
+import org.estafette.training.run.PausableClock;
 import org.jspecify.annotations.Nullable;
 
 /** Sends commands to the run's actor. Commands still unanswered when the run ends fail. */

@@ -10,11 +10,11 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.estafette.actor.discovery.MulticastDns;
-import org.estafette.actor.invitation.GatewayAddress;
-import org.estafette.actor.invitation.Invitation;
-import org.estafette.actor.invitation.InvitationFile;
-import org.estafette.actor.invitation.Invitations;
-import org.estafette.actor.invitation.MachineAddresses;
+import org.estafette.training.invitation.GatewayAddress;
+import org.estafette.training.invitation.Invitation;
+import org.estafette.training.invitation.InvitationFile;
+import org.estafette.training.invitation.Invitations;
+import org.estafette.training.invitation.MachineAddresses;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import java.util.Map;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSession;
-import org.estafette.actor.security.KeyFolder;
-import org.estafette.actor.security.NodeTls;
+import org.estafette.training.security.KeyFolder;
+import org.estafette.training.security.NodeTls;
 import scala.Option;
 
 /**

@@ -18,12 +18,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.StreamSupport;
-import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.discovery.AddressSource;
 import org.estafette.actor.discovery.AddressSources;
 import org.estafette.actor.discovery.HostPort;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.discovery.LookupException;
+import org.estafette.training.config.RunConfig;
 
 /**
  * Lets a coordinator with seed nodes join their cluster. It forms a new one only if its own address

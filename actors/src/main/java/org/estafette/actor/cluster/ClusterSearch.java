@@ -14,7 +14,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.discovery.AddressAliases;
 import org.estafette.actor.discovery.AddressProbe;
 import org.estafette.actor.discovery.AddressSource;
@@ -24,6 +23,7 @@ import org.estafette.actor.discovery.LookupException;
 import org.estafette.actor.discovery.ProbeResult;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
+import org.estafette.training.config.RunConfig;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -10,16 +10,16 @@ import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
-import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.https.Caller;
 import org.estafette.actor.https.Dialer;
 import org.estafette.actor.https.Services;
-import org.estafette.actor.invitation.MachineAddresses;
-import org.estafette.actor.invitation.NodeKeys;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.channel.Endpoint;
 import org.estafette.channel.PacketProbe;
 import org.estafette.platform.Sha256;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.invitation.MachineAddresses;
+import org.estafette.training.invitation.NodeKeys;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -6,17 +6,17 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.security.SecureRandom;
-import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.discovery.HostPort;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.discovery.LocalAddress;
 import org.estafette.actor.https.Dialer;
-import org.estafette.actor.invitation.NodeKeys;
-import org.estafette.actor.record.PlainText;
 import org.estafette.channel.ChannelException;
 import org.estafette.channel.Endpoint;
 import org.estafette.channel.PacketProbe;
 import org.estafette.channel.ProbeResponder;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.invitation.NodeKeys;
+import org.estafette.training.record.PlainText;
 import org.jspecify.annotations.Nullable;
 
 /**

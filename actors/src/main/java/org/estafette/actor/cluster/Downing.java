@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.estafette.actor.checkpoint.HeartbeatFile;
+import org.estafette.training.checkpoint.HeartbeatFile;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -7,12 +7,12 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
-import org.estafette.actor.config.ConfigReader;
-import org.estafette.actor.config.PlainCause;
-import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.cache.UserCache;
+import org.estafette.training.config.ConfigReader;
+import org.estafette.training.config.PlainCause;
+import org.estafette.training.config.RunConfig;
 
 /** What a node tells its run if it cannot take part. Its own screen has the whole reason. */
 final class FailureReport {

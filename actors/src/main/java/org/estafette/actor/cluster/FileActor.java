@@ -9,8 +9,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import org.estafette.actor.files.FileSource;
 import org.estafette.actor.protocol.FileMessage;
+import org.estafette.training.files.FileSource;
 
 /** Serves the run's files to members, piece by piece. It keeps nothing between two requests. */
 final class FileActor {

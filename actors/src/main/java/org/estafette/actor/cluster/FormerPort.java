@@ -4,10 +4,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import org.estafette.actor.checkpoint.ServerGenerations;
-import org.estafette.actor.config.ClusterSection;
 import org.estafette.actor.discovery.HostPort;
 import org.estafette.actor.discovery.PortProbe;
+import org.estafette.training.checkpoint.ServerGenerations;
+import org.estafette.training.config.ClusterSection;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

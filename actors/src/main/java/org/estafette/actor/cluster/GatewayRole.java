@@ -9,15 +9,15 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.control.EventLog;
-import org.estafette.actor.files.FileSource;
 import org.estafette.actor.host.Hosts;
-import org.estafette.actor.invitation.Invitation;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.server.RunResult;
-import org.estafette.actor.transport.TensorPort;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.files.FileSource;
+import org.estafette.training.invitation.Invitation;
+import org.estafette.training.transport.TensorPort;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -3,17 +3,17 @@ package org.estafette.actor.cluster;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import java.util.concurrent.CompletableFuture;
-import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.control.EventLog;
-import org.estafette.actor.files.FileSource;
 import org.estafette.actor.host.Hosts;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.protocol.ServerMessage;
-import org.estafette.actor.record.EventTopic;
-import org.estafette.actor.record.LongWait;
-import org.estafette.actor.record.Metric;
 import org.estafette.actor.server.RunResult;
-import org.estafette.actor.transport.TensorPort;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.files.FileSource;
+import org.estafette.training.record.EventTopic;
+import org.estafette.training.record.LongWait;
+import org.estafette.training.record.Metric;
+import org.estafette.training.transport.TensorPort;
 
 /**
  * The run that a gateway leads to.

@@ -11,8 +11,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.config.Setting;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.gateway.Gateway;
 import org.estafette.actor.gateway.GuestLink;
@@ -22,12 +20,14 @@ import org.estafette.actor.protocol.ProtocolVersions;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.server.RunResult;
-import org.estafette.actor.transport.TensorPort;
-import org.estafette.actor.wire.UpdateCodec;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
 import org.estafette.platform.Platform;
 import org.estafette.platform.SleepInhibitor;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.Setting;
+import org.estafette.training.transport.TensorPort;
+import org.estafette.training.wire.UpdateCodec;
 import org.jspecify.annotations.Nullable;
 
 /**

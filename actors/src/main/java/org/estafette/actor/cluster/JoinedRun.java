@@ -7,10 +7,10 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.estafette.actor.discovery.HostPort;
 import org.estafette.actor.discovery.JoinException;
-import org.estafette.actor.files.FileSource;
 import org.estafette.actor.protocol.RunDescription;
-import org.estafette.actor.run.RunParts;
 import org.estafette.actor.worker.ErrorFeedbackFile;
+import org.estafette.training.files.FileSource;
+import org.estafette.training.run.RunParts;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -3,18 +3,18 @@ package org.estafette.actor.cluster;
 import java.io.IOException;
 import java.util.Optional;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.config.ConfigReader;
-import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.config.Settings;
-import org.estafette.actor.feature.stages.ChainSettings;
-import org.estafette.actor.feature.stages.StageParts;
-import org.estafette.actor.files.FileSource;
-import org.estafette.actor.files.StageFiles;
 import org.estafette.actor.https.NotAdmittedException;
-import org.estafette.actor.plan.EngineKind;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
+import org.estafette.training.config.ConfigReader;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.Settings;
+import org.estafette.training.feature.stages.ChainSettings;
+import org.estafette.training.feature.stages.StageParts;
+import org.estafette.training.files.FileSource;
+import org.estafette.training.files.StageFiles;
+import org.estafette.training.plan.EngineKind;
 import org.jspecify.annotations.Nullable;
 
 /**

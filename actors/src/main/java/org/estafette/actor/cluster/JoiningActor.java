@@ -22,7 +22,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.control.DownedNode;
 import org.estafette.actor.discovery.AddressSource;
 import org.estafette.actor.discovery.JoinException;
@@ -30,8 +29,9 @@ import org.estafette.actor.protocol.ProtocolVersions;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
-import org.estafette.actor.wire.UpdateCodec;
 import org.estafette.actor.worker.WorkerSpawner;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.wire.UpdateCodec;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,8 +1,8 @@
 package org.estafette.actor.cluster;
 
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.config.SecuritySection;
-import org.estafette.actor.security.KeyFolder;
+import org.estafette.training.config.SecuritySection;
+import org.estafette.training.security.KeyFolder;
 import org.jspecify.annotations.Nullable;
 
 /** Compares the fingerprints of a run's keys and a node's own. */

@@ -7,9 +7,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.discovery.PortInUseException;
 import org.estafette.actor.protocol.ServerMessage;
+import org.estafette.training.config.RunConfig;
 
 /**
  * The role of the process that starts all others. It has neither server nor workers, but forms the

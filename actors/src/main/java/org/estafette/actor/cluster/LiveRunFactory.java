@@ -1,16 +1,16 @@
 package org.estafette.actor.cluster;
 
 import java.util.concurrent.CompletableFuture;
-import org.estafette.actor.config.ConfigWriter;
-import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.control.Origin;
-import org.estafette.actor.method.ConfiguredMethods;
-import org.estafette.actor.monitor.LiveRun;
-import org.estafette.actor.monitor.RunMonitor;
-import org.estafette.actor.record.PreviousRun;
-import org.estafette.actor.record.RunFolder;
-import org.estafette.actor.run.PausableClock;
 import org.estafette.actor.server.RunResult;
+import org.estafette.training.config.ConfigWriter;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.method.ConfiguredMethods;
+import org.estafette.training.monitor.LiveRun;
+import org.estafette.training.monitor.RunMonitor;
+import org.estafette.training.record.PreviousRun;
+import org.estafette.training.record.RunFolder;
+import org.estafette.training.run.PausableClock;
 
 /** Creates the live status of a run, at the node that has the run's actor. */
 public final class LiveRunFactory {

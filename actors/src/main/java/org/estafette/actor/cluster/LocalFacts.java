@@ -3,12 +3,12 @@ package org.estafette.actor.cluster;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import org.estafette.actor.feature.stages.StageParts;
 import org.estafette.actor.protocol.NodeFacts;
 import org.estafette.actor.record.MachineInfo;
-import org.estafette.actor.run.RunParts;
 import org.estafette.channel.Endpoint;
 import org.estafette.platform.Platform;
+import org.estafette.training.feature.stages.StageParts;
+import org.estafette.training.run.RunParts;
 
 /** Describes this machine to the run. */
 public final class LocalFacts {

@@ -15,11 +15,11 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.estafette.actor.gateway.Gateway;
 import org.estafette.actor.gateway.Greeting;
-import org.estafette.actor.invitation.Issued;
-import org.estafette.actor.invitation.PairedMachines;
-import org.estafette.actor.monitor.WorkerStatus;
-import org.estafette.actor.record.PlainText;
-import org.estafette.actor.record.WorkerMachine;
+import org.estafette.training.invitation.Issued;
+import org.estafette.training.invitation.PairedMachines;
+import org.estafette.training.monitor.WorkerStatus;
+import org.estafette.training.record.PlainText;
+import org.estafette.training.record.WorkerMachine;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -12,9 +12,9 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.function.Supplier;
-import org.estafette.actor.files.FileManifest;
-import org.estafette.actor.files.FileSource;
 import org.estafette.actor.protocol.FileMessage;
+import org.estafette.training.files.FileManifest;
+import org.estafette.training.files.FileSource;
 import org.jspecify.annotations.Nullable;
 
 /** The files of a run as a member gets them: over the cluster's own connection. */

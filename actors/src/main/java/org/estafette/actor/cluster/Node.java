@@ -14,7 +14,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.control.DownedNode;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.discovery.PortInUseException;
@@ -22,6 +21,7 @@ import org.estafette.actor.manage.ManagedNode;
 import org.estafette.actor.manage.Management;
 import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.server.RunResult;
+import org.estafette.training.config.RunConfig;
 import org.jspecify.annotations.Nullable;
 
 /**

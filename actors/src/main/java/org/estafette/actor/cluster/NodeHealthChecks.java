@@ -9,9 +9,9 @@ import java.util.OptionalInt;
 import java.util.function.Supplier;
 import org.estafette.actor.mailbox.MailboxRegistry;
 import org.estafette.actor.manage.NodeGauges;
-import org.estafette.actor.monitor.NodeHealth;
 import org.estafette.channel.ChannelStats;
 import org.estafette.channel.Endpoint;
+import org.estafette.training.monitor.NodeHealth;
 import org.jspecify.annotations.Nullable;
 
 /** Readiness checks and gauges of a node. */

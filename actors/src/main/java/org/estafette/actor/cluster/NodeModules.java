@@ -3,18 +3,18 @@ package org.estafette.actor.cluster;
 import akka.actor.typed.javadsl.ActorContext;
 import java.util.List;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.exchange.PortPlan;
-import org.estafette.actor.feature.paths.ConfiguredModules;
 import org.estafette.actor.module.ModuleActor;
 import org.estafette.actor.module.ModuleHost;
-import org.estafette.actor.monitor.NodeHealth.Check;
 import org.estafette.actor.protocol.NodeFacts;
-import org.estafette.actor.transport.TensorPort;
-import org.estafette.actor.wire.Payloads;
 import org.estafette.memory.Layout;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.exchange.PortPlan;
+import org.estafette.training.feature.paths.ConfiguredModules;
+import org.estafette.training.monitor.NodeHealth.Check;
+import org.estafette.training.transport.TensorPort;
+import org.estafette.training.wire.Payloads;
 import org.jspecify.annotations.Nullable;
 
 /** A node as a module server. It opens no file of the run, and carries only packets. */

@@ -3,13 +3,13 @@ package org.estafette.actor.cluster;
 import akka.actor.typed.ActorSystem;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.fault.NodeFaults;
-import org.estafette.actor.files.FileSource;
 import org.estafette.actor.protocol.RunDescription;
-import org.estafette.actor.transport.TensorPort;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.fault.NodeFaults;
+import org.estafette.training.files.FileSource;
+import org.estafette.training.transport.TensorPort;
 import org.jspecify.annotations.Nullable;
 
 /** What a node's roles have opened for a run. */

@@ -2,17 +2,17 @@ package org.estafette.actor.cluster;
 
 import akka.actor.typed.javadsl.ActorContext;
 import java.util.List;
-import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.exchange.PortPlan;
-import org.estafette.actor.feature.stages.StageParts;
-import org.estafette.actor.monitor.NodeHealth.Check;
 import org.estafette.actor.protocol.NodeFacts;
 import org.estafette.actor.stage.StageActor;
 import org.estafette.actor.stage.StageSetup;
 import org.estafette.actor.stage.StageThreads;
-import org.estafette.actor.transport.TensorPort;
-import org.estafette.actor.wire.Payloads;
 import org.estafette.memory.Layout;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.exchange.PortPlan;
+import org.estafette.training.feature.stages.StageParts;
+import org.estafette.training.monitor.NodeHealth.Check;
+import org.estafette.training.transport.TensorPort;
+import org.estafette.training.wire.Payloads;
 
 /** The work of a node that is one stage of a chain. */
 final class NodeStage implements NodeWork {

@@ -1,12 +1,12 @@
 package org.estafette.actor.cluster;
 
 import akka.actor.typed.javadsl.ActorContext;
-import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.exchange.PortPlan;
-import org.estafette.actor.monitor.NodeHealth.Check;
 import org.estafette.actor.protocol.NodeFacts;
-import org.estafette.actor.transport.TensorPort;
-import org.estafette.actor.wire.Payloads;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.exchange.PortPlan;
+import org.estafette.training.monitor.NodeHealth.Check;
+import org.estafette.training.transport.TensorPort;
+import org.estafette.training.wire.Payloads;
 
 /**
  * What a node does for a run, as a member or as a guest: it has workers, or it hosts a part of the

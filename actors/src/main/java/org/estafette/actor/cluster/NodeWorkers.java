@@ -4,19 +4,19 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
 import java.util.ArrayList;
 import java.util.List;
-import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.exchange.PortPlan;
-import org.estafette.actor.feature.regions.RegionPlacement;
-import org.estafette.actor.monitor.NodeHealth.Check;
 import org.estafette.actor.protocol.NodeFacts;
 import org.estafette.actor.protocol.WorkerMessage;
-import org.estafette.actor.run.RunParts;
-import org.estafette.actor.transport.TensorPort;
-import org.estafette.actor.wire.Payloads;
 import org.estafette.actor.worker.RegionSetup;
 import org.estafette.actor.worker.TrainingThreads;
 import org.estafette.actor.worker.WorkerSetup;
 import org.estafette.actor.worker.WorkerSpawner;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.exchange.PortPlan;
+import org.estafette.training.feature.regions.RegionPlacement;
+import org.estafette.training.monitor.NodeHealth.Check;
+import org.estafette.training.run.RunParts;
+import org.estafette.training.transport.TensorPort;
+import org.estafette.training.wire.Payloads;
 import org.slf4j.LoggerFactory;
 
 /** The workers of a node, each of which holds the whole model. */

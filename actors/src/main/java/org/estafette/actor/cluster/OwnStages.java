@@ -3,14 +3,14 @@ package org.estafette.actor.cluster;
 import akka.actor.typed.javadsl.ActorContext;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.estafette.actor.feature.stages.StageParts;
-import org.estafette.actor.memory.LocalStages;
-import org.estafette.actor.run.RunParts;
 import org.estafette.actor.stage.StageActor;
 import org.estafette.actor.stage.StageSetup;
 import org.estafette.actor.stage.StageThreads;
-import org.estafette.actor.transport.TensorPort;
 import org.estafette.actor.worker.WorkerListener;
+import org.estafette.training.feature.stages.StageParts;
+import org.estafette.training.memory.LocalStages;
+import org.estafette.training.run.RunParts;
+import org.estafette.training.transport.TensorPort;
 
 /** The stage hosts in the coordinator's JVM, which take the place of its workers. */
 final class OwnStages implements AutoCloseable {

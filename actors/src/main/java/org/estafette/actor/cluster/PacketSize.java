@@ -4,15 +4,15 @@ import akka.actor.typed.ActorSystem;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
-import org.estafette.actor.config.ChannelSection;
-import org.estafette.actor.config.ConfigReader;
-import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.config.Settings;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.channel.ChannelConfig;
 import org.estafette.channel.Endpoint;
 import org.estafette.channel.PacketProbe;
 import org.estafette.channel.ProbeResponder;
+import org.estafette.training.config.ChannelSection;
+import org.estafette.training.config.ConfigReader;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.Settings;
 
 /**
  * The largest packet that travels in both directions between a member and the server.

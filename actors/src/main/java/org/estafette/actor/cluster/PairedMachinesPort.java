@@ -7,9 +7,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.estafette.actor.gateway.Greeting;
 import org.estafette.actor.host.HostInfo;
 import org.estafette.actor.https.Services;
-import org.estafette.actor.invitation.PairedMachines;
 import org.estafette.actor.protocol.ServerMessage;
-import org.estafette.actor.record.LongWait;
+import org.estafette.training.invitation.PairedMachines;
+import org.estafette.training.record.LongWait;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

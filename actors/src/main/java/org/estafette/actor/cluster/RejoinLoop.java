@@ -8,7 +8,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.discovery.AddressSource;
 import org.estafette.actor.discovery.AddressSources;
 import org.estafette.actor.discovery.HostPort;
@@ -17,13 +16,14 @@ import org.estafette.actor.discovery.LocalAddress;
 import org.estafette.actor.discovery.LookupException;
 import org.estafette.actor.discovery.PortInUseException;
 import org.estafette.actor.discovery.PortProbe;
-import org.estafette.actor.files.Backoff;
-import org.estafette.actor.invitation.Invitation;
 import org.estafette.actor.protocol.RunEnd;
 import org.estafette.channel.ChannelException;
 import org.estafette.device.DeviceLostException;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.files.Backoff;
+import org.estafette.training.invitation.Invitation;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.gateway.Gateway;
 import org.estafette.actor.https.Caller;
 import org.estafette.actor.https.Services;
-import org.estafette.actor.invitation.Invitations;
-import org.estafette.actor.invitation.Issued;
 import org.estafette.actor.protocol.ProtocolVersions;
-import org.estafette.actor.record.PlainText;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.invitation.Invitations;
+import org.estafette.training.invitation.Issued;
+import org.estafette.training.record.PlainText;
 
 /**
  * Describes the run to a guest, and tells the coordinator's user if one of the two must be

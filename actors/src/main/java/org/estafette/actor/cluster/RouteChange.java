@@ -1,6 +1,6 @@
 package org.estafette.actor.cluster;
 
-import org.estafette.actor.invitation.Invitation;
+import org.estafette.training.invitation.Invitation;
 import org.jspecify.annotations.Nullable;
 
 /** Ends a member whose tensors do not arrive, and says how it can come back. */

@@ -11,11 +11,11 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
-import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.invitation.Invitation;
 import org.estafette.actor.protocol.ControlMessage;
 import org.estafette.channel.Endpoint;
 import org.estafette.channel.PacketProbe;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.invitation.Invitation;
 import org.jspecify.annotations.Nullable;
 
 /**

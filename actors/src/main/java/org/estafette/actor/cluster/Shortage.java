@@ -1,8 +1,8 @@
 package org.estafette.actor.cluster;
 
 import java.util.Optional;
-import org.estafette.actor.memory.MemoryPlan;
 import org.estafette.cache.NoRoomException;
+import org.estafette.training.memory.MemoryPlan;
 
 /** What a machine lacks for a run now, but may have later without anybody restarting its node. */
 public enum Shortage {

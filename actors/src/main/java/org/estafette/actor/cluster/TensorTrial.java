@@ -4,7 +4,6 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.channel.ChannelConfig;
 import org.estafette.channel.ChannelException;
@@ -12,6 +11,7 @@ import org.estafette.channel.ChannelListener;
 import org.estafette.channel.FrameHeader;
 import org.estafette.channel.TensorChannel;
 import org.estafette.memory.Lease;
+import org.estafette.training.config.RunConfig;
 import org.jspecify.annotations.Nullable;
 
 /** Opens the channel that a member would open, and sends a tensor to the coordinator and back. */

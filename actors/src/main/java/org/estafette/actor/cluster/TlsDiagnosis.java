@@ -7,10 +7,10 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.config.SecuritySection;
 import org.estafette.actor.discovery.HostPort;
-import org.estafette.actor.security.KeyFolder;
-import org.estafette.actor.security.TlsProbe;
+import org.estafette.training.config.SecuritySection;
+import org.estafette.training.security.KeyFolder;
+import org.estafette.training.security.TlsProbe;
 
 /**
  * Finds out whether a node cannot join because of TLS. Akka only logs that a connection has failed,

@@ -11,16 +11,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.config.Request;
-import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.config.Settings;
 import org.estafette.actor.discovery.AddressSource;
 import org.estafette.actor.discovery.AddressSources;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.discovery.PortInUseException;
-import org.estafette.actor.invitation.Invitation;
 import org.estafette.actor.manage.ManagedNode;
-import org.estafette.actor.process.Processes;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.server.RunResult;
@@ -29,6 +24,11 @@ import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
 import org.estafette.platform.Platform;
 import org.estafette.platform.SleepInhibitor;
+import org.estafette.training.config.Request;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.Settings;
+import org.estafette.training.invitation.Invitation;
+import org.estafette.training.process.Processes;
 import org.jspecify.annotations.Nullable;
 
 /**

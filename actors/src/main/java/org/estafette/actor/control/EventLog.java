@@ -1,11 +1,11 @@
 package org.estafette.actor.control;
 
-import org.estafette.actor.monitor.LiveRun;
-import org.estafette.actor.monitor.RunMonitor;
-import org.estafette.actor.monitor.RunStatus;
 import org.estafette.actor.protocol.RunEnd;
-import org.estafette.actor.record.Metric;
-import org.estafette.actor.run.PausableClock;
+import org.estafette.training.monitor.LiveRun;
+import org.estafette.training.monitor.RunMonitor;
+import org.estafette.training.monitor.RunStatus;
+import org.estafette.training.record.Metric;
+import org.estafette.training.run.PausableClock;
 
 /** Records events of a run in its metrics and its status. */
 public record EventLog(RunMonitor monitor, LiveRun live, PausableClock clock) {

@@ -5,14 +5,14 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import org.estafette.actor.config.ChangeableKeys;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.config.ConfigReader;
-import org.estafette.actor.config.ConfigWriter;
-import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.monitor.RunControl.Reply;
 import org.estafette.actor.protocol.ServerMessage;
-import org.estafette.actor.record.Metric;
+import org.estafette.training.config.ChangeableKeys;
+import org.estafette.training.config.ConfigReader;
+import org.estafette.training.config.ConfigWriter;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.monitor.RunControl.Reply;
+import org.estafette.training.record.Metric;
 
 /**
  * The configuration of a run in progress, some keys of which can be changed. Changes affect only

@@ -3,8 +3,8 @@ package org.estafette.actor.control;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.Consumer;
-import org.estafette.actor.monitor.RunStatus;
-import org.estafette.actor.record.Metric;
+import org.estafette.training.monitor.RunStatus;
+import org.estafette.training.record.Metric;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -4,7 +4,7 @@ import akka.actor.typed.javadsl.TimerScheduler;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import org.estafette.actor.run.PausableClock;
+import org.estafette.training.run.PausableClock;
 
 /**
  * Timers of an actor that stop while the run is paused, together with its clock: a timeout or a

@@ -7,11 +7,11 @@ import java.util.Locale;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
-import org.estafette.actor.monitor.RunControl.Reply;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
-import org.estafette.actor.record.Metric;
 import org.estafette.algorithm.PeerId;
+import org.estafette.training.monitor.RunControl.Reply;
+import org.estafette.training.record.Metric;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -8,13 +8,13 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.zip.CRC32C;
 import org.estafette.actor.https.MessageSocket;
-import org.estafette.actor.transport.PacketFrames;
-import org.estafette.actor.wire.UpdateCodec;
 import org.estafette.channel.ChannelListener;
 import org.estafette.channel.DropReason;
 import org.estafette.channel.FrameHeader;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Lease;
+import org.estafette.training.transport.PacketFrames;
+import org.estafette.training.wire.UpdateCodec;
 import org.jspecify.annotations.Nullable;
 
 /** Reads what a {@link FrameWriter} writes, straight into leased vectors. */

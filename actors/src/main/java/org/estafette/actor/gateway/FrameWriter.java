@@ -6,9 +6,9 @@ import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 import org.estafette.actor.https.MessageSocket;
-import org.estafette.actor.transport.Frame;
 import org.estafette.channel.FrameHeader;
 import org.estafette.memory.Float32Vector;
+import org.estafette.training.transport.Frame;
 
 /**
  * Writes frames to a socket. A frame is one message with its header, the length of its payload and

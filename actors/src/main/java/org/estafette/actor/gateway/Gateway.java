@@ -31,7 +31,7 @@ import org.estafette.actor.protocol.ProtocolVersions;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
-import org.estafette.actor.transport.TensorPort;
+import org.estafette.training.transport.TensorPort;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

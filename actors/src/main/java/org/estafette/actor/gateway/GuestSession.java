@@ -12,13 +12,13 @@ import org.estafette.actor.https.MessageSocket;
 import org.estafette.actor.protocol.HostMessage;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
-import org.estafette.actor.transport.GuestRoutes;
-import org.estafette.actor.transport.PacketFrames;
-import org.estafette.actor.transport.TensorPort;
 import org.estafette.algorithm.PeerId;
 import org.estafette.channel.ChannelListener;
 import org.estafette.channel.Endpoint;
 import org.estafette.channel.FrameHeader;
+import org.estafette.training.transport.GuestRoutes;
+import org.estafette.training.transport.PacketFrames;
+import org.estafette.training.transport.TensorPort;
 import org.jspecify.annotations.Nullable;
 
 /**

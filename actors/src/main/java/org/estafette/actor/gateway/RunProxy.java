@@ -19,12 +19,12 @@ import org.estafette.actor.protocol.HostMessage;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
-import org.estafette.actor.transport.Frame;
-import org.estafette.actor.transport.PacketFrames;
-import org.estafette.actor.transport.TensorPort;
 import org.estafette.channel.ChannelListener;
 import org.estafette.channel.FrameHeader;
 import org.estafette.channel.SendOutcome;
+import org.estafette.training.transport.Frame;
+import org.estafette.training.transport.PacketFrames;
+import org.estafette.training.transport.TensorPort;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -9,10 +9,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.estafette.actor.protocol.HostOffer;
 import org.estafette.actor.protocol.HostPurpose;
 import org.estafette.actor.protocol.NodeFacts;
-import org.estafette.actor.transport.TensorPort;
 import org.estafette.algorithm.Packet;
 import org.estafette.algorithm.PacketSender;
 import org.estafette.fault.Fault;
+import org.estafette.training.transport.TensorPort;
 
 /**
  * A host's own end: it finds the coordinator, registers there, and does so again under a new number

@@ -12,15 +12,15 @@ import akka.actor.typed.receptionist.Receptionist;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.estafette.actor.config.FaultFormat;
 import org.estafette.actor.discovery.JoinException;
-import org.estafette.actor.fault.NodeFaults;
 import org.estafette.actor.protocol.HostMessage;
-import org.estafette.actor.transport.LiveHost;
-import org.estafette.actor.transport.PacketEnd;
-import org.estafette.actor.transport.TensorPort;
 import org.estafette.algorithm.Packet;
 import org.estafette.fault.Fault;
+import org.estafette.training.config.FaultFormat;
+import org.estafette.training.fault.NodeFaults;
+import org.estafette.training.transport.PacketEnd;
+import org.estafette.training.transport.PacketPeer;
+import org.estafette.training.transport.TensorPort;
 import org.jspecify.annotations.Nullable;
 
 /** The actor behind a {@link Host}. */
@@ -201,7 +201,7 @@ final class HostActor extends AbstractBehavior<Object> {
     } else {
       return;
     }
-    List<Integer> live = m.live().stream().map(LiveHost::host).toList();
+    List<Integer> live = m.live().stream().map(PacketPeer::host).toList();
     for (int other : others) {
       if (!live.contains(other)) {
         calls.execute(() -> listener.hostLost(other));

@@ -14,22 +14,22 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.estafette.actor.config.FaultFormat;
-import org.estafette.actor.monitor.Newest;
 import org.estafette.actor.protocol.HostMessage;
 import org.estafette.actor.protocol.HostPurpose;
 import org.estafette.actor.protocol.WorkerMessage;
-import org.estafette.actor.record.PlainText;
-import org.estafette.actor.transport.LinkSpeed;
-import org.estafette.actor.transport.LiveHost;
-import org.estafette.actor.transport.PacketEnd;
-import org.estafette.actor.transport.TensorPort;
 import org.estafette.algorithm.Packet;
 import org.estafette.algorithm.PacketSender;
 import org.estafette.algorithm.PeerId;
 import org.estafette.channel.Endpoint;
 import org.estafette.fault.Fault;
 import org.estafette.memory.Lease;
+import org.estafette.training.config.FaultFormat;
+import org.estafette.training.monitor.Newest;
+import org.estafette.training.record.PlainText;
+import org.estafette.training.transport.LinkSpeed;
+import org.estafette.training.transport.PacketEnd;
+import org.estafette.training.transport.PacketPeer;
+import org.estafette.training.transport.TensorPort;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -416,17 +416,17 @@ public final class Hosts implements PacketSender {
     packets.update(
         last,
         live.values().stream()
-            .map(e -> new LiveHost(e.info.number(), e.endpoint, e.worker))
+            .map(e -> new PacketPeer(e.info.number(), e.endpoint, e.worker))
             .toList());
     live.values().forEach(this::welcome);
   }
 
   /** Only members reach each other directly, and a guest learns no addresses. */
   private void welcome(Entry to) {
-    List<LiveHost> hosts = new ArrayList<>();
+    List<PacketPeer> hosts = new ArrayList<>();
     for (Entry e : live.values()) {
       Endpoint direct = to.info.guest() || e.info.guest() ? null : e.endpoint;
-      hosts.add(new LiveHost(e.info.number(), direct, e.worker));
+      hosts.add(new PacketPeer(e.info.number(), direct, e.worker));
     }
     to.actor.tell(new HostMessage.HostRegistered(to.info.number(), port.endpoint(), last, hosts));
   }

@@ -7,9 +7,9 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
 import javax.net.ssl.SSLContext;
-import org.estafette.actor.invitation.GatewayAddress;
-import org.estafette.actor.invitation.Invitation;
 import org.estafette.format.hub.NetworkSettings;
+import org.estafette.training.invitation.GatewayAddress;
+import org.estafette.training.invitation.Invitation;
 
 /**
  * The HTTP clients for one gateway, which the dialers of a JVM share. Thread-safe.

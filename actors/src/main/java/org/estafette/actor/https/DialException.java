@@ -12,10 +12,10 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
-import org.estafette.actor.invitation.GatewayAddress;
 import org.estafette.format.chat.VisibleText;
 import org.estafette.format.hub.NetworkSettings;
 import org.estafette.platform.Platform;
+import org.estafette.training.invitation.GatewayAddress;
 import org.jspecify.annotations.Nullable;
 
 /** One address of a gateway does not work. The message says why, and what to do. */

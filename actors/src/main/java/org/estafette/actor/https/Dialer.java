@@ -1,7 +1,7 @@
 package org.estafette.actor.https;
 
 import java.io.IOException;
-import org.estafette.actor.files.FileSource;
+import org.estafette.training.files.FileSource;
 
 /**
  * A node's access to the {@link Services} of a gateway. Its methods block, for a limited time, and

@@ -21,9 +21,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.estafette.actor.invitation.GatewayAddress;
-import org.estafette.actor.invitation.Invitation;
 import org.estafette.format.hub.NetworkSettings;
+import org.estafette.training.invitation.GatewayAddress;
+import org.estafette.training.invitation.Invitation;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -23,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.discovery.PortInUseException;
-import org.estafette.actor.invitation.Invitations;
+import org.estafette.training.invitation.Invitations;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -9,7 +9,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
-import org.estafette.actor.invitation.Invitation;
+import org.estafette.training.invitation.Invitation;
 import org.jspecify.annotations.Nullable;
 
 /** Trusts the certificate that an invitation names. This happens before a request is sent. */

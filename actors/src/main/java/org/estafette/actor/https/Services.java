@@ -3,7 +3,7 @@ package org.estafette.actor.https;
 import java.io.IOException;
 import java.util.Map;
 import java.util.function.BiConsumer;
-import org.estafette.actor.files.FileSource;
+import org.estafette.training.files.FileSource;
 
 /**
  * All that the port offers, and only to the holders of an invitation.

@@ -7,10 +7,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import javax.net.ssl.SSLContext;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.config.ManagementSection;
-import org.estafette.actor.config.SecuritySection;
-import org.estafette.actor.security.KeyFolder;
 import org.estafette.algorithm.data.UnicodeText;
+import org.estafette.training.config.ManagementSection;
+import org.estafette.training.config.SecuritySection;
+import org.estafette.training.security.KeyFolder;
 import org.jspecify.annotations.Nullable;
 
 /**

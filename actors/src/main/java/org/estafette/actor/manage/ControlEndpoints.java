@@ -16,10 +16,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
-import org.estafette.actor.monitor.RunControl;
-import org.estafette.actor.monitor.RunControl.Reply;
-import org.estafette.actor.monitor.RunState;
-import org.estafette.actor.record.Json;
+import org.estafette.training.monitor.RunControl;
+import org.estafette.training.monitor.RunControl.Reply;
+import org.estafette.training.monitor.RunState;
+import org.estafette.training.text.Json;
 
 /** The commands to a run. They are refused unless {@code management.writes} is on. */
 final class ControlEndpoints {

@@ -13,8 +13,8 @@ import java.io.UncheckedIOException;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import org.estafette.actor.record.Json;
 import org.estafette.platform.Sha256;
+import org.estafette.training.record.Report;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -85,7 +85,7 @@ final class DashboardFiles {
     String shared = LIBRARY.get(name);
     try (InputStream in =
         shared != null
-            ? Json.class.getResourceAsStream(shared)
+            ? Report.class.getResourceAsStream(shared)
             : DashboardFiles.class.getResourceAsStream("dashboard/" + name)) {
       if (in == null) {
         return null;

@@ -9,11 +9,11 @@ import akka.stream.QueueOfferResult;
 import akka.stream.javadsl.Source;
 import akka.util.ByteString;
 import java.time.Duration;
-import org.estafette.actor.monitor.LiveEvent;
-import org.estafette.actor.monitor.RunStatus;
-import org.estafette.actor.monitor.RunView;
-import org.estafette.actor.record.Json;
-import org.estafette.actor.record.Metric;
+import org.estafette.training.monitor.LiveEvent;
+import org.estafette.training.monitor.RunStatus;
+import org.estafette.training.monitor.RunView;
+import org.estafette.training.record.Metric;
+import org.estafette.training.text.Json;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

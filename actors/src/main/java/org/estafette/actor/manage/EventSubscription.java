@@ -1,8 +1,8 @@
 package org.estafette.actor.manage;
 
 import java.util.function.Consumer;
-import org.estafette.actor.monitor.LiveEvent;
-import org.estafette.actor.monitor.RunView;
+import org.estafette.training.monitor.LiveEvent;
+import org.estafette.training.monitor.RunView;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -4,7 +4,7 @@ import akka.actor.AbstractExtensionId;
 import akka.actor.ActorSystem;
 import akka.actor.ExtendedActorSystem;
 import akka.actor.Extension;
-import org.estafette.actor.monitor.NodeHealth;
+import org.estafette.training.monitor.NodeHealth;
 import org.jspecify.annotations.Nullable;
 
 /** Passes the node's health to Akka Management's health checks, which Akka instantiates itself. */

@@ -2,9 +2,9 @@ package org.estafette.actor.manage;
 
 import java.net.URI;
 import java.util.function.Supplier;
-import org.estafette.actor.monitor.NodeHealth;
-import org.estafette.actor.monitor.RunControl;
-import org.estafette.actor.monitor.RunView;
+import org.estafette.training.monitor.NodeHealth;
+import org.estafette.training.monitor.RunControl;
+import org.estafette.training.monitor.RunView;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -9,7 +9,7 @@ import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.estafette.actor.monitor.NodeHealth;
+import org.estafette.training.monitor.NodeHealth;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -9,10 +9,10 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
-import org.estafette.actor.monitor.NodeHealth;
 import org.estafette.channel.ChannelStats;
 import org.estafette.channel.DropReason;
 import org.estafette.channel.SendOutcome;
+import org.estafette.training.monitor.NodeHealth;
 
 /** Registers a node's own metrics: readiness, vectors in use, the tensor channel. */
 final class NodeMeters {

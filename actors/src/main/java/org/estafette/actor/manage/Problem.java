@@ -10,7 +10,7 @@ import akka.http.javadsl.model.headers.RawHeader;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import java.io.UncheckedIOException;
-import org.estafette.actor.record.Json;
+import org.estafette.training.text.Json;
 import org.jspecify.annotations.Nullable;
 
 /**

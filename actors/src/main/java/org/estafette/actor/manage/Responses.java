@@ -8,7 +8,7 @@ import akka.http.javadsl.model.headers.RawHeader;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import org.estafette.actor.record.Json;
+import org.estafette.training.text.Json;
 
 /** Creates successful answers and redirects. */
 final class Responses {

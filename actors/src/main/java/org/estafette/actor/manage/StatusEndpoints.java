@@ -6,10 +6,10 @@ import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigRenderOptions;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.estafette.actor.config.ChangedSetting;
-import org.estafette.actor.config.ConfigReader;
-import org.estafette.actor.config.RedactedConfig;
-import org.estafette.actor.monitor.RunView;
+import org.estafette.training.config.ChangedSetting;
+import org.estafette.training.config.ConfigReader;
+import org.estafette.training.config.RedactedConfig;
+import org.estafette.training.monitor.RunView;
 
 /** The endpoints that show a run. */
 final class StatusEndpoints {

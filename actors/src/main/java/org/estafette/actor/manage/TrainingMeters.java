@@ -18,14 +18,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.DoubleStream;
-import org.estafette.actor.monitor.LiveEvent;
-import org.estafette.actor.monitor.RunState;
-import org.estafette.actor.monitor.RunStatus;
-import org.estafette.actor.monitor.RunView;
-import org.estafette.actor.monitor.StageStatus;
 import org.estafette.actor.record.Exchanges;
-import org.estafette.actor.record.Metric;
-import org.estafette.actor.record.Telemetry;
+import org.estafette.training.monitor.LiveEvent;
+import org.estafette.training.monitor.RunState;
+import org.estafette.training.monitor.RunStatus;
+import org.estafette.training.monitor.RunView;
+import org.estafette.training.monitor.StageStatus;
+import org.estafette.training.record.Metric;
+import org.estafette.training.record.Telemetry;
 import org.jspecify.annotations.Nullable;
 
 /**

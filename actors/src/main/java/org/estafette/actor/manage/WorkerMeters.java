@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.ToDoubleFunction;
-import org.estafette.actor.monitor.WorkerStatus;
+import org.estafette.training.monitor.WorkerStatus;
 import org.jspecify.annotations.Nullable;
 
 /**

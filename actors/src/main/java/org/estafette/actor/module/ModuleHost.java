@@ -3,18 +3,18 @@ package org.estafette.actor.module;
 import akka.actor.typed.ActorSystem;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.feature.paths.ConfiguredModules;
 import org.estafette.actor.host.Host;
 import org.estafette.actor.protocol.HostOffer;
 import org.estafette.actor.protocol.HostPurpose;
 import org.estafette.actor.protocol.NodeFacts;
-import org.estafette.actor.transport.TensorPort;
 import org.estafette.algorithm.Packet;
 import org.estafette.algorithm.PacketSender;
 import org.estafette.algorithm.path.ModuleServer;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.feature.paths.ConfiguredModules;
+import org.estafette.training.transport.TensorPort;
 import org.jspecify.annotations.Nullable;
 
 /** A module server as a host of the run. It takes the outer steps on the host's thread. */

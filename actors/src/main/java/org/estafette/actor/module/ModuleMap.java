@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import org.estafette.actor.feature.paths.ConfiguredModules;
 import org.estafette.actor.host.HostInfo;
 import org.estafette.algorithm.path.ModulePlacement;
+import org.estafette.training.feature.paths.ConfiguredModules;
 
 /**
  * Which server holds which modules.

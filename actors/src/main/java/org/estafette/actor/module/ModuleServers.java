@@ -10,7 +10,6 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import org.estafette.actor.feature.paths.ConfiguredModules;
 import org.estafette.actor.host.HostInfo;
 import org.estafette.actor.host.Hosts;
 import org.estafette.actor.protocol.HostPurpose;
@@ -18,6 +17,7 @@ import org.estafette.algorithm.Packet;
 import org.estafette.algorithm.path.ModulePlacement;
 import org.estafette.algorithm.path.ModuleStore;
 import org.estafette.algorithm.path.RemoteModules;
+import org.estafette.training.feature.paths.ConfiguredModules;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -3,9 +3,9 @@ package org.estafette.actor.protocol;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.receptionist.ServiceKey;
 import java.util.List;
-import org.estafette.actor.record.PlainText;
-import org.estafette.actor.transport.LiveHost;
 import org.estafette.channel.Endpoint;
+import org.estafette.training.record.PlainText;
+import org.estafette.training.transport.PacketPeer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,7 +72,7 @@ public sealed interface HostMessage extends ControlMessage {
    *
    * @param last the highest number so far: a host up to it that is not live is lost
    */
-  record HostRegistered(int host, Endpoint coordinator, int last, List<LiveHost> live)
+  record HostRegistered(int host, Endpoint coordinator, int last, List<PacketPeer> live)
       implements ToHost {}
 
   /**

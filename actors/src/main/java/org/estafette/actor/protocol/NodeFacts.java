@@ -1,6 +1,6 @@
 package org.estafette.actor.protocol;
 
-import org.estafette.actor.record.PlainText;
+import org.estafette.training.record.PlainText;
 
 /**
  * What a worker says about its machine, mostly for display. Nobody vouches for it, so each text is

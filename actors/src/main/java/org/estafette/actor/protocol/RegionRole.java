@@ -1,6 +1,6 @@
 package org.estafette.actor.protocol;
 
-import org.estafette.actor.record.PlainText;
+import org.estafette.training.record.PlainText;
 
 /**
  * What somebody who registers is to a region.

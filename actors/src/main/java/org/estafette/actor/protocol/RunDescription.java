@@ -2,13 +2,13 @@ package org.estafette.actor.protocol;
 
 import akka.actor.typed.ActorSystem;
 import akka.cluster.typed.Cluster;
-import org.estafette.actor.config.ConfigWriter;
-import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.plan.ExchangeKind;
-import org.estafette.actor.plan.SharedModelKind;
-import org.estafette.actor.run.RunParts;
-import org.estafette.actor.wire.UpdateCodec;
 import org.estafette.channel.Endpoint;
+import org.estafette.training.config.ConfigWriter;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.plan.ExchangeKind;
+import org.estafette.training.plan.SharedModelKind;
+import org.estafette.training.run.RunParts;
+import org.estafette.training.wire.UpdateCodec;
 import org.jspecify.annotations.Nullable;
 
 /**

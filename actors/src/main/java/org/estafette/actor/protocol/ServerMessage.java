@@ -10,10 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.estafette.actor.mailbox.UpdateEnvelope;
-import org.estafette.actor.monitor.RunControl;
-import org.estafette.actor.monitor.Validation;
-import org.estafette.actor.record.Metric;
-import org.estafette.actor.record.PlainText;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Refusal;
@@ -21,6 +17,10 @@ import org.estafette.algorithm.Update;
 import org.estafette.channel.Endpoint;
 import org.estafette.device.DeviceUse;
 import org.estafette.fault.FaultEvent;
+import org.estafette.training.monitor.RunControl;
+import org.estafette.training.monitor.Validation;
+import org.estafette.training.record.Metric;
+import org.estafette.training.record.PlainText;
 import org.jspecify.annotations.Nullable;
 
 /** Messages to the run's actor. */

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.estafette.actor.mailbox.UpdateEnvelope;
-import org.estafette.actor.record.PlainText;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.Update;
@@ -15,6 +14,7 @@ import org.estafette.algorithm.model.Score;
 import org.estafette.algorithm.train.TrainedRound;
 import org.estafette.channel.Endpoint;
 import org.estafette.memory.Lease;
+import org.estafette.training.record.PlainText;
 import org.jspecify.annotations.Nullable;
 
 /** Messages to a worker's actor. */
@@ -191,7 +191,7 @@ public sealed interface WorkerMessage {
    * @param id number of the fault in the run
    * @param left remaining seconds
    * @param seed of the fault plan
-   * @param fault in the format of {@link org.estafette.actor.config.FaultFormat}
+   * @param fault in the format of {@link org.estafette.training.config.FaultFormat}
    */
   record InjectFault(long id, double left, long seed, String fault)
       implements WorkerMessage, ControlMessage {}

@@ -14,17 +14,17 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import org.estafette.actor.control.EventLog;
 import org.estafette.actor.control.LiveConfig;
-import org.estafette.actor.fault.CrashInjection;
-import org.estafette.actor.monitor.RunControl.Reply;
-import org.estafette.actor.monitor.RunMonitor;
-import org.estafette.actor.monitor.SavedCounters;
 import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.protocol.ServerMessage;
-import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.algorithm.ModelState;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
+import org.estafette.training.fault.CrashInjection;
+import org.estafette.training.monitor.RunControl.Reply;
+import org.estafette.training.monitor.RunMonitor;
+import org.estafette.training.monitor.SavedCounters;
+import org.estafette.training.run.StateCheckpoints;
 import org.jspecify.annotations.Nullable;
 
 /**

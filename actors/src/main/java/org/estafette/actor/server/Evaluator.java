@@ -4,13 +4,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.monitor.Validation;
-import org.estafette.actor.validation.ModelAt;
-import org.estafette.actor.validation.Validator;
 import org.estafette.algorithm.path.Modules;
 import org.estafette.device.Cancellation;
 import org.estafette.memory.Lease;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.monitor.Validation;
+import org.estafette.training.validation.ModelAt;
+import org.estafette.training.validation.Validator;
 import org.jspecify.annotations.Nullable;
 
 /** Runs a {@link Validator} on another thread than the actor's, and cancels it when closed. */

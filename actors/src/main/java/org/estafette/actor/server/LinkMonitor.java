@@ -9,12 +9,12 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.estafette.actor.control.RegisteredWorker;
-import org.estafette.actor.monitor.LiveRun;
-import org.estafette.actor.monitor.WorkerMachines;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.actor.record.WorkerLink;
 import org.estafette.algorithm.PeerId;
+import org.estafette.training.monitor.LiveRun;
+import org.estafette.training.monitor.WorkerMachines;
 
 /**
  * Measures the round trip to each worker with control messages, which members and guests get alike,

@@ -12,12 +12,8 @@ import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.control.PausableTimers;
 import org.estafette.actor.control.RegisteredWorker;
-import org.estafette.actor.method.ConfiguredPeers;
-import org.estafette.actor.monitor.RunControl;
-import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
@@ -34,6 +30,10 @@ import org.estafette.algorithm.server.WorkerRecord;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
 import org.estafette.memory.VectorPool;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.method.ConfiguredPeers;
+import org.estafette.training.monitor.RunControl;
+import org.estafette.training.monitor.RunMonitor;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,9 +1,9 @@
 package org.estafette.actor.server;
 
 import java.util.concurrent.CompletionStage;
-import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.monitor.Validation;
 import org.estafette.memory.Lease;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.monitor.Validation;
 import org.jspecify.annotations.Nullable;
 
 /** Evaluates a run's model on validation data. */

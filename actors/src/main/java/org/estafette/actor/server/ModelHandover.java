@@ -12,13 +12,13 @@ import java.util.Set;
 import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.protocol.ModelPurpose;
 import org.estafette.actor.protocol.ServerMessage;
-import org.estafette.actor.transport.TensorPort;
 import org.estafette.algorithm.GlobalModel;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.Outcome;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.memory.Lease;
+import org.estafette.training.transport.TensorPort;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -2,13 +2,13 @@ package org.estafette.actor.server;
 
 import java.util.List;
 import org.estafette.actor.control.RegisteredWorker;
-import org.estafette.actor.monitor.RunControl;
 import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
+import org.estafette.training.monitor.RunControl;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -4,13 +4,13 @@ import java.io.UncheckedIOException;
 import java.util.Locale;
 import java.util.Map;
 import org.estafette.actor.checkpoint.CheckpointException;
-import org.estafette.actor.checkpoint.VectorDigests;
 import org.estafette.actor.control.EventLog;
-import org.estafette.actor.fault.CrashInjection;
-import org.estafette.actor.record.Metric;
 import org.estafette.algorithm.path.Modules;
 import org.estafette.algorithm.server.Server;
 import org.estafette.algorithm.server.ServerState;
+import org.estafette.training.checkpoint.VectorDigests;
+import org.estafette.training.fault.CrashInjection;
+import org.estafette.training.record.Metric;
 import org.jspecify.annotations.Nullable;
 
 /** Checks that a resumed server has restored the state of its checkpoint, and records that. */

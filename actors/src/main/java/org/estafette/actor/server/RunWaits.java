@@ -7,11 +7,11 @@ import java.util.stream.Stream;
 import org.estafette.actor.control.EventLog;
 import org.estafette.actor.control.PauseController;
 import org.estafette.actor.control.RegisteredWorker;
-import org.estafette.actor.monitor.RunMonitor;
-import org.estafette.actor.monitor.WorkerMachines;
-import org.estafette.actor.record.LongWait;
 import org.estafette.algorithm.PeerId;
 import org.estafette.notice.Notice;
+import org.estafette.training.monitor.RunMonitor;
+import org.estafette.training.monitor.WorkerMachines;
+import org.estafette.training.record.LongWait;
 
 /**
  * Says on the coordinator's screen for whom a run is waiting, and why. Whatever else holds up

@@ -17,7 +17,6 @@ import java.util.function.LongFunction;
 import java.util.function.ToDoubleFunction;
 import org.estafette.actor.control.EventLog;
 import org.estafette.actor.control.RegisteredWorker;
-import org.estafette.actor.monitor.WorkerStatus;
 import org.estafette.actor.protocol.ModelPurpose;
 import org.estafette.actor.protocol.NodeFacts;
 import org.estafette.actor.protocol.ServerMessage;
@@ -25,10 +24,11 @@ import org.estafette.actor.protocol.ServerMessage.Evaluated;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.actor.protocol.WorkerMessage.ForScorer;
 import org.estafette.actor.protocol.WorkerMessage.UnloadScorer;
-import org.estafette.actor.record.EventTopic;
-import org.estafette.actor.record.Metric;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Lease;
+import org.estafette.training.monitor.WorkerStatus;
+import org.estafette.training.record.EventTopic;
+import org.estafette.training.record.Metric;
 import org.jspecify.annotations.Nullable;
 
 /**

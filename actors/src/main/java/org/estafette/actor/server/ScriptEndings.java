@@ -6,14 +6,14 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;
-import org.estafette.actor.config.WorkersSection;
 import org.estafette.actor.control.RegisteredWorker;
-import org.estafette.actor.monitor.WorkerMachines;
 import org.estafette.actor.protocol.ModelPurpose;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.server.ServerState;
+import org.estafette.training.config.WorkersSection;
+import org.estafette.training.monitor.WorkerMachines;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -11,12 +11,8 @@ import java.util.stream.Collectors;
 import org.estafette.actor.checkpoint.CheckpointException;
 import org.estafette.actor.control.PausableTimers;
 import org.estafette.actor.control.RegisteredWorker;
-import org.estafette.actor.exchange.PortPlan;
-import org.estafette.actor.fault.CrashInjection;
-import org.estafette.actor.feature.paths.PathExchange;
 import org.estafette.actor.mailbox.MailboxRegistry;
 import org.estafette.actor.mailbox.UpdateMessageQueue;
-import org.estafette.actor.monitor.RunControl.Reply;
 import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
@@ -39,6 +35,10 @@ import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Lease;
 import org.estafette.memory.Pages;
+import org.estafette.training.exchange.PortPlan;
+import org.estafette.training.fault.CrashInjection;
+import org.estafette.training.feature.paths.PathExchange;
+import org.estafette.training.monitor.RunControl.Reply;
 import org.jspecify.annotations.Nullable;
 
 /** The model of a run with a server: drives the {@link Server} participant that owns it. */

@@ -8,14 +8,14 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.DoubleSupplier;
 import org.estafette.actor.control.LiveConfig;
-import org.estafette.actor.monitor.RunMonitor;
-import org.estafette.actor.monitor.Validation;
 import org.estafette.actor.protocol.ServerMessage;
-import org.estafette.actor.record.Metric;
-import org.estafette.actor.validation.Validator;
 import org.estafette.algorithm.path.Modules;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.memory.Lease;
+import org.estafette.training.monitor.RunMonitor;
+import org.estafette.training.monitor.Validation;
+import org.estafette.training.record.Metric;
+import org.estafette.training.validation.Validator;
 import org.jspecify.annotations.Nullable;
 
 /**

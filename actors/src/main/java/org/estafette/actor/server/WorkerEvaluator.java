@@ -8,14 +8,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.control.RegisteredWorker;
-import org.estafette.actor.monitor.Validation;
 import org.estafette.actor.protocol.ModelPurpose;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.model.Score;
 import org.estafette.memory.Lease;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.monitor.Validation;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -6,9 +6,9 @@ import java.util.OptionalDouble;
 import java.util.Set;
 import java.util.function.Function;
 import org.estafette.actor.control.RegisteredWorker;
-import org.estafette.actor.monitor.RunMonitor;
-import org.estafette.actor.record.NumberFormats;
 import org.estafette.algorithm.PeerId;
+import org.estafette.training.monitor.RunMonitor;
+import org.estafette.training.record.NumberFormats;
 
 /** Says once what the run gains by a node that has joined, and which workers add nothing. */
 final class WorkerGains {

@@ -13,11 +13,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.estafette.actor.control.RegisteredWorker;
-import org.estafette.actor.monitor.Newest;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.server.WorkerRecord;
 import org.estafette.channel.Endpoint;
+import org.estafette.training.monitor.Newest;
 import org.jspecify.annotations.Nullable;
 
 /** The workers that take part in a run, their slots and incarnations. */

@@ -7,17 +7,17 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import org.estafette.actor.control.RegisteredWorker;
-import org.estafette.actor.monitor.WorkerMachines;
 import org.estafette.actor.protocol.ModelPurpose;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.ServerMessage.Evaluated;
-import org.estafette.actor.record.NumberFormats;
-import org.estafette.actor.transport.TensorPort;
 import org.estafette.algorithm.GlobalModel;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.Outcome;
 import org.estafette.algorithm.PeerId;
 import org.estafette.memory.Lease;
+import org.estafette.training.monitor.WorkerMachines;
+import org.estafette.training.record.NumberFormats;
+import org.estafette.training.transport.TensorPort;
 import org.jspecify.annotations.Nullable;
 
 /**

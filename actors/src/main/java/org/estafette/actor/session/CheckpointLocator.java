@@ -5,11 +5,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Collectors;
 import org.estafette.actor.checkpoint.CheckpointException;
-import org.estafette.actor.checkpoint.CheckpointStore;
-import org.estafette.actor.checkpoint.StoredCheckpoint;
-import org.estafette.actor.record.RunFolder;
-import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.notice.Notice;
+import org.estafette.training.checkpoint.CheckpointStore;
+import org.estafette.training.checkpoint.StoredCheckpoint;
+import org.estafette.training.record.RunFolder;
+import org.estafette.training.run.StateCheckpoints;
 
 /**
  * Finds the checkpoint that a path refers to: the path itself, or the newest checkpoint of a run

@@ -5,8 +5,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import org.estafette.actor.checkpoint.ServerGenerations;
-import org.estafette.actor.record.Metric;
+import org.estafette.training.checkpoint.ServerGenerations;
+import org.estafette.training.record.Metric;
 
 /**
  * Passes metrics on only while this process's server is the run's current one. A server that was

@@ -14,13 +14,13 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.config.GatewaySection;
-import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.discovery.HostPort;
 import org.estafette.actor.discovery.PortInUseException;
-import org.estafette.actor.invitation.GatewayAddress;
-import org.estafette.actor.invitation.Invitation;
-import org.estafette.actor.invitation.MachineAddresses;
+import org.estafette.training.config.GatewaySection;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.invitation.GatewayAddress;
+import org.estafette.training.invitation.Invitation;
+import org.estafette.training.invitation.MachineAddresses;
 
 /**
  * Where the gateway and the cluster of a run with invitations listen on this machine.

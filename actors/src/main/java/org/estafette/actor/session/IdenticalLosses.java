@@ -5,9 +5,9 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
-import org.estafette.actor.record.Metric;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
+import org.estafette.training.record.Metric;
 
 /**
  * Warns once if two workers report exactly the same loss for their first round: from the same

@@ -6,8 +6,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import org.estafette.actor.record.Metric;
-import org.estafette.actor.record.MetricsLog;
+import org.estafette.training.record.Metric;
+import org.estafette.training.record.MetricsLog;
 
 /**
  * Reads the lines up to a checkpoint, skipping those that earlier resumes have rolled back. It

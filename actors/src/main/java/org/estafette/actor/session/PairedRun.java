@@ -4,14 +4,14 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.config.GatewaySection;
-import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.discovery.PortInUseException;
-import org.estafette.actor.invitation.Issued;
-import org.estafette.actor.invitation.PairedMachines;
-import org.estafette.actor.plan.Circumstance;
-import org.estafette.actor.plan.Facts;
-import org.estafette.actor.plan.Planner;
+import org.estafette.training.config.GatewaySection;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.invitation.Issued;
+import org.estafette.training.invitation.PairedMachines;
+import org.estafette.training.plan.Circumstance;
+import org.estafette.training.plan.Facts;
+import org.estafette.training.plan.Planner;
 
 /** Checks a run with {@code gateway.machines} before it begins. */
 public final class PairedRun {

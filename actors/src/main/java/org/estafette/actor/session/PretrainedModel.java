@@ -7,17 +7,17 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import org.estafette.actor.config.Known;
-import org.estafette.actor.config.Request;
-import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.config.Settings;
-import org.estafette.actor.model.BaseSettings;
 import org.estafette.format.model.BaseFormat;
 import org.estafette.format.model.ModelArchitecture;
 import org.estafette.format.model.ModelFolder;
 import org.estafette.format.model.PretrainedProvider;
 import org.estafette.format.model.StoredAdapter;
 import org.estafette.format.tokenizer.TokenizerFolder;
+import org.estafette.training.config.Known;
+import org.estafette.training.config.Request;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.Settings;
+import org.estafette.training.model.BaseSettings;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -7,28 +7,28 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.estafette.actor.cluster.Coordinator;
-import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.control.Origin;
-import org.estafette.actor.feature.privacy.PrivateRun;
-import org.estafette.actor.memory.MemoryEstimate;
-import org.estafette.actor.method.ConfiguredMethods;
-import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.record.FineTuneResult;
 import org.estafette.actor.record.MachineInfo;
-import org.estafette.actor.record.Metric;
-import org.estafette.actor.record.MetricsLog;
 import org.estafette.actor.record.PrivacySpent;
-import org.estafette.actor.record.Report;
-import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.record.Summary;
 import org.estafette.actor.record.WorkerDoubt;
-import org.estafette.actor.record.tensorboard.TensorBoard;
-import org.estafette.actor.run.RunParts;
-import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.algorithm.model.Score;
-import org.estafette.device.HostMemory;
+import org.estafette.device.ProcessMemory;
 import org.estafette.notice.Notice;
 import org.estafette.platform.Platform;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.feature.privacy.PrivateRun;
+import org.estafette.training.memory.MemoryEstimate;
+import org.estafette.training.method.ConfiguredMethods;
+import org.estafette.training.monitor.RunMonitor;
+import org.estafette.training.record.Metric;
+import org.estafette.training.record.MetricsLog;
+import org.estafette.training.record.Report;
+import org.estafette.training.record.RunFolder;
+import org.estafette.training.record.tensorboard.TensorBoard;
+import org.estafette.training.run.RunParts;
+import org.estafette.training.run.StateCheckpoints;
 import org.jspecify.annotations.Nullable;
 
 /** Records a run in its folder: metrics while it runs, summary and report at the end. */
@@ -192,7 +192,7 @@ public final class RecordedRun implements AutoCloseable {
     // The final model may have been measured on more data than the curve shows.
     FineTuneResult whole = fineTune != null && fineTune.complete() ? fineTune : null;
     Long estimate = parts.memory().map(MemoryEstimate::bytes).orElse(null);
-    OptionalLong peak = HostMemory.peak();
+    OptionalLong peak = ProcessMemory.peak();
     Score core = end.validated().core();
     Summary summary =
         new Summary(

@@ -3,16 +3,16 @@ package org.estafette.actor.session;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import org.estafette.actor.config.Known;
-import org.estafette.actor.config.Request;
-import org.estafette.actor.feed.ConfigSource;
-import org.estafette.actor.feed.Feed;
-import org.estafette.actor.feed.TableSettings;
-import org.estafette.actor.model.BaseSettings;
-import org.estafette.actor.model.FoundSettings;
-import org.estafette.actor.record.RunFolder;
 import org.estafette.algorithm.data.ExampleDataset;
 import org.estafette.format.data.TableColumns;
+import org.estafette.training.config.Known;
+import org.estafette.training.config.Request;
+import org.estafette.training.feed.ConfigSource;
+import org.estafette.training.feed.Feed;
+import org.estafette.training.feed.TableSettings;
+import org.estafette.training.model.BaseSettings;
+import org.estafette.training.model.FoundSettings;
+import org.estafette.training.record.RunFolder;
 import org.jspecify.annotations.Nullable;
 
 /**

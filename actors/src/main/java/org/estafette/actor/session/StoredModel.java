@@ -6,16 +6,16 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.estafette.actor.checkpoint.CheckpointException;
-import org.estafette.actor.checkpoint.ModuleFiles;
-import org.estafette.actor.checkpoint.StoredCheckpoint;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.config.ConfigReader;
-import org.estafette.actor.model.BaseSettings;
-import org.estafette.actor.record.RunFolder;
 import org.estafette.format.hub.HubName;
 import org.estafette.format.model.HubModel;
 import org.estafette.format.model.ModelFolder;
 import org.estafette.notice.Notice;
+import org.estafette.training.checkpoint.ModuleFiles;
+import org.estafette.training.checkpoint.StoredCheckpoint;
+import org.estafette.training.config.ConfigReader;
+import org.estafette.training.model.BaseSettings;
+import org.estafette.training.record.RunFolder;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the language model that a path refers to. */

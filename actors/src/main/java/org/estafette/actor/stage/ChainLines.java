@@ -4,10 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
-import org.estafette.actor.config.StagesSection;
 import org.estafette.actor.protocol.NodeFacts;
-import org.estafette.actor.record.NumberFormats;
 import org.estafette.algorithm.stage.LayerPlacement.Share;
+import org.estafette.training.config.StagesSection;
+import org.estafette.training.record.NumberFormats;
 
 /** Tells users who has which layers, and why. */
 final class ChainLines {

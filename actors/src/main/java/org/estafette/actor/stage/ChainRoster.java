@@ -11,12 +11,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.estafette.actor.config.StagesSection;
-import org.estafette.actor.record.NumberFormats;
 import org.estafette.algorithm.stage.LayerPlacement;
 import org.estafette.algorithm.stage.LayerPlacement.Chain;
 import org.estafette.algorithm.stage.LayerPlacement.Host;
 import org.estafette.algorithm.stage.LayerPlacement.Share;
+import org.estafette.training.config.StagesSection;
+import org.estafette.training.record.NumberFormats;
 
 /**
  * Decides which hosts form chains, and when. A new run waits for as many hosts as were asked for.

@@ -12,12 +12,12 @@ import org.estafette.actor.control.EventLog;
 import org.estafette.actor.host.HostInfo;
 import org.estafette.actor.host.Hosts;
 import org.estafette.actor.protocol.HostPurpose;
-import org.estafette.actor.run.RunParts;
-import org.estafette.actor.transport.TensorPort;
 import org.estafette.actor.worker.TrainingThreads;
 import org.estafette.algorithm.Packet;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.stage.ChainPlan;
+import org.estafette.training.run.RunParts;
+import org.estafette.training.transport.TensorPort;
 
 /**
  * The chains of a run, at the node that has the run's actor. Their workers live here, and only

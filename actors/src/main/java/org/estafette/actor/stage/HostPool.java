@@ -11,7 +11,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.estafette.actor.host.HostInfo;
 import org.estafette.actor.host.Hosts;
-import org.estafette.actor.transport.LinkSpeed;
+import org.estafette.training.transport.LinkSpeed;
 import org.jspecify.annotations.Nullable;
 
 /** The stage hosts of a run, and the links between them. Used by the coordinator's actor. */

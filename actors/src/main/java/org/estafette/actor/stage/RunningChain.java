@@ -3,11 +3,11 @@ package org.estafette.actor.stage;
 import akka.actor.typed.ActorRef;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.estafette.actor.monitor.StageStatus;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.stage.ChainPlan;
 import org.estafette.algorithm.stage.LayerPlacement;
+import org.estafette.training.monitor.StageStatus;
 import org.jspecify.annotations.Nullable;
 
 /** A chain from the placing of its layers to the end of its worker. Used by one actor. */

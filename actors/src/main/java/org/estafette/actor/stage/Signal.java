@@ -5,10 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import org.estafette.actor.record.PlainText;
 import org.estafette.algorithm.Packet;
 import org.estafette.algorithm.model.LayerRange;
 import org.estafette.algorithm.stage.ChainPlan;
+import org.estafette.training.record.PlainText;
 import org.jspecify.annotations.Nullable;
 
 /** What the coordinator and a stage host say to each other besides training, as a packet's head. */

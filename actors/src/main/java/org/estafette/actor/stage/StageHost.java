@@ -8,13 +8,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.host.Host;
-import org.estafette.actor.record.PlainText;
 import org.estafette.actor.worker.WorkerSpawner;
 import org.estafette.algorithm.Packet;
 import org.estafette.algorithm.PacketSender;
 import org.estafette.algorithm.model.LayerRange;
 import org.estafette.algorithm.stage.ChainPlan;
 import org.estafette.fault.Fault;
+import org.estafette.training.record.PlainText;
 import org.jspecify.annotations.Nullable;
 
 /**

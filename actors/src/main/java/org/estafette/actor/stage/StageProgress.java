@@ -3,10 +3,10 @@ package org.estafette.actor.stage;
 import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import org.estafette.actor.record.NumberFormats;
 import org.estafette.algorithm.model.LayerRange;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
+import org.estafette.training.record.NumberFormats;
 
 /** Tells the user of a stage host's machine what it does. Thread-safe. */
 final class StageProgress {

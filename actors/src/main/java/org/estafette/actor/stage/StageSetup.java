@@ -2,14 +2,14 @@ package org.estafette.actor.stage;
 
 import java.time.Duration;
 import java.util.function.Consumer;
-import org.estafette.actor.feature.stages.StageParts;
 import org.estafette.actor.host.Host;
 import org.estafette.actor.protocol.HostOffer;
 import org.estafette.actor.protocol.HostPurpose;
 import org.estafette.actor.protocol.NodeFacts;
-import org.estafette.actor.transport.TensorPort;
 import org.estafette.actor.worker.WorkerListener;
 import org.estafette.notice.Notice;
+import org.estafette.training.feature.stages.StageParts;
+import org.estafette.training.transport.TensorPort;
 
 /**
  * What a stage host needs.

@@ -6,7 +6,6 @@ import java.lang.management.ThreadMXBean;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
-import org.estafette.actor.feature.stages.StageParts;
 import org.estafette.algorithm.Packet;
 import org.estafette.algorithm.PacketSender;
 import org.estafette.algorithm.stage.ChainPlan;
@@ -14,6 +13,7 @@ import org.estafette.algorithm.stage.Operation;
 import org.estafette.algorithm.stage.Stage;
 import org.estafette.device.Cancellation;
 import org.estafette.kernel.ComputeThreads;
+import org.estafette.training.feature.stages.StageParts;
 import org.jspecify.annotations.Nullable;
 
 /** The thread that loads a host's layers and computes them, for one chain after the other. */

@@ -4,7 +4,6 @@ import akka.actor.typed.javadsl.ActorContext;
 import java.util.List;
 import org.estafette.actor.control.PausableTimers;
 import org.estafette.actor.protocol.WorkerMessage;
-import org.estafette.actor.transport.TensorPort;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.Message;
@@ -13,6 +12,7 @@ import org.estafette.algorithm.Update;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
+import org.estafette.training.transport.TensorPort;
 import org.jspecify.annotations.Nullable;
 
 /**

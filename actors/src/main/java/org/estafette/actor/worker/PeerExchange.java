@@ -11,13 +11,10 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.DoubleSupplier;
-import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.mailbox.MailboxRegistry;
 import org.estafette.actor.mailbox.UpdateMessageQueue;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
-import org.estafette.actor.transport.UpdateSink;
-import org.estafette.actor.wire.Payloads;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.Event;
@@ -39,6 +36,9 @@ import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.channel.Endpoint;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Lease;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.transport.UpdateSink;
+import org.estafette.training.wire.Payloads;
 import org.jspecify.annotations.Nullable;
 
 /**

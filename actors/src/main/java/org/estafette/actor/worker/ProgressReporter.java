@@ -1,10 +1,10 @@
 package org.estafette.actor.worker;
 
 import org.estafette.actor.protocol.ServerMessage;
-import org.estafette.actor.transport.Traffic;
 import org.estafette.actor.worker.WorkerListener.Phase;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.train.TrainedRound;
+import org.estafette.training.transport.Traffic;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -12,9 +12,9 @@ import org.estafette.actor.control.PausableTimers;
 import org.estafette.actor.protocol.RegionRole;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
-import org.estafette.actor.run.PausableClock;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
+import org.estafette.training.run.PausableClock;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -12,8 +12,6 @@ import java.util.function.DoubleSupplier;
 import org.estafette.actor.control.PausableTimers;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
-import org.estafette.actor.transport.TensorPort;
-import org.estafette.actor.transport.Traffic;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.Event;
@@ -31,6 +29,8 @@ import org.estafette.algorithm.server.RegionServer;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
+import org.estafette.training.transport.TensorPort;
+import org.estafette.training.transport.Traffic;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 

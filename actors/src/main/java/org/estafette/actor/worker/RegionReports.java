@@ -2,13 +2,13 @@ package org.estafette.actor.worker;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.estafette.actor.monitor.DecisionMetrics;
 import org.estafette.actor.protocol.ServerMessage;
-import org.estafette.actor.record.Metric;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.RoundReport;
+import org.estafette.training.monitor.DecisionMetrics;
+import org.estafette.training.record.Metric;
 import org.jspecify.annotations.Nullable;
 
 /**

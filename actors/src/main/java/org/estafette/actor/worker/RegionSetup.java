@@ -1,13 +1,13 @@
 package org.estafette.actor.worker;
 
 import java.util.function.Consumer;
-import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.exchange.Exchange;
-import org.estafette.actor.feature.regions.ConfiguredRegions;
 import org.estafette.actor.protocol.NodeFacts;
-import org.estafette.actor.run.RunParts;
-import org.estafette.actor.transport.TensorPort;
 import org.estafette.notice.Notice;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.exchange.Exchange;
+import org.estafette.training.feature.regions.ConfiguredRegions;
+import org.estafette.training.run.RunParts;
+import org.estafette.training.transport.TensorPort;
 
 /**
  * What the actor of a region's server needs.

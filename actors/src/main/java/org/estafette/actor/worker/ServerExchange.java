@@ -5,11 +5,8 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
-import org.estafette.actor.feature.regions.RegionPlacement;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
-import org.estafette.actor.transport.TensorPort;
-import org.estafette.actor.wire.Payloads;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.Event;
@@ -30,6 +27,9 @@ import org.estafette.algorithm.server.RegionWorker;
 import org.estafette.algorithm.server.ServerWorker;
 import org.estafette.channel.Endpoint;
 import org.estafette.memory.Lease;
+import org.estafette.training.feature.regions.RegionPlacement;
+import org.estafette.training.transport.TensorPort;
+import org.estafette.training.wire.Payloads;
 import org.jspecify.annotations.Nullable;
 
 /** The exchange of a worker with a server: drives a {@link ServerWorker}. */

@@ -5,13 +5,13 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.TimerScheduler;
 import akka.actor.typed.receptionist.Receptionist;
 import java.time.Duration;
-import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.protocol.NodeFacts;
 import org.estafette.actor.protocol.RegionRole;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
-import org.estafette.actor.transport.TensorPort;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.transport.TensorPort;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -12,13 +12,8 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import org.estafette.actor.control.PausableTimers;
 import org.estafette.actor.discovery.JoinException;
-import org.estafette.actor.exchange.DecentralizedExchange;
-import org.estafette.actor.machine.ProcessUsage;
-import org.estafette.actor.process.ProcessFailure;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
-import org.estafette.actor.run.PausableClock;
-import org.estafette.actor.transport.TensorPort;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Event;
 import org.estafette.algorithm.PeerId;
@@ -26,6 +21,11 @@ import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.model.Score;
 import org.estafette.algorithm.stage.ChainLostException;
 import org.estafette.algorithm.train.TrainedRound;
+import org.estafette.training.exchange.DecentralizedExchange;
+import org.estafette.training.machine.ProcessUsage;
+import org.estafette.training.process.ProcessFailure;
+import org.estafette.training.run.PausableClock;
+import org.estafette.training.transport.TensorPort;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -7,7 +7,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.estafette.actor.process.ExternalTrainer;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.algorithm.train.LocalTrainer;
 import org.estafette.algorithm.train.TrainOrder;
@@ -15,6 +14,7 @@ import org.estafette.algorithm.train.TrainedRound;
 import org.estafette.algorithm.train.TrainerState;
 import org.estafette.device.Cancellation;
 import org.estafette.memory.Lease;
+import org.estafette.training.process.ExternalTrainer;
 import org.jspecify.annotations.Nullable;
 
 /** The thread that takes a worker's local steps. The trainer is used by this thread only. */

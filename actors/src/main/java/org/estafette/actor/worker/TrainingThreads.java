@@ -4,8 +4,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.estafette.actor.record.LongWait;
 import org.estafette.notice.Notices;
+import org.estafette.training.record.LongWait;
 
 /**
  * The training threads of a node. A thread may outlive its actor, because a step is cancelled only

@@ -6,12 +6,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
-import org.estafette.actor.config.FaultFormat;
-import org.estafette.actor.fault.NodeFaults;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.algorithm.PeerId;
 import org.estafette.fault.Fault;
 import org.estafette.memory.FlatVector;
+import org.estafette.training.config.FaultFormat;
+import org.estafette.training.fault.NodeFaults;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -8,8 +8,8 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
 import java.time.Duration;
-import org.estafette.actor.process.ProcessFailure;
 import org.estafette.actor.protocol.WorkerMessage;
+import org.estafette.training.process.ProcessFailure;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,14 +1,14 @@
 package org.estafette.actor.worker;
 
 import java.util.function.Function;
-import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.model.ConfiguredModel;
 import org.estafette.actor.protocol.NodeFacts;
-import org.estafette.actor.run.RunParts;
-import org.estafette.actor.transport.TensorPort;
 import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.train.LocalTrainer;
 import org.estafette.kernel.ComputeThreads;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.model.ConfiguredModel;
+import org.estafette.training.run.RunParts;
+import org.estafette.training.transport.TensorPort;
 import org.jspecify.annotations.Nullable;
 
 /**

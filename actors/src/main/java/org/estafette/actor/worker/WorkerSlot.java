@@ -5,12 +5,12 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.estafette.actor.protocol.ModelPurpose;
 import org.estafette.actor.protocol.WorkerMessage;
-import org.estafette.actor.transport.TensorPort;
-import org.estafette.actor.transport.Traffic;
 import org.estafette.algorithm.GlobalModel;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Update;
 import org.estafette.memory.Lease;
+import org.estafette.training.transport.TensorPort;
+import org.estafette.training.transport.Traffic;
 import org.jspecify.annotations.Nullable;
 
 /**

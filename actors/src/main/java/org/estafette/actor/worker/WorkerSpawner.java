@@ -6,10 +6,10 @@ import akka.actor.typed.MailboxSelector;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Adapter;
 import java.util.OptionalDouble;
-import org.estafette.actor.engine.Engine;
 import org.estafette.actor.mailbox.MailboxRegistry;
-import org.estafette.actor.method.ConfiguredMailbox;
 import org.estafette.actor.protocol.WorkerMessage;
+import org.estafette.training.engine.Engine;
+import org.estafette.training.method.ConfiguredMailbox;
 
 /** Starts a node's workers: with or without a server, as the strategy requires. */
 public final class WorkerSpawner {

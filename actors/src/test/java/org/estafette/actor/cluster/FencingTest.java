@@ -6,8 +6,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
-import org.estafette.actor.run.RunParts;
-import org.estafette.actor.run.TinyRuns;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.Event;
@@ -26,6 +24,8 @@ import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
 import org.estafette.memory.Precision;
 import org.estafette.memory.VectorPool;
+import org.estafette.training.run.RunParts;
+import org.estafette.training.run.TinyRuns;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

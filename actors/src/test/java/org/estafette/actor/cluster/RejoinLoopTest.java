@@ -12,9 +12,9 @@ import java.util.Map;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.device.DeviceLostException;
+import org.estafette.training.config.ConfigReader;
 import org.junit.jupiter.api.Test;
 
 final class RejoinLoopTest {

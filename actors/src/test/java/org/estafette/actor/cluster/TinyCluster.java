@@ -10,14 +10,14 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.StreamSupport;
-import org.estafette.actor.checkpoint.CheckpointStore;
 import org.estafette.actor.control.Origin;
-import org.estafette.actor.history.CombinedHistory;
-import org.estafette.actor.monitor.RunMonitor;
-import org.estafette.actor.record.Metric;
-import org.estafette.actor.run.RunParts;
-import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.server.RunResult;
+import org.estafette.training.checkpoint.CheckpointStore;
+import org.estafette.training.history.CombinedHistory;
+import org.estafette.training.monitor.RunMonitor;
+import org.estafette.training.record.Metric;
+import org.estafette.training.run.RunParts;
+import org.estafette.training.run.StateCheckpoints;
 
 /** A whole run with actors and the tensor channel in this JVM, from its start to its end. */
 final class TinyCluster {
@@ -27,7 +27,7 @@ final class TinyCluster {
   /** What all its nodes have sent. */
   final long bytesSent;
 
-  /** See {@link org.estafette.actor.transport.TensorPort#mostLeased}. */
+  /** See {@link org.estafette.training.transport.TensorPort#mostLeased}. */
   final int mostLeased;
 
   private final Path folder;

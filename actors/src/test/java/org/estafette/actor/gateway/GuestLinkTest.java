@@ -8,11 +8,11 @@ import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.estafette.actor.files.FileSource;
 import org.estafette.actor.https.Dialer;
 import org.estafette.actor.https.MessageSocket;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.channel.Endpoint;
+import org.estafette.training.files.FileSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 

@@ -22,8 +22,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLSession;
-import org.estafette.actor.files.FileSource;
-import org.estafette.actor.invitation.Invitations;
+import org.estafette.training.files.FileSource;
+import org.estafette.training.invitation.Invitations;
 
 /**
  * The decrypted bytes of a connection to the gateway, through Akka's parsers and ours. Without the

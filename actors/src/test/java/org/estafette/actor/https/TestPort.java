@@ -16,11 +16,11 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import javax.net.ssl.SSLSocket;
-import org.estafette.actor.files.FileSource;
-import org.estafette.actor.invitation.GatewayAddress;
-import org.estafette.actor.invitation.Invitation;
-import org.estafette.actor.invitation.Invitations;
 import org.estafette.format.hub.NetworkSettings;
+import org.estafette.training.files.FileSource;
+import org.estafette.training.invitation.GatewayAddress;
+import org.estafette.training.invitation.Invitation;
+import org.estafette.training.invitation.Invitations;
 
 /** A port on this machine, with services that tests can watch. */
 final class TestPort implements AutoCloseable, FileSource {

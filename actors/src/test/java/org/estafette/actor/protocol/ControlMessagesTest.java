@@ -13,13 +13,13 @@ import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
 import java.util.stream.IntStream;
-import org.estafette.actor.config.ConfigReader;
-import org.estafette.actor.config.ConfigWriter;
-import org.estafette.actor.record.Metric;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.model.Sampling;
 import org.estafette.channel.Endpoint;
 import org.estafette.device.DeviceUse;
+import org.estafette.training.config.ConfigReader;
+import org.estafette.training.config.ConfigWriter;
+import org.estafette.training.record.Metric;
 import org.junit.jupiter.api.Test;
 
 /** Control messages survive a round trip through CBOR. */

@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.TestInbox;
 import org.estafette.actor.control.RegisteredWorker;
-import org.estafette.actor.monitor.LiveRun;
-import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
-import org.estafette.actor.record.PreviousRun;
 import org.estafette.actor.record.WorkerLink;
 import org.estafette.algorithm.PeerId;
 import org.estafette.channel.Endpoint;
+import org.estafette.training.monitor.LiveRun;
+import org.estafette.training.monitor.RunMonitor;
+import org.estafette.training.record.PreviousRun;
 import org.junit.jupiter.api.Test;
 
 final class LinkMonitorTest {

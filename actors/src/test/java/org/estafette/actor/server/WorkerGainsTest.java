@@ -6,15 +6,15 @@ import akka.actor.testkit.typed.javadsl.TestInbox;
 import java.util.ArrayList;
 import java.util.List;
 import org.estafette.actor.control.RegisteredWorker;
-import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.protocol.WorkerMessage;
-import org.estafette.actor.record.Metric;
-import org.estafette.actor.record.WorkerMachine;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.RoundReport;
 import org.estafette.channel.Endpoint;
+import org.estafette.training.monitor.RunMonitor;
+import org.estafette.training.record.Metric;
+import org.estafette.training.record.WorkerMachine;
 import org.junit.jupiter.api.Test;
 
 /** The run has 500 steps, and each takes a second. */

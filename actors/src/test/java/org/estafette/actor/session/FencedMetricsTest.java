@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.estafette.actor.checkpoint.ServerGenerations;
-import org.estafette.actor.record.Metric;
-import org.estafette.actor.record.MetricsLog;
+import org.estafette.training.checkpoint.ServerGenerations;
+import org.estafette.training.record.Metric;
+import org.estafette.training.record.MetricsLog;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

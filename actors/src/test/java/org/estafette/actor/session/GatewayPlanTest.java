@@ -10,8 +10,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.discovery.PortInUseException;
+import org.estafette.training.config.ConfigReader;
 import org.junit.jupiter.api.Test;
 
 /** The ports and addresses that {@code --invite} chooses. Nothing is dialled. */

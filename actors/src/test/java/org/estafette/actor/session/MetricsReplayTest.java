@@ -7,8 +7,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
-import org.estafette.actor.record.Metric;
-import org.estafette.actor.record.MetricsLog;
+import org.estafette.training.record.Metric;
+import org.estafette.training.record.MetricsLog;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

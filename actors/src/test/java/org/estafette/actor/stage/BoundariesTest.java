@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.stream.IntStream;
-import org.estafette.actor.config.StagesSection.Activations;
-import org.estafette.actor.feature.stages.Boundaries;
 import org.estafette.algorithm.model.LayerRange;
 import org.estafette.algorithm.stage.ChainPlan;
 import org.estafette.algorithm.stage.LayerPlacement.Chain;
 import org.estafette.algorithm.stage.LayerPlacement.Host;
 import org.estafette.algorithm.stage.LayerPlacement.Share;
+import org.estafette.training.config.StagesSection.Activations;
+import org.estafette.training.feature.stages.Boundaries;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 

@@ -6,11 +6,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import org.estafette.actor.config.ConfigReader;
-import org.estafette.actor.config.StagesSection;
 import org.estafette.algorithm.model.LayerRange;
 import org.estafette.algorithm.stage.LayerCosts;
 import org.estafette.algorithm.stage.LayerPlacement;
+import org.estafette.training.config.ConfigReader;
+import org.estafette.training.config.StagesSection;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 

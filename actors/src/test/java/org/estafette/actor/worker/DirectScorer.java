@@ -4,9 +4,9 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.estafette.actor.protocol.ServerMessage.Evaluated;
 import org.estafette.actor.protocol.WorkerMessage.ForScorer;
-import org.estafette.actor.run.RunParts;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Lease;
+import org.estafette.training.run.RunParts;
 
 /** The scorer of a node, without actors and without a network. */
 public final class DirectScorer implements AutoCloseable {

@@ -8,15 +8,15 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.UnaryOperator;
-import org.estafette.actor.process.ProcessShare;
-import org.estafette.actor.process.Processes;
-import org.estafette.actor.process.TrainerPlan;
 import org.estafette.algorithm.train.LearningRate;
 import org.estafette.algorithm.train.LocalTrainer;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.bench.Benchmarks;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
+import org.estafette.training.process.ProcessShare;
+import org.estafette.training.process.Processes;
+import org.estafette.training.process.TrainerPlan;
 
 /**
  * Measures how long parameters take from a worker into the arrays of a Python process and back, and

@@ -13,16 +13,16 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.agrona.IoUtil;
 import org.estafette.actor.cluster.Coordinator;
-import org.estafette.actor.config.ConfigReader;
-import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.monitor.RunMonitor;
-import org.estafette.actor.run.RunBuilder;
-import org.estafette.actor.run.RunParts;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.train.DeviceTrainer;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.bench.Benchmarks;
 import org.estafette.bench.Machine;
+import org.estafette.training.config.ConfigReader;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.monitor.RunMonitor;
+import org.estafette.training.run.RunBuilder;
+import org.estafette.training.run.RunParts;
 
 /**
  * Compares a round of decentralised training (four workers in one JVM, H = 20, size M) with four

@@ -8,11 +8,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.agrona.IoUtil;
-import org.estafette.actor.config.ConfigReader;
-import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.run.RunBuilder;
 import org.estafette.bench.Benchmarks;
 import org.estafette.bench.Machine;
+import org.estafette.training.config.ConfigReader;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.run.RunBuilder;
 
 /**
  * Tokenizes a text as a run does at its start: {@code dev/bench tokenize TEXT TOKENIZER [FILE]}.

@@ -3,9 +3,9 @@ package org.estafette.cli.client;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import java.util.Locale;
 import java.util.function.Consumer;
-import org.estafette.actor.record.Json;
-import org.estafette.actor.record.Metric;
-import org.estafette.actor.record.NumberFormats;
+import org.estafette.training.record.Metric;
+import org.estafette.training.record.NumberFormats;
+import org.estafette.training.text.Json;
 
 /** Formats a stream of events as text, or extracts its JSON. */
 public final class EventFormatter implements Consumer<String> {

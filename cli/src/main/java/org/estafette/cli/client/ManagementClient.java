@@ -21,9 +21,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
-import org.estafette.actor.monitor.RunState;
-import org.estafette.actor.monitor.RunStatus;
-import org.estafette.actor.record.Json;
+import org.estafette.training.monitor.RunState;
+import org.estafette.training.monitor.RunStatus;
+import org.estafette.training.text.Json;
 import org.jspecify.annotations.Nullable;
 
 /** Sends requests to a cluster's management and turns refusals into clear messages. */

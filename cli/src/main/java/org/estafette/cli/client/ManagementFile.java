@@ -9,8 +9,8 @@ import java.util.Comparator;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.record.Json;
 import org.estafette.platform.Platform;
+import org.estafette.training.text.Json;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -4,13 +4,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
-import org.estafette.actor.monitor.RunStatus;
-import org.estafette.actor.monitor.StageStatus;
 import org.estafette.actor.record.Exchanges;
-import org.estafette.actor.record.NumberFormats;
 import org.estafette.actor.record.Pushes;
-import org.estafette.actor.record.Telemetry;
 import org.estafette.algorithm.model.LayerRange;
+import org.estafette.training.monitor.RunStatus;
+import org.estafette.training.monitor.StageStatus;
+import org.estafette.training.record.NumberFormats;
+import org.estafette.training.record.Telemetry;
 import org.jspecify.annotations.Nullable;
 
 /** Formats a run's status as text. */

@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
-import org.estafette.actor.monitor.WorkerStatus;
-import org.estafette.actor.record.MachineColumns;
-import org.estafette.actor.record.NumberFormats;
+import org.estafette.training.monitor.WorkerStatus;
+import org.estafette.training.record.MachineColumns;
+import org.estafette.training.record.NumberFormats;
 import org.jspecify.annotations.Nullable;
 
 /** Formats the workers' statistics as text: their work, their machines, and then problems. */

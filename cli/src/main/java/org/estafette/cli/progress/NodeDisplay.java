@@ -6,15 +6,15 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
-import org.estafette.actor.record.LongWait;
-import org.estafette.actor.record.NumberFormats;
-import org.estafette.actor.record.PlainText;
 import org.estafette.actor.worker.WorkerListener;
 import org.estafette.algorithm.Outcome;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Refusal;
 import org.estafette.notice.Notice;
 import org.estafette.platform.Platform;
+import org.estafette.training.record.LongWait;
+import org.estafette.training.record.NumberFormats;
+import org.estafette.training.record.PlainText;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -3,8 +3,8 @@ package org.estafette.cli.progress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import org.estafette.actor.record.NumberFormats;
 import org.estafette.cli.progress.ProgressLine.Piece;
+import org.estafette.training.record.NumberFormats;
 
 /** What all workers of a node have done in one run, and how that is worded. */
 final class NodeTotals {

@@ -3,7 +3,7 @@ package org.estafette.cli.progress;
 import java.io.PrintStream;
 import java.util.OptionalDouble;
 import java.util.function.LongSupplier;
-import org.estafette.actor.record.Metric;
+import org.estafette.training.record.Metric;
 import org.jspecify.annotations.Nullable;
 
 /** Prints a line every few seconds if the run has moved on: for logs, pipes and {@code --plain}. */

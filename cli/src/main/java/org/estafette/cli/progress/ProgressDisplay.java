@@ -5,9 +5,9 @@ import java.nio.charset.Charset;
 import java.util.OptionalDouble;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
-import org.estafette.actor.record.Metric;
 import org.estafette.notice.Notice;
 import org.estafette.platform.Platform;
+import org.estafette.training.record.Metric;
 
 /** Shows the progress of a run. Thread-safe. */
 public interface ProgressDisplay extends AutoCloseable {

@@ -8,9 +8,9 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import org.estafette.actor.record.BytesPerToken;
 import org.estafette.actor.record.Exchanges;
-import org.estafette.actor.record.Metric;
-import org.estafette.actor.record.NumberFormats;
 import org.estafette.actor.record.Pushes;
+import org.estafette.training.record.Metric;
+import org.estafette.training.record.NumberFormats;
 
 /**
  * Formats a run's progress line, as pure functions. In a terminal the line fits the width: the

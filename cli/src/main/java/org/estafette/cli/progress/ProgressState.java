@@ -1,6 +1,6 @@
 package org.estafette.cli.progress;
 
-import org.estafette.actor.record.Metric;
+import org.estafette.training.record.Metric;
 import org.jspecify.annotations.Nullable;
 
 /** What a display keeps between two points: the last validation and the forecast. */

@@ -4,7 +4,7 @@ import java.io.PrintStream;
 import java.util.OptionalDouble;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
-import org.estafette.actor.record.Metric;
+import org.estafette.training.record.Metric;
 import org.jspecify.annotations.Nullable;
 
 /** One line that is updated in place. Messages are printed above it. */

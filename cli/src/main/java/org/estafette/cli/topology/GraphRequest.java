@@ -4,8 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.estafette.actor.config.MethodChoice;
-import org.estafette.actor.config.MethodKind;
 import org.estafette.algorithm.graph.GraphProvider;
 import org.estafette.algorithm.method.OptionValues;
 import org.estafette.topology.DoubleTrees;
@@ -14,6 +12,8 @@ import org.estafette.topology.Graph;
 import org.estafette.topology.MixingMatrix;
 import org.estafette.topology.Topologies;
 import org.estafette.topology.TopologyOptions;
+import org.estafette.training.config.MethodChoice;
+import org.estafette.training.config.MethodKind;
 
 /**
  * The graph to analyse.

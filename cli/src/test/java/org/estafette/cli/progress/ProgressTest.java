@@ -11,9 +11,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntSupplier;
 import org.estafette.actor.record.Exchanges;
-import org.estafette.actor.record.Metric;
 import org.estafette.actor.record.Pushes;
 import org.estafette.actor.record.Staleness;
+import org.estafette.training.record.Metric;
 import org.junit.jupiter.api.Test;
 
 class ProgressTest {

@@ -5,10 +5,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
-import org.estafette.actor.record.Chart;
-import org.estafette.actor.record.ChartPage;
 import org.estafette.lab.experiment.Experiment;
 import org.estafette.lab.experiment.ExperimentResult;
+import org.estafette.training.record.Chart;
+import org.estafette.training.record.ChartPage;
 import org.jspecify.annotations.Nullable;
 
 /** The verdict, charts and tables as one page that works offline. */

@@ -5,12 +5,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicLong;
-import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.monitor.RunMonitor;
-import org.estafette.actor.record.Metric;
-import org.estafette.actor.run.RunBuilder;
-import org.estafette.actor.run.RunParts;
-import org.estafette.actor.simulation.SimulatedRun;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.ReadProgress;
@@ -18,6 +12,12 @@ import org.estafette.algorithm.train.Measurement;
 import org.estafette.algorithm.train.Scorer;
 import org.estafette.format.data.UnreadableDataException;
 import org.estafette.memory.Float32Vector;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.monitor.RunMonitor;
+import org.estafette.training.record.Metric;
+import org.estafette.training.run.RunBuilder;
+import org.estafette.training.run.RunParts;
+import org.estafette.training.simulation.SimulatedRun;
 
 /**
  * How a fine-tune ended in virtual time.

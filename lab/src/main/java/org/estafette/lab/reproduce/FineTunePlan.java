@@ -4,12 +4,12 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.config.ConfigReader;
-import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.config.Settings;
-import org.estafette.actor.run.RunParts;
-import org.estafette.actor.validation.HeldOutBatches;
 import org.estafette.algorithm.data.ExampleDataset;
+import org.estafette.training.config.ConfigReader;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.Settings;
+import org.estafette.training.run.RunParts;
+import org.estafette.training.validation.HeldOutBatches;
 
 /**
  * A fine-tune on chats as {@code train} has planned it.

@@ -16,14 +16,14 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
-import org.estafette.actor.config.Settings;
-import org.estafette.actor.model.BaseSettings;
-import org.estafette.actor.run.RunParts;
 import org.estafette.kernel.ComputeThreads;
 import org.estafette.lab.experiment.Experiment.Progress;
 import org.estafette.notice.Notice;
 import org.estafette.notice.Notices;
 import org.estafette.platform.Platform;
+import org.estafette.training.config.Settings;
+import org.estafette.training.model.BaseSettings;
+import org.estafette.training.run.RunParts;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -14,9 +14,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.estafette.actor.config.ConfigReader;
 import org.estafette.platform.Platform;
 import org.estafette.platform.Sha256;
+import org.estafette.training.config.ConfigReader;
 
 /**
  * The outcomes of finished runs, each in a file that is named after the run's settings. The name

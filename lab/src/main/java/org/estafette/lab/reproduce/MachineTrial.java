@@ -4,8 +4,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
-import org.estafette.actor.config.RunConfig;
 import org.estafette.lab.reproduce.TimeAlone.End;
+import org.estafette.training.config.RunConfig;
 import org.jspecify.annotations.Nullable;
 
 /** The runs of a row for one length and one seed. */

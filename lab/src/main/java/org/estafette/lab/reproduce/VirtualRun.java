@@ -7,17 +7,17 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
-import org.estafette.actor.config.ConfigReader;
-import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.record.BytesPerToken;
-import org.estafette.actor.record.Metric;
-import org.estafette.actor.run.RunBuilder;
-import org.estafette.actor.run.RunParts;
-import org.estafette.actor.simulation.SimulatedRun;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.format.data.UnreadableDataException;
 import org.estafette.lab.experiment.ExperimentResult.Series;
+import org.estafette.training.config.ConfigReader;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.monitor.RunMonitor;
+import org.estafette.training.record.Metric;
+import org.estafette.training.run.RunBuilder;
+import org.estafette.training.run.RunParts;
+import org.estafette.training.simulation.SimulatedRun;
 
 /**
  * The result of a configured run in virtual time.

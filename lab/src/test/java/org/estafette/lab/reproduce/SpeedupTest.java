@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.util.List;
-import org.estafette.actor.run.TinyRuns;
 import org.estafette.lab.experiment.ExperimentResult.Series;
 import org.estafette.lab.reproduce.SpeedupCase.Machines;
+import org.estafette.training.run.TinyRuns;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

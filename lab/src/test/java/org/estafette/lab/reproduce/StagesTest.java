@@ -6,10 +6,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import org.estafette.actor.run.TinyRuns;
 import org.estafette.device.Devices;
 import org.estafette.lab.experiment.ExperimentResult.Claim;
 import org.estafette.lab.experiment.PipelineTimes;
+import org.estafette.training.run.TinyRuns;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

@@ -8,9 +8,9 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
-import org.estafette.actor.files.FileSource;
 import org.estafette.actor.https.Dialer;
 import org.estafette.actor.https.MessageSocket;
+import org.estafette.training.files.FileSource;
 
 /** A dialer whose network can fail, with a reset or in silence. */
 final class CuttableDialer implements Dialer {

@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
-import org.estafette.actor.monitor.RunMonitor;
-import org.estafette.actor.record.Metric;
-import org.estafette.actor.run.FaultyRuns;
-import org.estafette.actor.run.RunParts;
+import org.estafette.training.monitor.RunMonitor;
+import org.estafette.training.record.Metric;
+import org.estafette.training.run.FaultyRuns;
+import org.estafette.training.run.RunParts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 

@@ -17,21 +17,21 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
-import org.estafette.actor.checkpoint.StoredCheckpoint;
-import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.control.Origin;
-import org.estafette.actor.history.CombinedHistory;
 import org.estafette.actor.https.HttpsDialer;
-import org.estafette.actor.invitation.Invitation;
-import org.estafette.actor.invitation.Invitations;
-import org.estafette.actor.monitor.RunMonitor;
-import org.estafette.actor.monitor.WorkerStatus;
 import org.estafette.actor.protocol.RunEnd;
-import org.estafette.actor.record.Metric;
-import org.estafette.actor.run.RunParts;
-import org.estafette.actor.run.StateCheckpoints;
-import org.estafette.actor.run.TinyRuns;
 import org.estafette.notice.Notices;
+import org.estafette.training.checkpoint.StoredCheckpoint;
+import org.estafette.training.config.ConfigReader;
+import org.estafette.training.history.CombinedHistory;
+import org.estafette.training.invitation.Invitation;
+import org.estafette.training.invitation.Invitations;
+import org.estafette.training.monitor.RunMonitor;
+import org.estafette.training.monitor.WorkerStatus;
+import org.estafette.training.record.Metric;
+import org.estafette.training.run.RunParts;
+import org.estafette.training.run.StateCheckpoints;
+import org.estafette.training.run.TinyRuns;
 
 /** A tiny run with a gateway on the loopback interface, and its guests, all in this JVM. */
 final class InvitingRun implements AutoCloseable {

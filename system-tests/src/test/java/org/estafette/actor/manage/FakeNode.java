@@ -12,12 +12,12 @@ import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
-import org.estafette.actor.config.ManagementSection;
-import org.estafette.actor.config.SecuritySection;
-import org.estafette.actor.monitor.NodeHealth;
-import org.estafette.actor.monitor.RunControl;
-import org.estafette.actor.monitor.RunView;
 import org.estafette.channel.ChannelStats;
+import org.estafette.training.config.ManagementSection;
+import org.estafette.training.config.SecuritySection;
+import org.estafette.training.monitor.NodeHealth;
+import org.estafette.training.monitor.RunControl;
+import org.estafette.training.monitor.RunView;
 
 /** A node with nothing but its management, on a free port. */
 public final class FakeNode implements AutoCloseable {

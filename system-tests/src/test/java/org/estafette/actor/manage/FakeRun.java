@@ -7,24 +7,24 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
-import org.estafette.actor.monitor.FaultStatus;
-import org.estafette.actor.monitor.LiveEvent;
-import org.estafette.actor.monitor.MetricsHistory;
-import org.estafette.actor.monitor.RunControl;
-import org.estafette.actor.monitor.RunState;
-import org.estafette.actor.monitor.RunStatus;
-import org.estafette.actor.monitor.RunView;
-import org.estafette.actor.monitor.StageStatus;
-import org.estafette.actor.monitor.TopologyStatus;
-import org.estafette.actor.monitor.WorkerStatus;
 import org.estafette.actor.record.Exchanges;
-import org.estafette.actor.record.Metric;
-import org.estafette.actor.record.PreviousRun;
 import org.estafette.actor.record.Pushes;
 import org.estafette.actor.record.Staleness;
-import org.estafette.actor.record.Telemetry;
 import org.estafette.actor.record.WorkerLink;
-import org.estafette.actor.record.WorkerMachine;
+import org.estafette.training.monitor.FaultStatus;
+import org.estafette.training.monitor.LiveEvent;
+import org.estafette.training.monitor.MetricsHistory;
+import org.estafette.training.monitor.RunControl;
+import org.estafette.training.monitor.RunState;
+import org.estafette.training.monitor.RunStatus;
+import org.estafette.training.monitor.RunView;
+import org.estafette.training.monitor.StageStatus;
+import org.estafette.training.monitor.TopologyStatus;
+import org.estafette.training.monitor.WorkerStatus;
+import org.estafette.training.record.Metric;
+import org.estafette.training.record.PreviousRun;
+import org.estafette.training.record.Telemetry;
+import org.estafette.training.record.WorkerMachine;
 
 /** A run of two workers that only records the commands it receives. */
 public final class FakeRun implements RunView, RunControl {

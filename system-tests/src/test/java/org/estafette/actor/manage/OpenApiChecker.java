@@ -11,7 +11,7 @@ import java.io.InputStream;
 import java.net.http.HttpResponse;
 import java.util.Set;
 import java.util.TreeSet;
-import org.estafette.actor.record.Json;
+import org.estafette.training.text.Json;
 
 /** Validates responses against {@code openapi.json} and records which parts were covered. */
 final class OpenApiChecker {

@@ -1,159 +1,20 @@
 package org.estafette.actor.config;
 
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigObject;
-import com.typesafe.config.ConfigOriginFactory;
-import com.typesafe.config.ConfigUtil;
-import com.typesafe.config.ConfigValueFactory;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.function.Consumer;
-import org.estafette.format.chat.VisibleText;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses the sources of settings: files, {@code --set}, and what a coordinator sends. The methods
- * that return a configuration are short for a {@link Request} that needs no facts.
+ * Kept for commands that were copied from the released example {@code ParametersCommand}.
+ *
+ * @deprecated use {@link org.estafette.training.config.ConfigReader}
  */
+@Deprecated
 public final class ConfigReader {
-  private static final String ROOT = "estafette";
-
   private ConfigReader() {}
 
-  /** The reference configuration: every key with its default. */
-  public static Config reference() {
-    return Reference.CONFIG;
-  }
-
-  /**
-   * Parses the pairs of {@code --set}. If a key is set twice, under any name, the later value wins.
-   *
-   * @param pairs keys relative to {@code estafette}, with their values in HOCON
-   */
-  public static Settings set(Map<String, String> pairs) {
-    return set(pairs, RenamedKeys.ALL);
-  }
-
-  static Settings set(Map<String, String> pairs, RenamedKeys renamed) {
-    Settings all = Settings.NONE;
-    for (Map.Entry<String, String> e : pairs.entrySet()) {
-      String key =
-          e.getKey().startsWith("akka.")
-              ? e.getKey()
-              : ROOT + "." + e.getKey().replaceFirst("^estafette\\.", "");
-      all = Settings.of(renamed.written(value(key, e.getValue())), Source.SET).over(all);
-    }
-    return all;
-  }
-
-  /**
-   * The configuration of a new run.
-   *
-   * @param file HOCON with an {@code estafette} section; null for the defaults
-   * @param pairs as for {@link #set}
-   * @throws ConfigException if a key is unknown or a value is out of range
-   */
-  public static RunConfig read(@Nullable Path file, Map<String, String> pairs) {
-    return Request.of(file, set(pairs)).resolve();
-  }
-
-  /** The configuration in a run's folder, which an earlier release may have written. */
-  public static RunConfig recorded(Path file) {
-    return recorded(file, Settings.NONE);
-  }
-
-  /** The same with some settings over it. */
-  public static RunConfig recorded(Path file, Settings own) {
-    return Request.of(own).resuming(file).resolve();
-  }
-
-  static Settings begun(Path file) {
-    return Resolver.checked(
-        FormerDefaults.complete(HoconFile.parse(file, "configuration", ""), Source.BEGUN_RUN));
-  }
-
-  /** Parses a user's file, which is HOCON with an {@code estafette} section. */
-  public static Settings file(Path file) {
-    return file(file, RenamedKeys.ALL);
-  }
-
-  static Settings file(Path file, RenamedKeys renamed) {
-    Config own = HoconFile.parse(file, "configuration", "");
-    for (String top : own.root().keySet()) {
-      if (!top.equals(ROOT) && !top.equals("akka")) {
-        throw new ConfigException(
-            "unknown key "
-                + top
-                + " ("
-                + own.root().get(top).origin().description()
-                + "); a run's keys belong in the section 'estafette { … }'");
-      }
-    }
-    return Settings.of(renamed.written(own, file), Source.FILE);
-  }
-
-  /** Today's name of a key, without {@code estafette.}. */
-  public static String currentName(String key) {
-    return RenamedKeys.ALL.current(key.replaceFirst("^estafette\\.", ""));
-  }
-
-  /** Adds the former names of keys, for HTTP clients written against an earlier release. */
-  public static ConfigObject withFormerNames(ConfigObject config) {
-    return RenamedKeys.ALL.withFormerNames(config.toConfig()).root();
-  }
-
-  /**
-   * Reads text that {@link ConfigWriter#renderForNodes} produced on another node, as plain data.
-   * Keys that this release does not know are ignored: the other node may run a newer one.
-   *
-   * @param unknown called with each such key
-   */
-  public static Settings sent(String text, Consumer<String> unknown) {
-    Config sent = HoconFile.plain(text, "the coordinator's configuration");
-    Settings all =
-        FormerDefaults.complete(Tuning.mergeChoices(sent).withOnlyPath(ROOT), Source.COORDINATOR);
-    Config run = all.tree();
-    ConfigObject given = UnknownKeyCheck.section(run);
-    if (given != null) {
-      for (String key : UnknownKeyCheck.unknown(given, reference().getConfig(ROOT))) {
-        run = run.withoutPath(ROOT + "." + key);
-        unknown.accept(VisibleText.of(String.join(".", ConfigUtil.splitPath(key))));
-      }
-    }
-    return NodeSettings.underOwnNames(Resolver.checked(all.withValues(run)), run);
-  }
-
-  /** The configuration of a node that joins, without a word on what it ignores. */
-  public static RunConfig joined(String text, Settings own) {
-    return NodeSettings.resolve(sent(text, _ -> {}), own, _ -> {});
-  }
-
-  private static Config value(String key, String text) {
-    String origin = "--set " + key.replaceFirst("^estafette\\.", "");
-    checkKeySyntax(key, origin + "=" + text);
-    // Paths and other plain words with special characters are taken literally: HOCON would treat
-    // "//" and "#" as the beginning of a comment and drop the rest.
-    if (text.matches("[^\"{\\[].*(//|#).*")) {
-      return ConfigValueFactory.fromAnyRef(text, origin).atPath(key);
-    }
-    try {
-      Config parsed = ConfigFactory.parseString("v = " + text);
-      if (parsed.root().size() == 1) {
-        return parsed.getValue("v").withOrigin(ConfigOriginFactory.newSimple(origin)).atPath(key);
-      }
-    } catch (com.typesafe.config.ConfigException e) {
-      // Not HOCON: taken as plain text below.
-    }
-    return ConfigValueFactory.fromAnyRef(text, origin).atPath(key);
-  }
-
-  private static void checkKeySyntax(String key, String given) {
-    try {
-      ConfigUtil.splitPath(key);
-    } catch (com.typesafe.config.ConfigException e) {
-      throw new ConfigException(
-          given + " (expected --set key=value, the key's names joined by dots)");
-    }
+  /** Reads a configuration for {@code RunFactory}. */
+  public static RunConfig read(@Nullable Path file, Map<String, String> settings) {
+    return new RunConfig(org.estafette.training.config.ConfigReader.read(file, settings));
   }
 }

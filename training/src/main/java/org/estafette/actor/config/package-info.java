@@ -1,8 +1,6 @@
 /**
- * Configuration: reads HOCON into checked records. Each section's record declares its keys, with
- * default, unit and range; an unknown key is an error that names the nearest known one.
- *
- * <p>Allowed here: Typesafe Config. Not allowed: actors, and files other than configurations.
+ * Names that released programs use. Configurations are read in {@code
+ * org.estafette.training.config}.
  */
 @NullMarked
 package org.estafette.actor.config;

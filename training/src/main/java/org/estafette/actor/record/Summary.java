@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.apiguardian.api.API;
+import org.estafette.training.text.Json;
 import org.jspecify.annotations.Nullable;
 
 /**

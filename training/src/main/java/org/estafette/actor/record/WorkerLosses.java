@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.apiguardian.api.API;
+import org.estafette.training.text.NaturalOrder;
 
 /**
  * The training loss of each worker.

@@ -1,9 +1,6 @@
 /**
- * The files of a run: its folder, the metrics written during the run, the summary, and the report
- * on both.
- *
- * <p>Allowed here: files, JSON, HTML. Not allowed: Akka, clocks (times are passed in), anything
- * that decides how a run goes.
+ * The summary of a run, which is part of the API. The run's files are written in {@code
+ * org.estafette.training.record}.
  */
 @NullMarked
 package org.estafette.actor.record;

@@ -6,6 +6,8 @@ import org.estafette.actor.data.UnreadableDataException;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.memory.Layout;
 import org.estafette.notice.Notices;
+import org.estafette.training.run.RunBuilder;
+import org.estafette.training.run.RunParts;
 
 /**
  * Kept for commands that were copied from the released example {@code ParametersCommand}.
@@ -24,7 +26,8 @@ public final class RunFactory implements AutoCloseable {
   public static RunFactory open(RunConfig config, ReadProgress progress, Consumer<String> notices)
       throws UnreadableDataException {
     try {
-      return new RunFactory(RunBuilder.open(config, progress, Notices.asLines(notices)));
+      return new RunFactory(
+          RunBuilder.open(config.successor(), progress, Notices.asLines(notices)));
     } catch (org.estafette.format.data.UnreadableDataException e) {
       throw new UnreadableDataException(e);
     }

@@ -3,6 +3,7 @@ package org.estafette.actor.record;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import org.estafette.training.text.Json;
 import org.junit.jupiter.api.Test;
 
 final class FineTuneResultTest {

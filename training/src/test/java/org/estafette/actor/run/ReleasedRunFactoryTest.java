@@ -3,7 +3,12 @@ package org.estafette.actor.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import java.util.Map;
+import org.estafette.actor.config.ConfigReader;
 import org.estafette.algorithm.data.ReadProgress;
+import org.estafette.training.run.RunBuilder;
+import org.estafette.training.run.RunParts;
+import org.estafette.training.run.TinyRuns;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -12,8 +17,14 @@ final class ReleasedRunFactoryTest {
   @Test
   void shouldGiveTheLayoutToCommandsCopiedFromTheReleasedExample(@TempDir Path dir)
       throws Exception {
-    try (RunParts parts = TinyRuns.parts(TinyRuns.text(dir));
-        RunFactory released = RunFactory.open(parts.config(), ReadProgress.NONE, notice -> {})) {
+    Map<String, String> settings = Map.of("data.path", TinyRuns.text(dir).toString());
+    try (RunParts parts =
+            RunBuilder.open(
+                org.estafette.training.config.ConfigReader.read(null, settings),
+                ReadProgress.NONE,
+                _ -> {});
+        RunFactory released =
+            RunFactory.open(ConfigReader.read(null, settings), ReadProgress.NONE, notice -> {})) {
       assertThat(released.layout().tensors()).isEqualTo(parts.model().layout().tensors());
     }
   }

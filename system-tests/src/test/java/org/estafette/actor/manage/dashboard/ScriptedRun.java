@@ -9,23 +9,23 @@ import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
-import org.estafette.actor.monitor.LiveEvent;
-import org.estafette.actor.monitor.MetricsHistory;
-import org.estafette.actor.monitor.RunState;
-import org.estafette.actor.monitor.RunStatus;
-import org.estafette.actor.monitor.RunView;
-import org.estafette.actor.monitor.StageStatus;
-import org.estafette.actor.monitor.TopologyStatus;
-import org.estafette.actor.monitor.WorkerStatus;
 import org.estafette.actor.record.Exchanges;
-import org.estafette.actor.record.Metric;
-import org.estafette.actor.record.PreviousRun;
 import org.estafette.actor.record.Pushes;
 import org.estafette.actor.record.Staleness;
-import org.estafette.actor.record.Telemetry;
 import org.estafette.actor.record.WorkerLink;
-import org.estafette.actor.record.WorkerMachine;
 import org.estafette.algorithm.random.CounterRandom;
+import org.estafette.training.monitor.LiveEvent;
+import org.estafette.training.monitor.MetricsHistory;
+import org.estafette.training.monitor.RunState;
+import org.estafette.training.monitor.RunStatus;
+import org.estafette.training.monitor.RunView;
+import org.estafette.training.monitor.StageStatus;
+import org.estafette.training.monitor.TopologyStatus;
+import org.estafette.training.monitor.WorkerStatus;
+import org.estafette.training.record.Metric;
+import org.estafette.training.record.PreviousRun;
+import org.estafette.training.record.Telemetry;
+import org.estafette.training.record.WorkerMachine;
 
 /**
  * A deterministic fake run that advances on request: workers of unequal speed, one of which is lost
@@ -355,7 +355,7 @@ public final class ScriptedRun implements RunView {
   }
 
   @Override
-  public List<org.estafette.actor.monitor.FaultStatus> faults() {
+  public List<org.estafette.training.monitor.FaultStatus> faults() {
     return List.of();
   }
 

@@ -17,12 +17,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.estafette.actor.config.ChangedSetting;
-import org.estafette.actor.monitor.LiveEvent;
-import org.estafette.actor.monitor.NodeHealth;
-import org.estafette.actor.monitor.RunState;
-import org.estafette.actor.record.Json;
-import org.estafette.actor.record.Metric;
+import org.estafette.training.config.ChangedSetting;
+import org.estafette.training.monitor.LiveEvent;
+import org.estafette.training.monitor.NodeHealth;
+import org.estafette.training.monitor.RunState;
+import org.estafette.training.record.Metric;
+import org.estafette.training.text.Json;
 
 /** Serves the page and a {@link ScriptedRun}, with the headers of the real server. */
 final class ScriptedServer implements AutoCloseable {
@@ -183,7 +183,7 @@ final class ScriptedServer implements AutoCloseable {
   private static void file(HttpExchange exchange, String name) throws IOException {
     String path =
         name.startsWith("lib/")
-            ? "/org/estafette/actor/record/uplot/" + LIBRARY.get(name.substring("lib/".length()))
+            ? "/org/estafette/training/record/uplot/" + LIBRARY.get(name.substring("lib/".length()))
             : "/org/estafette/actor/manage/dashboard/" + name;
     try (InputStream in = ScriptedServer.class.getResourceAsStream(path)) {
       if (in == null) {

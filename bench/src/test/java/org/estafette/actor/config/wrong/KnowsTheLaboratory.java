@@ -1,8 +1,0 @@
-package org.estafette.actor.config.wrong;
-
-import org.estafette.lab.soak.SoakVerdict;
-
-/** Configuration that depends on the laboratory, a later module. Never run. */
-public final class KnowsTheLaboratory {
-  SoakVerdict verdict;
-}

@@ -1,8 +1,0 @@
-package org.estafette.actor.config.wrong;
-
-/** Formats numbers in the default locale. Never run. */
-public final class KnowsTheUsersLocale {
-  String message() {
-    return "%,d steps".formatted(1000);
-  }
-}

@@ -1,9 +1,0 @@
-/**
- * How updates meet: makes the server and the workers' participants of a plan, and counts their
- * memory. Features with a server of their own extend {@link
- * org.estafette.actor.exchange.CentralExchange}.
- */
-@NullMarked
-package org.estafette.actor.exchange;
-
-import org.jspecify.annotations.NullMarked;

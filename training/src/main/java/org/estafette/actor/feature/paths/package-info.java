@@ -1,5 +1,0 @@
-/** A mixture of paths: its router, its modules and their servers. */
-@NullMarked
-package org.estafette.actor.feature.paths;
-
-import org.jspecify.annotations.NullMarked;

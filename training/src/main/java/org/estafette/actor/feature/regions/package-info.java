@@ -1,5 +1,0 @@
-/** Regions: groups of workers with a server of their own. */
-@NullMarked
-package org.estafette.actor.feature.regions;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The devices and processors of this machine, and how its workers share them. */
-@NullMarked
-package org.estafette.actor.machine;
-
-import org.jspecify.annotations.NullMarked;

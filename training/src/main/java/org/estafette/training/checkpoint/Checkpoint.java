@@ -1,0 +1,223 @@
+package org.estafette.training.checkpoint;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import org.estafette.algorithm.path.Modules;
+import org.estafette.algorithm.path.Router;
+import org.estafette.format.model.Transformers;
+import org.estafette.format.safetensors.WeightFiles;
+import org.estafette.memory.FlatVector;
+import org.estafette.memory.Layout;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The contents of a checkpoint to be written. Vectors are not copied: they must not change until
+ * the store has written them.
+ */
+public final class Checkpoint {
+  static final String STATE = "state.safetensors";
+  static final String CONFIG = "config.json";
+  private static final Set<String> RESERVED =
+      Set.of(CONFIG, Manifest.NAME, WeightFiles.INDEX, ModuleFiles.INDEX);
+
+  /** A vector with its layout, under a name. */
+  record NamedVector(String name, Layout layout, FlatVector vector) {}
+
+  /** A model with paths. */
+  record Paths(Modules modules, Router router) {}
+
+  private final String run;
+  private final long version;
+  private final @Nullable NamedVector model;
+  private final @Nullable Paths paths;
+  private final UnaryOperator<String> modelNames;
+  private final boolean adapters;
+  private final @Nullable ScriptWeights scriptWeights;
+  private final @Nullable Map<String, Object> modelConfig;
+  private final List<NamedVector> vectors;
+  private final Map<String, byte[]> files;
+  private final Map<String, Object> attributes;
+
+  private Checkpoint(Builder b) {
+    this.run = b.run;
+    this.version = b.version;
+    this.model = b.model;
+    this.paths = b.paths;
+    this.modelNames = b.modelNames;
+    this.adapters = b.adapters;
+    this.scriptWeights = b.scriptWeights;
+    this.modelConfig = b.modelConfig == null ? null : new LinkedHashMap<>(b.modelConfig);
+    this.vectors = List.copyOf(b.vectors);
+    this.files = new LinkedHashMap<>(b.files);
+    this.attributes = new LinkedHashMap<>(b.attributes);
+  }
+
+  /**
+   * Starts a checkpoint.
+   *
+   * @param run the run's id
+   * @param version number of updates that the global model has had
+   */
+  public static Builder builder(String run, long version) {
+    return new Builder(run, version);
+  }
+
+  /** Names in {@code state.safetensors} for the tensors of the vector {@code vector}. */
+  static UnaryOperator<String> stateNames(String vector) {
+    return tensor -> vector + "/" + tensor;
+  }
+
+  String run() {
+    return run;
+  }
+
+  long version() {
+    return version;
+  }
+
+  /** Null if the model has paths. */
+  @Nullable NamedVector model() {
+    return model;
+  }
+
+  @Nullable Paths paths() {
+    return paths;
+  }
+
+  UnaryOperator<String> modelNames() {
+    return modelNames;
+  }
+
+  /** The name of the file with the parameters, if there is only one. */
+  String modelFile() {
+    return adapters ? WeightFiles.ADAPTERS : WeightFiles.MODEL;
+  }
+
+  @Nullable ScriptWeights scriptWeights() {
+    return scriptWeights;
+  }
+
+  @Nullable Map<String, Object> modelConfig() {
+    return modelConfig;
+  }
+
+  List<NamedVector> vectors() {
+    return vectors;
+  }
+
+  Map<String, byte[]> files() {
+    return files;
+  }
+
+  Map<String, Object> attributes() {
+    return attributes;
+  }
+
+  /** Collects the contents. */
+  public static final class Builder {
+    private final String run;
+    private final long version;
+    private @Nullable NamedVector model;
+    private @Nullable Paths paths;
+    private UnaryOperator<String> modelNames = UnaryOperator.identity();
+    private boolean adapters;
+    private @Nullable ScriptWeights scriptWeights;
+    private @Nullable Map<String, Object> modelConfig;
+    private final List<NamedVector> vectors = new ArrayList<>();
+    private final Map<String, byte[]> files = new LinkedHashMap<>();
+    private final Map<String, Object> attributes = new LinkedHashMap<>();
+
+    private Builder(String run, long version) {
+      if (version < 0) {
+        throw new IllegalArgumentException("version=" + version + " (expected >= 0)");
+      }
+      this.run = run;
+      this.version = version;
+    }
+
+    /**
+     * The parameters, for {@code model.safetensors}.
+     *
+     * @param names maps tensor names of the layout to those in the file, see {@link Transformers}
+     */
+    public Builder model(Layout layout, FlatVector parameters, UnaryOperator<String> names) {
+      this.model = new NamedVector("model", layout, parameters);
+      this.modelNames = names;
+      return this;
+    }
+
+    /** Instead of {@link #model}, for one with paths: see {@link ModuleFiles}. */
+    public Builder paths(Modules modules, Router router, UnaryOperator<String> names) {
+      this.paths = new Paths(modules, router);
+      this.modelNames = names;
+      return this;
+    }
+
+    /** Marks the parameters as adapters, to be written to {@code adapter_model.safetensors}. */
+    public Builder adapters() {
+      this.adapters = true;
+      return this;
+    }
+
+    /** Completes the parameters that a user's script trains. */
+    public Builder scriptWeights(ScriptWeights weights) {
+      this.scriptWeights = weights;
+      return this;
+    }
+
+    /** The contents of {@code config.json}, which Python's transformers needs to load the model. */
+    public Builder modelConfig(Map<String, Object> config) {
+      this.modelConfig = config;
+      return this;
+    }
+
+    /** A vector of the training state, for {@code state.safetensors}: momentum, buffer, moments. */
+    public Builder vector(String name, Layout layout, FlatVector vector) {
+      if (vectors.stream().anyMatch(v -> v.name().equals(name))) {
+        throw new IllegalArgumentException("vector " + name + " was added twice");
+      }
+      vectors.add(new NamedVector(name, layout, vector));
+      return this;
+    }
+
+    /**
+     * Adds a file besides the tensors.
+     *
+     * @throws IllegalArgumentException if the name is taken or has characters other than letters,
+     *     digits, '.', '_' and '-'
+     */
+    public Builder file(String name, byte[] content) {
+      boolean reserved = name.endsWith(".safetensors") || RESERVED.contains(name);
+      if (reserved || !WeightFiles.isFileName(name) || files.put(name, content.clone()) != null) {
+        throw new IllegalArgumentException(
+            "file "
+                + name
+                + " (expected a unique name of letters, digits, '.', '_' and '-', beginning"
+                + " with a letter or digit)");
+      }
+      return this;
+    }
+
+    /** Adds an entry to the manifest: text, number, boolean, or lists and maps of these. */
+    public Builder attribute(String name, Object value) {
+      attributes.put(name, value);
+      return this;
+    }
+
+    /**
+     * Returns the checkpoint.
+     *
+     * @throws IllegalStateException if it has no model
+     */
+    public Checkpoint build() {
+      if (model == null && paths == null) {
+        throw new IllegalStateException("a checkpoint needs a model: call model(...) first");
+      }
+      return new Checkpoint(this);
+    }
+  }
+}

@@ -1,0 +1,215 @@
+package org.estafette.training.checkpoint;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
+import java.util.Locale;
+import java.util.NoSuchElementException;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Decides which server may write to a run's folder. Each server, before it registers any worker,
+ * claims the next generation by creating a file that does not exist yet: {@code
+ * epochs/epoch-00000002}. The highest generation wins. A server with a lower generation has been
+ * replaced; it may write nothing more and must stop. This is how a server that was only frozen or
+ * disconnected learns that another has taken over.
+ *
+ * <p>Creating a file exclusively is atomic on local file systems and on NFS since version 3. There
+ * is no lock that a killed process could leave behind.
+ */
+public final class ServerGenerations {
+  /** The folder of the claims, within that of the checkpoints. */
+  public static final String FOLDER = "epochs";
+
+  private static final String RUN = "run ";
+  private static final String PROCESS = "process ";
+  private static final Pattern CLAIM = Pattern.compile("epoch-(\\d{8,18})");
+
+  private ServerGenerations() {}
+
+  /**
+   * A server's claim to a generation.
+   *
+   * @param folder of the claims
+   * @param generation of the server
+   * @param holder the server, for messages
+   */
+  public record Claim(Path folder, long generation, String holder) {
+    /** Tells standby nodes on other machines that the server is alive. */
+    public void alive() throws IOException {
+      HeartbeatFile.beat(folder.resolveSibling(""));
+    }
+
+    /**
+     * Checks that no later generation has been claimed.
+     *
+     * @throws SupersededException if one has; the message says by whom
+     * @throws IOException if the folder cannot be read
+     */
+    public void check() throws IOException {
+      long newest = newest(folder);
+      if (newest > generation) {
+        throw new SupersededException(
+            "epoch="
+                + generation
+                + " (expected "
+                + newest
+                + "): another server has taken this run over, "
+                + nameOf(folder, newest)
+                + "; this one, "
+                + holder
+                + ", must stop");
+      }
+    }
+  }
+
+  /** Thrown if another server has taken over. */
+  public static final class SupersededException extends IOException {
+    private static final long serialVersionUID = 1;
+
+    SupersededException(String message) {
+      super(message);
+    }
+  }
+
+  /**
+   * Claims the next generation. The claim is on disk when this method returns.
+   *
+   * @param checkpoints folder of the checkpoints
+   * @param atLeast lowest acceptable generation: one above that of the newest checkpoint
+   * @param holder address and process of the claiming server, for messages
+   * @param run number of the run, which other processes with access to the folder need to take part
+   */
+  public static Claim claim(Path checkpoints, long atLeast, String holder, long run)
+      throws IOException {
+    Path folder = checkpoints.resolve(FOLDER);
+    Files.createDirectories(folder);
+    while (true) {
+      long generation = Math.max(atLeast, newest(folder) + 1);
+      Path file = folder.resolve(name(generation));
+      try (FileChannel channel =
+          FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+        ByteBuffer text =
+            ByteBuffer.wrap(
+                (holder + "\n" + RUN + run + "\n" + PROCESS + ProcessHandle.current().pid() + "\n")
+                    .getBytes(StandardCharsets.UTF_8));
+        while (text.hasRemaining()) {
+          channel.write(text);
+        }
+        channel.force(true);
+      } catch (FileAlreadyExistsException e) {
+        continue; // Another server was faster: try the next generation.
+      }
+      DurableFiles disk = new DurableFiles(CrashPoints.NONE);
+      disk.forceFolder(folder);
+      disk.forceFolder(checkpoints);
+      return new Claim(folder, generation, holder);
+    }
+  }
+
+  /** The highest claimed generation; 0 if there is none. */
+  public static long newestIn(Path checkpoints) throws IOException {
+    Path folder = checkpoints.resolve(FOLDER);
+    return Files.isDirectory(folder) ? newest(folder) : 0;
+  }
+
+  private static long newest(Path folder) throws IOException {
+    SortedSet<Long> all = claimed(folder);
+    return all.isEmpty() ? 0 : all.last();
+  }
+
+  private static SortedSet<Long> claimed(Path folder) throws IOException {
+    SortedSet<Long> all = new TreeSet<>();
+    try (DirectoryStream<Path> claims = Files.newDirectoryStream(folder, "epoch-*")) {
+      for (Path claim : claims) {
+        Matcher m = CLAIM.matcher(claim.getFileName().toString());
+        if (m.matches()) {
+          all.add(Long.parseLong(m.group(1)));
+        }
+      }
+    }
+    return all;
+  }
+
+  /**
+   * Number of the run, as stored with the lowest generation that has one. Call this after a claim.
+   */
+  public static OptionalLong firstRun(Path checkpoints) throws IOException {
+    for (long generation : claimed(checkpoints.resolve(FOLDER))) {
+      OptionalLong run = number(checkpoints, generation, RUN);
+      if (run.isPresent()) {
+        return run;
+      }
+    }
+    return OptionalLong.empty();
+  }
+
+  /** Number of the run, as stored with the highest generation; empty if there is none. */
+  public static OptionalLong run(Path checkpoints) throws IOException {
+    return number(checkpoints, newestIn(checkpoints), RUN);
+  }
+
+  /**
+   * Process id of the server with the highest generation, on whichever machine it runs; empty if
+   * there is none.
+   */
+  public static OptionalLong process(Path checkpoints) throws IOException {
+    return number(checkpoints, newestIn(checkpoints), PROCESS);
+  }
+
+  private static OptionalLong number(Path checkpoints, long generation, String key)
+      throws IOException {
+    if (generation > 0) {
+      Path claim = checkpoints.resolve(FOLDER).resolve(name(generation));
+      for (String line : Files.readAllLines(claim)) {
+        if (line.startsWith(key)) {
+          return OptionalLong.of(Long.parseLong(line.substring(key.length())));
+        }
+      }
+    }
+    return OptionalLong.empty();
+  }
+
+  /**
+   * Address, {@code host:port}, of the node that has claimed the highest generation; empty if there
+   * is none.
+   */
+  public static Optional<String> node(Path checkpoints) throws IOException {
+    long newest = newestIn(checkpoints);
+    return newest == 0
+        ? Optional.empty()
+        : Optional.of(nameOf(checkpoints.resolve(FOLDER), newest).replaceFirst(",.*", ""));
+  }
+
+  /** When the highest generation was claimed; empty if there is none. */
+  public static Optional<FileTime> claimedAt(Path checkpoints) throws IOException {
+    long newest = newestIn(checkpoints);
+    return newest == 0
+        ? Optional.empty()
+        : Optional.of(Files.getLastModifiedTime(checkpoints.resolve(FOLDER).resolve(name(newest))));
+  }
+
+  private static String nameOf(Path folder, long generation) {
+    try {
+      return Files.readAllLines(folder.resolve(name(generation))).getFirst();
+    } catch (IOException | NoSuchElementException e) {
+      return "name unknown";
+    }
+  }
+
+  private static String name(long generation) {
+    return String.format(Locale.ROOT, "epoch-%08d", generation);
+  }
+}

@@ -1,0 +1,120 @@
+package org.estafette.training.checkpoint;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.UnaryOperator;
+import org.estafette.format.safetensors.Dtype;
+import org.estafette.format.safetensors.SafetensorsWriter;
+import org.estafette.format.safetensors.WeightFiles;
+import org.estafette.memory.FlatVector;
+import org.estafette.memory.Layout;
+import org.estafette.memory.StoredMatrix;
+import org.estafette.memory.TensorSpec;
+
+/**
+ * Writes a model's weights as Hugging Face does: {@code model.safetensors}, or several files and an
+ * index if that would be large.
+ *
+ * @param dtype type of the numbers
+ * @param maxFileBytes size limit of a file; only a single larger tensor may exceed it
+ */
+record WeightWriter(Dtype dtype, long maxFileBytes) {
+  /** 5 GB, the limit in Python's transformers. */
+  static final long DEFAULT_MAX_FILE_BYTES = 5_000_000_000L;
+
+  /**
+   * Writes all tensors.
+   *
+   * @param singleName file name to use if one file is enough
+   */
+  void write(
+      String singleName,
+      Layout layout,
+      FlatVector vector,
+      UnaryOperator<String> names,
+      FolderWriter out)
+      throws IOException {
+    write(
+        singleName, layout, (to, t) -> to.add(t, vector, names.apply(t.name()), dtype), names, out);
+  }
+
+  /**
+   * The same for tensors that are read one at a time.
+   *
+   * @param copied those that are written as they are stored
+   */
+  void write(
+      String singleName,
+      Layout layout,
+      SafetensorsWriter.Values values,
+      Map<String, StoredMatrix> copied,
+      UnaryOperator<String> names,
+      FolderWriter out)
+      throws IOException {
+    BiConsumer<SafetensorsWriter, TensorSpec> add =
+        (to, t) -> {
+          StoredMatrix stored = copied.get(t.name());
+          if (stored == null) {
+            to.add(t, values, names.apply(t.name()), dtype);
+          } else {
+            to.copy(t, stored, names.apply(t.name()));
+          }
+        };
+    write(singleName, layout, add, names, out);
+  }
+
+  private void write(
+      String singleName,
+      Layout layout,
+      BiConsumer<SafetensorsWriter, TensorSpec> add,
+      UnaryOperator<String> names,
+      FolderWriter out)
+      throws IOException {
+    List<List<TensorSpec>> parts = parts(layout);
+    if (parts.size() == 1) {
+      out.tensors(singleName, file(parts.getFirst(), add));
+      return;
+    }
+    ObjectNode index = JsonNodeFactory.instance.objectNode();
+    index.putObject("metadata").put("total_size", layout.parameters() * dtype.bytes());
+    ObjectNode weightMap = index.putObject("weight_map");
+    for (int i = 0; i < parts.size(); i++) {
+      String name =
+          String.format(Locale.ROOT, "model-%05d-of-%05d.safetensors", i + 1, parts.size());
+      parts.get(i).forEach(tensor -> weightMap.put(names.apply(tensor.name()), name));
+      out.tensors(name, file(parts.get(i), add));
+    }
+    out.json(WeightFiles.INDEX, index);
+  }
+
+  private static SafetensorsWriter file(
+      List<TensorSpec> tensors, BiConsumer<SafetensorsWriter, TensorSpec> add) {
+    // transformers requires this entry.
+    SafetensorsWriter writer = new SafetensorsWriter().metadata("format", "pt");
+    for (TensorSpec tensor : tensors) {
+      add.accept(writer, tensor);
+    }
+    return writer;
+  }
+
+  private List<List<TensorSpec>> parts(Layout layout) {
+    List<List<TensorSpec>> parts = new ArrayList<>();
+    long bytes = 0;
+    for (TensorSpec tensor : layout.tensors()) {
+      long size = tensor.size() * dtype.bytes();
+      if (parts.isEmpty() || bytes + size > maxFileBytes) {
+        parts.add(new ArrayList<>());
+        bytes = 0;
+      }
+      parts.getLast().add(tensor);
+      bytes += size;
+    }
+    return parts;
+  }
+}

@@ -1,0 +1,93 @@
+package org.estafette.training.config;
+
+import static org.estafette.training.config.Settings.ROOT;
+
+import com.typesafe.config.Config;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * Puts new settings over those of a run that has begun, when it is resumed or joined. The run keeps
+ * all else, except values that only suited what was replaced.
+ */
+final class ChangedRun {
+  private ChangedRun() {}
+
+  static Settings of(Settings run, Settings own) {
+    Settings all = withReference(run);
+    Settings changes = own.filter(s -> !has(all.tree(), s));
+    Settings rest = Tuning.refit(all, changes).over(run);
+    for (MethodKind<?> kind : List.of(MethodKind.INNER, MethodKind.OUTER)) {
+      rest = withoutFormerDefaults(kind, rest, all.tree(), changes);
+    }
+    return own.over(withMovedTokenizer(rest, changes));
+  }
+
+  /** The same for settings that include a file. */
+  static Settings withFile(Settings run, Settings own) {
+    boolean otherWorkers =
+        own.in("workers.count").anyMatch(s -> !has(withReference(run).tree(), s));
+    return of(otherWorkers ? run.without("workers.speeds") : run, own.without("tuning"));
+  }
+
+  private static Settings withReference(Settings run) {
+    return run.over(Settings.of(Reference.CONFIG, Source.DEFAULT));
+  }
+
+  /** The tokenizer in a model's folder moves with the model. */
+  private static Settings withMovedTokenizer(Settings run, Settings changes) {
+    String model = "model.init";
+    String tokenizer = "data.tokenizer";
+    return changes.has(model)
+            && run.has(model)
+            && run.has(tokenizer)
+            && run.get(tokenizer).value().equals(run.get(model).value())
+        ? run.with(changes.get(model).with(tokenizer, changes.get(model).value()))
+        : run;
+  }
+
+  /** A method that replaces another gets its own defaults, not the other's. */
+  private static Settings withoutFormerDefaults(
+      MethodKind<?> kind, Settings run, Config all, Settings changes) {
+    if (!changes.has(kind.key())) {
+      return run;
+    }
+    Config former = Reference.allDefaults(all);
+    List<String> options =
+        kind.methods().find(String.valueOf(changes.get(kind.key()).value().unwrapped())).stream()
+            .flatMap(method -> method.methodInfo().options().stream())
+            .map(option -> kind.section() + "." + option.name())
+            .toList();
+    return run.filter(s -> !options.contains(s.key()) || !has(former, s));
+  }
+
+  /**
+   * Names the settings that a run keeps although the file that resumes it lacks them, such as the
+   * options of its first command line.
+   */
+  static Optional<String> keptDespiteFile(Request request, Settings now) {
+    Settings begun = request.begun();
+    if (begun == null || request.file() == null) {
+      return Optional.empty();
+    }
+    Config defaults = Reference.allDefaults(begun.tree());
+    String kept =
+        Tuning.recognise(withReference(begun))
+            .all()
+            .filter(s -> !s.isTuned() && !has(defaults, s) && !s.key().equals("tuning"))
+            .filter(s ->
+                !FormerDefaults.has(ROOT + s.key())
+                    && !FormerDefaults.wasDefault(ROOT + s.key(), s.value()))
+            .map(Setting::key)
+            .filter(key -> now.has(key) && now.get(key).source() == Source.BEGUN_RUN)
+            .collect(Collectors.joining(", "));
+    return kept.isEmpty()
+        ? Optional.empty()
+        : Optional.of("kept from the resumed run, as the file does not set them: " + kept);
+  }
+
+  private static boolean has(Config config, Setting setting) {
+    return setting.value().equals(RenamedKeys.find(config, setting.key()));
+  }
+}

@@ -1,0 +1,156 @@
+package org.estafette.training.config;
+
+import com.typesafe.config.Config;
+import java.util.List;
+import java.util.Objects;
+import org.estafette.algorithm.method.StrategyKind;
+
+/**
+ * What a {@link Rule} sees: the settings that were given, those chosen so far, the defaults for the
+ * rest, and the facts. Keys are without {@code estafette.}.
+ */
+final class Draft {
+  private final Request request;
+  private Settings settings;
+  private Config values;
+
+  Draft(Request request, Settings given) {
+    this.request = request;
+    this.settings = given;
+    this.values = ShortForms.expand(given.tree(), "s").withFallback(Reference.CONFIG);
+  }
+
+  /** Applies the rules in their order, and returns the given settings with what was chosen. */
+  static Settings apply(List<Rule> rules, Request request, Settings given) {
+    Draft run = new Draft(request, given);
+    for (Rule rule : rules) {
+      if (rule.applies().test(run)) {
+        run.choose(rule.key(), rule.value().apply(run), rule.reasonIn(run));
+      }
+    }
+    return run.settings;
+  }
+
+  private void choose(String key, Object value, Reason reason) {
+    settings = settings.withChosen(key, value, reason);
+    values = values.withValue(Settings.ROOT + key, settings.get(key).value());
+  }
+
+  Request request() {
+    return request;
+  }
+
+  boolean isNew() {
+    return request.isNew();
+  }
+
+  boolean has(Preset preset) {
+    return request.presets().contains(preset);
+  }
+
+  boolean hasModel() {
+    return request.known().model() != null;
+  }
+
+  Known.Model model() {
+    return Objects.requireNonNull(request.known().model());
+  }
+
+  boolean hasData() {
+    return request.known().data() != null;
+  }
+
+  Known.Data data() {
+    return Objects.requireNonNull(request.known().data());
+  }
+
+  boolean hasMachine() {
+    return request.known().machine() != null;
+  }
+
+  Known.Machine machine() {
+    return Objects.requireNonNull(request.known().machine());
+  }
+
+  /** The source of the key's present value. */
+  Source source(String key) {
+    return settings.has(key) ? settings.get(key).source() : Source.DEFAULT;
+  }
+
+  /** Whether neither the user nor an earlier rule has set the key. */
+  boolean isOpen(String key) {
+    return !settings.has(key);
+  }
+
+  /**
+   * Whether the command line sets the key, also in the form {@code outer.options.momentum}. Only
+   * such keys steer tuning: files were written for releases in which a key merely replaced the
+   * choice for that key.
+   */
+  boolean onCommandLine(String key) {
+    return source(key).isTyped() || source(asOption(key)).isTyped();
+  }
+
+  /** The other spelling of a method's option, which wins. */
+  static String asOption(String key) {
+    return key.replaceFirst("\\.([^.]+)$", ".options.$1");
+  }
+
+  /** Whether the user's file sets the key, or the run has begun with another value than usual. */
+  boolean inFile(String key) {
+    return (source(key) == Source.FILE || source(key) == Source.BEGUN_RUN) && !onCommandLine(key);
+  }
+
+  /** Whether the key is typed for a new run, whose methods can still be chosen to use it. */
+  boolean asksFor(String key) {
+    return isNew() && onCommandLine(key);
+  }
+
+  /**
+   * Whether {@code --set} gives the key to a run that does not ask for tuning by name. Such a run
+   * was not tuned in earlier releases, so its number was meant for the default method.
+   */
+  boolean meantForDefault(String key) {
+    return asksFor(key) && source(key) != Source.OPTION && is("tuning", "auto");
+  }
+
+  boolean is(String key, String value) {
+    return values.hasPath(Settings.ROOT + key) && text(key).equals(value);
+  }
+
+  boolean hasDefault(String key) {
+    return is(key, String.valueOf(Reference.CONFIG.getAnyRef(Settings.ROOT + key)));
+  }
+
+  String text(String key) {
+    return String.valueOf(values.getAnyRef(Settings.ROOT + key));
+  }
+
+  /** Reads values with their checks and messages. */
+  SectionReader values() {
+    return new SectionReader(values.getConfig("estafette"));
+  }
+
+  int workers() {
+    return values().get(WorkersSection.COUNT);
+  }
+
+  boolean hasStrategy(String name) {
+    return values().text("strategy").equalsIgnoreCase(name);
+  }
+
+  boolean hasServer() {
+    return !hasStrategy("relay") && !hasStrategy("gossip");
+  }
+
+  /** The method of that kind, with its own defaults for the options that are open. */
+  MethodChoice method(MethodKind<?> kind, StrategyKind strategy) {
+    Config all = values;
+    for (var option : Reference.defaults(values).entrySet()) {
+      if (isOpen(option.getKey().substring(Settings.ROOT.length()))) {
+        all = all.withValue(option.getKey(), option.getValue());
+      }
+    }
+    return kind.choose(new SectionReader(all.getConfig("estafette")), strategy);
+  }
+}

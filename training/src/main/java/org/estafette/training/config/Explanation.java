@@ -1,0 +1,118 @@
+package org.estafette.training.config;
+
+import com.typesafe.config.ConfigOrigin;
+import com.typesafe.config.ConfigRenderOptions;
+import com.typesafe.config.ConfigValue;
+import com.typesafe.config.ConfigValueFactory;
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.estafette.actor.config.ConfigException;
+
+/** Tells users what the value of a key is, where it came from and why. */
+public final class Explanation {
+  private Explanation() {}
+
+  /**
+   * Refuses a name that is neither a key nor a section.
+   *
+   * @param option with which the user has asked, for the message
+   */
+  public static void check(String option, String name) {
+    String key = ConfigReader.currentName(name);
+    if (!key.matches("[\\w-]+(\\.[\\w-]+)*")) {
+      throw new ConfigException(
+          option + " " + name + " (expected a key or a section, such as inner.rate)");
+    }
+    if (!Reference.CONFIG.hasPath(Settings.ROOT + key)) {
+      UnknownKeyCheck.check(Settings.NONE.withOption(option, key, "").tree());
+    }
+  }
+
+  /** The keys that a name stands for: itself, or those of its section. */
+  public static List<String> keys(RunConfig config, String name) {
+    return Settings.of(config.source(), Source.FILE)
+        .in(ConfigReader.currentName(name))
+        .map(Setting::key)
+        .toList();
+  }
+
+  /** The value, its source and reason, what it has replaced, and what the key means. */
+  public static List<String> of(RunConfig config, String key) {
+    Setting setting = config.settings().get(key);
+    List<String> lines = new ArrayList<>();
+    lines.add(key + " = " + shown(key, setting.value()));
+    lines.add("  from      " + source(setting));
+    reason(setting).ifPresent(why -> lines.add("  why       " + why));
+    setting
+        .history()
+        .skip(1)
+        .forEach(s ->
+            lines.add(
+                "  replaces  "
+                    + shown(key, s.value())
+                    + " from "
+                    + source(s)
+                    + reason(s).map(why -> ": " + why).orElse("")));
+    config
+        .settings()
+        .in(Draft.asOption(key))
+        .filter(s -> !s.key().equals(key))
+        .forEach(s ->
+            lines.add(
+                "  yields to " + s.key() + " = " + shown(key, s.value()) + " from " + source(s)));
+    String path = Settings.ROOT + key;
+    if (Reference.CONFIG.hasPath(path)) {
+      if (!config.hasDefault(key)) {
+        lines.add(
+            "  default   " + shown(key, Reference.allDefaults(config.source()).getValue(path)));
+      }
+      List<String> comments = Reference.CONFIG.getValue(path).origin().comments();
+      if (!comments.isEmpty()) {
+        lines.add(
+            "  meaning   " + comments.stream().map(String::strip).collect(Collectors.joining(" ")));
+      }
+    }
+    return lines;
+  }
+
+  private static String source(Setting setting) {
+    ConfigOrigin origin = setting.value().origin();
+    return switch (setting.source()) {
+      case DEFAULT -> "the defaults";
+      case RULE -> setting.isTuned() ? "a rule of tuning" : "a rule";
+      case FILE -> "the file (" + origin.description() + ")";
+      case SET, OPTION -> "the command line (" + origin.description() + ")";
+      case BEGUN_RUN -> "the begun run (" + origin.description() + ")";
+      case COORDINATOR -> "the coordinator";
+    };
+  }
+
+  private static Optional<String> reason(Setting setting) {
+    Optional<String> reason = Optional.ofNullable(setting.reason()).map(Reason::text);
+    return switch (setting.source()) {
+      case RULE, COORDINATOR -> reason;
+      case BEGUN_RUN -> ConfigWriter.recordedReason(setting).or(() -> reason);
+      case DEFAULT, FILE, SET, OPTION -> Optional.empty();
+    };
+  }
+
+  private static String shown(String key, ConfigValue given) {
+    ConfigValue value =
+        given.atKey("value").isResolved()
+            ? RedactedConfig.of(key, given)
+            : ConfigValueFactory.fromAnyRef("a reference");
+    return value.unwrapped() instanceof Double number
+        ? number(number)
+        : value.render(ConfigRenderOptions.concise().setJson(false));
+  }
+
+  /** 0.0002, where Java would write 2.0E-4. */
+  static String number(double value) {
+    return Math.abs(value) < 10
+        ? BigDecimal.valueOf(value).stripTrailingZeros().toString()
+        : String.valueOf(value);
+  }
+}

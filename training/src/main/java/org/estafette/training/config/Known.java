@@ -1,0 +1,55 @@
+package org.estafette.training.config;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The facts that rules may use. Each is null until somebody has looked, and the rules that need it
+ * do not apply until then.
+ */
+public record Known(@Nullable Model model, @Nullable Data data, @Nullable Machine machine) {
+  static final Known NOTHING = new Known(null, null, null);
+
+  /**
+   * The stored model that a fine-tune starts from.
+   *
+   * @param positions the longest context that it was made for
+   * @param builtIn whether the built-in engine knows its family
+   * @param adapterRank 0 unless the model is an adapter
+   * @param baseFormat the format of the base that the adapter was trained on; null if not recorded
+   */
+  public record Model(
+      int width, int positions, boolean builtIn, int adapterRank, @Nullable String baseFormat) {}
+
+  /**
+   * The training data of a new run.
+   *
+   * @param examples whether it consists of chats or preferences
+   * @param rows of a table, at all sites together; 0 for other data
+   */
+  public record Data(boolean examples, boolean preferences, long rows) {}
+
+  /**
+   * The machine that starts a run.
+   *
+   * @param workers how many suit it
+   * @param reason for that number; empty if the machine has no say in it
+   * @param layout where its workers run
+   * @param sharing whether its only worker will share the model with others
+   */
+  public record Machine(int workers, String reason, Layout layout, Sharing sharing) {}
+
+  /** Where the workers of a machine run. */
+  public enum Layout {
+    THREADS,
+    PROCESSES,
+    OTHER_NODES
+  }
+
+  /** Whether a run may save the cost of exchanging a large model. */
+  public enum Sharing {
+    /** There may be several workers, or the exchange is not ours to choose. */
+    SHARED,
+    ALONE_UNTIL_JOINED,
+    ALONE
+  }
+}

@@ -1,0 +1,220 @@
+package org.estafette.training.config;
+
+import com.typesafe.config.Config;
+import java.util.List;
+import java.util.function.Consumer;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.algorithm.method.Option;
+import org.estafette.algorithm.method.Scope;
+import org.estafette.format.chat.VisibleText;
+import org.estafette.format.data.DataFiles;
+import org.estafette.notice.Notice;
+
+/**
+ * Applies the {@linkplain Scope scopes} of the keys on a node that joins a run. A setting that the
+ * node may not make is left out with a caution, and not refused: earlier releases took any, and
+ * many did no harm.
+ */
+public final class NodeSettings {
+  private static final String ROOT = "estafette.";
+  private static final String BATCH = "model.batch";
+  private static final String ACCUMULATE = "model.accumulate";
+  private static final String DATA = ROOT + "data.path";
+  private static final String VALIDATION = ROOT + "data.validation";
+
+  private static final String OF_RUN = "only the coordinator sets it";
+  private static final String OF_DATA = "a node sets it only for data of its own";
+
+  private NodeSettings() {}
+
+  /**
+   * The configuration of a node that joins.
+   *
+   * @param sent by the coordinator
+   * @param cautions called for each of the node's settings that is not used as it was given
+   * @throws ConfigException if the node asks for other privacy than the run has
+   */
+  public static RunConfig resolve(Settings sent, Settings given, Consumer<Notice> cautions) {
+    Settings own = Resolver.checked(given);
+    Config methods = own.over(sent).tree();
+    Settings run = withoutMachine(underOwnNames(sent, methods));
+    return Request.of(allowed(withDefaults(run), underOwnNames(own, methods), cautions))
+        .withBegun(run)
+        .resolve();
+  }
+
+  private static Settings allowed(Config run, Settings given, Consumer<Notice> cautions) {
+    Settings own = given.withValues(ShortForms.expand(given.tree(), "s"));
+    boolean ownData = own.tree().hasPath(DATA) || namesClass(own.tree().withFallback(run));
+    for (Setting setting : own.all().filter(s -> s.value().unwrapped() != null).toList()) {
+      Scope scope = scope(ROOT + setting.key(), own.tree(), run);
+      if (scope == Scope.RUN || (scope == Scope.OWN_DATA && !ownData)) {
+        own = own.without(setting.key());
+        report(setting, run, scope == Scope.RUN ? OF_RUN : OF_DATA, cautions);
+      }
+    }
+    SectionReader v = new SectionReader(run.getConfig("estafette"));
+    int step = Math.multiplyExact(v.get(ModelSection.BATCH), v.get(ModelSection.ACCUMULATE));
+    return withRunsStep(step, own, cautions);
+  }
+
+  /** For a node whose data has turned out to be the run's: it must be read as the run reads it. */
+  public static RunConfig withRunsData(RunConfig node, Settings sent, Consumer<Notice> cautions) {
+    Config run = withDefaults(sent);
+    Settings all = node.settings();
+    for (Setting setting : all.all().filter(s -> s.source() != Source.COORDINATOR).toList()) {
+      String path = ROOT + setting.key();
+      if (scope(path, node.source(), run) != Scope.OWN_DATA) {
+        continue;
+      }
+      if (path.equals(VALIDATION) && !isShare(run)) {
+        // The run's value is a path on the coordinator's disk, and its file was not fetched.
+        throw new ConfigException(
+            "this node sets data.validation = "
+                + setting.value().unwrapped()
+                + " for the run's data (expected the run's validation file); leave that out");
+      }
+      all =
+          all.without(setting.key()).over(Settings.of(run.withOnlyPath(path), Source.COORDINATOR));
+      if (node.typed(setting.key())) {
+        report(setting, run, OF_DATA + ", and this is the run's", cautions);
+      }
+    }
+    return RunConfig.read(all, node.notes());
+  }
+
+  /** The run is not read as a whole, as the node's settings may replace a method that it lacks. */
+  private static Config withDefaults(Settings run) {
+    return run.tree().withFallback(Reference.allDefaults(run.tree()));
+  }
+
+  /** Without the keys that concern one machine alone. */
+  static Settings withoutMachine(Settings all) {
+    return all.filter(setting -> Reference.scope(setting.key()) != Scope.MACHINE);
+  }
+
+  /**
+   * A built-in method also takes its options from the section for users' classes, as in {@code
+   * data.options.cache}. This moves those that have a scope of their own to their keys, so that the
+   * other spelling cannot evade it.
+   *
+   * @param methods says which methods are chosen
+   */
+  static Settings underOwnNames(Settings given, Config methods) {
+    Settings all = given;
+    for (MethodKind<?> kind : MethodKind.ALL) {
+      for (Option<?> option : optionsOfChosen(kind, methods)) {
+        if (option.scope().isPresent()) {
+          String last = option.name().substring(option.name().lastIndexOf('.') + 1);
+          all = moved(all, kind.ownSection() + "." + last, kind.section() + "." + option.name());
+        }
+      }
+    }
+    return namesClass(methods) ? all : moved(all, "data.options.path", "data.path");
+  }
+
+  private static Settings moved(Settings all, String from, String to) {
+    Settings rest = all;
+    for (Setting setting : all.in(from).toList()) {
+      rest =
+          rest.without(from)
+              .with(setting.with(to + setting.key().substring(from.length()), setting.value()));
+    }
+    return rest;
+  }
+
+  private static List<Option<?>> optionsOfChosen(MethodKind<?> kind, Config config) {
+    return kind.methods()
+        .find(Reference.chosen(kind, config))
+        .map(method -> method.methodInfo().options())
+        .orElse(List.of());
+  }
+
+  /** Whether a class of the user's reads the data, which may be each node's own. */
+  private static boolean namesClass(Config config) {
+    return MethodKind.DATA.methods().find(Reference.chosen(MethodKind.DATA, config)).isEmpty();
+  }
+
+  private static Scope scope(String path) {
+    return Reference.scope(path.substring(ROOT.length()));
+  }
+
+  /** The scope of a setting, where that depends on the values. */
+  private static Scope scope(String path, Config own, Config run) {
+    if (path.equals(VALIDATION) && (isShare(own) || isShare(run))) {
+      return Scope.OWN_DATA; // What is held out is not trained on.
+    }
+    for (MethodKind<?> kind : MethodKind.ALL) {
+      if (scope(path) == Scope.ADJUSTABLE
+          && (path.equals(ROOT + kind.key()) || path.startsWith(ROOT + kind.ownSection() + "."))
+          && (choosesSamples(kind, run) || choosesSamples(kind, own.withFallback(run)))) {
+        return Scope.RUN;
+      }
+    }
+    return scope(path);
+  }
+
+  /** A method shows that by an option that is the run's, such as the batches of one step. */
+  private static boolean choosesSamples(MethodKind<?> kind, Config config) {
+    return optionsOfChosen(kind, config).stream()
+        .anyMatch(option -> option.scope().orElse(null) == Scope.RUN);
+  }
+
+  private static boolean isShare(Config config) {
+    return DataFiles.isShare(String.valueOf(config.getAnyRef(VALIDATION)));
+  }
+
+  private static void report(Setting given, Config run, String why, Consumer<Notice> cautions) {
+    String key = given.key();
+    String path = ROOT + key;
+    String theirs = run.hasPath(path) ? String.valueOf(run.getAnyRef(path)) : "none";
+    String own = String.valueOf(given.value().unwrapped());
+    if (own.equals(theirs)) {
+      return;
+    }
+    String shown = theirs.isEmpty() ? "none" : VisibleText.of(theirs);
+    if (key.startsWith("privacy.")) {
+      // To go on would send what its owner may believe to be protected.
+      throw new ConfigException(
+          "this node sets "
+              + key
+              + " = "
+              + own
+              + " (expected "
+              + shown
+              + ", as in the run): "
+              + why
+              + ", so leave it out or have the run started with it");
+    }
+    cautions.accept(
+        Notice.caution(key + " = " + own + " is not used: " + why + "; the run has " + shown));
+  }
+
+  /** Batch and accumulation may change only so that a step keeps its samples. */
+  private static Settings withRunsStep(int step, Settings own, Consumer<Notice> cautions) {
+    if (!own.has(BATCH) && !own.has(ACCUMULATE)) {
+      return own;
+    }
+    SectionReader v =
+        new SectionReader(own.tree().withFallback(Reference.CONFIG).getConfig("estafette"));
+    int accumulate = v.get(ModelSection.ACCUMULATE);
+    int wanted = own.has(BATCH) ? v.get(ModelSection.BATCH) : step / accumulate;
+    int batch = Math.clamp(wanted, 1, step);
+    while (step % batch != 0) {
+      batch--;
+    }
+    if (batch != wanted || (own.has(ACCUMULATE) && accumulate != step / batch)) {
+      cautions.accept(
+          Notice.caution(
+              "a step of this run has "
+                  + step
+                  + " samples on every node, so this one uses"
+                  + " model.batch = "
+                  + batch
+                  + " and model.accumulate = "
+                  + step / batch));
+    }
+    String why = "a step has the same samples on every node";
+    return own.withDerived(BATCH, batch, why).withDerived(ACCUMULATE, step / batch, why);
+  }
+}

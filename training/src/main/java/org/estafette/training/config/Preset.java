@@ -1,0 +1,17 @@
+package org.estafette.training.config;
+
+/** A group of defaults that a {@link Request} asks for. */
+public enum Preset {
+  /**
+   * The defaults of the commands that train: for tables, for the length of a fine-tune, and for the
+   * workers that suit the machine. Programs written for earlier releases do not ask for them, and
+   * so keep their results.
+   */
+  COMMAND_LINE,
+
+  /** The defaults of {@code --lora}. */
+  ADAPTERS,
+
+  /** The model and the data come from the user's training script. */
+  SCRIPT
+}

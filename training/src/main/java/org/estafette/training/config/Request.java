@@ -1,0 +1,112 @@
+package org.estafette.training.config;
+
+import java.nio.file.Path;
+import java.util.EnumSet;
+import java.util.Objects;
+import java.util.Set;
+import org.estafette.actor.config.ConfigException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * All that decides a run's settings: what the user gave, and what is known so far. Whoever learns
+ * more makes a new request and {@linkplain #resolve resolves} it, which reads no file.
+ *
+ * @param given by the command line or the program
+ * @param file the user's configuration file; null if there is none
+ * @param begun the settings of the run that is resumed or joined; null for a new run
+ * @param found in the model's files and in the data; overrides all else
+ */
+public record Request(
+    Settings given,
+    @Nullable Settings file,
+    @Nullable Settings begun,
+    Set<Preset> presets,
+    Known known,
+    Settings found) {
+
+  /** A new run without a file. */
+  public static Request of(Settings given) {
+    return new Request(given, null, null, Set.of(), Known.NOTHING, Settings.NONE);
+  }
+
+  /**
+   * A new run.
+   *
+   * @param file HOCON with an {@code estafette} section; null for none
+   */
+  public static Request of(@Nullable Path file, Settings given) {
+    return file == null ? of(given) : of(given).withFile(ConfigReader.file(file));
+  }
+
+  Request withFile(Settings other) {
+    return new Request(given, other, begun, presets, known, found);
+  }
+
+  /**
+   * The same settings over those of a run's config.conf, which an earlier release may have written.
+   */
+  public Request resuming(Path recorded) {
+    return withBegun(ConfigReader.begun(recorded));
+  }
+
+  Request withBegun(Settings run) {
+    return new Request(given, file, run, presets, known, found);
+  }
+
+  /** With other settings in place of {@link #given}. */
+  public Request withGiven(Settings other) {
+    return new Request(other, file, begun, presets, known, found);
+  }
+
+  /** Adds to what was {@link #found}. */
+  public Request withFound(Settings more) {
+    return new Request(given, file, begun, presets, known, more.over(found));
+  }
+
+  public Request with(Preset preset) {
+    Set<Preset> all = EnumSet.of(preset);
+    all.addAll(presets);
+    return withPresets(all);
+  }
+
+  Request withPresets(Set<Preset> others) {
+    return new Request(given, file, begun, Set.copyOf(others), known, found);
+  }
+
+  public Request knowing(Known.Model model) {
+    return withKnown(new Known(model, known.data(), known.machine()));
+  }
+
+  public Request knowing(Known.Data data) {
+    return withKnown(new Known(known.model(), data, known.machine()));
+  }
+
+  public Request knowing(Known.Machine machine) {
+    return withKnown(new Known(known.model(), known.data(), machine));
+  }
+
+  private Request withKnown(Known other) {
+    return new Request(given, file, begun, presets, other, found);
+  }
+
+  public boolean isNew() {
+    return begun == null;
+  }
+
+  /**
+   * The configuration that the begun run has had so far. Ask only where it is needed: it may have a
+   * value that this release refuses, and that the request replaces.
+   */
+  public RunConfig asBegun() {
+    return of(Settings.NONE).withBegun(Objects.requireNonNull(begun)).resolve();
+  }
+
+  /**
+   * Applies the rules.
+   *
+   * @throws ConfigException if a key is unknown or a value is out of range
+   */
+  public RunConfig resolve() {
+    return Resolver.resolve(this);
+  }
+}

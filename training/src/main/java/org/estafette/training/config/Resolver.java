@@ -1,0 +1,103 @@
+package org.estafette.training.config;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigValue;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.estafette.actor.config.ConfigException;
+
+/**
+ * Makes the settings of a run from a {@link Request}. What was found in files overrides the command
+ * line, which overrides the user's file, which overrides the begun run. Rules fill what is left
+ * open, and defaults the rest.
+ */
+final class Resolver {
+  /** All rules. The first that applies to an open key fills it, and later rules see its value. */
+  private static final List<Rule> RULES =
+      Stream.of(
+              MachineRules.ALL,
+              FineTuneRules.ALL,
+              RateRules.DEFAULTS,
+              TableRules.ALL,
+              ScriptRules.ALL,
+              TuningRules.AUTOMATIC_ROUNDS,
+              Rule.when(run -> run.isNew() && Tuning.isOn(run), TuningRules.ALL),
+              Rule.when(run -> run.isNew() && !Tuning.isOn(run), TuningRules.WITHOUT_TUNING),
+              BatchRules.ALL,
+              Tuning.STATE)
+          .flatMap(List::stream)
+          .toList();
+
+  private Resolver() {}
+
+  static RunConfig resolve(Request request) {
+    Settings all = Tuning.recognise(withDefaults(chosen(request)));
+    List<String> notes = new ArrayList<>(RenamedKeys.ALL.hints(all.tree()));
+    Tuning.offer(request, all).ifPresent(notes::add);
+    ChangedRun.keptDespiteFile(request, all).ifPresent(notes::add);
+    return RunConfig.read(all, List.copyOf(notes));
+  }
+
+  /** The settings before the defaults are added and the values are checked. */
+  static Settings chosen(Request request) {
+    return Draft.apply(RULES, request, given(request));
+  }
+
+  /** Replaces some values of a configuration, and chooses nothing anew. */
+  static RunConfig amend(RunConfig config, Settings changes) {
+    Settings all = checked(changes).over(config.settings());
+    return RunConfig.read(
+        withDefaults(Draft.apply(TuningRules.AUTOMATIC_ROUNDS, Request.of(changes), all)),
+        config.notes());
+  }
+
+  private static Settings given(Request request) {
+    Settings own = request.found().over(request.given());
+    Settings file = request.file();
+    Settings begun = request.begun();
+    Settings all;
+    if (begun == null) {
+      all = checked(file == null ? own : own.over(file));
+    } else if (file == null) {
+      all = ChangedRun.of(begun, checked(own));
+    } else {
+      all =
+          ChangedRun.withFile(
+              begun,
+              checked(own.over(file.filter(s -> !FormerDefaults.has(Settings.ROOT + s.key())))));
+    }
+    return NodeSettings.underOwnNames(all, all.tree());
+  }
+
+  /** Refuses unknown keys, and resolves references to other keys and to the defaults. */
+  static Settings checked(Settings own) {
+    UnknownKeyCheck.check(own.tree());
+    if (own.tree().isResolved()) {
+      return own;
+    }
+    Config all;
+    try {
+      all = own.tree().withFallback(Reference.CONFIG).resolve();
+    } catch (com.typesafe.config.ConfigException e) {
+      throw new ConfigException("the configuration is not valid HOCON: " + e.getMessage());
+    }
+    for (Map.Entry<String, ConfigValue> e : Reference.CONFIG.entrySet()) {
+      ConfigValue value = all.hasPath(e.getKey()) ? all.getValue(e.getKey()) : null;
+      if (value != null
+          && value.equals(e.getValue())
+          && value.origin().equals(e.getValue().origin())) {
+        all = all.withoutPath(e.getKey());
+      }
+    }
+    return own.withValues(all);
+  }
+
+  static Settings withDefaults(Settings chosen) {
+    // A rule may have chosen another method, whose options have other names.
+    Settings own = NodeSettings.underOwnNames(chosen, chosen.tree());
+    return own.withValues(
+        ShortForms.expand(own.tree(), "s").withFallback(Reference.allDefaults(own.tree())));
+  }
+}

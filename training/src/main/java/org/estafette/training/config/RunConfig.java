@@ -1,0 +1,311 @@
+package org.estafette.training.config;
+
+import com.typesafe.config.Config;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.algorithm.guard.GuardPlan;
+import org.estafette.algorithm.method.Option;
+import org.estafette.algorithm.method.Range;
+import org.estafette.algorithm.method.Scope;
+import org.estafette.algorithm.method.StrategyKind;
+import org.estafette.topology.advice.GraphRequirements;
+
+/**
+ * A run's configuration, checked. The record of each section declares its keys, with their meaning,
+ * default and range; the keys outside of these sections are declared here.
+ *
+ * @param settings the same values by key, with their sources
+ * @param notes what a user should know about how the settings were read, a sentence each
+ */
+public record RunConfig(
+    String name,
+    long seed,
+    StrategyKind strategyKind,
+    OwnStrategy ownStrategy,
+    long tokens,
+    Epochs epochs,
+    Processors device,
+    WorkersSection workers,
+    LocalStepsSection localSteps,
+    ExchangeSection exchange,
+    TopologySection topology,
+    PeersSection peers,
+    ServerSections server,
+    ShardsSection shards,
+    InnerSection inner,
+    LossSection loss,
+    ScheduleSection schedule,
+    ModelSection model,
+    FeatureSections features,
+    DataSection data,
+    MailboxSection mailbox,
+    OutputSections output,
+    NetworkSections network,
+    FaultsSection faults,
+    SimulationSection simulation,
+    Settings settings,
+    List<String> notes) {
+  private static final Option<String> NAME =
+      Option.text("name", "run", "Part of the run folder's name.")
+          .where("letters, digits, - and _", name -> name.matches("[A-Za-z0-9_-]+"));
+  private static final Option<Long> SEED =
+      Option.longInteger("seed", 1, Range.ANY, "Seeds all randomness; any integer.");
+  static final Option<String> STRATEGY =
+      Option.text(
+          "strategy",
+          "async",
+          "With a server: \"async\" (pushes are applied as they arrive) or \"sync\" (in rounds)."
+              + " Without: \"relay\" (sums of models travel along a tree) or \"gossip\" (averages"
+              + " with neighbours).");
+  private static final String STRATEGY_OPTIONS = "strategy-options";
+  static final Option<Long> TOKENS =
+      Option.longInteger(
+          "tokens",
+          2_000_000,
+          Range.atLeast(1),
+          "Length of the run, all workers together, in tokens of text or rows of features.");
+  private static final Option<String> FOLDER =
+      Option.text("run.folder", "runs", "Where run folders are created.").in(Scope.MACHINE);
+  private static final Option<Boolean> TENSORBOARD =
+      Option.flag("run.tensorboard", false, "Also write event files for TensorBoard.")
+          .in(Scope.MACHINE);
+
+  /** All keys but the options of methods. */
+  static final Keys KEYS =
+      new Keys()
+          .add(NAME, SEED, STRATEGY)
+          .section(STRATEGY_OPTIONS, "For a strategy of your own.")
+          .add(Tuning.MODE, TOKENS, Epochs.KEY)
+          .include(Processors.KEYS)
+          .include(WorkersSection.KEYS)
+          .include(LocalStepsSection.KEYS)
+          .include(ExchangeSection.KEYS)
+          .include(TopologySection.KEYS)
+          .include(PeersSection.KEYS)
+          .include(OuterSection.KEYS)
+          .section("guard", "What the server refuses, explained in docs/faults.md.")
+          .add(GuardPlan.OPTIONS)
+          .include(PrivacySection.KEYS)
+          .include(StalenessSection.KEYS)
+          .include(GraceSection.KEYS)
+          .include(ShardsSection.KEYS)
+          .include(InnerSection.KEYS)
+          .include(LossSection.KEYS)
+          .include(ScheduleSection.KEYS)
+          .include(ModelSection.KEYS)
+          .include(StagesSection.KEYS)
+          .include(PathsSection.KEYS)
+          .include(CoreSection.KEYS)
+          .include(RegionsSection.KEYS)
+          .include(DataSection.KEYS)
+          .include(FilesSection.KEYS)
+          .include(MailboxSection.KEYS)
+          .include(EvaluationSection.KEYS)
+          .include(CheckpointSection.KEYS)
+          .add(FOLDER, TENSORBOARD)
+          .include(ChannelSection.KEYS)
+          .include(ClusterSection.KEYS)
+          .include(GatewaySection.KEYS)
+          .include(ManagementSection.KEYS)
+          .include(SecuritySection.KEYS)
+          .include(FaultsSection.KEYS)
+          .include(HistorySection.KEYS)
+          .include(SimulationSection.KEYS);
+
+  /**
+   * Reads a configuration that has a value for every key.
+   *
+   * @throws ConfigException if a value is not allowed
+   */
+  static RunConfig read(Settings all, List<String> notes) {
+    SectionReader v = new SectionReader(all.tree().getConfig("estafette"));
+    String named = v.get(STRATEGY);
+    StrategyKind strategy = readStrategy(v);
+    WorkersSection workers = WorkersSection.read(v);
+    OuterSection outer = OuterSection.read(v, strategy, workers.count());
+    LocalStepsSection localSteps = LocalStepsSection.read(v, strategy);
+    ExchangeSection exchange = ExchangeSection.read(v, strategy);
+    ClusterSection cluster = ClusterSection.read(v);
+    PathsSection paths = PathsSection.read(v);
+    RegionsSection regions = RegionsSection.read(v, workers.count());
+    return new RunConfig(
+        v.get(NAME),
+        v.get(SEED),
+        strategy,
+        new OwnStrategy(named.contains(".") ? named : "", v.map(STRATEGY_OPTIONS)),
+        v.get(TOKENS),
+        Epochs.read(v),
+        Processors.read(v),
+        workers,
+        localSteps,
+        exchange,
+        TopologySection.read(v, strategy),
+        PeersSection.read(v, strategy),
+        new ServerSections(
+            outer,
+            GuardPlan.read(v),
+            StalenessSection.read(v, strategy),
+            GraceSection.read(v, workers.count(), exchange.overlap())),
+        ShardsSection.read(v, strategy, Math.max(workers.count(), regions.names().size()), paths),
+        InnerSection.read(v, strategy),
+        LossSection.read(v, strategy),
+        ScheduleSection.read(v, strategy),
+        ModelSection.read(v, strategy),
+        new FeatureSections(
+            StagesSection.read(v, strategy),
+            paths,
+            CoreSection.read(v, workers.count()),
+            regions,
+            PrivacySection.read(v)),
+        DataSection.read(v, strategy),
+        MailboxSection.read(v),
+        new OutputSections(
+            EvaluationSection.read(v),
+            CheckpointSection.read(v),
+            HistorySection.read(v),
+            v.get(FOLDER),
+            v.get(TENSORBOARD)),
+        new NetworkSections(
+            ChannelSection.read(v, cluster),
+            cluster,
+            GatewaySection.read(v),
+            ManagementSection.read(v),
+            SecuritySection.read(v),
+            FilesSection.read(v)),
+        FaultsSection.read(v),
+        SimulationSection.read(v, workers.count()),
+        all,
+        notes);
+  }
+
+  /** A name with a dot is a class. Whether it can be used is checked when it is instantiated. */
+  static StrategyKind readStrategy(SectionReader v) {
+    return v.get(STRATEGY).contains(".")
+        ? StrategyKind.ASYNC
+        : v.get(Option.choice(STRATEGY.name(), StrategyKind.ASYNC, ""));
+  }
+
+  /** The sections {@code estafette} and {@code akka}. */
+  public Config source() {
+    return settings.tree();
+  }
+
+  /**
+   * Replaces some values after the rules have been applied, and chooses nothing anew.
+   *
+   * @throws ConfigException if a value is out of range
+   */
+  public RunConfig with(Settings changes) {
+    return changes.isEmpty() ? this : Resolver.amend(this, changes);
+  }
+
+  /** The same for one value that follows from the model, the data or the machine. */
+  public RunConfig withDerived(String key, Object value, String reason) {
+    return with(Settings.NONE.withDerived(key, value, reason));
+  }
+
+  /**
+   * A user's own strategy; {@code strategyKind} is {@code ASYNC} then.
+   *
+   * @param className empty if {@code estafette.strategy} names a built-in strategy
+   * @param options {@code estafette.strategy-options}
+   */
+  public record OwnStrategy(String className, Map<String, String> options) {
+    /** Whether the user has named a class. */
+    public boolean named() {
+      return !className.isEmpty();
+    }
+  }
+
+  /** Whether a server waits for the pushes of a whole round. */
+  public boolean synchronous() {
+    return strategyKind == StrategyKind.SYNC;
+  }
+
+  /** Whether workers exchange with their neighbours instead of a server. */
+  public boolean withoutServer() {
+    return strategyKind == StrategyKind.RELAY || strategyKind == StrategyKind.GOSSIP;
+  }
+
+  /** Whether tuning chose the training settings that the user left unset. */
+  public boolean tuned() {
+    return source().getString("estafette.tuning").equals("on");
+  }
+
+  /** A short name such as "async delayed-nesterov", for users and summaries. */
+  public String strategy() {
+    return switch (strategyKind) {
+      case SYNC -> "sync " + server.outer().rule().name() + exchange.inWords();
+      case ASYNC ->
+          (ownStrategy.named() ? ownStrategy.className().replaceFirst(".*\\.", "") + " " : "async ")
+              + server.outer().rule().name()
+              + (localSteps.schedule().name().equals("fixed")
+                  ? ""
+                  : " " + localSteps.schedule().name())
+              + exchange.inWords()
+              + (features.regions().enabled()
+                  ? ", regions " + String.join(",", features.regions().names())
+                  : "");
+      case RELAY ->
+          (peers.asynchronous() ? "async " : "")
+              + "relay "
+              + peers.method().name()
+              + ", "
+              + (peers.doubleTrees() ? "double " : "")
+              + topology.kind();
+      case GOSSIP ->
+          (peers.asynchronous() ? "async " : "")
+              + "gossip "
+              + peers.method().name()
+              + ", "
+              + ownGraph().orElse(topology.kind());
+    };
+  }
+
+  /**
+   * The kind of graph that the gossip method defines itself; empty if the configured one is used.
+   */
+  public Optional<String> ownGraph() {
+    return strategyKind == StrategyKind.GOSSIP
+        ? MethodKind.GOSSIP
+            .methods()
+            .find(peers.method().name())
+            .filter(p -> p.graphNeeds() instanceof GraphRequirements.OwnGraph)
+            .map(p -> ((GraphRequirements.OwnGraph) p.graphNeeds()).kind())
+        : Optional.empty();
+  }
+
+  /** Whether the command line or the program has set a key relative to {@code estafette}. */
+  public boolean typed(String key) {
+    return settings.givenBy(key).isTyped();
+  }
+
+  /** Whether the key's value equals the default of the chosen methods, whoever has set it. */
+  public boolean hasDefault(String key) {
+    return settings.get(key).value().equals(RenamedKeys.find(Reference.allDefaults(source()), key));
+  }
+
+  /** The settings of a section, or of one key, that are neither defaults nor tuning's choice. */
+  public Stream<Setting> fixedIn(String section) {
+    return settings.in(section).filter(setting -> !setting.isTuned());
+  }
+
+  /** The {@linkplain #fixedIn fixed} settings whose values differ from the defaults. */
+  public Stream<Setting> changedIn(String section) {
+    return fixedIn(section).filter(setting -> !hasDefault(setting.key()));
+  }
+
+  /** The number at a key relative to {@code estafette}. */
+  public double number(String key) {
+    return source().getDouble("estafette." + key);
+  }
+
+  /** Whether the user has given the cluster an address that other machines may reach. */
+  public boolean listensForNodes() {
+    return Stream.of("cluster.host", "cluster.join")
+        .anyMatch(key -> typed(key) || !hasDefault(key));
+  }
+}

@@ -1,0 +1,25 @@
+package org.estafette.training.config;
+
+import java.util.Optional;
+import org.estafette.algorithm.method.Option;
+import org.estafette.algorithm.method.Range;
+import org.estafette.algorithm.method.StrategyKind;
+import org.estafette.algorithm.path.PathShape;
+
+/** {@code estafette.shards}, with "auto" resolved. */
+public record ShardsSection(MethodChoice choice, int count) {
+  private static final Option<Optional<Integer>> COUNT =
+      Option.integer("shards.count", 1, Range.atLeast(1), "\"auto\": one per worker.").or("auto");
+
+  static final Keys KEYS =
+      new Keys()
+          .method(MethodKind.SHARD_CHOICE, "own", "The shard that a worker trains on.")
+          .add(COUNT);
+
+  static ShardsSection read(
+      SectionReader v, StrategyKind strategy, int workers, PathsSection paths) {
+    return new ShardsSection(
+        MethodKind.SHARD_CHOICE.choose(v, strategy),
+        paths.shape().map(PathShape::paths).orElse(v.get(COUNT).orElse(workers)));
+  }
+}

@@ -1,0 +1,135 @@
+package org.estafette.training.engine;
+
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.estafette.algorithm.codec.PushEncoder;
+import org.estafette.algorithm.train.LocalScorer;
+import org.estafette.algorithm.train.LocalTrainer;
+import org.estafette.memory.Footprint;
+import org.estafette.notice.Notice;
+import org.estafette.training.feed.Feed;
+import org.estafette.training.machine.ProofModel;
+import org.estafette.training.machine.WorkerDevices;
+import org.estafette.training.model.ConfiguredModel;
+import org.estafette.training.model.RunSize;
+import org.estafette.training.plan.RunPlan;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Computes the steps of a node's workers, and the scores of its validations. Servers, workers and
+ * the cluster know no more of an engine than this.
+ */
+public interface Engine extends AutoCloseable {
+  /**
+   * What any engine is made from.
+   *
+   * @param size with which this machine computes
+   * @param streamsBase whether a validation reads the frozen weights from disk each time
+   * @param notices receives lines for the user
+   */
+  record Setup(
+      RunPlan plan,
+      Feed feed,
+      ConfiguredModel model,
+      RunSize size,
+      boolean streamsBase,
+      WorkerDevices devices,
+      Consumer<Notice> notices) {}
+
+  /** Where the vectors of a round lie. */
+  enum Site {
+    /** In the memory of this JVM. */
+    CPU,
+    /** On a GPU of this JVM. */
+    GPU,
+    /** In another process. */
+    PROCESS
+  }
+
+  /**
+   * What an engine holds at its peak.
+   *
+   * @param shared once in each JVM, such as the frozen base
+   * @param streamed takes its place in a JVM that only validates
+   * @param loss what the loss keeps once in each JVM, such as the model that the run began with
+   * @param worker for each worker, apart from its exchange
+   * @param scorer without the parameters that it is given
+   */
+  record Memory(
+      Footprint shared, Footprint streamed, Footprint loss, Footprint worker, Footprint scorer) {}
+
+  /**
+   * A new trainer for one worker.
+   *
+   * @param index of the worker at this node; decides its device or process
+   * @param encoder of the worker; null if its pushes are not encoded
+   */
+  LocalTrainer newTrainer(int index, @Nullable PushEncoder encoder);
+
+  /** The same in virtual time, where the workers take turns on the first device. */
+  default LocalTrainer newSimulatedTrainer(int slot, @Nullable PushEncoder encoder) {
+    return newTrainer(0, encoder);
+  }
+
+  /** The work of that worker's mean step, where a step of the full model has 1. */
+  default double workOf(int slot) {
+    return 1;
+  }
+
+  /** Whether it has a {@linkplain #newScorer scorer}. Otherwise the workers validate in turn. */
+  boolean scores();
+
+  /** A new model for validation and samples, which holds no memory for training. */
+  LocalScorer newScorer();
+
+  /** Whether stored weights can stand in for the parameters when the loss is only measured. */
+  default boolean isMappable() {
+    return false;
+  }
+
+  /** A scorer on stored weights of the run's layout, if it {@link #isMappable}. */
+  default LocalScorer newScorer(MappedModel weights) {
+    throw new UnsupportedOperationException("this engine maps no weights");
+  }
+
+  /** Computed without allocating. */
+  Memory memory();
+
+  /** Where its trainers keep their vectors. */
+  Site site();
+
+  /** Does what takes long and is needed once, so that no worker has to wait for it. */
+  default void prepare() {}
+
+  /**
+   * The speed of its first device on a small model, with the threads of one worker, or NaN. Ask
+   * before {@link #prepare}, and only if workers compute here.
+   */
+  default double tokensPerSecond(ProofModel model) {
+    throw new UnsupportedOperationException("this engine takes no steps itself");
+  }
+
+  /** What it computes on, for users: one line for each fact. */
+  Map<String, String> facts();
+
+  /** The models of the GPUs that so many workers use, such as "NVIDIA GeForce RTX 3060". */
+  default List<String> gpus(int workers) {
+    return List.of();
+  }
+
+  /** Starts no more processes, because the run is ending. */
+  default void stopLaunching() {}
+
+  /** Its trainers and scorers must be closed first. */
+  @Override
+  void close();
+
+  /**
+   * Whether its trainers hand their rounds to the user's own programs. These cannot be restarted
+   * like a trainer of ours, and a worker ends when its program does.
+   */
+  default boolean runsPrograms() {
+    return false;
+  }
+}

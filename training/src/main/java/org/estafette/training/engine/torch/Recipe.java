@@ -1,0 +1,57 @@
+package org.estafette.training.engine.torch;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.estafette.algorithm.model.lora.LoraLayout;
+import org.estafette.algorithm.model.lora.LowRank;
+import org.estafette.algorithm.model.lora.TokenRows;
+import org.estafette.memory.Layout;
+import org.estafette.memory.StoredWeights;
+import org.estafette.memory.TensorSpec;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the engine builds a model from.
+ *
+ * @param config the content of config.json
+ * @param vector the tensors that the node sends as parameters; none if all are frozen
+ */
+record Recipe(
+    Map<String, Object> config, Layout vector, List<LowRank> adapters, List<TokenRows> rows) {
+  Recipe(Map<String, Object> config, Layout vector, List<LowRank> adapters) {
+    this(config, vector, adapters, List.of());
+  }
+
+  static Recipe of(Map<String, Object> config, LoraLayout adapters) {
+    return new Recipe(config, adapters.adapters(), adapters.lowRank(), adapters.rows());
+  }
+
+  /**
+   * @param base null if all weights are trained
+   */
+  Map<String, Object> request(@Nullable StoredWeights base) {
+    List<TensorSpec> tensors = vector.tensors();
+    Set<String> trained = tensors.stream().map(TensorSpec::name).collect(Collectors.toSet());
+    List<TensorSpec> stored = base == null ? List.of() : base.layout().tensors();
+    return Map.of(
+        "op", "build",
+        "config", config,
+        "length", vector.length(),
+        "vector",
+            tensors.stream()
+                .map(t -> Map.of("name", t.name(), "shape", t.shape(), "offset", t.offset()))
+                .toList(),
+        "adapters",
+            adapters.stream()
+                .map(l -> Map.of("matrix", l.matrix(), "A", l.a(), "B", l.b(), "scale", l.scale()))
+                .toList(),
+        "rows",
+            rows.stream()
+                .map(r -> Map.of("matrix", r.matrix(), "name", r.name(), "tokens", r.tokens()))
+                .toList(),
+        "frozen",
+            stored.stream().map(TensorSpec::name).filter(name -> !trained.contains(name)).toList());
+  }
+}

@@ -1,0 +1,202 @@
+package org.estafette.training.engine.torch;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.estafette.algorithm.data.Batch;
+import org.estafette.algorithm.model.Generator;
+import org.estafette.algorithm.model.Score;
+import org.estafette.algorithm.model.TextGenerator;
+import org.estafette.algorithm.train.AdamW;
+import org.estafette.memory.Float32Vector;
+
+/**
+ * One set of parameters in the engine's process, and what can be computed with it. Not thread-safe.
+ */
+final class Replica implements AutoCloseable {
+  /** Passes a request on, as {@link TorchProcess#ask}. */
+  @FunctionalInterface
+  interface Requests {
+    JsonNode ask(Map<String, ?> request, List<MemorySegment> data, MemorySegment into);
+  }
+
+  /**
+   * What the steps of a round have given.
+   *
+   * @param gradientNorm of the last step, before clipping
+   */
+  record Steps(double[] losses, double gradientNorm) {}
+
+  private final int id;
+  private final Requests requests;
+  private final Runnable onClose;
+
+  /** A socket takes only memory outside the heap. */
+  private MemorySegment buffer = MemorySegment.NULL;
+
+  Replica(int id, Requests requests, Runnable onClose) {
+    this.id = id;
+    this.requests = requests;
+    this.onClose = onClose;
+  }
+
+  void put(Float32Vector parameters) {
+    ask("put", Map.of(), parameters.segment(), MemorySegment.NULL);
+  }
+
+  /** Adds a change to the parameters. */
+  void add(Float32Vector change) {
+    ask("add", Map.of(), change.segment(), MemorySegment.NULL);
+  }
+
+  void get(Float32Vector parameters) {
+    ask("get", Map.of(), MemorySegment.NULL, parameters.segment());
+  }
+
+  /** Gives it an optimizer. */
+  void optimize(AdamW adam, double clipNorm) {
+    ask(
+        "optimize",
+        Map.of(
+            "beta1",
+            adam.beta1(),
+            "beta2",
+            adam.beta2(),
+            "epsilon",
+            adam.epsilon(),
+            "decay",
+            adam.weightDecay(),
+            "decaysAll",
+            !adam.decayMatricesOnly(),
+            "clip",
+            clipNorm));
+  }
+
+  void resetOptimizer() {
+    ask("reset", Map.of());
+  }
+
+  void putMoment(int which, Float32Vector moment, long steps) {
+    ask("put", Map.of("moment", which, "steps", steps), moment.segment(), MemorySegment.NULL);
+  }
+
+  /** Reads one of the optimizer's moments, and returns the number of its steps. */
+  long getMoment(int which, Float32Vector moment) {
+    return ask("get", Map.of("moment", which), MemorySegment.NULL, moment.segment())
+        .path("steps")
+        .asLong();
+  }
+
+  /** Queues a step, and returns its loss; NaN if the device is still computing it. */
+  double step(Batch.Tokens batch, double rate) {
+    return number(on("step", batch, Map.of("rate", rate), MemorySegment.NULL).path("loss"));
+  }
+
+  /** Waits for the steps since the last call. If they have diverged, the optimizer is reset. */
+  Steps endRound() {
+    JsonNode answer = ask("end", Map.of());
+    return new Steps(
+        answer.path("losses").valueStream().mapToDouble(Replica::number).toArray(),
+        number(answer.path("norm")));
+  }
+
+  Score score(Batch.Tokens batch) {
+    JsonNode answer = on("score", batch, Map.of(), MemorySegment.NULL);
+    return new Score(number(answer.path("loss")), number(answer.path("accuracy")));
+  }
+
+  /** Writes the gradient, and returns the loss. */
+  double gradient(Batch.Tokens batch, Float32Vector into) {
+    return number(on("gradient", batch, Map.of(), into.segment()).path("loss"));
+  }
+
+  /** Reads a new text with the parameters, which must not change meanwhile. */
+  Generator.Reader reader() {
+    return new Generator.Reader() {
+      private boolean anew = true;
+
+      @Override
+      public void read(int[] text, int from, int count, float[] logits) {
+        long bytes = (long) Integer.BYTES * count;
+        MemorySegment both = buffer(bytes + (long) Float.BYTES * logits.length);
+        MemorySegment.copy(text, from, both, ValueLayout.JAVA_INT, 0, count);
+        ask(
+            "read",
+            Map.of("length", count, "anew", anew, "vocabulary", logits.length),
+            both.asSlice(0, bytes),
+            both.asSlice(bytes));
+        MemorySegment.copy(both, ValueLayout.JAVA_FLOAT, bytes, logits, 0, logits.length);
+        anew = false;
+      }
+
+      @Override
+      public void clear() {
+        anew = true;
+      }
+
+      @Override
+      public void close() {} // The engine drops its keys and values with the next parameters.
+    };
+  }
+
+  /** See {@link TextGenerator#complete}. */
+  List<int[]> complete(List<TextGenerator.Prompt> prompts, Set<Integer> stops, int vocabulary) {
+    int[] all = prompts.stream().flatMapToInt(prompt -> IntStream.of(prompt.tokens())).toArray();
+    MemorySegment tokens = buffer((long) Integer.BYTES * all.length);
+    MemorySegment.copy(all, 0, tokens, ValueLayout.JAVA_INT, 0, all.length);
+    List<Integer> lengths = prompts.stream().map(prompt -> prompt.tokens().length).toList();
+    List<Integer> limits = prompts.stream().map(TextGenerator.Prompt::most).toList();
+    Map<String, ?> fields =
+        Map.of("lengths", lengths, "limits", limits, "stops", stops, "vocabulary", vocabulary);
+    return ask("continue", fields, tokens, MemorySegment.NULL)
+        .path("texts")
+        .valueStream()
+        .map(text -> text.valueStream().mapToInt(JsonNode::asInt).toArray())
+        .toList();
+  }
+
+  private JsonNode on(String op, Batch.Tokens batch, Map<String, ?> more, MemorySegment into) {
+    long bytes = (long) Integer.BYTES * batch.tokens();
+    MemorySegment both = buffer(2 * bytes);
+    MemorySegment.copy(batch.inputs(), 0, both, ValueLayout.JAVA_INT, 0, batch.tokens());
+    MemorySegment.copy(batch.targets(), 0, both, ValueLayout.JAVA_INT, bytes, batch.tokens());
+    Map<String, Object> fields = new HashMap<>(more);
+    fields.put("rows", batch.size());
+    fields.put("length", batch.length());
+    return ask(op, fields, both, into);
+  }
+
+  private MemorySegment buffer(long bytes) {
+    if (buffer.byteSize() < bytes) {
+      buffer = Arena.ofAuto().allocate(bytes, Integer.BYTES);
+    }
+    return buffer.asSlice(0, bytes);
+  }
+
+  private JsonNode ask(String op, Map<String, ?> fields) {
+    return ask(op, fields, MemorySegment.NULL, MemorySegment.NULL);
+  }
+
+  private JsonNode ask(String op, Map<String, ?> fields, MemorySegment data, MemorySegment into) {
+    Map<String, Object> request = new HashMap<>(fields);
+    request.put("op", op);
+    request.put("replica", id);
+    return requests.ask(request, List.of(data), into);
+  }
+
+  /** JSON has no NaN, so the engine sends null for it. */
+  private static double number(JsonNode value) {
+    return value.isNumber() ? value.doubleValue() : Double.NaN;
+  }
+
+  @Override
+  public void close() {
+    onClose.run();
+  }
+}

@@ -1,0 +1,126 @@
+package org.estafette.training.engine.torch;
+
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
+import org.estafette.training.machine.DeviceProof;
+import org.estafette.training.machine.ProofModel;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The devices on which PyTorch computes for a machine. Each has proved itself, and they are
+ * assigned to workers in turn.
+ */
+public final class TorchDevices implements AutoCloseable {
+  /**
+   * @param freeBytes of a GPU, when it was chosen
+   */
+  record Proved(TorchDevice device, long freeBytes) {}
+
+  private final Path python;
+  private final String version;
+  private final List<Proved> proved;
+  private final String reason;
+
+  /** The process that proved the first device; it has paid for its imports. */
+  private final AtomicReference<@Nullable TorchProcess> spare;
+
+  TorchDevices(TorchProcess first, List<Proved> proved, String reason) {
+    this.python = first.python();
+    this.version =
+        first.versions().getOrDefault("torch", "").replaceFirst("^(\\d+\\.\\d+).*", "$1");
+    this.proved = List.copyOf(proved);
+    this.reason = reason;
+    this.spare = new AtomicReference<>(first);
+  }
+
+  public int count() {
+    return proved.size();
+  }
+
+  TorchDevice of(int index) {
+    return proved.get(index % count()).device();
+  }
+
+  /** The number of GPUs among them. */
+  public int gpus() {
+    return (int) proved.stream().filter(each -> !each.device().isCpu()).count();
+  }
+
+  /** The bytes that are free on the fullest GPU. */
+  public long freeBytes() {
+    return proved.stream()
+        .filter(each -> !each.device().isCpu())
+        .mapToLong(Proved::freeBytes)
+        .min()
+        .orElse(0);
+  }
+
+  /** Their names, as the key {@code device} takes them. */
+  public String names() {
+    return proved.stream().map(each -> each.device().name()).collect(Collectors.joining(","));
+  }
+
+  /** The name of the GPU with most room, if it has more than another. */
+  public Optional<String> roomiest() {
+    return proved.stream()
+        .max(Comparator.comparingLong(Proved::freeBytes))
+        .filter(most -> most.freeBytes() > freeBytes())
+        .map(most -> most.device().name());
+  }
+
+  /** A process for the device with that index, which the caller closes. */
+  TorchProcess process(int index) {
+    TorchProcess started = index % count() == 0 ? spare.getAndSet(null) : null;
+    return started == null ? new TorchProcess(python) : started;
+  }
+
+  /** The speed of the first device. Its process is kept for the run. */
+  double tokensPerSecond(ProofModel model, int threads) {
+    TorchProcess process = process(0);
+    try {
+      double speed = TorchProof.tokensPerSecond(process, of(0), threads, model);
+      spare.set(process);
+      return speed;
+    } catch (RuntimeException e) {
+      process.close();
+      throw e;
+    }
+  }
+
+  /** What computes for so many workers and why, for users. */
+  public Map<String, String> facts(int workers) {
+    List<TorchDevice> used =
+        proved.stream().limit(Math.max(1, workers)).map(Proved::device).toList();
+    Map<String, String> facts = new LinkedHashMap<>();
+    facts.put(
+        "device",
+        used.stream().map(TorchDevice::describe).collect(Collectors.joining(", "))
+            + " through PyTorch "
+            + version
+            + ", in "
+            + used.stream()
+                .map(TorchDevice::precision)
+                .distinct()
+                .collect(Collectors.joining(" and "))
+            + "; "
+            + DeviceProof.AGREES);
+    if (!reason.isEmpty()) {
+      facts.put("engine", "PyTorch, because " + reason);
+    }
+    return facts;
+  }
+
+  @Override
+  public void close() {
+    TorchProcess unused = spare.getAndSet(null);
+    if (unused != null) {
+      unused.close();
+    }
+  }
+}

@@ -1,0 +1,255 @@
+package org.estafette.training.engine.torch;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.algorithm.codec.PushEncoder;
+import org.estafette.algorithm.data.Batch;
+import org.estafette.algorithm.loss.Dpo;
+import org.estafette.algorithm.train.AdamW;
+import org.estafette.algorithm.train.DeviceTrainer;
+import org.estafette.algorithm.train.LocalScorer;
+import org.estafette.algorithm.train.LocalTrainer;
+import org.estafette.algorithm.train.PushPreparation;
+import org.estafette.algorithm.train.TrainerOptions;
+import org.estafette.device.Device;
+import org.estafette.kernel.WeightFormat;
+import org.estafette.memory.Footprint;
+import org.estafette.memory.Layout;
+import org.estafette.training.config.ExchangeSection;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.engine.ConfiguredLoss;
+import org.estafette.training.engine.Engine;
+import org.estafette.training.engine.JavaEngine;
+import org.estafette.training.engine.MappedModel;
+import org.estafette.training.feed.Feed;
+import org.estafette.training.machine.ConfiguredThreads;
+import org.estafette.training.machine.ProofModel;
+import org.estafette.training.machine.WorkerChoice;
+import org.estafette.training.method.ConfiguredMethods;
+import org.estafette.training.model.ConfiguredModel;
+import org.estafette.training.model.ModelSpec;
+import org.estafette.training.model.RunSize;
+import org.estafette.training.plan.Objective;
+import org.estafette.training.plan.Refinement;
+import org.jspecify.annotations.Nullable;
+
+/** Workers and validation compute in processes with PyTorch, one for each device. */
+public final class TorchEngine implements Engine {
+  private final Setup setup;
+  private final RunConfig config;
+  private final TorchDevices devices;
+  private final boolean pairs;
+  private final ConfiguredLoss loss;
+  private final List<TorchSession> sessions;
+
+  /**
+   * Starts nothing yet.
+   *
+   * @param mayRound whether a device that runs out of memory may round the frozen weights
+   */
+  public TorchEngine(Setup setup, TorchDevices devices, boolean mayRound) {
+    this.setup = setup;
+    this.config = setup.plan().config();
+    this.devices = devices;
+    this.pairs = setup.plan().objective() == Objective.PREFERENCES;
+    ConfiguredModel model = setup.model();
+    ModelSpec spec = model.spec();
+    if (spec.transformersConfig().isEmpty()) {
+      throw new ConfigException(
+          "--engine torch with a model that transformers cannot describe (expected its usual"
+              + " options, or --engine java)");
+    }
+    this.loss =
+        new ConfiguredLoss(
+            setup.plan(), setup.feed().dataset(), model::initialParameters, setup.notices());
+    TorchSession.Preferences preferences =
+        pairs
+            ? new TorchSession.Preferences(loss.option(Dpo.Provider.BETA), loss.reference())
+            : null;
+    TorchSession.Task task =
+        spec.adapters()
+            .map(adapters ->
+                new TorchSession.Task(
+                    Recipe.of(spec.transformersConfig(), adapters),
+                    smaller -> smaller.map(model::openedBase).orElseGet(model::openedBase),
+                    mayRound ? smallerFormats(setup.size()) : List.of(),
+                    preferences))
+            .orElseGet(() ->
+                new TorchSession.Task(
+                    new Recipe(spec.transformersConfig(), spec.base(), List.of()),
+                    _ -> null,
+                    List.of(),
+                    preferences));
+    this.sessions = IntStream.range(0, devices.count()).mapToObj(i -> session(i, task)).toList();
+    Replica none =
+        new Replica(
+            0,
+            (_, _, _) -> {
+              throw new IllegalStateException(
+                  "a model that is only looked at was asked to compute");
+            },
+            () -> {});
+    setup.feed().checkTransform(() -> new TorchModel(none, model.layout(), pairs, true));
+    JavaEngine.checkGradients(config, () -> new TorchModel(none, model.layout(), pairs, true));
+  }
+
+  private static List<WeightFormat> smallerFormats(RunSize size) {
+    int now = size.base().map(WeightFormat::ordinal).orElse(0);
+    return Stream.of(WeightFormat.Q8_0, WeightFormat.Q4_0)
+        .filter(format -> format.ordinal() > now)
+        .toList();
+  }
+
+  private int threads() {
+    int all = config.device().threadsOfAll(setup.size().workers(), ConfiguredThreads.processors());
+    // The operations of a narrow model are too short to share, and its threads would only spin.
+    boolean shares = WorkerChoice.isLarge(config) || config.device().threads() > 0;
+    return shares ? Math.max(1, all / devices.count()) : 1;
+  }
+
+  private TorchSession session(int index, TorchSession.Task task) {
+    return new TorchSession(
+        devices,
+        index,
+        threads(),
+        task,
+        Passes.of(setup.size(), devices.of(index)),
+        setup.notices());
+  }
+
+  /**
+   * The optimizer, if the engine can take whole rounds with it. Otherwise it only gives gradients.
+   */
+  private Optional<AdamW> ownOptimizer(TrainerOptions options) {
+    return options.optimizer() instanceof AdamW adam
+            && options.steps() == 0
+            && !setup.plan().has(Refinement.TRANSFORM)
+        ? Optional.of(adam)
+        : Optional.empty();
+  }
+
+  @Override
+  public LocalTrainer newTrainer(int index, @Nullable PushEncoder encoder) {
+    Feed feed = setup.feed();
+    TorchSession session = sessions.get(index % sessions.size());
+    PushPreparation preparation =
+        (device, push, shard, shardStep) -> {
+          session.worked();
+          if (encoder != null) {
+            encoder.prepare(device, push, shard, shardStep);
+          }
+        };
+    TrainerOptions options = ConfiguredMethods.trainer(config, feed.budget().steps(), preparation);
+    Layout layout = setup.model().layout();
+    Device cpu = setup.devices().cpu();
+    int step = config.model().stepBatch();
+    Replica replica = session.newReplica(true);
+    Optional<AdamW> adam = ownOptimizer(options);
+    if (adam.isEmpty()) {
+      DeviceTrainer trainer =
+          new DeviceTrainer(
+              cpu, new TorchModel(replica, layout, pairs, true), feed.dataset(), step, options);
+      trainer.trainOn(feed.batches(index), feed.transform(), config.seed());
+      return trainer;
+    }
+    replica.optimize(adam.get(), options.clipNorm());
+    Batch.Tokens batch = (Batch.Tokens) feed.dataset().newBatch(step);
+    return new TorchTrainer(
+        replica, layout.length(), batch, feed.batches(index), pairs, options, cpu);
+  }
+
+  @Override
+  public boolean scores() {
+    return true;
+  }
+
+  @Override
+  public LocalScorer newScorer() {
+    return new TorchScorer(sessions.getFirst(), setup, pairs, () -> {});
+  }
+
+  @Override
+  public boolean isMappable() {
+    return !pairs && setup.model().form().isPresent();
+  }
+
+  @Override
+  public LocalScorer newScorer(MappedModel weights) {
+    TorchSession own = session(0, TorchText.task(weights));
+    return new TorchScorer(own, setup, false, own::close);
+  }
+
+  @Override
+  public Memory memory() {
+    TrainerOptions options = ConfiguredMethods.trainer(config, 1, null);
+    Layout layout = setup.model().layout();
+    TorchMemory memory = new TorchMemory(setup, devices);
+    if (ownOptimizer(options).isPresent()) {
+      boolean overlaps = config.exchange().overlap() != ExchangeSection.Overlap.OFF;
+      long base = overlaps ? Float.BYTES * layout.length() : 0;
+      // Parameters, gradient and two moments.
+      return memory.of(
+          4, Footprint.of("worker", "base of an overlapped round", Footprint.Place.HOST, base));
+    }
+    int vectors = 2 + options.optimizer().moments() + (options.steps() > 0 ? 1 : 0);
+    long elements = vectors * layout.length() + options.optimizer().workspace(layout);
+    return memory.of(
+        2,
+        Footprint.of(
+            "worker", "vectors of the optimizer", Footprint.Place.HOST, Float.BYTES * elements));
+  }
+
+  @Override
+  public Site site() {
+    return Site.PROCESS;
+  }
+
+  /** With one device, a model that the engine cannot compute is refused before the run begins. */
+  @Override
+  public void prepare() {
+    setup.model().openBase();
+    if (sessions.size() == 1) {
+      sessions.getFirst().newReplica(false).close();
+    }
+  }
+
+  @Override
+  public double tokensPerSecond(ProofModel model) {
+    return devices.tokensPerSecond(model, threads());
+  }
+
+  @Override
+  public Map<String, String> facts() {
+    Map<String, String> facts = new LinkedHashMap<>();
+    loss.describe().ifPresent(text -> facts.put("loss", text));
+    facts.putAll(devices.facts(setup.size().workers()));
+    if (ownOptimizer(ConfiguredMethods.trainer(config, 1, null)).isEmpty()) {
+      facts.merge(
+          "engine",
+          "PyTorch gives only the gradients, because the engine's own steps are plain AdamW; that"
+              + " is slower on a GPU",
+          (why, slow) -> why + "; " + slow);
+    }
+    return facts;
+  }
+
+  @Override
+  public List<String> gpus(int workers) {
+    return IntStream.range(0, Math.min(workers, devices.count()))
+        .mapToObj(devices::of)
+        .filter(device -> !device.isCpu())
+        .map(TorchDevice::title)
+        .toList();
+  }
+
+  @Override
+  public void close() {
+    sessions.forEach(TorchSession::close);
+    loss.close();
+  }
+}

@@ -1,0 +1,95 @@
+package org.estafette.training.engine.torch;
+
+import java.lang.foreign.MemorySegment;
+import org.estafette.algorithm.data.Batch;
+import org.estafette.algorithm.loss.Dpo;
+import org.estafette.algorithm.model.Model;
+import org.estafette.algorithm.model.Score;
+import org.estafette.device.DeviceVector;
+import org.estafette.memory.Float32Vector;
+import org.estafette.memory.Layout;
+
+/**
+ * A replica as a {@link Model} on the CPU, for validation and for the optimizers that only Java
+ * has.
+ */
+final class TorchModel implements Model {
+  private final Replica replica;
+  private final Layout layout;
+  private final boolean pairs;
+  private final boolean sendsParameters;
+
+  /**
+   * @param replica closed with this
+   * @param pairs whether the loss is that of preferences
+   * @param sendsParameters false if the replica already has those that every call names
+   */
+  TorchModel(Replica replica, Layout layout, boolean pairs, boolean sendsParameters) {
+    this.replica = replica;
+    this.layout = layout;
+    this.pairs = pairs;
+    this.sendsParameters = sendsParameters;
+  }
+
+  @Override
+  public Layout layout() {
+    return layout;
+  }
+
+  @Override
+  public void initialize(Float32Vector parameters, long seed) {
+    throw new UnsupportedOperationException("the run makes the initial parameters, and no engine");
+  }
+
+  @Override
+  public double lossAndGradient(Batch batch, DeviceVector parameters, DeviceVector gradient) {
+    return with(parameters).gradient((Batch.Tokens) batch, onHost(gradient));
+  }
+
+  @Override
+  public double loss(Batch batch, DeviceVector parameters) {
+    return score(batch, parameters).loss();
+  }
+
+  @Override
+  public Score score(Batch batch, DeviceVector parameters) {
+    return with(parameters).score((Batch.Tokens) batch);
+  }
+
+  private Replica with(DeviceVector parameters) {
+    if (sendsParameters) {
+      replica.put(onHost(parameters));
+    }
+    return replica;
+  }
+
+  @SuppressWarnings("restricted") // The CPU's addresses are those of this process.
+  private static Float32Vector onHost(DeviceVector vector) {
+    return Float32Vector.wrap(
+        MemorySegment.ofAddress(vector.address()).reinterpret(Float.BYTES * vector.length()));
+  }
+
+  @Override
+  public boolean acceptsSmallerBatches() {
+    return true;
+  }
+
+  @Override
+  public boolean readsExamples() {
+    return true;
+  }
+
+  @Override
+  public int terms(Batch batch) {
+    return terms(batch, pairs);
+  }
+
+  static int terms(Batch batch, boolean pairs) {
+    return pairs ? Dpo.pairs(batch) : batch.counted();
+  }
+
+  @Override
+  public void close() {
+    replica.close();
+  }
+}

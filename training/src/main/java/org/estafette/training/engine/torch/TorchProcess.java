@@ -1,0 +1,203 @@
+package org.estafette.training.engine.torch;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.lang.foreign.MemorySegment;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.device.DeviceMemoryException;
+import org.estafette.memory.StoredMatrix;
+import org.estafette.memory.StoredWeights;
+import org.estafette.platform.Platform;
+import org.estafette.training.config.PlainCause;
+import org.estafette.training.process.EngineProcess;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One process of the engine, and the requests that it knows; see {@code server.py}. Not
+ * thread-safe.
+ */
+final class TorchProcess implements AutoCloseable {
+  private static final String PACKAGE = "estafette_engine";
+  private static final String UNSUPPORTED = "the PyTorch engine cannot compute this model";
+  private static final Logger LOG = LoggerFactory.getLogger(TorchProcess.class);
+
+  /** Nothing is imported from the current folder, where a user may have a file named torch.py. */
+  private static final String MAIN =
+      "import runpy, sys; sys.path[:] = [*filter(None, sys.path), sys.argv[1]];"
+          + " sys.path.insert(0, sys.path.pop()); runpy.run_module('"
+          + PACKAGE
+          + "', run_name='__main__')";
+
+  private final Path python;
+  private final EngineProcess process;
+
+  /** Starts it, without waiting for its imports. */
+  TorchProcess(Path python) {
+    this.python = python;
+    this.process =
+        EngineProcess.start(
+            "the PyTorch engine",
+            List.of(python.toString(), "-c", MAIN, code().toString()),
+            environment());
+  }
+
+  /** The jar or folder that has the engine's Python; Python imports from either. */
+  private static Path code() {
+    String file = PACKAGE + "/__main__.py";
+    String url = String.valueOf(TorchProcess.class.getResource("/" + file));
+    String root = url.substring(0, url.length() - file.length());
+    return Path.of(URI.create(root.replaceFirst("^jar:(.*)!/$", "$1")));
+  }
+
+  /** Nothing in it may renumber the GPUs: cuda:0 is the same card for both engines. */
+  static Map<String, String> environment() {
+    Map<String, String> own = new HashMap<>();
+    // Without it, passes of many lengths leave gaps in a GPU's memory. Windows lacks it.
+    if (Platform.current().os() == Platform.Os.LINUX
+        && !System.getenv().containsKey("WSL_DISTRO_NAME")) {
+      own.put("PYTORCH_ALLOC_CONF", "expandable_segments:True");
+    }
+    own.put("PYTORCH_ENABLE_MPS_FALLBACK", "1");
+    // A tenth of the default: threads that spin longer slow each other down on a busy machine.
+    own.put("GOMP_SPINCOUNT", "30000");
+    own.keySet().removeAll(System.getenv().keySet());
+    // transformers must not fetch kernels, which are code.
+    own.putAll(Map.of("HF_HUB_OFFLINE", "1", "USE_HUB_KERNELS", "0", "PYTHONUNBUFFERED", "1"));
+    return own;
+  }
+
+  Path python() {
+    return python;
+  }
+
+  /**
+   * The versions of Python and the libraries.
+   *
+   * @throws ProcessFailure if they cannot be imported
+   */
+  Map<String, String> versions() {
+    Map<String, String> versions = new TreeMap<>();
+    greeting()
+        .path("versions")
+        .properties()
+        .forEach(each -> versions.put(each.getKey(), each.getValue().asText()));
+    return versions;
+  }
+
+  /** The devices in their fastest precision, with the CPU last. */
+  List<TorchDevice> devices() {
+    return greeting().path("devices").valueStream().map(TorchDevice::of).toList();
+  }
+
+  private JsonNode greeting() {
+    JsonNode greeting = process.greeting();
+    if (greeting.has("error")) {
+      throw process.giveUp("cannot import its libraries");
+    }
+    return greeting;
+  }
+
+  /**
+   * Has it drop its model and its replicas, and take a device.
+   *
+   * @return the bytes that are free on a GPU
+   */
+  long use(TorchDevice device, int threads) {
+    return ask(Map.of(
+            "op",
+            "use",
+            "device",
+            device.name(),
+            "precision",
+            device.precision(),
+            "threads",
+            threads))
+        .path("free")
+        .asLong();
+  }
+
+  /**
+   * Gives it a model in place of the one that it has. Its replicas stay.
+   *
+   * @param base null if all weights are trained
+   * @return the tensors that the model has no use for
+   */
+  List<String> build(Recipe recipe, @Nullable StoredWeights base, Passes passes) {
+    JsonNode built = ask(recipe.request(base));
+    int group = 0;
+    for (JsonNode names : built.path("wanted")) {
+      freeze(
+          group++,
+          Objects.requireNonNull(base),
+          names.valueStream().map(JsonNode::asText).toList());
+    }
+    ask(Map.of("op", "complete", "tokens", passes.tokens(), "recomputes", passes.recompute()));
+    return built.path("unused").valueStream().map(JsonNode::asText).toList();
+  }
+
+  private void freeze(int group, StoredWeights base, List<String> names) {
+    List<StoredMatrix> matrices = names.stream().map(base::get).toList();
+    List<Map<String, Object>> tensors =
+        names.stream()
+            .map(name ->
+                Map.<String, Object>of(
+                    "shape",
+                    base.layout().get(name).shape(),
+                    "format",
+                    base.get(name).format().toString()))
+            .toList();
+    ask(
+        Map.of("op", "freeze", "group", group, "tensors", tensors),
+        matrices.stream().map(StoredMatrix::bytes).toList(),
+        MemorySegment.NULL);
+    matrices.forEach(StoredMatrix::release); // The process has its own copy now.
+  }
+
+  JsonNode ask(Map<String, ?> request) {
+    return ask(request, List.of(), MemorySegment.NULL);
+  }
+
+  /**
+   * As {@link EngineProcess#ask}.
+   *
+   * @throws DeviceMemoryException if the device has too little memory; the process lives on
+   * @throws ConfigException if it cannot compute the model
+   * @throws ProcessFailure after any other fault, which may have left the device unusable
+   */
+  JsonNode ask(Map<String, ?> request, List<MemorySegment> data, MemorySegment into) {
+    JsonNode answer = process.ask(request, data, into);
+    if (!answer.has("error")) {
+      return answer;
+    }
+    String error = answer.path("error").asText();
+    LOG.debug("the PyTorch engine cannot do {}: {}", request.get("op"), error);
+    String line = error.lines().findFirst().orElse("");
+    throw switch (answer.path("kind").asText()) {
+      case "memory" -> new DeviceMemoryException(line);
+      case "unsupported" ->
+          PlainCause.attach(new ConfigException(UNSUPPORTED + ": " + line), UNSUPPORTED);
+      default -> process.giveUp("has failed: " + line);
+    };
+  }
+
+  void worked() {
+    process.worked();
+  }
+
+  boolean hasFailed() {
+    return process.hasFailed();
+  }
+
+  @Override
+  public void close() {
+    process.close();
+  }
+}

@@ -1,0 +1,58 @@
+package org.estafette.training.engine.torch;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.estafette.memory.Float32Vector;
+import org.estafette.training.machine.DeviceProof;
+import org.estafette.training.machine.ProofModel;
+import org.estafette.training.python.Gpus;
+
+/** Has a device of PyTorch compute the {@link ProofModel}. */
+final class TorchProof {
+  private TorchProof() {}
+
+  /**
+   * @param process has no model that is still needed
+   */
+  static DeviceProof of(TorchProcess process, TorchDevice device) {
+    List<String> identity =
+        new ArrayList<>(
+            List.of(
+                "torch",
+                process.versions().toString(),
+                device.name(),
+                device.title(),
+                device.build()));
+    Gpus.present().forEach(gpu -> identity.add(gpu.driver()));
+    identity.add(process.python().toString()); // Two installations of one version may differ.
+    return new DeviceProof(
+        identity,
+        device.precision(),
+        (model, gradient) -> {
+          Replica replica = load(process, device, 1, model);
+          process.ask(Map.of("op", "check"));
+          return replica.gradient(model.batch(), gradient);
+        });
+  }
+
+  /** The speed of that device on that model. */
+  static double tokensPerSecond(
+      TorchProcess process, TorchDevice device, int threads, ProofModel model) {
+    Replica replica = load(process, device, threads, model);
+    Float32Vector gradient = Float32Vector.allocate(model.parameters().length());
+    return model.tokensPerSecond(() -> replica.gradient(model.batch(), gradient));
+  }
+
+  /** Gives the process that model on that device, with its parameters. */
+  private static Replica load(
+      TorchProcess process, TorchDevice device, int threads, ProofModel model) {
+    process.use(device, threads);
+    Passes passes = new Passes(model.batch().tokens(), false);
+    process.build(
+        Recipe.of(model.architecture().content(), model.adapters()), model.base(), passes);
+    Replica replica = new Replica(0, process::ask, () -> {});
+    replica.put(model.parameters());
+    return replica;
+  }
+}

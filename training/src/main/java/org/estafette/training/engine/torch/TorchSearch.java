@@ -1,0 +1,319 @@
+package org.estafette.training.engine.torch;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.device.DeviceMemoryException;
+import org.estafette.format.model.ModelArchitecture;
+import org.estafette.notice.Notice;
+import org.estafette.platform.Gpu;
+import org.estafette.training.config.PlainCause;
+import org.estafette.training.config.Processors;
+import org.estafette.training.machine.DeviceProof;
+import org.estafette.training.machine.EngineChoice;
+import org.estafette.training.machine.WorkerDevices;
+import org.estafette.training.process.ProcessFailure;
+import org.estafette.training.python.EnginePython;
+import org.estafette.training.python.Gpus;
+import org.estafette.training.python.Interpreter;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the best Python and devices for PyTorch, by trying them. The first process starts at once,
+ * so that its imports run while the caller reads its data.
+ */
+public final class TorchSearch implements AutoCloseable {
+  private static final String INSTALL = "`estafette engine install`";
+
+  private final EngineChoice choice;
+  private final Processors asked;
+  private final Consumer<Notice> notices;
+  private final EnginePython.Found pythons;
+
+  /** Those that may still be tried, the best first. */
+  private final List<Interpreter> candidates;
+
+  /** Why devices were passed over, in the order in which they were tried. */
+  private final List<String> objections = new ArrayList<>();
+
+  /** The Pythons whose PyTorch sees none of the machine's GPUs. */
+  private final List<Interpreter> blind = new ArrayList<>();
+
+  private boolean sawGpu;
+
+  /** Started, and not yet part of a result. */
+  private @Nullable TorchProcess process;
+
+  /**
+   * @param choice that wants PyTorch
+   * @throws ConfigException if the user has named a Python that lacks the libraries
+   */
+  public TorchSearch(EngineChoice choice, Processors asked, Consumer<Notice> notices) {
+    this.choice = choice;
+    this.asked = asked;
+    this.notices = notices;
+    this.pythons = choice.pythons();
+    this.candidates = new ArrayList<>(pythons.ranked());
+    candidates.stream().findFirst().ifPresent(first -> processOf(first.path()));
+  }
+
+  /** A model's {@code model_type}. */
+  public static String familyOf(ModelArchitecture form) {
+    return String.valueOf(form.content().get("model_type"));
+  }
+
+  /** Why there is nothing to try, and what to do; empty if PyTorch is installed. */
+  public Optional<String> whyMissing() {
+    return choice.whyMissing(pythons);
+  }
+
+  /**
+   * The devices for a model; empty if the {@link #builtIn} engine should take over.
+   *
+   * @param family its {@code model_type}
+   * @param several whether the caller has use for more than one
+   * @throws ConfigException if there are none, and only PyTorch will do
+   */
+  public Optional<TorchDevices> devices(String family, boolean several) {
+    boolean required = choice.want() == EngineChoice.Want.REQUIRED;
+    Optional<TorchDevices> found;
+    if (!asked.automatic()) {
+      found = first(candidates.size(), this::named, family, several);
+      if (found.isPresent()) {
+        objections.clear(); // The user has got what was asked for.
+      }
+    } else {
+      // One Python may have a build for the CPU, and the next one for the GPU. Trying each takes
+      // seconds.
+      found =
+          first(Gpus.forTraining().isEmpty() ? 1 : candidates.size(), this::gpus, family, several);
+      if (!sawGpu) {
+        blind.stream().findFirst().ifPresent(python -> objections.add(lacksBuild(python)));
+      }
+      if (found.isEmpty() && required) {
+        found = first(candidates.size(), (_, seen) -> List.of(seen.getLast()), family, false);
+      }
+    }
+    if (found.isEmpty() && required) {
+      throw PlainCause.attach(
+          new ConfigException(whyMissing().orElseGet(this::refusal)),
+          "the PyTorch engine cannot compute there");
+    }
+    if (found.isPresent()) {
+      TorchDevice first = found.get().of(0);
+      caution(first.isCpu() ? "the CPU" : first.name());
+      if (asked.automatic()) {
+        Gpus.cautions().forEach(caution -> notices.accept(Notice.caution(caution)));
+      }
+    }
+    return found;
+  }
+
+  /**
+   * Opens the built-in engine's devices after {@link #devices} has found none, and says why.
+   *
+   * @throws ConfigException if it cannot use those that the user has named either
+   */
+  public WorkerDevices builtIn(Processors own) {
+    close();
+    boolean missing = pythons.usable().isEmpty();
+    WorkerDevices devices;
+    try {
+      devices = WorkerDevices.open(own, notices);
+    } catch (ConfigException e) {
+      throw PlainCause.attach(
+          new ConfigException(
+              missing
+                  ? e.getMessage() + "\n  PyTorch may use it, but " + pythons.whyNone()
+                  : refusal(),
+              e),
+          "no engine can use the device that it has chosen");
+    }
+    boolean onCpu = devices.gpus(1).isEmpty();
+    if (missing) {
+      List<String> gpus = Gpus.forTraining().stream().map(Gpu::describe).distinct().toList();
+      String why = ", because PyTorch is not installed; " + INSTALL + " gets it";
+      notices.accept(
+          onCpu
+              ? Notice.caution(
+                  "the CPU computes and not the " + String.join(" or the ", gpus) + why)
+              : Notice.note("the built-in engine computes" + why));
+    }
+    caution(onCpu ? "the CPU" : "the built-in engine");
+    return devices;
+  }
+
+  private void caution(String instead) {
+    objections.stream()
+        .map(why -> why.lines().findFirst().orElse(""))
+        .distinct()
+        .forEach(why -> notices.accept(Notice.caution(why + "; " + instead + " takes over")));
+  }
+
+  private String refusal() {
+    String why = objections.stream().distinct().collect(Collectors.joining("\n  "));
+    if (!asked.automatic() && !asked.entries().equals(List.of("cpu"))) {
+      return why + "\n  --device auto takes the best device that works";
+    }
+    return why + "\n  " + INSTALL + " gets the versions of this release" + choice.without();
+  }
+
+  private static String lacksBuild(Interpreter python) {
+    return "the PyTorch of "
+        + python.path()
+        + " cannot use the "
+        + Gpus.forTraining().getFirst().describe()
+        + " ("
+        + INSTALL
+        + " gets the build for it"
+        + (python.source().equals(EnginePython.VARIABLE)
+            ? ", if you unset " + EnginePython.VARIABLE + ")"
+            : ")");
+  }
+
+  /** With the first of so many Pythons that has working devices among those that are wanted. */
+  private Optional<TorchDevices> first(
+      int most,
+      BiFunction<Interpreter, List<TorchDevice>, List<TorchDevice>> wanted,
+      String family,
+      boolean several) {
+    for (Interpreter python : candidates.stream().limit(most).toList()) {
+      try {
+        List<TorchDevice> devices =
+            wanted.apply(python, processOf(python.path()).devices()).stream()
+                .map(each -> each.inPrecision(asked.precision(), family))
+                .toList();
+        List<TorchDevices.Proved> proved =
+            proved(python.path(), devices, several || !asked.automatic());
+        if (!proved.isEmpty() && (asked.automatic() || proved.size() == devices.size())) {
+          TorchDevices result =
+              new TorchDevices(processOf(python.path()), roomy(proved), choice.reason());
+          process = null;
+          return Optional.of(result);
+        }
+      } catch (ProcessFailure e) {
+        objections.add("with " + python.path() + ", " + cause(e));
+        candidates.remove(python);
+        close();
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Without the number of the process, so that a second search has the same words. */
+  private static String cause(RuntimeException e) {
+    return String.valueOf(e.getMessage()).replaceFirst(" \\(pid \\d+\\)", "");
+  }
+
+  /** The GPUs that are worth training on, the largest first. */
+  private List<TorchDevice> gpus(Interpreter python, List<TorchDevice> seen) {
+    List<Gpu> worthIt = Gpus.forTraining();
+    List<TorchDevice> all = seen.stream().filter(each -> !each.isCpu()).toList();
+    List<TorchDevice> cards = all.stream().filter(each -> !each.integrated()).toList();
+    // The graphics of most processors are no faster than their cores.
+    List<TorchDevice> gpus =
+        cards.isEmpty() && worthIt.stream().anyMatch(Gpu::integrated) ? all : cards;
+    sawGpu |= !gpus.isEmpty();
+    if (gpus.isEmpty() && !worthIt.isEmpty()) {
+      blind.add(python);
+    }
+    return gpus.stream().sorted(Comparator.comparingLong(each -> -each.gigabytes())).toList();
+  }
+
+  /** The devices that the user has named; none unless all are there. */
+  private List<TorchDevice> named(Interpreter python, List<TorchDevice> seen) {
+    List<TorchDevice> named = new ArrayList<>();
+    for (String entry : asked.entries()) {
+      List<TorchDevice> meant =
+          entry.equals("auto")
+              ? List.of(seen.getFirst())
+              : seen.stream().filter(each -> each.isNamed(entry)).toList();
+      if (meant.isEmpty()) {
+        objections.add(
+            "device="
+                + entry
+                + ", but the PyTorch of "
+                + python.path()
+                + " has only "
+                + seen.stream().map(TorchDevice::name).collect(Collectors.joining(", ")));
+        return List.of();
+      }
+      named.addAll(meant);
+    }
+    return named.stream().distinct().toList();
+  }
+
+  private List<TorchDevices.Proved> proved(Path python, List<TorchDevice> devices, boolean all) {
+    List<TorchDevices.Proved> proved = new ArrayList<>();
+    for (TorchDevice device : devices) {
+      if (proved.isEmpty()) {
+        prove(processOf(python), device).ifPresentOrElse(proved::add, this::close);
+      } else if (all) {
+        // A process keeps some memory on every GPU that it has touched.
+        try (TorchProcess other = new TorchProcess(python)) {
+          prove(other, device).ifPresent(proved::add);
+        }
+      }
+    }
+    return proved;
+  }
+
+  private Optional<TorchDevices.Proved> prove(TorchProcess with, TorchDevice device) {
+    String what = device.inWords() + " through PyTorch ";
+    try {
+      long free = with.use(device, 1);
+      DeviceProof.Verdict verdict = TorchProof.of(with, device).verdict();
+      if (verdict.agrees()) {
+        return Optional.of(new TorchDevices.Proved(device, free));
+      }
+      objections.add(what + verdict.sentence());
+    } catch (ProcessFailure | DeviceMemoryException | ConfigException e) {
+      objections.add(what + "cannot compute: " + cause(e));
+    }
+    return Optional.empty();
+  }
+
+  /** All workers of a machine get the same sizes, so a small GPU would hold the others back. */
+  private List<TorchDevices.Proved> roomy(List<TorchDevices.Proved> proved) {
+    long most = proved.stream().mapToLong(TorchDevices.Proved::freeBytes).max().orElse(0);
+    List<TorchDevices.Proved> kept = new ArrayList<>();
+    for (TorchDevices.Proved each : proved) {
+      if (!asked.automatic() || 2 * each.freeBytes() >= most) {
+        kept.add(each);
+      } else {
+        notices.accept(
+            Notice.caution(
+                each.device().inWords()
+                    + " is not used, because another GPU has over twice as much free memory; a node"
+                    + " of its own can use it, with --device "
+                    + each.device().name()));
+      }
+    }
+    return kept;
+  }
+
+  private TorchProcess processOf(Path python) {
+    TorchProcess started = process;
+    if (started == null || !started.python().equals(python)) {
+      close();
+      started = new TorchProcess(python);
+      process = started;
+    }
+    return started;
+  }
+
+  /** Ends the process that no result has taken over. */
+  @Override
+  public void close() {
+    if (process != null) {
+      process.close();
+      process = null;
+    }
+  }
+}

@@ -1,0 +1,264 @@
+package org.estafette.training.engine.torch;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.lang.foreign.MemorySegment;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.estafette.device.Cancellation;
+import org.estafette.device.DeviceMemoryException;
+import org.estafette.kernel.WeightFormat;
+import org.estafette.memory.Float32Vector;
+import org.estafette.memory.StoredWeights;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A model on one device. Its workers and its validation take turns with one process, and so share
+ * the frozen weights. The process starts with the first replica, and again after it was lost.
+ * Thread-safe.
+ */
+final class TorchSession implements AutoCloseable {
+  /** Gives the frozen weights. */
+  @FunctionalInterface
+  interface Base {
+    /**
+     * @param smaller empty for the format that was planned
+     * @return null if all weights are trained
+     */
+    @Nullable StoredWeights open(Optional<WeightFormat> smaller);
+  }
+
+  /** The loss of preferences. */
+  record Preferences(double beta, Float32Vector reference) {}
+
+  /**
+   * What it computes.
+   *
+   * @param smaller the formats to which the base may be rounded if memory runs out, in order
+   * @param preferences null for the cross-entropy
+   */
+  record Task(
+      Recipe recipe, Base base, List<WeightFormat> smaller, @Nullable Preferences preferences) {}
+
+  private static final long POLL_MILLIS = 1000;
+
+  private final TorchDevices devices;
+  private final int index;
+  private final int threads;
+  private final Task task;
+  private final Consumer<Notice> notices;
+
+  /** Fair, so that a validation gets its turn between two steps. */
+  private final ReentrantLock turn = new ReentrantLock(true);
+
+  /** Replicas to drop with the next request: closing one must not wait for a cancelled step. */
+  private final Queue<Integer> closedReplicas = new ConcurrentLinkedQueue<>();
+
+  private volatile @Nullable TorchProcess process;
+  private volatile boolean closed;
+  private Passes passes;
+  private int roundings;
+  private int replicas;
+
+  /**
+   * @param index of the device
+   */
+  TorchSession(
+      TorchDevices devices,
+      int index,
+      int threads,
+      Task task,
+      Passes passes,
+      Consumer<Notice> notices) {
+    this.devices = devices;
+    this.index = index;
+    this.threads = threads;
+    this.task = task;
+    this.passes = passes;
+    this.notices = notices;
+  }
+
+  /**
+   * New parameters, all zero. Their requests fail with a {@link ProcessFailure} once their process
+   * is lost.
+   *
+   * @param trains whether a lack of memory may round the base. That outlasts a validation or a
+   *     sample, which are not worth it
+   */
+  Replica newReplica(boolean trains) {
+    return inOneTurn(() -> {
+      TorchProcess own = running();
+      int id = ++replicas;
+      return new Replica(
+          id,
+          (request, data, into) -> inOneTurn(() -> ask(own, trains, request, data, into)),
+          () -> closedReplicas.add(id));
+    });
+  }
+
+  /** Does work of many short requests, such as a text, without waiting for a step before each. */
+  <T> T inOneTurn(Supplier<T> work) {
+    try {
+      // Another thread may be converting the base, which takes minutes.
+      while (!turn.tryLock(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
+        Cancellation.check();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new CancellationException("interrupted while waiting for the engine");
+    }
+    try {
+      return work.get();
+    } finally {
+      turn.unlock();
+    }
+  }
+
+  private TorchProcess running() {
+    TorchProcess now = process;
+    if (now != null && !now.hasFailed()) {
+      return now;
+    }
+    TorchProcess started = devices.process(index);
+    process = started;
+    try {
+      if (closed) {
+        throw new CancellationException("the run is over");
+      }
+      started.use(devices.of(index), threads);
+      build(started);
+      Preferences dpo = task.preferences();
+      if (dpo != null) {
+        started.ask(
+            Map.of("op", "dpo", "beta", dpo.beta()),
+            List.of(dpo.reference().segment()),
+            MemorySegment.NULL);
+      }
+      return started;
+    } catch (RuntimeException e) {
+      process = null;
+      started.close();
+      throw e;
+    }
+  }
+
+  private void build(TorchProcess in) {
+    while (true) {
+      Optional<WeightFormat> format =
+          roundings == 0 ? Optional.empty() : Optional.of(task.smaller().get(roundings - 1));
+      StoredWeights base = task.base().open(format);
+      try { // Half a model would be of no use to the other replicas.
+        List<String> unused =
+            Cancellation.call(() -> false, () -> in.build(task.recipe(), base, passes));
+        if (!unused.isEmpty()) {
+          notices.accept(
+              Notice.note(
+                  unused.size()
+                      + " tensors have no part in the model's text, such as "
+                      + unused.getFirst()));
+        }
+        return;
+      } catch (DeviceMemoryException e) {
+        roundBase(e);
+      }
+    }
+  }
+
+  /** Chooses the next smaller base, which is the last resort because it changes the result. */
+  private void roundBase(DeviceMemoryException cause) {
+    String device = devices.of(index).describe();
+    if (roundings == task.smaller().size()) {
+      String remedy =
+          task.recipe().adapters().isEmpty()
+              ? "--lora, a shorter --context,"
+              : roundings > 0
+                  ? "a shorter --context,"
+                  : "a shorter --context, a smaller model.base,";
+      throw new DeviceMemoryException(
+          device
+              + " is out of memory with every saving (expected "
+              + remedy
+              + " or a device with more memory): "
+              + cause.getMessage());
+    }
+    notices.accept(
+        Notice.caution(
+            device
+                + " is out of memory, so it computes with the frozen model rounded to "
+                + task.smaller().get(roundings++)
+                + ", also when it validates, which shifts those losses; --set model.base has all"
+                + " workers do so"));
+  }
+
+  private JsonNode ask(
+      TorchProcess own,
+      boolean trains,
+      Map<String, ?> request,
+      List<MemorySegment> data,
+      MemorySegment into) {
+    Map<String, Object> all = new HashMap<>(request);
+    all.put("closed", Stream.generate(closedReplicas::poll).takeWhile(Objects::nonNull).toList());
+    while (true) {
+      try {
+        JsonNode answer = own.ask(all, data, into);
+        notePasses(answer);
+
+        return answer;
+      } catch (DeviceMemoryException e) {
+        // A part of an addition may be done.
+        if (!trains || "add".equals(request.get("op"))) {
+          throw e;
+        }
+        roundBase(e);
+        build(own);
+      }
+    }
+  }
+
+  /** The engine saves memory by itself, as long as that leaves the step the same. */
+  private void notePasses(JsonNode answer) {
+    Passes now =
+        new Passes(
+            answer.path("tokens").asInt(passes.tokens()),
+            answer.path("recomputes").asBoolean(passes.recompute()));
+    if (!now.equals(passes)) {
+      passes = now;
+      notices.accept(
+          Notice.of(
+              Label.MEMORY,
+              "has run out, so a step is made of passes of up to "
+                  + now.tokens()
+                  + " tokens"
+                  + (now.recompute() ? ", and activations are recomputed" : "")));
+    }
+  }
+
+  /** Notes that a round is complete, so that replacing the process is worthwhile. */
+  void worked() {
+    TorchProcess now = process;
+    if (now != null) {
+      now.worked();
+    }
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    TorchProcess now = process;
+    if (now != null) {
+      now.close();
+    }
+  }
+}

@@ -1,0 +1,157 @@
+package org.estafette.training.exchange;
+
+import java.util.Arrays;
+import java.util.Locale;
+import java.util.Map;
+import org.estafette.algorithm.codec.PushEncoder;
+import org.estafette.algorithm.outer.OuterOptimizer;
+import org.estafette.algorithm.random.KeyedNoise;
+import org.estafette.algorithm.server.LocalSgdWorker;
+import org.estafette.algorithm.server.ParameterServer;
+import org.estafette.algorithm.server.RoundCoordinator;
+import org.estafette.algorithm.server.Server;
+import org.estafette.algorithm.server.ServerPlan;
+import org.estafette.algorithm.server.ServerWorker;
+import org.estafette.memory.Float32Vector;
+import org.estafette.memory.Footprint;
+import org.estafette.memory.Precision;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.engine.Engine;
+import org.estafette.training.feature.privacy.ConfiguredPrivacy;
+import org.estafette.training.feed.Feed;
+import org.estafette.training.method.ConfiguredMethods;
+import org.estafette.training.plan.ExchangeKind;
+import org.estafette.training.plan.RunPlan;
+import org.jspecify.annotations.Nullable;
+
+/** Updates meet at a server: as they arrive, or in synchronous rounds. */
+public non-sealed class CentralExchange extends Exchange {
+  /** How long the first synchronous round waits for all workers. */
+  protected static final double QUORUM_SECONDS = 30;
+
+  private final RunConfig config;
+
+  /** The exchange of a run with a built-in server. */
+  public CentralExchange(Setup setup) {
+    super(setup);
+    this.config = setup.config();
+  }
+
+  /** The server of run {@code run}. It owns {@code parameters} from now on. */
+  public final Server newServer(long run, Float32Vector parameters) {
+    return newServer(run, parameters, ConfiguredPrivacy.randomKey());
+  }
+
+  /**
+   * A server whose noise for differential privacy is derived from a key, for reproducible
+   * simulations.
+   *
+   * @param key of {@link KeyedNoise#KEY_BYTES} bytes
+   */
+  public Server newServer(long run, Float32Vector parameters, byte[] key) {
+    ServerPlan plan = serverPlan(run);
+    if (setup().plan().exchange() != ExchangeKind.SYNC) {
+      return encoding(new ParameterServer(plan, parameters, newOuter()));
+    }
+    ConfiguredPrivacy privacy = setup().privacy();
+    return encoding(
+        privacy.unmasking(
+            new RoundCoordinator(
+                plan,
+                parameters,
+                newOuter(),
+                config.server().outer().averaging(),
+                privacy.noisyMean(key).orElseGet(() -> ConfiguredMethods.aggregation(config)),
+                config.workers().count(),
+                QUORUM_SECONDS)));
+  }
+
+  /** The plan of the server of run {@code run}. */
+  protected final ServerPlan serverPlan(long run) {
+    Feed feed = setup().feed();
+    long[] sizes = new long[feed.dataset().shards()];
+    Arrays.setAll(sizes, feed.dataset()::shardTokens);
+    return ServerPlans.of(setup().plan(), run, feed.budget().steps(), sizes);
+  }
+
+  /** A new outer optimizer for the whole model. */
+  protected final OuterOptimizer newOuter() {
+    return ConfiguredMethods.outer(config, setup().model().trained().length(), Precision.FLOAT32);
+  }
+
+  /** A server that encodes its answers as its workers encode their pushes. */
+  protected final Server encoding(Server plain) {
+    return setup().codecs().encoding(plain);
+  }
+
+  /**
+   * A worker of run {@code run}.
+   *
+   * @param timeout seconds without an answer after which it asks again
+   * @param secondsPerStep expected duration of a local step; NaN if unknown
+   * @param encoder of this worker alone; null if its pushes are not encoded
+   */
+  public final ServerWorker newWorker(
+      long run, double timeout, double secondsPerStep, @Nullable PushEncoder encoder) {
+    return newWorker(run, timeout, secondsPerStep, encoder, ConfiguredPrivacy.randomKey());
+  }
+
+  /**
+   * A worker whose masks are derived from a given secret, for reproducible simulations.
+   *
+   * @param secret of {@link KeyedNoise#KEY_BYTES} bytes
+   */
+  public final ServerWorker newWorker(
+      long run,
+      double timeout,
+      double secondsPerStep,
+      @Nullable PushEncoder encoder,
+      byte[] secret) {
+    ServerWorker plain = plainWorker(run, timeout, secondsPerStep, encoder);
+    ServerWorker worker =
+        encoder == null
+            ? plain
+            : setup().codecs().encoding(plain, encoder, config.exchange().stepAhead());
+    return setup().privacy().protect(worker, secret);
+  }
+
+  /** A worker before its pushes are encoded or protected. */
+  protected ServerWorker plainWorker(
+      long run, double timeout, double secondsPerStep, @Nullable PushEncoder encoder) {
+    // In a synchronous round the answer comes after the slowest worker's push, however long that
+    // takes.
+    return new LocalSgdWorker(
+        run, config.synchronous() ? Double.POSITIVE_INFINITY : timeout, secondsPerStep);
+  }
+
+  @Override
+  public PortPlan port(int local, int served) {
+    return PortPlan.withServer(setup().plan(), setup().vectorBytes(), local, served);
+  }
+
+  @Override
+  public final Map<String, String> facts() {
+    return Map.of(
+        "strategy",
+        String.format(
+            Locale.ROOT, "%s, gain G = %.2f", config.strategy(), ConfiguredMethods.gain(config)));
+  }
+
+  @Override
+  public final Footprint workerFootprint(Engine.Site site, boolean slowLink) {
+    return new WorkerFootprint(setup(), site).withServer(slowLink);
+  }
+
+  @Override
+  protected Footprint ofCoordinator(NodeFootprint node) {
+    RunPlan plan = setup().plan();
+    // Even a worker that joins later may train only some of the parameters.
+    boolean partial = setup().model().modular() || plan.engine().hasCore();
+    return node.ofServer(node.outerVectors(), partial);
+  }
+
+  @Override
+  final Footprint ofNode(NodeFootprint node) {
+    return node.ofWorkers();
+  }
+}

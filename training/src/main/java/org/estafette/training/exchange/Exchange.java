@@ -1,0 +1,155 @@
+package org.estafette.training.exchange;
+
+import java.util.Map;
+import org.estafette.algorithm.codec.PersistentMemory;
+import org.estafette.algorithm.codec.PushEncoder;
+import org.estafette.channel.ChannelConfig;
+import org.estafette.memory.Footprint;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.engine.Engine;
+import org.estafette.training.feature.privacy.ConfiguredPrivacy;
+import org.estafette.training.feed.Feed;
+import org.estafette.training.method.ConfiguredCodecs;
+import org.estafette.training.model.ModelSpec;
+import org.estafette.training.plan.RunPlan;
+import org.estafette.training.wire.Payloads;
+import org.jspecify.annotations.Nullable;
+
+/** How the updates of a run meet, and the memory that this takes. */
+public abstract sealed class Exchange permits CentralExchange, DecentralizedExchange {
+  /** What any exchange is made from. */
+  public record Setup(
+      RunPlan plan,
+      Feed feed,
+      ModelSpec model,
+      ConfiguredCodecs codecs,
+      ConfiguredPrivacy privacy) {
+    /** The run's settings. */
+    public RunConfig config() {
+      return plan.config();
+    }
+
+    /** The bytes of the tensors that are exchanged. */
+    public long vectorBytes() {
+      return model.trained().length() * Float.BYTES;
+    }
+  }
+
+  private final Setup setup;
+
+  Exchange(Setup setup) {
+    this.setup = setup;
+    setup.codecs().pushMemory(false); // Wrong options are reported before anything is started.
+  }
+
+  /** What it was made from. */
+  public final Setup setup() {
+    return setup;
+  }
+
+  /** Unpacks the payloads of this run's updates. */
+  public final Payloads payloads() {
+    return setup.codecs().payloads();
+  }
+
+  /**
+   * A new encoder of the configured codec for one worker's pushes; null if they are not encoded.
+   *
+   * @param memory for the error-feedback residual, which may outlive the worker's process
+   */
+  public final @Nullable PushEncoder newEncoder(PersistentMemory memory) {
+    return setup.codecs().pushes(memory).orElse(null);
+  }
+
+  /**
+   * How a node's port spends memory.
+   *
+   * @param local workers of the node
+   * @param served workers of the run if its actor is at this node; otherwise 0
+   */
+  public abstract PortPlan port(int local, int served);
+
+  /** What it adds to the description of the model, for users: one line for each fact. */
+  public Map<String, String> factsOfModel() {
+    return Map.of();
+  }
+
+  /** How updates meet, for users. */
+  public abstract Map<String, String> facts();
+
+  /**
+   * What a worker holds beside its trainer. The server's answer, which it reads in place, and the
+   * messages of neighbours are counted with the node's port.
+   *
+   * @param slowLink whether to count what {@code auto} takes up on a slow link, for compression and
+   *     overlap
+   */
+  public abstract Footprint workerFootprint(Engine.Site site, boolean slowLink);
+
+  /**
+   * What the node that hosts the run holds at its peak beside its trainers: the server or the mean
+   * model, pushes and answers, and the versions that are validated or saved. It includes the
+   * answers that its own workers start their rounds from.
+   */
+  public final Footprint footprint(int localWorkers, int remoteWorkers) {
+    Footprint own = ofCoordinator(node(streamBytes(), localWorkers, remoteWorkers));
+    return localWorkers > 0 ? own.plus(ofLocalServers(0)) : own;
+  }
+
+  /** What the port of a node that only has workers holds at its peak, their answers included. */
+  public Footprint nodeFootprint(int workers) {
+    return ofNode(node(streamBytes(), workers, 0));
+  }
+
+  /** The sum of both, if each worker has a process of its own on the coordinator's machine. */
+  public final Footprint processesFootprint(int workers) {
+    long stream = ChannelConfig.localStreamBytes(setup.config().network().channel().term());
+    return ofCoordinator(node(stream, 0, workers))
+        .plus(ofNode(node(betweenWorkers(stream), 1, 0)).times(workers))
+        .plus(ofLocalServers(stream));
+  }
+
+  /** The streams to that many further nodes. */
+  public final Footprint streams(int nodes) {
+    return node(streamBytes(), 0, 0).streams(nodes);
+  }
+
+  /** The further JVMs that a run starts for its servers, if its workers have their own. */
+  public int serverProcesses() {
+    return 0;
+  }
+
+  /** Of the node that hosts the run. */
+  protected abstract Footprint ofCoordinator(NodeFootprint node);
+
+  abstract Footprint ofNode(NodeFootprint node);
+
+  /**
+   * Of the further servers that the run starts itself.
+   *
+   * @param streamBytes what each pays for a stream
+   */
+  protected Footprint ofLocalServers(long streamBytes) {
+    return Footprint.NONE;
+  }
+
+  /** What a worker's process pays for a stream that the coordinator's does not pay for. */
+  long betweenWorkers(long streamBytes) {
+    return 0;
+  }
+
+  /** Counts for a node with that many workers, which serves so many others. */
+  protected final NodeFootprint node(long streamBytes, int local, int remote) {
+    return new NodeFootprint(setup, streamBytes, local, remote);
+  }
+
+  private long streamBytes() {
+    RunConfig config = setup.config();
+    // Only nodes on this machine can reach one that listens on the loopback interface.
+    boolean local =
+        config.network().cluster().host().equals("127.0.0.1") && !setup.plan().invites();
+    return local
+        ? ChannelConfig.localStreamBytes(config.network().channel().term())
+        : ChannelConfig.streamBytes(config.network().channel().term());
+  }
+}

@@ -1,0 +1,175 @@
+package org.estafette.training.exchange;
+
+import org.estafette.memory.Footprint;
+import org.estafette.memory.Footprint.Place;
+import org.estafette.memory.Precision;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.method.ConfiguredCodecs;
+import org.estafette.training.method.ConfiguredMethods;
+import org.estafette.training.plan.Privacy;
+import org.estafette.training.plan.RunPlan;
+
+/** Counts what the server and the port of a node hold at their peak, as long as no link is slow. */
+public final class NodeFootprint {
+  private final RunPlan plan;
+  private final RunConfig config;
+  private final ConfiguredCodecs codecs;
+  private final long vector;
+  private final long streamBytes;
+  private final int local;
+  private final int remote;
+
+  /**
+   * @param streamBytes what this node pays for one stream
+   * @param local workers of the node
+   * @param remote workers at other nodes that this one serves
+   */
+  NodeFootprint(Exchange.Setup setup, long streamBytes, int local, int remote) {
+    this.plan = setup.plan();
+    this.config = setup.config();
+    this.codecs = setup.codecs();
+    this.vector = setup.vectorBytes();
+    this.streamBytes = streamBytes;
+    this.local = local;
+    this.remote = remote;
+  }
+
+  /** The workers of the node. */
+  public int local() {
+    return local;
+  }
+
+  int remote() {
+    return remote;
+  }
+
+  /**
+   * Of a server with one model.
+   *
+   * @param outer vectors of its outer optimizer
+   * @param partial whether a push may cover only some of the parameters
+   */
+  public Footprint ofServer(int outer, boolean partial) {
+    PortPlan port = PortPlan.withServer(plan, vector, local, workers());
+    return vectors("server", "parameters", 1)
+        .plus(vectors("server", "outer optimizer", outer + aggregates()))
+        .plus(vectors("server", "partial pushes", partial ? forPartialPushes(outer) : 0))
+        .plus(vectors("server", "pushes", pushes(port, sending(port))))
+        .plus(vectors("server", "earlier versions in answers", versions(port, sending(port))))
+        .plus(inBackground("server"))
+        .plus(vectors("checkpoint", "copy of the outer optimizer", outer))
+        .plus(ofPort(port));
+  }
+
+  /** Of the pushes and answers of a server at which no two workers share an answer. */
+  public Footprint ofOwnAnswers() {
+    PortPlan port = PortPlan.withServer(plan, vector, local, workers());
+    return vectors("server", "pushes", pushes(port, sending(port)))
+        .plus(vectors("server", "answers", codecs.answerBytes() > 0 ? 0 : workers()))
+        .plus(ofPort(port));
+  }
+
+  private Footprint ofPort(PortPlan port) {
+    return vectors("channel", "answers to the workers here", answersHere(port))
+        .plus(ofCodec())
+        .plus(vectors("codec", "initial adapters", remote > 0 && codecs.computesInitial() ? 1 : 0))
+        .plus(decoding(codecs.alwaysEncodes() ? codecs.pushMemory(false).push() : 0))
+        .plus(streams(remote));
+  }
+
+  /** The workers whose pushes are not handed over. */
+  private int sending(PortPlan port) {
+    return port.handsOver() && !codecs.alwaysEncodes() ? remote : workers();
+  }
+
+  /** Of a node that only has workers of a server. */
+  Footprint ofWorkers() {
+    return vectors("channel", "answers", answers())
+        .plus(decoding(codecs.answerBytes()))
+        .plus(streams(1));
+  }
+
+  /** The vectors of the configured outer optimizer. */
+  public int outerVectors() {
+    return ConfiguredMethods.outer(config, 1, Precision.FLOAT32).vectors().size();
+  }
+
+  /** Validation and checkpoint take turns if the model is large. */
+  Footprint inBackground(String holder) {
+    return vectors(holder, "version being validated or saved", PortPlan.large(vector) ? 1 : 2);
+  }
+
+  private int workers() {
+    return local + remote;
+  }
+
+  /** Vectors in which pushes are combined before the outer step. */
+  public int aggregates() {
+    int masked = plan.has(Privacy.MASKS) ? workers() : 0;
+    return masked + (config.synchronous() || !config.server().outer().mean() ? 1 : 0);
+  }
+
+  /**
+   * What nobody covers is put aside during a step, at worst nearly all of the parameters and of the
+   * outer optimizer. An asynchronous server also weighs the push in a vector of its own.
+   */
+  private int forPartialPushes(int outer) {
+    return 1 + outer + (config.synchronous() ? 0 : 1);
+  }
+
+  private int pushes(PortPlan port, int sending) {
+    // Each worker has one push under way, and one of them may be repeated.
+    return sending == 0 ? 0 : port.takesTurns() ? PortPlan.PUSHES_IN_TURN : sending + 1;
+  }
+
+  /** Versions before the newest that workers are still being sent, or train from. */
+  private int versions(PortPlan port, int sending) {
+    if (!PortPlan.builtIn(config) || config.server().staleness().compensation() != 0) {
+      return workers() + 1;
+    }
+    if (codecs.answerBytes() > 0) {
+      return 0; // They are counted with the codec.
+    }
+    if (config.synchronous()) {
+      return 1; // All workers get the same one.
+    }
+    int here = port.handsOver() ? local : 0;
+    // A push that is handed over needs no turn, and makes one more version old.
+    int underWay = port.takesTurns() ? PortPlan.ANSWERS_IN_TURN + Math.min(1, here) : sending;
+    // The server keeps the first answer until it knows whether the worker compresses.
+    int first = sending > 0 && !config.exchange().codec().name().equals("none") ? 1 : 0;
+    return Math.min(workers() - 1, here + Math.min(sending, underWay + first));
+  }
+
+  private int answersHere(PortPlan port) {
+    return port.handsOver() && codecs.answerBytes() == 0 ? 0 : answers();
+  }
+
+  /** A worker keeps its answer for the round; a small one may have a repetition beside it. */
+  private int answers() {
+    return local == 0 || PortPlan.large(vector) ? local : local + 1;
+  }
+
+  private Footprint ofCodec() {
+    long encoded = codecs.answerBytes();
+    return encoded == 0
+        ? Footprint.NONE
+        : vectors("codec", "the parameters that each worker has", workers() + 1)
+            .plus(Footprint.of("codec", "encoded answers", Place.HOST, (workers() + 1) * encoded));
+  }
+
+  /** Some codecs cannot decode in place. */
+  private static Footprint decoding(long bytes) {
+    return Footprint.of("codec", "tensor being decoded", Place.HOST, bytes);
+  }
+
+  /** One stream each way for every other node. */
+  public Footprint streams(long nodes) {
+    return Footprint.of("channel", "streams", Place.HOST, 2 * nodes * streamBytes);
+  }
+
+  /** That many vectors of the model's size. */
+  public Footprint vectors(String holder, String purpose, long count) {
+    return Footprint.of(holder, purpose, Place.HOST, count * vector);
+  }
+}

@@ -1,0 +1,92 @@
+package org.estafette.training.exchange;
+
+import java.util.Set;
+import org.estafette.algorithm.outer.OuterProvider;
+import org.estafette.training.config.MethodKind;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.method.ConfiguredMailbox;
+import org.estafette.training.plan.Refinement;
+import org.estafette.training.plan.Round;
+import org.estafette.training.plan.RunPlan;
+
+/**
+ * How a node's port for tensors spends memory. The port and the estimate of memory both follow it.
+ *
+ * @param capacity received vectors that the node holds at most; then senders have to wait
+ * @param takesTurns whether the pushes of a large model come in one at a time
+ * @param handsOver whether a server and the workers in its JVM pass on vectors without a copy
+ */
+public record PortPlan(int capacity, boolean takesTurns, boolean handsOver) {
+  /** From this size on, a vector costs more than the time that a spare one would save. */
+  private static final long LARGE_BYTES = 32L << 20;
+
+  /** From this size on, the way through the channel takes a noticeable part of a core. */
+  private static final long HANDED_OVER_BYTES = 4L << 20;
+
+  /** The packages of the built-in outer rules. The second is only ever found as a service. */
+  private static final Set<String> OUR_RULES =
+      Set.of(OuterProvider.class.getPackageName(), "org.estafette.methods.outer");
+
+  /** Pushes that the server holds at once if they take turns, apart from those on slow links. */
+  public static final int PUSHES_IN_TURN = 1;
+
+  /** Versions that may still be on their way to workers when the next push gets its turn. */
+  public static final int ANSWERS_IN_TURN = 1;
+
+  /** Whether vectors of that size are worth waiting for. */
+  public static boolean large(long vectorBytes) {
+    return vectorBytes >= LARGE_BYTES;
+  }
+
+  /**
+   * Whether only our own code works on the server's vectors. A user's server or outer optimizer may
+   * keep any vector that it is given, and change it at any time.
+   */
+  public static boolean builtIn(RunConfig config) {
+    OuterProvider rule = MethodKind.OUTER.provider(config.server().outer().rule());
+    return !config.ownStrategy().named() && OUR_RULES.contains(rule.getClass().getPackageName());
+  }
+
+  /** This plan with further receive buffers. */
+  public PortPlan plus(int buffers) {
+    return new PortPlan(capacity + buffers, takesTurns, handsOver);
+  }
+
+  /** A port with that many receive buffers and no other limit. */
+  public static PortPlan holding(int capacity) {
+    return new PortPlan(capacity, false, false);
+  }
+
+  /**
+   * The plan of one node in a run with a server.
+   *
+   * @param vectorBytes of the model
+   * @param local workers of the node
+   * @param served workers of the run if its actor is at this node; otherwise 0
+   */
+  static PortPlan withServer(RunPlan plan, long vectorBytes, int local, int served) {
+    RunConfig config = plan.config();
+    if (served == 0) {
+      return holding(2 * local + 1);
+    }
+    // A user's server or mailbox may wait for several pushes, and their worker may change an
+    // answer.
+    boolean builtIn = builtIn(config);
+    boolean takesTurns = builtIn && large(vectorBytes) && !ConfiguredMailbox.usersOwn(config);
+    // Faults act on frames, and a server that changes a push would change its repetition, too.
+    boolean handsOver =
+        builtIn
+            && vectorBytes >= HANDED_OVER_BYTES
+            && !plan.has(Refinement.FAULTS)
+            && !changesPushes(plan);
+    // A synchronous round keeps all pushes until the last one has arrived, so any limit could block
+    // it for ever.
+    return config.synchronous()
+        ? new PortPlan(Integer.MAX_VALUE, false, handsOver)
+        : new PortPlan(2 * served + 2, takesTurns, handsOver);
+  }
+
+  private static boolean changesPushes(RunPlan plan) {
+    return plan.has(Refinement.COMPENSATION) || plan.hidesPushes() || plan.has(Round.PHASES);
+  }
+}

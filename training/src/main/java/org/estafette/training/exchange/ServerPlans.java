@@ -1,0 +1,78 @@
+package org.estafette.training.exchange;
+
+import org.estafette.algorithm.guard.GuardPlan;
+import org.estafette.algorithm.outer.StalenessPolicy;
+import org.estafette.algorithm.pace.LocalSteps;
+import org.estafette.algorithm.pace.ShardChoice;
+import org.estafette.algorithm.server.ServerPlan;
+import org.estafette.algorithm.train.StepScale;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.StalenessSection;
+import org.estafette.training.method.ConfiguredMethods;
+import org.estafette.training.plan.ExchangeKind;
+import org.estafette.training.plan.FeedKind;
+import org.estafette.training.plan.Round;
+import org.estafette.training.plan.RunPlan;
+import org.estafette.training.plan.SharedModelKind;
+
+/** Translates a run's plan into that of its server. */
+public final class ServerPlans {
+  /** Fraction of a round that an exchange must take for {@code overlap = auto} to overlap it. */
+  private static final double OVERLAP_THRESHOLD = 0.1;
+
+  private ServerPlans() {}
+
+  /**
+   * @param budget local steps of the whole run
+   */
+  public static ServerPlan of(RunPlan plan, long run, long budget, long[] shardSizes) {
+    RunConfig config = plan.config();
+    StalenessSection s = config.server().staleness();
+    StalenessPolicy policy = ConfiguredMethods.staleness(config);
+    if (s.max().isPresent()) {
+      policy = new StalenessPolicy.Threshold(s.max().getAsLong(), policy);
+    }
+    LocalSteps steps = ConfiguredMethods.localSteps(config);
+    ShardChoice choice =
+        plan.feed() == FeedKind.EPOCHS
+            ? new ShardChoice.Shared()
+            : ConfiguredMethods.shardChoice(config);
+    return new ServerPlan(
+        run,
+        config.server().outer().weight(),
+        policy,
+        s.compensation(),
+        steps,
+        config.server().grace().window(),
+        choice,
+        shardSizes,
+        budget,
+        config.schedule().scope(),
+        config.seed(),
+        guard(plan),
+        switch (config.exchange().overlap()) {
+          case OFF -> Double.POSITIVE_INFINITY;
+          case AUTO -> OVERLAP_THRESHOLD;
+          case ON -> 0;
+        },
+        ConfiguredMethods.rate(config, budget),
+        stepScale(plan));
+  }
+
+  private static GuardPlan guard(RunPlan plan) {
+    GuardPlan given = plan.config().server().guard();
+    GuardPlan guard =
+        plan.sharedModel() == SharedModelKind.MODULES ? given.withoutOutliers() : given;
+    // Vectors from different phases of a round have no common norm or direction. And with privacy,
+    // judging one push by the others would leak information about them.
+    return plan.has(Round.PHASES) || plan.hidesPushes() ? guard.withoutComparing() : guard;
+  }
+
+  private static StepScale stepScale(RunPlan plan) {
+    // Scripts have their own schedules, and a region's server does not know the length of the run.
+    boolean follows =
+        plan.feed() != FeedKind.PROGRAMS_OWN
+            && (plan.has(ExchangeKind.ASYNC) || plan.has(ExchangeKind.SYNC));
+    return follows ? ConfiguredMethods.optimizer(plan.config()).stepScale() : StepScale.UNKNOWN;
+  }
+}

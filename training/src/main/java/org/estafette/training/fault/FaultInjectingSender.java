@@ -1,0 +1,153 @@
+package org.estafette.training.fault;
+
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongFunction;
+import org.estafette.algorithm.PeerId;
+import org.estafette.channel.Endpoint;
+import org.estafette.channel.FrameHeader;
+import org.estafette.channel.SendCallback;
+import org.estafette.channel.SendOutcome;
+import org.estafette.fault.ActiveFaults;
+import org.estafette.memory.Lease;
+
+/**
+ * Applies injected faults to frames before they reach the channel: frames are dropped, delayed,
+ * duplicated, or sent with a changed bit that the receiver's checksum must detect.
+ */
+public final class FaultInjectingSender implements FrameSender {
+  private final FrameCarrier channel;
+  private final NodeFaults activeFaults;
+  private final FrameFaultListener listener;
+  private final LongFunction<PeerId> peers;
+  private final ScheduledThreadPoolExecutor scheduler;
+  private final Set<DelayedFrame> delayed = ConcurrentHashMap.newKeySet();
+  private final AtomicLong damaged = new AtomicLong();
+  private volatile boolean closed;
+
+  /** A delayed frame; it is sent or released exactly once. */
+  private final class DelayedFrame implements Runnable {
+    private final Endpoint to;
+    private final FrameHeader frame;
+    private final byte[] meta;
+    private final Lease payload;
+    private final long bytes;
+    private final SendCallback done;
+    private final AtomicBoolean handled = new AtomicBoolean();
+
+    DelayedFrame(
+        Endpoint to, FrameHeader frame, byte[] meta, Lease payload, long bytes, SendCallback done) {
+      this.to = to;
+      this.frame = frame;
+      this.meta = meta;
+      this.payload = payload;
+      this.bytes = bytes;
+      this.done = done;
+    }
+
+    @Override
+    public void run() {
+      if (handled.compareAndSet(false, true)) {
+        delayed.remove(this);
+        try {
+          channel.send(to, frame, meta, payload, bytes, done);
+        } catch (IllegalArgumentException e) {
+          payload.close();
+          done.done(SendOutcome.NOT_CONNECTED, String.valueOf(e.getMessage()));
+        }
+      }
+    }
+
+    void release() {
+      if (handled.compareAndSet(false, true)) {
+        payload.close();
+        done.done(SendOutcome.CHANNEL_CLOSED, "still delayed by a fault when the node shut down");
+      }
+    }
+  }
+
+  /**
+   * Wraps the channel.
+   *
+   * @param peers gives the name under which fault plans know an address in a frame's header
+   */
+  public FaultInjectingSender(
+      String name,
+      FrameCarrier channel,
+      NodeFaults activeFaults,
+      FrameFaultListener listener,
+      LongFunction<PeerId> peers) {
+    this.peers = peers;
+    this.channel = channel;
+    this.activeFaults = activeFaults;
+    this.listener = listener;
+    this.scheduler =
+        new ScheduledThreadPoolExecutor(
+            1, Thread.ofPlatform().name("estafette-faults-" + name).daemon().factory());
+    scheduler.setKeepAliveTime(1, TimeUnit.SECONDS);
+    scheduler.allowCoreThreadTimeOut(true);
+  }
+
+  @Override
+  public void send(
+      Endpoint to, FrameHeader frame, byte[] meta, Lease payload, long bytes, SendCallback done) {
+    ActiveFaults.Impairment impairment =
+        activeFaults.impairment(peers.apply(frame.sender()), peers.apply(frame.destination()));
+    if (!impairment.arrives()) {
+      listener.lost(frame, impairment.lost());
+      if (impairment.lost().equals(ActiveFaults.CHECKSUM)) {
+        // Flips a different bit each time, in the header or the payload.
+        long bit = damaged.getAndIncrement() * 0x9E3779B97F4A7C15L >>> 1;
+        channel.sendDamaged(to, frame, meta, payload, bytes, bit, done);
+      } else {
+        // Reported as sent, because a real sender does not notice the loss either.
+        payload.close();
+        done.done(SendOutcome.SENT, "");
+      }
+      return;
+    }
+    if (impairment.twice()) {
+      Lease same = payload.retain();
+      listener.duplicated(frame);
+      SendCallback duplicateDone =
+          (outcome, detail) -> {
+            if (outcome != SendOutcome.SENT) {
+              listener.lost(frame, outcome.sentence());
+            }
+          };
+      delay(
+          new DelayedFrame(to, frame, meta, same, bytes, duplicateDone),
+          impairment.delay() + impairment.duplicateDelay());
+    }
+    if (impairment.delay() > 0) {
+      delay(new DelayedFrame(to, frame, meta, payload, bytes, done), impairment.delay());
+    } else {
+      channel.send(to, frame, meta, payload, bytes, done);
+    }
+  }
+
+  private void delay(DelayedFrame frame, double seconds) {
+    delayed.add(frame);
+    try {
+      scheduler.schedule(frame, (long) (seconds * 1e9), TimeUnit.NANOSECONDS);
+    } catch (RejectedExecutionException e) {
+      frame.release(); // The node is shutting down.
+    }
+    if (closed) {
+      frame.release();
+    }
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    scheduler.shutdownNow();
+    delayed.forEach(DelayedFrame::release);
+    delayed.clear();
+  }
+}

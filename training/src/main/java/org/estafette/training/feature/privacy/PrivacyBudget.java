@@ -1,0 +1,145 @@
+package org.estafette.training.feature.privacy;
+
+import java.util.List;
+import java.util.function.DoubleSupplier;
+import java.util.function.LongSupplier;
+import org.estafette.actor.record.PrivacySpent;
+import org.estafette.algorithm.privacy.PrivacyAccount;
+import org.estafette.algorithm.privacy.PrivacyAccount.Rounds;
+import org.estafette.algorithm.privacy.PrivateMean;
+import org.estafette.training.config.PrivacySection;
+import org.estafette.training.config.RunConfig;
+import org.jspecify.annotations.Nullable;
+
+/** A run's budget of differential privacy: what is spent, and the noise for what remains. */
+public final class PrivacyBudget {
+  /** Rounds that spend this share of the budget use it up; calibration is closer than that. */
+  private static final double USED_UP = 0.999;
+
+  private final RunConfig config;
+  private final LongSupplier steps;
+  private volatile PrivacyAccount account = new PrivacyAccount(List.of());
+  private long version;
+  private long stepsDone;
+  private PrivateMean.@Nullable Plan plan;
+
+  /**
+   * The budget of a run that has spent nothing.
+   *
+   * @param steps local steps of the whole run
+   */
+  public PrivacyBudget(RunConfig config, LongSupplier steps) {
+    this.config = config;
+    this.steps = steps;
+  }
+
+  /** Whether the run is differentially private. */
+  public boolean limited() {
+    return config.features().privacy().differentiallyPrivate();
+  }
+
+  /**
+   * Continues an account. Must come before the server is made.
+   *
+   * @param version of the model that the run goes on from
+   * @param stepsDone local steps in that model
+   */
+  public synchronized void resume(PrivacyAccount spent, long version, long stepsDone) {
+    this.account = spent;
+    this.version = version;
+    this.stepsDone = stepsDone;
+    this.plan = null;
+  }
+
+  /** The rounds released so far. */
+  public PrivacyAccount account() {
+    return account;
+  }
+
+  /** The ε spent so far; null without differential privacy. */
+  public @Nullable DoubleSupplier epsilon() {
+    return limited() ? () -> account.epsilon(config.features().privacy().delta()) : null;
+  }
+
+  /** What has been spent, for the summary, if that is this ε. */
+  public PrivacySpent spent(double epsilon) {
+    return new PrivacySpent(
+        epsilon,
+        config.features().privacy().delta(),
+        config.features().privacy().epsilon(),
+        account.rounds());
+  }
+
+  /** The account as a checkpoint keeps it. */
+  public SavedPrivacy saved() {
+    // A copy, because the server may charge the next round meanwhile.
+    List<Rounds> spent = account.spent();
+    double delta = config.features().privacy().delta();
+    return new SavedPrivacy(new PrivacyAccount(spent).epsilon(delta), delta, spent);
+  }
+
+  /** The mechanism of the coming rounds. Unless set, its noise makes the budget last to the end. */
+  public synchronized PrivateMean.Plan plan() {
+    if (plan == null) {
+      plan = calibrate();
+    }
+    return plan;
+  }
+
+  /** The plan of a configuration with this noise. */
+  public static PrivateMean.Plan plan(RunConfig config, double noise) {
+    PrivacySection p = config.features().privacy();
+    int workers = config.workers().count();
+    // Workers that change shards keep traces of each in their optimizers: all share everything.
+    int shards = config.shards().choice().name().equals("own") ? config.shards().count() : 1;
+    return new PrivateMean.Plan(
+        p.epsilon(), p.delta(), p.clip(), noise, p.sampling(), workers, shards, p.masked());
+  }
+
+  private PrivateMean.Plan calibrate() {
+    PrivateMean.Plan set = plan(config, config.features().privacy().noise());
+    if (set.noise() > 0) {
+      return set;
+    }
+    List<Rounds> spent = account.spent();
+    if (!spent.isEmpty()) {
+      PrivateMean.Plan same = set.withNoise(spent.getLast().noise() * set.sensitivity());
+      // The last crumb of a budget would only buy rounds of pure noise.
+      if (!affords(same.cost(1)) || usesUp(same)) {
+        return same;
+      }
+    }
+    return set.withNoise(
+        set.sensitivity()
+            * account.noiseFor(set.epsilon(), set.delta(), roundsLeft(), set.shardSampling()));
+  }
+
+  /** Whether a plan fits the rest of the run, as the former one does if nothing has changed. */
+  private boolean usesUp(PrivateMean.Plan same) {
+    Rounds rest = same.cost(Math.max(1, rounds(steps.getAsLong()) - version));
+    return affords(rest) && account.epsilonAfter(rest, same.delta()) >= USED_UP * same.epsilon();
+  }
+
+  private boolean affords(Rounds more) {
+    return account.affords(
+        more, config.features().privacy().epsilon(), config.features().privacy().delta());
+  }
+
+  /** Whether the budget does not cover another round. */
+  public boolean exhausted() {
+    return !affords(plan().cost(1));
+  }
+
+  /** The expected number of rounds until the run has its tokens. */
+  synchronized long roundsLeft() {
+    return rounds(steps.getAsLong() - stepsDone);
+  }
+
+  private long rounds(long localSteps) {
+    double perRound =
+        config.features().privacy().sampling()
+            * config.workers().count()
+            * config.localSteps().count();
+    return Math.max(1, (long) Math.ceil(localSteps / perRound));
+  }
+}

@@ -1,0 +1,165 @@
+package org.estafette.training.feature.privacy;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.algorithm.privacy.PrivacyAccount;
+import org.estafette.algorithm.privacy.PrivacyAccount.Rounds;
+import org.estafette.algorithm.privacy.PrivateMean;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
+import org.estafette.training.checkpoint.CheckpointStore;
+import org.estafette.training.checkpoint.StoredCheckpoint;
+import org.estafette.training.config.PrivacySection;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.feed.StepBudget;
+import org.estafette.training.record.RunFolder;
+import org.jspecify.annotations.Nullable;
+
+/** Connects a differentially private run with its account, across resumes and failovers. */
+public final class PrivateRun {
+  private PrivateRun() {}
+
+  /** Records what only the folder's configuration tells, before {@code config} replaces it. */
+  public static void beforeNewConfig(RunFolder folder, RunConfig config) throws IOException {
+    if (config.features().privacy().differentiallyPrivate()) {
+      PrivacyHistory history = PrivacyHistory.read(folder);
+      if (history.saved() == null) {
+        new PrivacyLedger(folder).append(history.unrecorded());
+      }
+    }
+  }
+
+  /**
+   * Continues the account of the run in a folder, new or not, in {@code budget}.
+   *
+   * @param simulated whether the run is a simulation. That repeats the rounds since its checkpoint
+   *     bit for bit, which reveals nothing new, so it keeps no ledger
+   * @param notices receives what users should know about the guarantee
+   */
+  public static void start(
+      RunFolder folder,
+      RunConfig config,
+      PrivacyBudget budget,
+      StepBudget steps,
+      boolean simulated,
+      Predicate<StoredCheckpoint> ofSimulation,
+      Consumer<Notice> notices)
+      throws IOException {
+    noteInitialModel(config, notices);
+    if (!budget.limited()) {
+      return;
+    }
+    PrivacyHistory history = PrivacyHistory.read(folder);
+    PrivacyAccount account;
+    if (simulated) {
+      SavedPrivacy saved = history.saved();
+      account = new PrivacyAccount(saved == null ? history.all() : saved.rounds());
+    } else {
+      PrivacyLedger ledger = new PrivacyLedger(folder);
+      ledger.append(history.unrecorded());
+      account = new PrivacyAccount(history.all(), rounds -> record(ledger, rounds));
+    }
+    StoredCheckpoint newest = history.newest();
+    if (newest != null && newest.attributes().get("tokens") instanceof Number tokens) {
+      steps.measured(history.stepsDone(), tokens.longValue());
+    }
+    budget.resume(account, history.version(), history.stepsDone());
+    describe(budget, history.version(), notices);
+    if (!simulated && newest != null && ofSimulation.test(newest)) {
+      notices.accept(
+          Notice.of(
+              Label.WARNING,
+              "the rounds so far were simulated: whoever knows the seed can remove their"
+                  + " noise"));
+    }
+  }
+
+  private static void record(PrivacyLedger ledger, Rounds rounds) {
+    try {
+      ledger.append(List.of(rounds));
+    } catch (IOException e) {
+      throw new UncheckedIOException(
+          new IOException(
+              "cannot write " + ledger + ", and no round is released without its line: " + e, e));
+    }
+  }
+
+  private static void describe(PrivacyBudget budget, long version, Consumer<Notice> notices) {
+    PrivateMean.Plan plan = budget.plan();
+    long rounds = budget.account().rounds();
+    notices.accept(
+        Notice.of(
+            Label.PRIVACY,
+            String.format(
+                Locale.ROOT,
+                "epsilon %.2f of %.2f spent in %d rounds%s; noise %.2f from here on",
+                budget.account().epsilon(plan.delta()),
+                plan.epsilon(),
+                rounds,
+                rounds > version ? " (" + (rounds - version) + " of them lost)" : "",
+                plan.noise())));
+    if (plan.sharers() > 1) {
+      notices.accept(
+          Notice.of(
+              Label.WARNING,
+              plan.sharers()
+                  + " workers train on the same data, so the same epsilon takes that many times the"
+                  + " noise; avoid it with shards.choice = own and shards.count = auto"));
+    }
+  }
+
+  /** Whether the new run has the same data is unknown, so only the user can add the two. */
+  private static void noteInitialModel(RunConfig config, Consumer<Notice> notices) {
+    if (config.model().init().isEmpty()) {
+      return;
+    }
+    try {
+      Path init = Path.of(config.model().init()).toAbsolutePath();
+      SavedPrivacy spent = spentOn(Files.isDirectory(init) ? init : init.resolveSibling(""));
+      if (spent != null) {
+        notices.accept(
+            Notice.of(
+                Label.WARNING,
+                String.format(
+                    Locale.ROOT,
+                    "the initial model has spent epsilon %.2f for delta %.1e; %s",
+                    spent.epsilon(),
+                    spent.delta(),
+                    config.features().privacy().differentiallyPrivate()
+                        ? "on the same data, add both to this run's, or resume its run instead"
+                        : "this run adds no noise, so its model has no such guarantee for its"
+                            + " data")));
+      }
+    } catch (IOException | ConfigException e) {
+      notices.accept(Notice.note("the initial model's privacy is unknown: " + e.getMessage()));
+    }
+  }
+
+  /** What was spent on the model in a folder; null unless a private run wrote it. */
+  private static @Nullable SavedPrivacy spentOn(Path model) throws IOException {
+    if (!Files.exists(model.resolve("manifest.json"))) {
+      return null;
+    }
+    RunFolder run = new RunFolder(model.resolve("../..").normalize());
+    if (!Files.exists(run.config()) || !model.normalize().startsWith(run.checkpoints())) {
+      SavedPrivacy saved = SavedPrivacy.in(CheckpointStore.open(model));
+      // Earlier releases saved an empty account for runs without a server, which had no noise.
+      return saved == null || saved.rounds().isEmpty() ? null : saved;
+    }
+    RunConfig recorded = PrivacyHistory.recordedConfig(run);
+    PrivacySection privacy = recorded.features().privacy();
+    if (!privacy.differentiallyPrivate() || recorded.withoutServer()) {
+      return null;
+    }
+    List<Rounds> all = PrivacyHistory.read(run).all();
+    double epsilon = new PrivacyAccount(all).epsilon(privacy.delta());
+    return all.isEmpty() ? null : new SavedPrivacy(epsilon, privacy.delta(), all);
+  }
+}

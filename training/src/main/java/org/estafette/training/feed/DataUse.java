@@ -1,0 +1,84 @@
+package org.estafette.training.feed;
+
+import org.estafette.format.data.UnreadableDataException;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.Settings;
+
+/** What the data is opened for. That decides which settings follow from it. */
+public sealed interface DataUse {
+  /** A run that is begun. */
+  DataUse NEW = new New(ConfigSource.SAME);
+
+  /** A run that has settled what follows from its data. */
+  DataUse RECORDED = new Recorded();
+
+  /** Reads the data. */
+  SettledData read(RunConfig config, Datasets datasets) throws UnreadableDataException;
+
+  /** For a configuration that may or may not be a run's own. */
+  static DataUse of(RunConfig config) {
+    return !config.epochs().off() && config.data().size() == 0 ? NEW : RECORDED;
+  }
+
+  /** A new run, some of whose settings follow its data. */
+  record New(ConfigSource source) implements DataUse {
+    @Override
+    public SettledData read(RunConfig config, Datasets datasets) throws UnreadableDataException {
+      return SettledData.fresh(config, source, datasets);
+    }
+  }
+
+  /** See {@link #RECORDED}. */
+  record Recorded() implements DataUse {
+    @Override
+    public SettledData read(RunConfig config, Datasets datasets) throws UnreadableDataException {
+      return SettledData.recorded(config, datasets);
+    }
+  }
+
+  /**
+   * A resumed run by epochs, which may get a new length.
+   *
+   * @param before the configuration that it had
+   */
+  record Resumed(RunConfig before) implements DataUse {
+    @Override
+    public SettledData read(RunConfig config, Datasets datasets) throws UnreadableDataException {
+      return SettledData.resumed(before, config, datasets);
+    }
+  }
+
+  /**
+   * A node with other data than the run. Its workers divide all of that among themselves, whichever
+   * shards the run gives them.
+   */
+  record Own(int workers, RunData run) implements DataUse {
+    @Override
+    public SettledData read(RunConfig config, Datasets datasets) throws UnreadableDataException {
+      return SettledData.own(config, workers, run, datasets);
+    }
+  }
+
+  /**
+   * The measurement of a stored model.
+   *
+   * @param validationOnly whether all data is for validation
+   */
+  record Measured(boolean validationOnly) implements DataUse {
+    @Override
+    public SettledData read(RunConfig config, Datasets datasets) throws UnreadableDataException {
+      // Other data than the run's may be measured, and none of it is trained on.
+      int shards = config.withoutServer() ? config.shards().count() : 1;
+      String why = "nothing is trained";
+      RunConfig measuring =
+          config.epochs().off() && config.data().order().name().equals("shuffled")
+              ? config
+              : config.with(
+                  Settings.NONE
+                      .withDerived("epochs", "off", why)
+                      .withDerived("data.order", "shuffled", why)
+                      .withDerived("shards.count", shards, why));
+      return new SettledData(measuring, datasets.open(measuring, null, validationOnly));
+    }
+  }
+}

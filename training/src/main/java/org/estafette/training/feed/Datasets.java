@@ -1,0 +1,102 @@
+package org.estafette.training.feed;
+
+import java.io.UncheckedIOException;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.estafette.algorithm.data.Batching;
+import org.estafette.algorithm.data.Dataset;
+import org.estafette.algorithm.data.DatasetProvider;
+import org.estafette.algorithm.data.DatasetRequest;
+import org.estafette.algorithm.data.ExampleDataset;
+import org.estafette.algorithm.data.ReadProgress;
+import org.estafette.format.data.UnreadableDataException;
+import org.estafette.notice.Notice;
+import org.estafette.notice.Notices;
+import org.estafette.training.config.DataSection;
+import org.estafette.training.config.MethodKind;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.method.ConfiguredMethods;
+import org.estafette.training.plan.Circumstance;
+import org.estafette.training.plan.Facts;
+import org.estafette.training.plan.FeedKind;
+import org.estafette.training.plan.Planner;
+import org.estafette.training.plan.RunPlan;
+import org.estafette.training.plan.SharedModelKind;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Opens the data of a configuration.
+ *
+ * @param facts for the plan, which decides on the shards
+ */
+public record Datasets(Facts facts, ReadProgress progress, Consumer<Notice> notices) {
+  /** Opens only the data, to look at it. */
+  public static Dataset open(RunConfig config, ReadProgress progress, Consumer<Notice> notices)
+      throws UnreadableDataException {
+    return new Datasets(Facts.NONE, progress, notices).open(config, null, false);
+  }
+
+  /** The plan of a configuration whose epochs may still give way. */
+  RunPlan plan(RunConfig config) {
+    return Planner.plan(config, facts.with(Circumstance.OPEN_LENGTH, true));
+  }
+
+  /** Whether the workers share one shard, and take each of its steps once. */
+  boolean byEpochs(RunConfig config) {
+    return !config.epochs().off()
+        && Planner.feed(config, facts.with(Circumstance.OPEN_LENGTH, true)) == FeedKind.EPOCHS;
+  }
+
+  /**
+   * @param read if not null, its examples are packed anew, which saves reading them again
+   * @param validationOnly whether all data is for validation
+   */
+  Dataset open(RunConfig config, @Nullable ExampleDataset read, boolean validationOnly)
+      throws UnreadableDataException {
+    return open(config, byEpochs(config) ? 1 : config.shards().count(), read, validationOnly);
+  }
+
+  Dataset open(RunConfig config, int shards, @Nullable ExampleDataset read, boolean validationOnly)
+      throws UnreadableDataException {
+    DataSection data = config.data();
+    Map<String, String> options = new TreeMap<>(data.kind().options());
+    if (!data.path().isEmpty()) {
+      options.putIfAbsent("path", data.path());
+    }
+    try {
+      return MethodKind.DATA.make(
+          data.kind(),
+          provider ->
+              open(
+                  provider,
+                  read,
+                  new DatasetRequest(
+                      options,
+                      SharedModelKind.of(config) == SharedModelKind.MODULES
+                          ? 1
+                          : shards, // The router divides it.
+                      config.model().context(),
+                      config.seed(),
+                      ConfiguredMethods.partition(config),
+                      MethodKind.DATA.values(data.kind(), provider),
+                      progress,
+                      Notices.fromLines(notices),
+                      validationOnly,
+                      config.output().runFolder(),
+                      new Batching(ConfiguredMethods.order(config), data.packTokens()))));
+    } catch (UncheckedIOException e) {
+      if (e.getCause() instanceof UnreadableDataException unreadable) {
+        throw unreadable;
+      }
+      throw e;
+    }
+  }
+
+  private static Dataset open(
+      DatasetProvider provider, @Nullable ExampleDataset read, DatasetRequest request) {
+    return read == null
+        ? provider.open(request)
+        : new ExampleDataset(read.examples(), read.tokenizer(), request);
+  }
+}

@@ -1,0 +1,219 @@
+package org.estafette.training.feed;
+
+import java.util.Locale;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.algorithm.data.BatchSource;
+import org.estafette.algorithm.data.ChosenSamples;
+import org.estafette.algorithm.data.CountedEpochs;
+import org.estafette.algorithm.data.Curriculum;
+import org.estafette.algorithm.data.DataOrder;
+import org.estafette.algorithm.data.Dataset;
+import org.estafette.algorithm.data.ExampleDataset;
+import org.estafette.algorithm.data.IndexedDataset;
+import org.estafette.algorithm.data.OrderedBatches;
+import org.estafette.algorithm.data.ShuffledOrder;
+import org.estafette.algorithm.model.Model;
+import org.estafette.algorithm.model.ProcessModel;
+import org.estafette.algorithm.train.CurriculumBatches;
+import org.estafette.algorithm.train.DataTransform;
+import org.estafette.training.config.MethodChoice;
+import org.estafette.training.config.MethodKind;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.UserClasses;
+import org.estafette.training.method.ConfiguredMethods;
+import org.estafette.training.plan.FeedKind;
+import org.estafette.training.plan.RunPlan;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the workers of a node train on, whichever engine they have: the data in the configured
+ * order, its transform, and the number of steps.
+ */
+public final class Feed {
+  private final FeedKind kind;
+  private final RunConfig config;
+  private final Dataset dataset;
+  private final boolean ownData;
+  private final boolean own;
+  private final StepBudget budget;
+  private final Supplier<DataTransform> transforms;
+  private final @Nullable Curriculum curriculum;
+
+  /** Null if the dataset draws its batches in its own way. */
+  private final @Nullable CountedEpochs counted;
+
+  /**
+   * @param run null unless the data is this node's own, with a shard for each of its workers
+   * @throws ConfigException if the dataset would ignore the order
+   */
+  public Feed(RunPlan plan, Dataset dataset, @Nullable RunData run) {
+    this.kind = plan.feed();
+    this.ownData = run != null;
+    this.own = ownData && kind != FeedKind.ROUTED; // A round names its path, whoever has the data.
+    this.config = plan.config();
+    this.dataset = dataset;
+    DataOrder order = ConfiguredMethods.order(config);
+    this.curriculum = order instanceof Curriculum chosen ? chosen : null;
+
+    if (curriculum != null && ChosenSamples.of(dataset).isEmpty()) {
+      throw ignored(config, "data.order", "whose samples have no numbers (expected shuffled)");
+    }
+    boolean arranged = !(order instanceof ShuffledOrder) && curriculum == null;
+    if (arranged && !countsEpochs(dataset)) {
+      throw ignored(config, "data.order", "whose samples have no numbers (expected shuffled)");
+    }
+    if (order.comparesLengths() && dataset instanceof IndexedDataset) {
+      throw ignored(config, "data.order", "whose samples are equally long (expected chats)");
+    }
+    MethodChoice choice = config.data().transform();
+    this.transforms =
+        MethodKind.TRANSFORM.make(
+            choice,
+            provider ->
+                provider.forWorkers(dataset, MethodKind.TRANSFORM.values(choice, provider)));
+    transform(); // A transform that does not suit the data is refused before anything is started.
+    if (dataset instanceof CountedEpochs epochs) {
+      this.counted = epochs;
+    } else if (dataset instanceof IndexedDataset indexed && (arranged || shared())) {
+      this.counted = new OrderedBatches(indexed, order, config.seed());
+    } else {
+      this.counted = null;
+    }
+    this.budget =
+        run == null
+            ? new StepBudget(config, dataset, shared() ? counted : null, shards())
+            : new StepBudget(config, run);
+  }
+
+  private static ConfigException ignored(RunConfig config, String key, String why) {
+    return new ConfigException(
+        String.format(
+            Locale.ROOT,
+            "estafette.%s = %s with data of kind %s, %s",
+            key,
+            config.source().getString("estafette." + key),
+            config.data().kind().name(),
+            why));
+  }
+
+  static boolean countsEpochs(Dataset dataset) {
+    return dataset instanceof CountedEpochs || dataset instanceof IndexedDataset;
+  }
+
+  /** The tokens or rows of the training data; 0 if only the user's program knows. */
+  public static long size(RunConfig config, Dataset dataset) {
+    return config.data().kind().name().equals(ProcessModel.KIND)
+        ? 0
+        : IntStream.range(0, dataset.shards()).mapToLong(dataset::shardTokens).sum();
+  }
+
+  /**
+   * The most tokens of a sequence that are no padding. Small steps of chats leave much of the
+   * context empty, unless a transform fills it.
+   */
+  public int filledLength(int context) {
+    return dataset instanceof ExampleDataset examples && !hasTransform()
+        ? Math.min(context, examples.filledLength())
+        : context;
+  }
+
+  private boolean hasTransform() {
+    return !config.hasDefault("data.transform");
+  }
+
+  /** A new transform for one trainer. */
+  public DataTransform transform() {
+    return ofTransform(transforms);
+  }
+
+  private <T> T ofTransform(Supplier<T> call) {
+    return UserClasses.call(MethodKind.TRANSFORM.key(), config.data().transform().name(), call);
+  }
+
+  /**
+   * @throws ConfigException if the transform cannot work with such a model
+   */
+  public void checkTransform(Supplier<Model> models) {
+    if (hasTransform()) {
+      try (Model model = models.get()) {
+        DataTransform transform = transform();
+        ofTransform(() -> {
+          transform.check(model);
+          return transform;
+        });
+      }
+    }
+  }
+
+  /** Whether the workers share the dataset's only shard, and take each of its steps once. */
+  private boolean shared() {
+    return kind == FeedKind.EPOCHS;
+  }
+
+  /** The shards that rounds can name. Without a server to share one, each worker has its own. */
+  public int shards() {
+    return shared() && config.withoutServer() ? config.workers().count() : dataset.shards();
+  }
+
+  private BatchSource source(int index) {
+    BatchSource source = counted != null ? counted : dataset::fill;
+    BatchSource local = (batch, _, step) -> source.fill(batch, index % dataset.shards(), step);
+    return own ? local : shared() ? source.dealtTo(shards()) : source;
+  }
+
+  /** The data, which all workers of the node share. */
+  public Dataset dataset() {
+    return dataset;
+  }
+
+  /** Whether this node trains on data of its own, and not on the run's. */
+  public boolean ownData() {
+    return ownData;
+  }
+
+  /** The length of the run in local steps. */
+  public StepBudget budget() {
+    return budget;
+  }
+
+  /**
+   * The batches of a worker.
+   *
+   * @param index of the worker at this node
+   */
+  public BatchSource batches(int index) {
+    return curriculum == null
+        ? source(index)
+        : new CurriculumBatches(
+            curriculum,
+            dataset,
+            source(index),
+            shard -> own ? index % dataset.shards() : shared() ? 0 : shard,
+            config.model().stepBatch(),
+            ConfiguredMethods.scheduleSteps(config, budget.steps()),
+            config.seed());
+  }
+
+  /** Whether a worker keeps a copy of its model, by which the order of the batches is chosen. */
+  public boolean keepsLocalModel() {
+    return curriculum != null && curriculum.scoring().keepsLocalModel();
+  }
+
+  /**
+   * The step of its shard with which a worker begins in a run without a server. One that joins
+   * after all shards are taken shares one. It begins where the shard's owner would end, or the two
+   * would train on the same batches.
+   */
+  public long firstStepOfPeer(int slot) {
+    return kind == FeedKind.PROGRAMS_OWN
+        ? 0
+        : (slot / shards()) * Math.ceilDiv(budget.steps(), shards());
+  }
+
+  /** Whether the data is pairs of a chosen and a rejected answer. */
+  public static boolean isPreferences(Dataset dataset) {
+    return dataset instanceof ExampleDataset examples && examples.examples().paired();
+  }
+}

@@ -1,0 +1,93 @@
+package org.estafette.training.feed;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.notice.Notice;
+import org.estafette.notice.Topic;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.plan.SharedModelKind;
+
+/** What becomes of the epochs of a run when it is resumed. */
+public final class ResumedEpochs {
+
+  /** The keys that decide which samples a step has, besides the size of its batch. */
+  private static final List<String> STEP_KEYS =
+      List.of("seed", "model.context", "data.order", "data.pack-tokens");
+
+  private ResumedEpochs() {}
+
+  /** Says what a changed setting does to the epochs. */
+  static Notice caution(String change) {
+    return Notice.caution("--resume with " + change).about(Topic.RESUMED_EPOCHS);
+  }
+
+  /**
+   * The configuration of a resumed run, which goes by epochs if and only if it did before.
+   *
+   * @throws ConfigException if the user asks for anything else
+   */
+  public static RunConfig asBegun(RunConfig before, RunConfig now) {
+    if (before.epochs().off() == now.epochs().off()) {
+      return now;
+    }
+    if (now.epochs().off()) {
+      throw new ConfigException(
+          "--resume with epochs = off: the run began by epochs (expected --epochs N or --tokens N"
+              + " alone)");
+    }
+    long size = before.data().size();
+    if (asksForEpochs(before, now)
+        && SharedModelKind.of(before) == SharedModelKind.MODULES
+        && size > 0
+        && !now.typed("tokens")) {
+      // A run with paths that began with epochs has turned them into tokens.
+      long tokens = (long) Math.ceil(now.epochs().of(size) * size);
+      return byTokens(now).withDerived("tokens", tokens, "the epochs, times the size of the data");
+    }
+    if (asksForEpochs(before, now)) {
+      throw new ConfigException(
+          "--resume with --epochs: the run began by tokens, so it has no record of the samples"
+              + " that it has seen (expected --tokens N)");
+    }
+    return byTokens(now);
+  }
+
+  private static RunConfig byTokens(RunConfig config) {
+    return config.withDerived("epochs", "off", "the run began by tokens");
+  }
+
+  /** Whether a resume sets the length in epochs. As in a new run, tokens replace a file's. */
+  static boolean asksForEpochs(RunConfig before, RunConfig now) {
+    return now.typed("epochs")
+        || (!now.typed("tokens")
+            && !now.epochs().automatic()
+            && !now.epochs().equals(before.epochs()));
+  }
+
+  /**
+   * A run saves its place in the data as numbers of steps. This names a change after which they
+   * stand for other samples.
+   *
+   * @param size tokens of the training data now
+   */
+  static Optional<String> changeOfSteps(RunConfig before, RunConfig now, long size) {
+    Optional<String> change =
+        change(
+            "model.batch × model.accumulate", before.model().stepBatch(), now.model().stepBatch());
+    for (String key : STEP_KEYS) {
+      String path = "estafette." + key;
+      change =
+          change.or(
+              () -> change(key, before.source().getAnyRef(path), now.source().getAnyRef(path)));
+    }
+    return change.or(() -> change("the training data's tokens", before.data().size(), size));
+  }
+
+  private static Optional<String> change(String key, Object before, Object now) {
+    return before.toString().equals(now.toString())
+        ? Optional.empty()
+        : Optional.of(String.format(Locale.ROOT, "%s = %s instead of %s", key, now, before));
+  }
+}

@@ -1,0 +1,161 @@
+package org.estafette.training.feed;
+
+import java.util.Objects;
+import org.estafette.algorithm.data.CountedEpochs;
+import org.estafette.algorithm.data.Dataset;
+import org.estafette.algorithm.data.ExampleDataset;
+import org.estafette.algorithm.model.ProcessModel;
+import org.estafette.training.config.Epochs;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.method.ConfiguredPeers;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The length of a run in local steps. Users give it in tokens; if external processes read the data,
+ * the tokens of a step are only known from their reports. Thread-safe.
+ */
+public final class StepBudget {
+  private final long tokens;
+  private final boolean measuresTokens;
+  private final int batchSize;
+
+  /** The steps that all workers share; null if each has a shard of its own. */
+  private final @Nullable CountedEpochs shared;
+
+  /** The shared steps are a multiple of this: workers without a server take whole rounds. */
+  private final int round;
+
+  /** Whether batches have padding, whose tokens don't count. */
+  private final boolean padded;
+
+  /** Tokens of an epoch of shared steps. */
+  private final long size;
+
+  /** The steps of {@link #tokens} if they are shared; finding them takes a pass over the data. */
+  private final long sharedSteps;
+
+  /** If external processes read the data, 1 until their first report. */
+  private volatile double tokensPerStep;
+
+  /**
+   * @param shared the steps that all workers share; null if each has a shard of its own
+   * @param shards that rounds can name
+   */
+  StepBudget(RunConfig config, Dataset dataset, @Nullable CountedEpochs shared, int shards) {
+    this.tokens = config.tokens();
+    this.measuresTokens = config.data().kind().name().equals(ProcessModel.KIND);
+    this.batchSize = config.model().stepBatch();
+    this.shared = shared;
+    this.round =
+        shared != null && config.withoutServer()
+            ? shards * ConfiguredPeers.plan(config, 0).steps()
+            : 1;
+    this.padded = dataset instanceof ExampleDataset;
+    this.size = shared == null ? 0 : Feed.size(config, dataset);
+    // An underestimate is corrected later; an overestimate could end the run before that.
+    this.tokensPerStep = measuresTokens ? 1 : meanTokens(dataset);
+    this.sharedSteps = shared == null ? 0 : countSteps(shared, tokens);
+  }
+
+  /** On a node with data of its own, whose steps may be of another size than the run's. */
+  StepBudget(RunConfig config, RunData run) {
+    this.tokens = config.tokens();
+    this.measuresTokens = false;
+    this.batchSize = config.model().stepBatch();
+    this.shared = null;
+    this.round = 1;
+    this.padded = true;
+    this.size = 0;
+    this.tokensPerStep = Math.nextUp((double) tokens / run.steps()); // Steps are rounded up.
+    this.sharedSteps = 0;
+  }
+
+  /** Counting packs every epoch of examples, so an endless run gets an estimate. */
+  private long countSteps(CountedEpochs data, long ofTokens) {
+    return wholeRounds(
+        padded && ofTokens / size > Epochs.MOST
+            ? (long) Math.ceil(ofTokens / tokensPerStep)
+            : data.stepsOfTokens(0, ofTokens, batchSize));
+  }
+
+  private double meanTokens(Dataset dataset) {
+    if (!(dataset instanceof ExampleDataset packed) || packed.examples().training().isEmpty()) {
+      return dataset.newBatch(batchSize).tokens();
+    }
+    double all = 0;
+    long steps = 0;
+    for (int shard = 0; shard < packed.shards(); shard++) {
+      all += packed.shardTokens(shard);
+      steps += packed.stepsOfEpochs(shard, 1, batchSize);
+    }
+    return all / steps;
+  }
+
+  private long wholeRounds(long steps) {
+    return Math.ceilDiv(steps, round) * round;
+  }
+
+  /** The tokens of a run of that many epochs of shared steps. */
+  long tokensOfEpochs(double epochs) {
+    CountedEpochs data = Objects.requireNonNull(shared);
+    return data.tokens(0, wholeRounds(data.stepsOfEpochs(0, epochs, batchSize)), batchSize);
+  }
+
+  /** The tokens of the run's shared steps, which are the fewest that reach its budget. */
+  long tokensOfSteps() {
+    return Objects.requireNonNull(shared).tokens(0, sharedSteps, batchSize);
+  }
+
+  /** Whether all workers go through the data together, in epochs. */
+  public boolean byEpochs() {
+    return shared != null;
+  }
+
+  /** Whether the steps may have a few tokens more or less than the budget. */
+  public boolean estimated() {
+    return padded && (shared == null || round > 1);
+  }
+
+  /** Tokens of the whole run, as configured at its start. */
+  public long tokens() {
+    return tokens;
+  }
+
+  /** Local steps of the whole run. */
+  public long steps() {
+    return steps(tokens);
+  }
+
+  /** Local steps of a run of that many tokens. */
+  public long steps(long tokens) {
+    if (shared != null) {
+      return tokens == this.tokens ? sharedSteps : countSteps(shared, tokens);
+    }
+    return Math.max(1, (long) Math.ceil(tokens / tokensPerStep));
+  }
+
+  /**
+   * The tokens that count against the budget after these steps. Unless the tokens of a step are
+   * measured or counted without padding, a step counts in full even if it had fewer.
+   */
+  public long spent(long steps, long tokens) {
+    return measuresTokens || padded ? tokens : Math.max(tokens, steps * tokensPerStep());
+  }
+
+  /** Tokens of one local step. */
+  public int tokensPerStep() {
+    return (int) Math.max(1, Math.round(tokensPerStep));
+  }
+
+  /** Whether only the external processes know how many tokens a step has. */
+  public boolean measuresTokens() {
+    return measuresTokens;
+  }
+
+  /** Updates the tokens per step, which convert the budget and the schedule to steps. */
+  public void measured(long steps, long tokens) {
+    if (measuresTokens && steps > 0 && tokens > 0) {
+      tokensPerStep = (double) tokens / steps;
+    }
+  }
+}

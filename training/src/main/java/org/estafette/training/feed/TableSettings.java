@@ -1,0 +1,167 @@
+package org.estafette.training.feed;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.algorithm.data.DatasetRequest;
+import org.estafette.algorithm.data.Partition;
+import org.estafette.algorithm.data.ReadProgress;
+import org.estafette.format.data.TableColumns;
+import org.estafette.format.data.TableProvider;
+import org.estafette.format.data.UnreadableDataException;
+import org.estafette.notice.Notice;
+import org.estafette.notice.Notices;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.Settings;
+
+/**
+ * The columns of a run on tables. A new run settles them once. Being part of the configuration,
+ * they reach every node and outlast a resume.
+ */
+public final class TableSettings {
+  /** The key that holds them. */
+  public static final String SCHEMA = "data.table.schema";
+
+  /** The keys from which they were made, and which do nothing afterwards. */
+  private static final List<String> SOURCES =
+      List.of("label", "categorical", "modalities", "sites");
+
+  /** The methods that need more of a model than modn and multimodn offer. */
+  private static final List<String> UNSUITED =
+      List.of("wafl", "latent-adversarial", "fedbr", "noisy-softmax");
+
+  private TableSettings() {}
+
+  /**
+   * The settings for another file than the run's own, which the run's decimal mark and encoding
+   * would misread without a word.
+   *
+   * @param given prevail
+   */
+  public static Settings forOtherFile(Settings given) {
+    String why = "this file may differ from the run's";
+    return given.over(
+        Settings.NONE
+            .withDerived("data.table.decimal", "auto", why)
+            .withDerived("data.encoding", "auto", why));
+  }
+
+  /** Whether the run's data is a table. */
+  public static boolean apply(RunConfig config) {
+    return config.data().kind().name().equals(TableProvider.KIND);
+  }
+
+  /** The columns that a run has recorded; empty for other data. */
+  public static Optional<TableColumns> columns(RunConfig config) {
+    return apply(config) && !recorded(config).isEmpty()
+        ? Optional.of(TableColumns.parse(recorded(config)))
+        : Optional.empty();
+  }
+
+  private static String recorded(RunConfig config) {
+    return config.source().getString("estafette." + SCHEMA);
+  }
+
+  /** The settings of a new run; none for other data. */
+  static Settings of(RunConfig config, Consumer<Notice> notices) throws UnreadableDataException {
+    if (!apply(config)) {
+      return Settings.NONE;
+    }
+    String kind = config.model().kind().name();
+    for (String method :
+        List.of(config.data().transform().name(), config.loss().otherwise().name())) {
+      if (UNSUITED.contains(method) && !kind.contains(".")) {
+        throw new ConfigException(
+            method
+                + " with a table, for which no built-in model supports it (expected other data, or"
+                + " a model of your own): leave it out");
+      }
+    }
+    if (!List.of("modn", "multimodn").contains(kind) && !kind.contains(".")) {
+      throw new ConfigException(
+          "estafette.model.kind = "
+              + kind
+              + " with a table, whose cells may be empty (expected modn, multimodn or a class)");
+    }
+    TableColumns columns =
+        config.model().init().isEmpty()
+            ? TableProvider.ofRun(request(config, notices))
+            : ofInitialModel(config);
+    return Settings.NONE.withDerived(
+        SCHEMA, columns.json(false), "the columns that the model is made for");
+  }
+
+  /** Trained parameters mean something only for the columns and scales that they have seen. */
+  private static TableColumns ofInitialModel(RunConfig config) throws UnreadableDataException {
+    Path init = Path.of(config.model().init());
+    Path file =
+        Files.isDirectory(init)
+            ? init.resolve(TableColumns.FILE)
+            : init.resolveSibling(TableColumns.FILE);
+    if (!Files.isRegularFile(file)) {
+      throw new ConfigException(
+          "there is no " + file + " (expected model.init in a checkpoint of a run on tables)");
+    }
+    TableColumns columns;
+    try {
+      columns = TableColumns.parse(Files.readString(file));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    try {
+      TableProvider.checkFit(columns, config.data().kind().values());
+    } catch (IllegalArgumentException e) {
+      throw new ConfigException(
+          e.getMessage()
+              + ": a run from trained weights keeps the columns in "
+              + file
+              + ", so start without --init to change them",
+          e);
+    }
+    return columns;
+  }
+
+  private static DatasetRequest request(RunConfig config, Consumer<Notice> notices) {
+    return new DatasetRequest(
+        Map.of("path", config.data().path()),
+        1,
+        config.model().context(),
+        config.seed(),
+        new Partition.Iid(),
+        config.data().kind().values(),
+        ReadProgress.NONE,
+        Notices.fromLines(notices),
+        false,
+        config.output().runFolder());
+  }
+
+  /** What a checkpoint holds beside the parameters; nothing for other data. */
+  public static Map<String, byte[]> files(RunConfig config) {
+    return columns(config)
+        .map(c -> Map.of(TableColumns.FILE, c.json(true).getBytes(StandardCharsets.UTF_8)))
+        .orElse(Map.of());
+  }
+
+  /**
+   * @throws ConfigException if a resume asks for other columns than the run has
+   */
+  public static void checkResume(RunConfig before, RunConfig now) {
+    for (String name : SOURCES) {
+      String key = "estafette.data.table." + name;
+      if (!before.source().getAnyRef(key).equals(now.source().getAnyRef(key))) {
+        throw new ConfigException(
+            "--resume with another "
+                + key
+                + " (expected no change): the model was made for the run's columns, so start a"
+                + " new run");
+      }
+    }
+  }
+}

@@ -1,0 +1,149 @@
+package org.estafette.training.files;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.cache.Cache;
+import org.estafette.cache.NoRoomException;
+import org.estafette.cache.Sizes;
+import org.estafette.cache.UserCache;
+import org.estafette.format.download.Retries;
+import org.estafette.format.model.KnownDigests;
+import org.estafette.notice.Notice;
+import org.estafette.platform.Platform;
+
+/** What a machine has fetched from runs: a {@link CachedPart} of its cache for each content. */
+final class FileCache {
+  private static final int ID_LENGTH = 32;
+
+  private final Cache cache;
+  private final Path folder;
+  private final Path digests;
+  private final long bound;
+
+  /**
+   * @param root the folder of the whole cache
+   */
+  FileCache(Path root, long bound, Cache.Disk disk) {
+    this.cache = new Cache(root, OptionalLong.of(bound), disk);
+    this.folder = cache.fetched();
+    this.digests = root.resolve("digests");
+    this.bound = bound;
+  }
+
+  /** The cache of this machine's user. */
+  static FileCache ofUser(long bound) {
+    return new FileCache(UserCache.folder(), bound, Cache.Disk.REAL);
+  }
+
+  Path folder() {
+    return folder;
+  }
+
+  /** The file with the digest that a path had when it last matched a run's data. */
+  Path noteOnCopy(Path copy) throws IOException {
+    return digests.resolve(UserCache.key(List.of("copy", copy.toRealPath().toString())));
+  }
+
+  /**
+   * @throws ConfigException if this platform cannot keep files with the part's names
+   */
+  CachedPart entry(ListedPart part) {
+    part.checkNamesOn(Platform.current());
+    String id = KnownDigests.ofLines(List.of(part.sha256(), part.name()));
+    return new CachedPart(folder.resolve(id.substring(0, ID_LENGTH)));
+  }
+
+  /**
+   * Makes room for parts, and keeps their entries from being removed.
+   *
+   * @return ends that
+   * @throws ConfigException if they do not fit; then nothing was removed
+   */
+  Runnable reserve(List<ListedPart> parts, Consumer<Notice> notices) throws IOException {
+    try {
+      return cache.reserve(claims(parts), notices);
+    } catch (IOException e) {
+      throw refusal(e);
+    }
+  }
+
+  /** Refuses what {@link #reserve} would refuse, but removes nothing. */
+  void checkRoom(List<ListedPart> parts, Consumer<Notice> notices) throws IOException {
+    try {
+      cache.checkRoom(claims(parts), notices);
+    } catch (IOException e) {
+      throw refusal(e);
+    }
+  }
+
+  private List<Cache.Claim> claims(List<ListedPart> parts) {
+    return parts.stream()
+        .map(part -> new Cache.Claim(entry(part).entry(), part.bytes(), about(part)))
+        .toList();
+  }
+
+  private static String about(ListedPart listed) {
+    if (listed.name().equals(StageFiles.LAYER)) {
+      return "a stage's " + StageFiles.layerOf(listed.files().getFirst().name());
+    }
+    return Stream.of(Part.values())
+        .filter(part -> part.key.equals(listed.key()))
+        .map(part -> "a run's " + part.label + (part.isData() ? ", " + listed.name() : ""))
+        .findAny()
+        .orElse("");
+  }
+
+  private ConfigException refusal(IOException cause) throws InterruptedIOException {
+    Retries.checkInterrupt();
+    return switch (cause) {
+      case NoRoomException.BeyondBound e -> beyondBound(e.needed, e.busy, e);
+      case NoRoomException.BeyondDisk e -> beyondDisk(e.needed, e.free, e);
+      default -> unusable(cause);
+    };
+  }
+
+  private ConfigException beyondBound(long needed, long busy, IOException cause) {
+    return new ConfigException(
+        "the files to fetch have "
+            + Sizes.bytes(needed)
+            + (busy == 0 ? "" : ", and other nodes use " + Sizes.bytes(busy) + " of the cache")
+            + " (expected at most files.cache-size = "
+            + Sizes.bytes(bound)
+            + "); allow more with --set files.cache-size="
+            + Math.ceilDiv(needed + busy, 1_000_000_000)
+            + "GB, or bring copies with --base and --data",
+        cause);
+  }
+
+  private ConfigException beyondDisk(long needed, long free, IOException cause) {
+    return new ConfigException(
+        "the disk of "
+            + folder
+            + " has room for "
+            + Sizes.bytes(free)
+            + " (expected "
+            + Sizes.bytes(needed)
+            + " for the files to fetch); free some, or set "
+            + UserCache.VARIABLE
+            + " to a folder on another disk",
+        cause);
+  }
+
+  ConfigException unusable(IOException cause) {
+    return new ConfigException(
+        "cannot keep the run's files in "
+            + folder
+            + ": "
+            + UserCache.reason(cause)
+            + "; set "
+            + UserCache.VARIABLE
+            + " to a folder that can be written",
+        cause);
+  }
+}

@@ -1,0 +1,134 @@
+package org.estafette.training.files;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.io.IOException;
+import java.util.List;
+import org.estafette.format.chat.VisibleText;
+import org.estafette.training.feed.RunData;
+import org.jspecify.annotations.Nullable;
+
+/** What the workers of a run read from disk, by size and SHA-256. It holds no absolute paths. */
+public final class FileManifest {
+  /** The size of the longest manifest. */
+  public static final int MAX_BYTES = 32 << 20;
+
+  /** The most files of one part. */
+  static final int MAX_FILES = 100_000;
+
+  private static final String WHOLE = ".whole";
+  private static final int MAX_PARTS = 128;
+  private static final int MAX_MESSAGE = 300;
+
+  static final ObjectMapper JSON =
+      JsonMapper.builder()
+          .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+          .enable(
+              DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES,
+              DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES,
+              DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+          .build();
+
+  /**
+   * The JSON. Later releases may add fields and parts.
+   *
+   * @param unread bytes that the coordinator has yet to read; until that is 0 there are no parts
+   */
+  record Content(long unread, RunData data, List<ListedPart> parts) {
+    Content {
+      parts = List.copyOf(parts);
+      if (unread < 0
+          || parts.size() > MAX_PARTS
+          || parts.stream().map(ListedPart::key).distinct().count() < parts.size()) {
+        throw new IllegalArgumentException("a negative size, too many parts, or one part twice");
+      }
+    }
+  }
+
+  private final Content content;
+
+  private FileManifest(Content content) {
+    this.content = content;
+  }
+
+  static FileManifest of(List<ListedPart> parts, RunData data) {
+    return new FileManifest(new Content(0, data, parts));
+  }
+
+  /** Stands in while the digests are being computed. */
+  static FileManifest pending(long unread, RunData data) {
+    return new FileManifest(new Content(Math.max(1, unread), data, List.of()));
+  }
+
+  /**
+   * Reads what another machine has sent. It touches no file, and no name in the result leads out of
+   * the folder that it is resolved in.
+   *
+   * @throws IllegalArgumentException if it is no valid manifest; the message is safe to print
+   */
+  static FileManifest parse(byte[] json) {
+    return new FileManifest(parse(json, Content.class));
+  }
+
+  /** The same for another list that the coordinator serves. */
+  static <T> T parse(byte[] json, Class<T> type) {
+    if (json.length > MAX_BYTES) {
+      throw new IllegalArgumentException("more than " + MAX_BYTES + " bytes");
+    }
+    try {
+      T content = JSON.readValue(json, type);
+      if (content == null) {
+        throw new IllegalArgumentException("null (expected an object)");
+      }
+      return content;
+    } catch (IOException e) {
+      String why =
+          e.getCause() instanceof IllegalArgumentException invalid
+              ? String.valueOf(invalid.getMessage())
+              : "not the JSON of a manifest";
+      throw new IllegalArgumentException(
+          VisibleText.of(why.substring(0, Math.min(why.length(), MAX_MESSAGE))));
+    }
+  }
+
+  byte[] json() {
+    try {
+      return JSON.writeValueAsBytes(content);
+    } catch (JsonProcessingException e) {
+      throw new IllegalStateException("a manifest has only text and numbers", e);
+    }
+  }
+
+  long unread() {
+    return content.unread();
+  }
+
+  RunData data() {
+    return content.data();
+  }
+
+  /** Null if the run's workers do not read such a part. */
+  @Nullable ListedPart get(Part part) {
+    return get(part.key);
+  }
+
+  /**
+   * The size and digest of a zip or folder of which only an excerpt is served; null for other
+   * parts.
+   */
+  @Nullable ListedPart whole(Part part) {
+    return get(part.key + WHOLE);
+  }
+
+  /** What {@link #whole} finds. Earlier releases pass over it. */
+  static ListedPart whole(Part part, long bytes, String sha256) {
+    return new ListedPart(
+        part.key + WHOLE, ListedPart.Offer.WITHHELD, "", "", bytes, sha256, List.of());
+  }
+
+  private @Nullable ListedPart get(String key) {
+    return content.parts().stream().filter(p -> p.key().equals(key)).findAny().orElse(null);
+  }
+}

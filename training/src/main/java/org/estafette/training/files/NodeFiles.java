@@ -1,0 +1,172 @@
+package org.estafette.training.files;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Consumer;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.format.chat.VisibleText;
+import org.estafette.format.download.Retries;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.feed.RunData;
+import org.estafette.training.files.FilePlan.Action;
+import org.estafette.training.files.FilePlan.Step;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The files of a run on a node that joins it: copies that were checked, or what it has fetched.
+ *
+ * @param config the configuration that points to them
+ * @param run null unless the node trains on data of its own
+ * @param release lets the cache remove them, once the node no longer reads them
+ */
+public record NodeFiles(RunConfig config, @Nullable RunData run, Runnable release) {
+  /** A longer silence ends this attempt to join; the next one goes on with what has arrived. */
+  static final Duration PATIENCE = Duration.ofSeconds(60);
+
+  /** Whether the node trains on data of its own. */
+  public boolean ownData() {
+    return run != null;
+  }
+
+  /**
+   * Checks and fetches all that the run's workers read. This may take hours.
+   *
+   * @param config the run's, with the node's own settings
+   * @param sameMachine whether the coordinator runs on this machine
+   * @param refusal the failure of the source after which trying again cannot help
+   * @param notices receives lines for the user
+   * @throws IOException if the link fails for too long, or the thread is interrupted
+   * @throws ConfigException if the node cannot get the files, however often it tries
+   */
+  public static NodeFiles obtain(
+      RunConfig config,
+      FileSource source,
+      boolean sameMachine,
+      Class<? extends IOException> refusal,
+      Consumer<Notice> notices)
+      throws IOException {
+    FileCache cache = FileCache.ofUser(config.network().files().cacheSize());
+    try {
+      return obtain(
+          config,
+          source,
+          sameMachine,
+          cache,
+          CoordinatorPatience.retries(PATIENCE, refusal, notices),
+          notices);
+    } catch (InvalidPathException e) {
+      throw new ConfigException(
+          "this system cannot name the run's file "
+              + VisibleText.of(e.getInput())
+              + " (expected a locale with UTF-8); start the node with LC_ALL=C.UTF-8");
+    }
+  }
+
+  static NodeFiles obtain(
+      RunConfig config,
+      FileSource source,
+      boolean sameMachine,
+      FileCache cache,
+      Retries retries,
+      Consumer<Notice> notices)
+      throws IOException {
+    if (Arrays.stream(Part.values()).noneMatch(part -> config.typed(part.setting))) {
+      List<Notice> cautions = onSameDisk(config, retries.get(source::stamps), sameMachine);
+      if (cautions != null) {
+        cautions.forEach(notices);
+        return new NodeFiles(config, null, () -> {});
+      }
+    }
+    FileManifest manifest = Manifests.await(source, retries, notices);
+    FilePlan plan = new FilePlan(config, manifest, cache, notices);
+    for (Step step : plan.steps()) {
+      if (step.action() == Action.REFUSE) {
+        throw new ConfigException(step.message());
+      }
+    }
+    if (!plan.toFetch().isEmpty()) {
+      ServedMemory.check(config, source, retries);
+    }
+    for (Step step : plan.steps()) {
+      if (!step.message().isEmpty()) {
+        notices.accept(
+            Notice.of(step.action() == Action.COPY ? Label.FILES : Label.NOTE, step.message()));
+      }
+    }
+    Runnable release = plan.toFetch().isEmpty() ? () -> {} : cache.reserve(plan.toFetch(), notices);
+    try {
+      for (Step step : plan.steps()) {
+        if (step.action() == Action.FETCH && step.listed() != null) {
+          new Download(step.part(), step.listed(), cache, source, retries, notices)
+              .run(step.found());
+        }
+      }
+      return new NodeFiles(plan.config(), plan.ownData() ? manifest.data() : null, release);
+    } catch (IOException | RuntimeException e) {
+      release.run();
+      throw e;
+    }
+  }
+
+  /** For a coordinator of a release that serves no files: the node uses what it finds. */
+  public static NodeFiles unchecked(RunConfig config, Consumer<Notice> notices) {
+    ConfiguredFiles configured = new ConfiguredFiles(config);
+    if (Arrays.stream(Part.values()).anyMatch(part -> configured.isRead(part, false))) {
+      notices.accept(
+          Notice.note(
+              "the coordinator's release serves no files, so this node reads its own"
+                  + " copies, which were not checked against the run's"));
+    }
+    return new NodeFiles(config, null, () -> {});
+  }
+
+  /**
+   * Sees whether this node has the coordinator's very files, without reading them.
+   *
+   * @return cautions for the user; null if it has not
+   */
+  private static @Nullable List<Notice> onSameDisk(
+      RunConfig config, String stamps, boolean sameMachine) {
+    if (stamps.isEmpty()) {
+      return null;
+    }
+    ConfiguredFiles configured = new ConfiguredFiles(config);
+    List<Notice> cautions = new ArrayList<>();
+    for (Part part : Part.values()) {
+      String theirs = Stamps.find(part, stamps);
+      if (theirs.isEmpty()) {
+        continue;
+      }
+      try {
+        LocalFiles files = configured.list(part);
+        String own = Stamps.line(part, files);
+        // A folder of text may hold a log that grows, which must not stop the run's own processes.
+        boolean sameFolder =
+            sameMachine
+                && part.isData()
+                && Files.isDirectory(files.root())
+                && Stamps.samePlace(own, theirs);
+        if (own.equals(theirs)) {
+          continue;
+        }
+        if (!sameFolder) {
+          return null;
+        }
+        cautions.add(
+            Notice.caution(
+                VisibleText.of(files.root().toString())
+                    + " has changed since the run began, and this node reads it as it is"));
+      } catch (IOException e) {
+        return null;
+      }
+    }
+    return cautions;
+  }
+}

@@ -1,0 +1,208 @@
+package org.estafette.training.files;
+
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.estafette.cache.CacheFiles;
+import org.estafette.cache.UserCache;
+import org.estafette.format.chat.VisibleText;
+import org.estafette.format.download.Retries;
+import org.estafette.notice.Notice;
+import org.estafette.training.config.RunConfig;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds out whether the data that a node's user has named is a copy that no longer matches the
+ * run's. {@link FilePlan} would take it for data of the node's own.
+ */
+public final class OutdatedCopies {
+  /** A copy under the name of the run's data shares more than this part of itself with it. */
+  private static final double MOST = 0.5;
+
+  /** A copy under another name shares more than this part of both. */
+  private static final double NEARLY_ALL = 0.9;
+
+  private final RunConfig config;
+  private final ConfiguredFiles configured;
+  private final FileSource source;
+  private final FileCache cache;
+  private final Retries retries;
+  private final Consumer<Notice> notices;
+
+  OutdatedCopies(
+      RunConfig config,
+      FileSource source,
+      FileCache cache,
+      Retries retries,
+      Consumer<Notice> notices) {
+    this.config = config;
+    this.configured = new ConfiguredFiles(config);
+    this.source = source;
+    this.cache = cache;
+    this.retries = retries;
+    this.notices = notices;
+  }
+
+  /**
+   * The keys that name such copies, and that the node must do without in this run. The parameters
+   * are those of {@link NodeFiles#obtain}.
+   */
+  public static Set<String> keys(
+      RunConfig config,
+      FileSource source,
+      Class<? extends IOException> refusal,
+      Consumer<Notice> notices)
+      throws IOException {
+    FileCache cache = FileCache.ofUser(config.network().files().cacheSize());
+    Retries retries = CoordinatorPatience.retries(NodeFiles.PATIENCE, refusal, notices);
+    return new OutdatedCopies(config, source, cache, retries, notices).keys();
+  }
+
+  Set<String> keys() throws IOException {
+    Set<String> keys = new HashSet<>();
+    for (List<Part> parts : List.of(Part.ALL_DATA, List.of(Part.VALIDATION))) {
+      String key = parts.getFirst().setting;
+      if (config.typed(key) && areOutdated(parts, Manifests.await(source, retries, notices))) {
+        keys.add(key);
+      }
+    }
+    return keys;
+  }
+
+  /**
+   * @param parts all that one key can name
+   */
+  private boolean areOutdated(List<Part> parts, FileManifest manifest) throws IOException {
+    List<Part> named = parts.stream().filter(configured::namesFile).toList();
+    List<Part> ofRun =
+        parts.stream()
+            .filter(part ->
+                manifest.get(part) instanceof ListedPart listed
+                    && listed.offer() != ListedPart.Offer.UNKNOWN)
+            .toList();
+    if (ofRun.isEmpty()) {
+      return false;
+    }
+    List<String> outdated = new ArrayList<>();
+    boolean anyOwn = false;
+    for (Part part : named) {
+      LocalFiles files;
+      try {
+        files = configured.list(part);
+      } catch (IOException e) {
+        return false; // The plan says what is wrong with it.
+      }
+      String path = VisibleText.of(files.root().toString());
+      List<Part> same = matching(part, ofRun, manifest);
+      if (!same.isEmpty()) {
+        remember(files);
+        if (!same.contains(part) || named.size() != ofRun.size()) {
+          outdated.add(
+              path
+                  + " is a copy of only one of the run's "
+                  + part.option
+                  + ", or out of their order");
+        }
+      } else if (wasCopy(files)) {
+        outdated.add(
+            path
+                + " is a copy of an earlier run's "
+                + part.label
+                + ", and differs from this run's (rename it if it is to count as this node's own)");
+      } else if (resembles(files, ofRun, manifest)) {
+        outdated.add(
+            path
+                + " is another version of the run's "
+                + part.label
+                + ": most of its lines are the same");
+      } else {
+        anyOwn = true;
+      }
+    }
+    for (String finding : outdated) {
+      notices.accept(
+          anyOwn
+              ? Notice.caution(
+                  finding + "; this node trains on it all the same, as part of its own data")
+              : Notice.note(finding + "; this node leaves it aside, and asks for the run's"));
+    }
+    return !anyOwn && !outdated.isEmpty();
+  }
+
+  private List<Part> matching(Part own, List<Part> ofRun, FileManifest manifest)
+      throws IOException {
+    List<Part> same = new ArrayList<>();
+    for (Part part : ofRun) {
+      if (matches(own, manifest.get(part)) || matches(own, manifest.whole(part))) {
+        same.add(part);
+      }
+    }
+    return same;
+  }
+
+  private boolean matches(Part own, @Nullable ListedPart listed) throws IOException {
+    return listed != null && CopyCheck.difference(own, listed, configured, notices).isEmpty();
+  }
+
+  private void remember(LocalFiles copy) throws IOException {
+    String digest = copy.digest(CopyCheck.progress(copy, notices));
+    try {
+      CacheFiles.write(cache.noteOnCopy(copy.root()), note -> Files.writeString(note, digest));
+    } catch (IOException e) {
+      Retries.checkInterrupt();
+      notices.accept(
+          Notice.caution(
+              "the cache cannot record that "
+                  + VisibleText.of(copy.root().toString())
+                  + " is a copy ("
+                  + UserCache.reason(e)
+                  + "), so a run on other data may take it for this node's own"));
+    }
+  }
+
+  private boolean wasCopy(LocalFiles files) throws IOException {
+    Path note = cache.noteOnCopy(files.root());
+    return Files.isRegularFile(note)
+        && Files.readString(note, StandardCharsets.ISO_8859_1)
+            .equals(files.digest(CopyCheck.progress(files, notices)));
+  }
+
+  private boolean resembles(LocalFiles files, List<Part> ofRun, FileManifest manifest)
+      throws IOException {
+    for (Part part : ofRun) {
+      ListedPart listed = Objects.requireNonNull(manifest.get(part));
+      ListedPart whole = manifest.whole(part);
+      long unserved = whole == null ? 0 : Math.max(0, whole.bytes() - listed.bytes());
+      long own = files.bytes() > unserved ? files.bytes() - unserved : files.bytes();
+      double needed =
+          listed.name().equals(files.name())
+              ? MOST * own
+              : NEARLY_ALL * Math.max(own, listed.bytes());
+      try {
+        if (listed.offer() == ListedPart.Offer.SERVED
+            && Math.min(own, listed.bytes()) > needed
+            && SharedLines.bytes(listed, files, source, retries, CopyCheck.progress(files, notices))
+                > needed) {
+          return true;
+        }
+      } catch (FileNotFoundException | AccessDeniedException e) {
+        notices.accept(
+            Notice.caution(
+                "cannot tell whether "
+                    + VisibleText.of(files.root().toString())
+                    + " is a copy: "
+                    + VisibleText.messageOf(e)));
+      }
+    }
+    return false;
+  }
+}

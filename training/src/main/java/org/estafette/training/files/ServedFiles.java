@@ -1,0 +1,353 @@
+package org.estafette.training.files;
+
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+import org.estafette.format.data.ZipExcerpt;
+import org.estafette.format.model.KnownDigests;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.feature.stages.ConfiguredStages;
+import org.estafette.training.feed.RunData;
+import org.estafette.training.files.ListedPart.Offer;
+import org.estafette.training.run.RunParts;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The files of a run on the disk of its server's node. They are listed when the run begins, and
+ * read for their digests only when the first node asks, on a thread of their own.
+ */
+public final class ServedFiles implements FileSource, AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ServedFiles.class);
+
+  /** How long a request waits for the digests before it is told to come again. */
+  private static final long WAIT_MILLIS = 300;
+
+  /** The names of the files in which Estafette keeps secrets. */
+  private static final Set<String> SECRETS =
+      Set.of("tls.key", "ca.key", "channel.key", "management.password", "invitation.txt");
+
+  /** What the parts with data may take of a manifest, in equal shares. */
+  private static final int MAX_DATA_BYTES = FileManifest.MAX_BYTES - (2 << 20);
+
+  private record Served(String name, LocalFiles.File file) {}
+
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  private record Index(byte[] manifest, Map<String, Served> byDigest) {}
+
+  private final RunConfig config;
+  private final RunData data;
+  private final ServedStages stages;
+  private final ServedMemory memory;
+  private final ServedExcerpts excerpts;
+  private final List<Path> secretPlaces = new ArrayList<>();
+  private final Map<Part, LocalFiles> parts = new LinkedHashMap<>();
+  private final List<ListedPart> unlisted = new ArrayList<>();
+  private final List<String> stamps = new ArrayList<>();
+  private final AtomicLong unread = new AtomicLong();
+  private final Set<String> reported = ConcurrentHashMap.newKeySet();
+  private final CompletableFuture<Index> index = new CompletableFuture<>();
+  private @Nullable Thread reader;
+
+  /**
+   * Lists the files that the workers of a run read.
+   *
+   * @param folder the run's, of which nothing is served as data
+   */
+  public static ServedFiles of(RunParts parts, Path folder) {
+    ServedStages stages =
+        new ServedStages(
+            () -> parts.stages().map(ConfiguredStages::facts),
+            () -> parts.stages().flatMap(ConfiguredStages::base));
+    return new ServedFiles(
+        parts.config(),
+        parts.plan().objective().needsReference(),
+        RunData.of(parts.feed()),
+        folder,
+        stages,
+        new ServedMemory(() -> Optional.of(parts.leastMemory().get())));
+  }
+
+  ServedFiles(RunConfig config, boolean reference, RunData data, Path folder) {
+    this(config, reference, data, folder, ServedStages.none(), ServedMemory.NONE);
+  }
+
+  private ServedFiles(
+      RunConfig config,
+      boolean reference,
+      RunData data,
+      Path folder,
+      ServedStages stages,
+      ServedMemory memory) {
+    this.memory = memory;
+    this.stages = stages;
+    this.excerpts = new ServedExcerpts(folder);
+    this.config = config;
+    this.data = data;
+    secretPlaces.add(folder);
+    for (String key : List.of("security.keys", "management.password-file")) {
+      String path = config.source().getString("estafette." + key);
+      if (!path.isEmpty()) {
+        secretPlaces.add(Path.of(path));
+      }
+    }
+    secretPlaces.replaceAll(ServedFiles::real);
+    ConfiguredFiles configured = new ConfiguredFiles(config);
+    for (Part part : Part.values()) {
+      if (configured.isRead(part, reference)) {
+        list(part, configured);
+      }
+    }
+  }
+
+  private void list(Part part, ConfiguredFiles configured) {
+    try {
+      LocalFiles files = configured.list(part);
+      stamps.add(Stamps.line(part, files));
+      parts.put(part, files);
+      unread.addAndGet(files.bytes());
+    } catch (IOException e) {
+      cannotRead(part, e);
+      stamps.add(Stamps.unknown(part));
+      unlisted.add(ListedPart.without(part, Offer.UNKNOWN, "it cannot list the files"));
+    }
+  }
+
+  /** Whether every node that joins may read all of the run's data. */
+  public boolean servesData() {
+    for (Map.Entry<Part, LocalFiles> e : parts.entrySet()) {
+      if (e.getKey().isData()) {
+        try (ZipExcerpt zip =
+            new ConfiguredFiles(config).excerpt(e.getKey(), e.getValue().root())) {
+          if (!whyWithheld(e.getKey(), e.getValue(), zip == null ? List.of() : zip.names())
+              .isEmpty()) {
+            return false;
+          }
+        } catch (IOException unreadable) {
+          return false;
+        }
+      }
+    }
+    return unlisted.isEmpty() && config.network().files().serveData();
+  }
+
+  /** The reason stays in this machine's log, as it may name any path. */
+  private static void cannotRead(Part part, IOException e) {
+    LOG.warn("nodes can neither check nor fetch the run's {}: {}", part.label, e.toString());
+  }
+
+  @Override
+  public String stamps() {
+    return String.join("\n", stamps) + "\n";
+  }
+
+  /** While the digests are being computed, the manifest only says how much is left. */
+  @Override
+  public byte[] manifest() throws IOException {
+    Index ready = await();
+    return ready == null ? FileManifest.pending(unread.get(), data).json() : ready.manifest();
+  }
+
+  @Override
+  public InputStream open(String sha256, long from) throws IOException {
+    if (sha256.equals(ServedMemory.NAME)) {
+      return memory.open();
+    }
+    InputStream ofStages = stages.open(sha256, from);
+    if (ofStages != null) {
+      return ofStages;
+    }
+    Index ready = await();
+    if (ready == null) {
+      throw new IOException("the coordinator is still reading its files");
+    }
+    Served served = ready.byDigest().get(sha256);
+    if (served == null || from < 0) {
+      throw new FileNotFoundException("the run serves no such file");
+    }
+    if (!isIntact(served.file(), sha256)) {
+      if (reported.add(sha256)) {
+        LOG.warn("{} has changed since the run began, and is not served", served.file().path());
+      }
+      throw new FileNotFoundException(changed(served.name()));
+    }
+    // What is written to it from now on fails the node's own check.
+    return Channels.newInputStream(FileChannel.open(served.file().path()).position(from));
+  }
+
+  /** A file that was only touched, or restored, is still the run's. */
+  private static boolean isIntact(LocalFiles.File file, String sha256) {
+    try {
+      return file.isUnchanged()
+          || (file.path().toFile().length() == file.version().size()
+              && KnownDigests.of(file.path(), _ -> {}).equals(sha256));
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  private static String changed(String name) {
+    return name + " has changed on the coordinator since the run began";
+  }
+
+  private @Nullable Index await() throws IOException {
+    startReader();
+    try {
+      return index.get(WAIT_MILLIS, TimeUnit.MILLISECONDS);
+    } catch (TimeoutException e) {
+      return null;
+    } catch (ExecutionException e) {
+      throw new IOException("the coordinator has stopped reading its files", e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException();
+    }
+  }
+
+  private synchronized void startReader() {
+    if (reader == null && !index.isDone()) {
+      reader = Thread.ofPlatform().daemon().name("estafette-digests").start(this::read);
+    }
+  }
+
+  private void read() {
+    try {
+      List<ListedPart> listed = new ArrayList<>(unlisted);
+      Map<String, Served> byDigest = new HashMap<>();
+      parts.forEach((part, files) -> listed.addAll(describe(part, files, byDigest)));
+      index.complete(new Index(FileManifest.of(listed, data).json(), byDigest));
+    } catch (RuntimeException e) {
+      LOG.error("cannot make the manifest of the run's files", e);
+      index.completeExceptionally(e);
+    }
+  }
+
+  /**
+   * @param byDigest receives the files that are served
+   */
+  private List<ListedPart> describe(Part part, LocalFiles files, Map<String, Served> byDigest) {
+    try (ZipExcerpt zip = new ConfiguredFiles(config).excerpt(part, files.root())) {
+      String withheld = whyWithheld(part, files, zip == null ? List.of() : zip.names());
+      if (!withheld.isEmpty()) {
+        String digest = files.digest(bytes -> unread.addAndGet(-bytes));
+        return List.of(ListedPart.withheld(part, withheld, files.bytes(), digest));
+      }
+      LocalFiles excerpt =
+          zip == null
+              ? excerpts.emptied(
+                  part, files, new ConfiguredFiles(config).unread(part, files.root()))
+              : zip.isWhole() ? files : excerpts.write(part, zip, files.name());
+      if (excerpt.equals(files)) {
+        return List.of(serve(part, files, byDigest));
+      }
+      unread.addAndGet(excerpt.bytes());
+      String whole = ListedPart.digest(files.read(bytes -> unread.addAndGet(-bytes)));
+      return List.of(
+          serve(part, excerpt, byDigest), FileManifest.whole(part, files.bytes(), whole));
+    } catch (LocalFiles.ChangedException e) {
+      LOG.warn("{} of the run's {} has changed since the run began", e.name, part.label);
+      boolean secret = part.isData() && !config.network().files().serveData();
+      return List.of(ListedPart.without(part, Offer.CHANGED, changed(secret ? "a file" : e.name)));
+    } catch (IOException e) {
+      if (!index.isDone()) {
+        cannotRead(part, e);
+      }
+      return List.of(ListedPart.without(part, Offer.UNKNOWN, "it cannot read the files"));
+    }
+  }
+
+  private ListedPart serve(Part part, LocalFiles files, Map<String, Served> byDigest)
+      throws IOException {
+    List<ListedFile> listed = files.read(bytes -> unread.addAndGet(-bytes));
+    for (int i = 0; i < listed.size(); i++) {
+      LocalFiles.File file = files.files().get(i);
+      byDigest.put(listed.get(i).sha256(), new Served(files.nameOf(file), file));
+    }
+    // Readers of data go by names. The folder of a model by name is called after its commit.
+    String name =
+        part.isData() || files.files().getFirst().name().isEmpty() ? files.name() : part.label;
+    return new ListedPart(
+        part.key, Offer.SERVED, "", name, files.bytes(), ListedPart.digest(listed), listed);
+  }
+
+  /**
+   * Empty if the part is served.
+   *
+   * @param entries that are read of it, if it is a zip
+   */
+  private String whyWithheld(Part part, LocalFiles files, List<String> entries) {
+    if (part.isData() && !config.network().files().serveData()) {
+      return "it keeps its data to itself (files.serve-data)";
+    }
+    if (files.files().isEmpty()) {
+      return "it has no files";
+    }
+    for (String entry : entries) {
+      if (SECRETS.contains(entry.substring(entry.lastIndexOf('/') + 1))) {
+        return "it contains " + entry + ", which is a key";
+      }
+    }
+    long length = 0;
+    for (LocalFiles.File file : files.files()) {
+      if (part.isData() && isSecret(file.path())) {
+        return "it contains " + files.nameOf(file) + ", which is a key or the run's own output";
+      }
+      if (!ListedFile.isLocation(files.nameOf(file)) || !ListedFile.isName(files.name())) {
+        return "the name of " + files.nameOf(file) + " is too long, or has special characters";
+      }
+      length += 110 + 3L * file.name().length();
+    }
+    return files.files().size() <= FileManifest.MAX_FILES
+            && length <= MAX_DATA_BYTES / (config.data().paths().size() + 1)
+        ? ""
+        : String.format(
+            Locale.ROOT,
+            "its %,d files are too many; a zip of them is served",
+            files.files().size());
+  }
+
+  private boolean isSecret(Path file) {
+    Path real = real(file);
+    return SECRETS.contains(String.valueOf(file.getFileName()))
+        || SECRETS.contains(String.valueOf(real.getFileName()))
+        || secretPlaces.stream().anyMatch(real::startsWith);
+  }
+
+  private static Path real(Path path) {
+    try {
+      return path.toRealPath();
+    } catch (IOException e) {
+      return path.toAbsolutePath().normalize();
+    }
+  }
+
+  /** Stops computing digests. */
+  @Override
+  public synchronized void close() {
+    stages.close();
+    excerpts.close();
+    index.completeExceptionally(new IOException("the run is over"));
+    if (reader != null) {
+      reader.interrupt();
+    }
+  }
+}

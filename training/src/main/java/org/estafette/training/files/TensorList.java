@@ -1,0 +1,32 @@
+package org.estafette.training.files;
+
+import java.util.List;
+import org.estafette.kernel.WeightFormat;
+
+/**
+ * The tensors of a run's frozen model, each of which is served as a file of its own.
+ *
+ * @param unread bytes that the coordinator has yet to read; until that is 0 there are no tensors
+ */
+record TensorList(long unread, List<Tensor> tensors) {
+  /** A tensor's bytes in that format, without a header. */
+  record Tensor(String name, WeightFormat format, long size, String sha256) {
+    Tensor {
+      if (!ListedFile.isName(name)) {
+        throw new IllegalArgumentException("the name " + name + " (expected that of a tensor)");
+      }
+      var _ = new ListedFile(name, size, sha256);
+    }
+
+    ListedFile file() {
+      return new ListedFile(name, size, sha256);
+    }
+  }
+
+  TensorList {
+    tensors = List.copyOf(tensors);
+    if (unread < 0 || tensors.size() > FileManifest.MAX_FILES) {
+      throw new IllegalArgumentException("a negative size, or too many tensors");
+    }
+  }
+}

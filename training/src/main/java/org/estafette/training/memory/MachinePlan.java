@@ -1,0 +1,56 @@
+package org.estafette.training.memory;
+
+import java.util.Optional;
+import org.estafette.training.config.ExchangeSection;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.Settings;
+import org.estafette.training.machine.WorkerChoice;
+import org.estafette.training.model.RunSize;
+import org.estafette.training.plan.EngineKind;
+
+/**
+ * How a run fits into this machine.
+ *
+ * @param size with which the machine computes
+ * @param workers that it starts, which may be fewer than were asked for
+ * @param streamsBase whether a validation reads the frozen weights from disk each time
+ * @param stages that it starts in place of workers, if the run asks for them or the whole model
+ *     does not fit
+ * @param memory what all of that needs
+ * @param inherited whether child processes compute with this size too
+ */
+public record MachinePlan(
+    RunSize size,
+    WorkerChoice workers,
+    boolean streamsBase,
+    Optional<LocalStages> stages,
+    MemoryEstimate memory,
+    boolean inherited) {
+  /** What this machine changes in order to save memory. */
+  public Settings savings(RunConfig config) {
+    Settings all = Settings.NONE;
+    for (var saving : size.settingsSince(RunSize.of(config.model(), size.workers())).entrySet()) {
+      all =
+          all.withDerived(
+              saving.getKey(),
+              saving.getValue(),
+              "otherwise the run would not fit into this machine's memory");
+    }
+    return all;
+  }
+
+  /** What a run has to record of the plan, for other processes and for a resume. */
+  public Settings settings(RunConfig config) {
+    // Batches and recomputation are each machine's own choice.
+    Settings settings = savings(config).filter(s -> inherited || s.key().equals("model.base"));
+    boolean unasked = stages.isPresent() && EngineKind.of(config) != EngineKind.CHAIN;
+    if (unasked && config.exchange().overlap() == ExchangeSection.Overlap.AUTO) {
+      return settings.withDerived(
+          "exchange.overlap",
+          false,
+          "what a chain sends around between two rounds looks like a slow exchange, but cannot"
+              + " overlap");
+    }
+    return settings;
+  }
+}

@@ -1,0 +1,158 @@
+package org.estafette.training.method;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.algorithm.codec.CodecProvider;
+import org.estafette.algorithm.codec.Encoding;
+import org.estafette.algorithm.codec.FeedbackUse;
+import org.estafette.algorithm.codec.PersistentMemory;
+import org.estafette.algorithm.codec.PushCodec;
+import org.estafette.algorithm.codec.PushEncoder;
+import org.estafette.algorithm.method.OptionValues;
+import org.estafette.algorithm.server.EncodingServer;
+import org.estafette.algorithm.server.EncodingWorker;
+import org.estafette.algorithm.server.InitialParameters;
+import org.estafette.algorithm.server.Server;
+import org.estafette.algorithm.server.ServerWorker;
+import org.estafette.device.CodecOps;
+import org.estafette.device.Device;
+import org.estafette.memory.Layout;
+import org.estafette.training.config.ExchangeSection;
+import org.estafette.training.config.MethodChoice;
+import org.estafette.training.config.MethodKind;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.wire.Payloads;
+import org.jspecify.annotations.Nullable;
+
+/** Creates the encoders and decoders of a run with a server. */
+public final class ConfiguredCodecs {
+  private final RunConfig config;
+  private final Layout layout;
+  private final MethodChoice choice;
+  private final CodecOps kernels;
+
+  /** Null if whole parameters travel to every new worker. */
+  private final @Nullable InitialParameters initial;
+
+  public ConfiguredCodecs(
+      RunConfig config, Layout layout, Device device, @Nullable InitialParameters initial) {
+    this.config = config;
+    this.layout = layout;
+    this.initial = initial;
+    this.choice = config.exchange().codec();
+    this.kernels = config.exchange().onDevice() ? device.codecs() : CodecOps.host();
+  }
+
+  /** The codecs that this node can decode: the registered codecs, and the configured one. */
+  private List<CodecProvider> readable() {
+    List<CodecProvider> codecs = new ArrayList<>(MethodKind.CODEC.methods().all());
+    if (MethodKind.CODEC.methods().find(choice.name()).isEmpty()) {
+      codecs.add(MethodKind.CODEC.provider(choice)); // A user's class.
+    }
+    return codecs;
+  }
+
+  /** Unpacks the payloads of this run's updates. */
+  public Payloads payloads() {
+    return new Payloads(layout, readable());
+  }
+
+  /**
+   * A new encoder for one worker's pushes; empty if they are not encoded.
+   *
+   * @param memory for the error-feedback residual
+   * @throws ConfigException if an option of the codec is out of range, or it does not support the
+   *     error-feedback setting
+   */
+  public Optional<PushEncoder> pushes(PersistentMemory memory) {
+    return MethodKind.CODEC.make(
+        choice, provider -> PushEncoder.of(provider, pushRequest(provider), memory));
+  }
+
+  /**
+   * What a worker holds for such an encoder.
+   *
+   * @throws ConfigException as {@link #pushes} does
+   */
+  public PushEncoder.Memory pushMemory(boolean slowLink) {
+    return MethodKind.CODEC.make(
+        choice, provider -> PushEncoder.memory(provider, pushRequest(provider), slowLink));
+  }
+
+  private CodecProvider.Request pushRequest(CodecProvider provider) {
+    return request(provider).with(feedback(provider)).flushing(config.exchange().flushEvery());
+  }
+
+  /** A server that encodes its answers as its workers encode their pushes. */
+  public Server encoding(Server plain) {
+    return new EncodingServer(plain, this::answers, initial);
+  }
+
+  /** A worker that encodes its pushes, and reads such a server's answers. */
+  public ServerWorker encoding(ServerWorker plain, PushEncoder encoder, double stepAhead) {
+    return new EncodingWorker(plain, encoder, stepAhead, initial);
+  }
+
+  /** Bytes of an encoded answer at most; 0 if only the answers on slow links are encoded. */
+  public long answerBytes() {
+    if (!alwaysEncodes() || config.withoutServer()) {
+      return 0;
+    }
+    return MethodKind.CODEC.make(
+        choice, p -> p.createForAnswers(request(p)).map(PushCodec::maxBytes).orElse(0L));
+  }
+
+  /** Whether an answer to another machine may be a difference from the initial parameters. */
+  public boolean computesInitial() {
+    return initial != null && !choice.name().equals("none");
+  }
+
+  /** Whether every push is encoded, however fast the link is. */
+  public boolean alwaysEncodes() {
+    return !choice.name().equals("auto") && !choice.name().equals("none");
+  }
+
+  /** A new encoder for the answers to one worker whose pushes arrive in that encoding. */
+  private Optional<PushEncoder> answers(Encoding encoding) {
+    return readable().stream()
+        .filter(p -> p.encoding().equals(encoding))
+        .findFirst()
+        .flatMap(p -> PushEncoder.ofAnswers(p, request(p)));
+  }
+
+  private CodecProvider.Request request(CodecProvider provider) {
+    boolean configured = provider.methodInfo().name().equals(choice.name());
+    OptionValues values =
+        configured
+            ? MethodKind.CODEC.values(choice, provider)
+            : OptionValues.of(provider.methodInfo().options(), Map.of());
+    return new CodecProvider.Request(layout, config.seed(), values).on(kernels);
+  }
+
+  private boolean feedback(CodecProvider provider) {
+    FeedbackUse use = provider.feedback();
+    ExchangeSection.ErrorFeedback wanted = config.exchange().feedback();
+    if (wanted == ExchangeSection.ErrorFeedback.OFF && use == FeedbackUse.NEEDED) {
+      throw invalidFeedback(
+          "off", "without error feedback, the values that this codec drops are never applied");
+    }
+    if (wanted == ExchangeSection.ErrorFeedback.ON && use == FeedbackUse.OWN) {
+      throw invalidFeedback("on", "this codec is lossless or keeps its own residual");
+    }
+    return use == FeedbackUse.NEEDED || wanted == ExchangeSection.ErrorFeedback.ON;
+  }
+
+  private ConfigException invalidFeedback(String given, String why) {
+    return new ConfigException(
+        String.format(
+            Locale.ROOT,
+            "estafette.exchange.error-feedback = %s with codec %s (expected auto): %s",
+            given,
+            choice.name(),
+            why));
+  }
+}

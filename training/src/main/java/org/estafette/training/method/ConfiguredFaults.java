@@ -1,0 +1,23 @@
+package org.estafette.training.method;
+
+import java.nio.file.Path;
+import org.estafette.fault.FaultPlan;
+import org.estafette.training.config.FaultPlanReader;
+import org.estafette.training.config.RunConfig;
+
+/** The fault plan of a configured run. */
+public final class ConfiguredFaults {
+  private ConfiguredFaults() {}
+
+  /**
+   * Reads the configured plan; {@link FaultPlan#NONE} if there is none.
+   *
+   * @throws org.estafette.actor.config.ConfigException if it cannot be read
+   */
+  public static FaultPlan plan(RunConfig config) {
+    String file = config.faults().plan();
+    return file.isEmpty()
+        ? FaultPlan.NONE
+        : FaultPlanReader.read(Path.of(file), config.workers().count());
+  }
+}

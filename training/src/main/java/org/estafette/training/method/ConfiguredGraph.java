@@ -1,0 +1,138 @@
+package org.estafette.training.method;
+
+import java.util.Locale;
+import java.util.function.Consumer;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.algorithm.graph.GraphProvider;
+import org.estafette.algorithm.method.StrategyKind;
+import org.estafette.notice.Notice;
+import org.estafette.topology.Graph;
+import org.estafette.topology.MixingMatrix;
+import org.estafette.topology.RelayTiming;
+import org.estafette.topology.RelayTree;
+import org.estafette.topology.SpanningTree;
+import org.estafette.topology.advice.Advice;
+import org.estafette.topology.advice.Advisor;
+import org.estafette.topology.advice.GraphRequirements;
+import org.estafette.topology.advice.Plan;
+import org.estafette.topology.spectrum.Spectrum;
+import org.estafette.training.config.MethodChoice;
+import org.estafette.training.config.MethodKind;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.TopologySection;
+
+/**
+ * The graph and the mixing weights of a run without a server, and whether training on them
+ * converges.
+ */
+public final class ConfiguredGraph {
+  private ConfiguredGraph() {}
+
+  /**
+   * The graph of all configured workers; for a relay a spanning tree of it.
+   *
+   * @throws ConfigException if the configured topology is impossible for that number of workers
+   */
+  static Graph graph(RunConfig config) {
+    MethodChoice choice = config.topology().graph();
+    GraphProvider provider = MethodKind.GRAPH.provider(choice);
+    int n = config.workers().count();
+    GraphProvider.Request request =
+        new GraphProvider.Request(n, config.seed(), MethodKind.GRAPH.values(choice, provider));
+    try {
+      Graph graph = request.graphOf(provider);
+      boolean relay = config.strategyKind() == StrategyKind.RELAY;
+      return relay && !graph.isTree() && graph.connected()
+          ? SpanningTree.of(graph, 0, SpanningTree.Search.BFS)
+          : graph;
+    } catch (IllegalArgumentException e) {
+      throw new ConfigException(
+          "estafette.topology, for workers.count = " + n + ": " + e.getMessage());
+    }
+  }
+
+  /**
+   * The mixing matrix for gossip on that graph.
+   *
+   * @throws ConfigException if the configured edge weight is too large for the graph
+   */
+  static MixingMatrix mixing(RunConfig config, Graph graph) {
+    TopologySection t = config.topology();
+    try {
+      MixingMatrix w =
+          switch (t.weights()) {
+            case "max-degree" -> MixingMatrix.maxDegree(graph);
+            case "edge" -> MixingMatrix.edgeWeight(graph, t.edgeWeight());
+            default -> MixingMatrix.metropolisHastings(graph);
+          };
+      return t.lazy() ? w.lazy() : w;
+    } catch (IllegalArgumentException e) {
+      throw new ConfigException("estafette.topology: " + e.getMessage());
+    }
+  }
+
+  /**
+   * The mixing matrix after workers were lost. Repairing the graph may give a worker more
+   * neighbours than the configured edge weight allows; Metropolis-Hastings weights are used then.
+   */
+  static MixingMatrix mixingAfterRepair(RunConfig config, Graph rest) {
+    try {
+      return mixing(config, rest);
+    } catch (ConfigException tooLarge) {
+      MixingMatrix w = MixingMatrix.metropolisHastings(rest);
+      return config.topology().lazy() ? w.lazy() : w;
+    }
+  }
+
+  /**
+   * Checks the plan before anything is started.
+   *
+   * @param notices receives warnings
+   * @throws ConfigException if training cannot converge, with the reason and the remedy
+   */
+  public static void check(RunConfig config, Consumer<Notice> notices) {
+    Graph graph = graph(config);
+    switch (Advisor.judge(
+        new Plan(ConfiguredPeers.provider(config).graphNeeds(), graph, mixing(config, graph)))) {
+      case Advice.Ok ok -> {}
+      case Advice.Warning w -> notices.accept(Notice.caution(w.reason() + "; " + w.remedy()));
+      case Advice.Refused r ->
+          throw new ConfigException(
+              config.strategy()
+                  + " of "
+                  + config.workers().count()
+                  + " workers cannot start: "
+                  + r.reason()
+                  + ". Remedy: "
+                  + r.remedy());
+    }
+  }
+
+  /** Describes the graph for users, with its spectral gap or relay delay. */
+  public static String describe(RunConfig config) {
+    if (ConfiguredPeers.provider(config).graphNeeds() instanceof GraphRequirements.OwnGraph own) {
+      return own.kind()
+          + " of "
+          + config.workers().count()
+          + ", which "
+          + config.peers().method().name()
+          + " defines itself";
+    }
+    Graph graph = graph(config);
+    String size =
+        config.topology().kind() + " of " + graph.size() + ", " + graph.edges().size() + " edges";
+    if (config.strategyKind() == StrategyKind.RELAY) {
+      RelayTree tree = RelayTree.of(graph, 0);
+      RelayTiming timing =
+          config.peers().overlap() ? RelayTiming.OVERLAPPED : RelayTiming.SYNCHRONOUS;
+      return String.format(
+          Locale.ROOT,
+          "%s, relayed models are up to %d rounds old, kappa %.2f",
+          size,
+          tree.maxDelay(timing),
+          tree.correction(timing));
+    }
+    MixingMatrix w = mixing(config, graph);
+    return String.format(Locale.ROOT, "%s, spectral gap %.3f", size, Spectrum.of(w).gap());
+  }
+}

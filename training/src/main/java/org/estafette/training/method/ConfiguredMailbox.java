@@ -1,0 +1,87 @@
+package org.estafette.training.method;
+
+import java.util.Map;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.algorithm.mailbox.QueueOptions;
+import org.estafette.algorithm.mailbox.UpdateQueue;
+import org.estafette.training.config.MethodKind;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.UserClasses;
+
+/** Creates the mailbox that a configuration names: a registered policy, or a user's class. */
+public final class ConfiguredMailbox {
+  /** The key of a mailbox's section that names a class. */
+  private static final String POLICY = "policy";
+
+  private ConfiguredMailbox() {}
+
+  /**
+   * A mailbox with the configured policy; by default the one that fits the strategy.
+   *
+   * @throws ConfigException if its class cannot be used, or an option is wrong
+   */
+  public static UpdateQueue create(RunConfig config) {
+    String name = name(config);
+    Map<String, String> section = config.mailbox().section(name);
+    int period = ConfiguredMethods.mailboxPeriod(config);
+    QueueOptions options =
+        UserClasses.call("mailbox", name, () -> QueueOptions.of(section, period));
+    String policy = section.get(POLICY);
+    if (policy == null) {
+      return UserClasses.call(
+          "mailbox", name, () -> MethodKind.MAILBOXES.get(name).create(options));
+    }
+    return (UpdateQueue)
+        UserClasses.instantiate(
+            policy,
+            "mailboxes." + name + "." + POLICY,
+            "",
+            new Class<?>[] {UpdateQueue.class},
+            new Class<?>[] {QueueOptions.class},
+            options);
+  }
+
+  /**
+   * Creates the mailbox once, so that mistakes are reported before anything is started.
+   *
+   * @throws ConfigException if its class cannot be used, expects other messages, or would drop
+   *     messages that the method needs
+   */
+  public static void check(RunConfig config) {
+    ConfiguredPeers.checkMailbox(config, create(config));
+    String name = name(config);
+    if (!namesClass(config)
+        && !MethodKind.MAILBOXES
+            .get(name)
+            .methodInfo()
+            .strategies()
+            .contains(config.strategyKind())) {
+      throw new ConfigException(
+          "estafette.mailbox = "
+              + name
+              + "; expected "
+              + MethodKind.expectedFor(config.strategyKind(), MethodKind.MAILBOXES));
+    }
+  }
+
+  /** Whether the policy is a user's class, or comes from a user's provider. */
+  public static boolean usersOwn(RunConfig config) {
+    return namesClass(config)
+        || !MethodKind.MAILBOXES
+            .get(name(config))
+            .getClass()
+            .getPackageName()
+            .equals(UpdateQueue.class.getPackageName());
+  }
+
+  private static boolean namesClass(RunConfig config) {
+    return config.mailbox().section(name(config)).containsKey(POLICY);
+  }
+
+  private static String name(RunConfig config) {
+    String name = config.mailbox().name();
+    return name.equals("auto")
+        ? ConfiguredPeers.delivery(config).defaultProvider().methodInfo().name()
+        : name;
+  }
+}

@@ -1,0 +1,306 @@
+package org.estafette.training.method;
+
+import java.util.Locale;
+import java.util.Optional;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.algorithm.data.DataOrder;
+import org.estafette.algorithm.data.Partition;
+import org.estafette.algorithm.method.StrategyKind;
+import org.estafette.algorithm.outer.AveragingOuter;
+import org.estafette.algorithm.outer.OuterOptimizer;
+import org.estafette.algorithm.outer.OuterProvider;
+import org.estafette.algorithm.outer.PhasedOuter;
+import org.estafette.algorithm.outer.StalenessPolicy;
+import org.estafette.algorithm.pace.LocalSteps;
+import org.estafette.algorithm.pace.ShardChoice;
+import org.estafette.algorithm.robust.Aggregation;
+import org.estafette.algorithm.robust.RobustBuffer;
+import org.estafette.algorithm.server.ServerPlan;
+import org.estafette.algorithm.server.StepWeight;
+import org.estafette.algorithm.train.EstimatedGradients;
+import org.estafette.algorithm.train.InnerOptimizer;
+import org.estafette.algorithm.train.LearningRate;
+import org.estafette.algorithm.train.PortableOptimizer;
+import org.estafette.algorithm.train.PushPreparation;
+import org.estafette.algorithm.train.RoundStages;
+import org.estafette.algorithm.train.ScaledRate;
+import org.estafette.algorithm.train.TrainerOptions;
+import org.estafette.memory.Precision;
+import org.estafette.training.config.InnerSection;
+import org.estafette.training.config.LocalStepsSection;
+import org.estafette.training.config.MethodChoice;
+import org.estafette.training.config.MethodKind;
+import org.estafette.training.config.OuterSection;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.ScheduleSection;
+import org.estafette.training.config.UserClasses;
+import org.jspecify.annotations.Nullable;
+
+/** Creates the methods that a configuration names. */
+public final class ConfiguredMethods {
+
+  private ConfiguredMethods() {}
+
+  /** The outer optimizer, with the phases of a round if the inner optimizer needs several. */
+  public static OuterOptimizer outer(RunConfig config, long length, Precision precision) {
+    OuterOptimizer rule = rule(config, length, precision, config.server().outer().workers());
+    return phases(config, length, precision)
+        .<OuterOptimizer>map(phases -> new PhasedOuter(phases, rule))
+        .orElse(rule);
+  }
+
+  /** Whether a round takes several exchanges. */
+  public static boolean hasPhases(RunConfig config) {
+    return phases(config, 1, Precision.FLOAT32).isPresent();
+  }
+
+  private static Optional<RoundStages> phases(RunConfig config, long length, Precision precision) {
+    MethodChoice inner = config.inner().optimizer();
+    return MethodKind.INNER.make(
+        inner,
+        provider -> provider.stages(MethodKind.INNER.values(inner, provider), length, precision));
+  }
+
+  /**
+   * @param workers pushes that arrive while each worker sends one
+   */
+  public static OuterOptimizer rule(
+      RunConfig config, long length, Precision precision, int workers) {
+    OuterSection o = config.server().outer();
+    OuterProvider rule = MethodKind.OUTER.provider(o.rule());
+    OuterProvider.Request request =
+        new OuterProvider.Request(
+            length,
+            precision,
+            o.rate(),
+            o.momentum(),
+            o.weightDecay(),
+            o.rule().options(),
+            workers,
+            MethodKind.OUTER.values(o.rule(), rule));
+    return UserClasses.call(
+        MethodKind.OUTER.key(),
+        o.rule().name(),
+        () -> {
+          OuterOptimizer plain = rule.create(request);
+          OuterOptimizer aggregated =
+              o.mean() || config.synchronous()
+                  ? plain
+                  : new RobustBuffer(
+                      rule.stepOfBuffer().orElseThrow().create(request),
+                      aggregation(config, plain.period()),
+                      plain.period(),
+                      length,
+                      precision);
+          return o.average() == 0
+              ? aggregated
+              : new AveragingOuter(
+                  aggregated, o.average(), AveragingOuter.Start.RAMP, length, precision);
+        });
+  }
+
+  /**
+   * Pushes that may wait together in the server's mailbox: one momentum period for rules that
+   * average over a period, otherwise one.
+   */
+  public static int mailboxPeriod(RunConfig config) {
+    return config.strategyKind() == StrategyKind.ASYNC
+            && MethodKind.OUTER.provider(config.server().outer().rule()).averages()
+        ? outer(config, 1, Precision.FLOAT32).period()
+        : 1;
+  }
+
+  /** How the pushes of a round are aggregated. */
+  public static Aggregation aggregation(RunConfig config) {
+    return aggregation(config, config.workers().count());
+  }
+
+  /**
+   * The configured aggregation rule.
+   *
+   * @param pushes number of pushes that are aggregated at a time
+   * @throws ConfigException if the rule needs more pushes than that
+   */
+  private static Aggregation aggregation(RunConfig config, int pushes) {
+    MethodChoice rule = config.server().outer().aggregation();
+    Aggregation aggregation =
+        MethodKind.AGGREGATION.make(
+            rule, provider -> provider.create(MethodKind.AGGREGATION.values(rule, provider)));
+    if (!config.server().outer().mean() && pushes < aggregation.least()) {
+      throw new ConfigException(
+          "estafette.outer.aggregation.rule = "
+              + rule.name()
+              + " with "
+              + (config.synchronous() ? "workers.count = " : "outer.period = ")
+              + pushes
+              + "; expected at least "
+              + aggregation.least()
+              + " pushes (krum: 2·byzantine + 3), or another rule");
+    }
+    return aggregation;
+  }
+
+  public static StalenessPolicy staleness(RunConfig config) {
+    MethodChoice choice = config.server().staleness().policy();
+    return MethodKind.STALENESS.make(
+        choice, provider -> provider.create(MethodKind.STALENESS.values(choice, provider)));
+  }
+
+  public static ShardChoice shardChoice(RunConfig config) {
+    MethodChoice choice = config.shards().choice();
+    return MethodKind.SHARD_CHOICE.make(
+        choice, provider -> provider.create(MethodKind.SHARD_CHOICE.values(choice, provider)));
+  }
+
+  public static Partition partition(RunConfig config) {
+    MethodChoice choice = config.data().partition();
+    return MethodKind.PARTITION.make(
+        choice, provider -> provider.create(MethodKind.PARTITION.values(choice, provider)));
+  }
+
+  public static LocalSteps localSteps(RunConfig config) {
+    LocalStepsSection h = config.localSteps();
+    return MethodKind.LOCAL_STEPS.make(
+        h.schedule(),
+        provider ->
+            provider.create(h.count(), MethodKind.LOCAL_STEPS.values(h.schedule(), provider)));
+  }
+
+  public static TrainerOptions trainer(
+      RunConfig config, long budget, @Nullable PushPreparation preparation) {
+    InnerSection i = config.inner();
+    return new TrainerOptions(
+        optimizer(config),
+        rate(config, budget),
+        i.clip(),
+        i.reset(),
+        localSteps(config).updates(),
+        preparation);
+  }
+
+  /** What takes the local steps, for users. */
+  public static String optimizerName(RunConfig config) {
+    return ConfiguredPeers.optimizer(config).isPresent()
+        ? "the optimizer of " + config.peers().method().name()
+        : config.inner().optimizer().name();
+  }
+
+  /** The inner optimizer, with its source of gradients. */
+  public static InnerOptimizer optimizer(RunConfig config) {
+    MethodChoice choice = config.inner().optimizer();
+    InnerOptimizer optimizer =
+        MethodKind.INNER.make(
+            choice, provider -> provider.create(MethodKind.INNER.values(choice, provider)));
+    InnerOptimizer chosen = ConfiguredPeers.optimizer(config).orElse(optimizer);
+    MethodChoice gradient = config.inner().gradient();
+    Optional<PortableOptimizer> source =
+        MethodKind.GRADIENT.make(
+            gradient, provider -> provider.create(MethodKind.GRADIENT.values(gradient, provider)));
+    if (source.isPresent() && chosen.choosesGradients()) {
+      throw new ConfigException(
+          String.format(
+              Locale.ROOT,
+              "estafette.inner.gradient.source = %s with inner.optimizer = %s (expected source ="
+                  + " backpropagation, or an optimizer that takes one gradient per step, such as"
+                  + " sgd)",
+              gradient.name(),
+              choice.name()));
+    }
+    return source.<InnerOptimizer>map(own -> new EstimatedGradients(chosen, own)).orElse(chosen);
+  }
+
+  /**
+   * Checks that the rounds are long enough for the inner optimizer.
+   *
+   * @throws ConfigException if some parameters would never be updated
+   */
+  public static void checkRounds(RunConfig config) {
+    int period = optimizer(config).period();
+    int steps = config.localSteps().count();
+    if (config.inner().reset() && steps < period) {
+      throw new ConfigException(
+          String.format(
+              Locale.ROOT,
+              "estafette.inner.state = reset with local-steps.count = %d (expected at least %d, or"
+                  + " state = keep: %s moves some parameters only every %d steps)",
+              steps,
+              period,
+              config.inner().optimizer().name(),
+              period));
+    }
+  }
+
+  /** The position in the schedule at which a run of that many local steps ends. */
+  public static double scheduleSteps(RunConfig config, long budget) {
+    boolean perShard = config.schedule().perShard();
+    return Math.max(2, perShard ? (double) budget / config.shards().count() : budget);
+  }
+
+  public static LearningRate rate(RunConfig config, long budget) {
+    ScheduleSection s = config.schedule();
+    double total = scheduleSteps(config, budget);
+    LearningRate rate =
+        MethodKind.LEARNING_RATE.make(
+            s.kind(),
+            provider ->
+                provider.create(
+                    config.inner().rate(),
+                    total,
+                    MethodKind.LEARNING_RATE.values(s.kind(), provider)));
+    return s.scaling() == 1 || s.perShard()
+        ? rate
+        : new ScaledRate(rate, s.scaling() * config.inner().rate());
+  }
+
+  /**
+   * Creates the configured rules and the user's classes once, so that mistakes are reported before
+   * anything is started.
+   *
+   * @throws ConfigException if one of them cannot be used
+   */
+  public static void check(RunConfig config) {
+    outer(config, 1, Precision.FLOAT32);
+    aggregation(config);
+    staleness(config);
+    shardChoice(config);
+  }
+
+  /**
+   * How far one push moves the server's parameters, as a multiple of the push; NaN if the rule is
+   * not linear.
+   */
+  public static double displacement(RunConfig config) {
+    return outer(config, 1, Precision.FLOAT32).displacement(weight(config));
+  }
+
+  /**
+   * The gain G = K·w·lr/(1−β), adapted for rules that average N pushes: how far the model moves if
+   * each worker pushes once. 1 without a server, where the mean model moves by the mean of the
+   * workers' steps.
+   */
+  public static double gain(RunConfig config) {
+    if (config.withoutServer()) {
+      return 1;
+    }
+    OuterOptimizer outer = outer(config, 1, Precision.FLOAT32);
+    return config.synchronous() && config.server().outer().weight() != ServerPlan.BY_STEPS
+        ? outer.displacement(1)
+        : config.workers().count() * outer.displacement(weight(config));
+  }
+
+  /** The weight of a push if all workers are equally fast. */
+  private static double weight(RunConfig config) {
+    double weight = config.server().outer().weight();
+    int workers = config.workers().count();
+    if (weight == ServerPlan.BY_STEPS) {
+      return StepWeight.of((double) workers * localSteps(config).fastest(), 1.0 / workers);
+    }
+    return Double.isNaN(weight) ? 1.0 / workers : weight;
+  }
+
+  public static DataOrder order(RunConfig config) {
+    MethodChoice choice = config.data().order();
+    return MethodKind.ORDER.make(
+        choice, provider -> provider.create(MethodKind.ORDER.values(choice, provider)));
+  }
+}

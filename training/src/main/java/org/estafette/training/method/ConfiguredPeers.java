@@ -1,0 +1,231 @@
+package org.estafette.training.method;
+
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.algorithm.mailbox.Delivery;
+import org.estafette.algorithm.mailbox.UpdateQueue;
+import org.estafette.algorithm.method.StrategyKind;
+import org.estafette.algorithm.pace.LocalSteps;
+import org.estafette.algorithm.peer.GraphView;
+import org.estafette.algorithm.peer.Peer;
+import org.estafette.algorithm.peer.PeerPaces;
+import org.estafette.algorithm.peer.PeerPlan;
+import org.estafette.algorithm.peer.PeerPlan.Pace;
+import org.estafette.algorithm.peer.PeerProvider;
+import org.estafette.algorithm.train.InnerOptimizer;
+import org.estafette.memory.Float32Vector;
+import org.estafette.memory.Layout;
+import org.estafette.topology.DoubleTrees;
+import org.estafette.topology.RelayTree;
+import org.estafette.topology.advice.GraphRequirements;
+import org.estafette.training.config.MethodKind;
+import org.estafette.training.config.RunConfig;
+
+/** Creates the parts of a worker without a server from the configuration. */
+public final class ConfiguredPeers {
+  private static final double RETRY_SECONDS = 3;
+
+  private ConfiguredPeers() {}
+
+  private static MethodKind<PeerProvider> kind(RunConfig config) {
+    return config.strategyKind() == StrategyKind.RELAY ? MethodKind.RELAY : MethodKind.GOSSIP;
+  }
+
+  /**
+   * The configured gossip or relay method.
+   *
+   * @throws ConfigException if it is a class that cannot be used
+   */
+  static PeerProvider provider(RunConfig config) {
+    return kind(config).provider(config.peers().method());
+  }
+
+  private static PeerProvider.Request request(RunConfig config, long run) {
+    return new PeerProvider.Request(
+        plan(config, run),
+        config.seed(),
+        config.number("inner.beta1"),
+        config.number("inner.beta2"),
+        config.number("inner.weight-decay"),
+        kind(config).values(config.peers().method(), provider(config)));
+  }
+
+  /**
+   * The plan has no last round: the run ends when all workers together have used up the token
+   * budget.
+   */
+  public static PeerPlan plan(RunConfig config, long run) {
+    Pace pace = pace(config);
+    int count = config.localSteps().count();
+    return new PeerPlan(
+        run,
+        pace == Pace.ASYNCHRONOUS ? count : PeerPaces.first(ConfiguredMethods.localSteps(config)),
+        Long.MAX_VALUE,
+        pace,
+        config.peers().timeout().toNanos() / 1e9,
+        RETRY_SECONDS,
+        true,
+        config.schedule().perShard() ? 1 : config.workers().count());
+  }
+
+  /** Whether workers without a server proceed without waiting for each other. */
+  public static boolean asynchronous(RunConfig config) {
+    return plan(config, 0).pace() == PeerPlan.Pace.ASYNCHRONOUS;
+  }
+
+  /** The largest number of neighbours of a worker, while no worker is missing. */
+  public static int maxNeighbours(RunConfig config) {
+    return ConfiguredGraph.graph(config).maxDegree();
+  }
+
+  /** The vectors that the method holds at the worker with the most neighbours. */
+  public static int vectors(RunConfig config) {
+    return provider(config).vectors(request(config, 0), maxNeighbours(config));
+  }
+
+  /** Chooses how many local steps each worker without a server takes. */
+  public static PeerPaces paces(RunConfig config, boolean byEpochs) {
+    // By epochs, the workers have equal parts of the data, so they must take equal numbers of
+    // steps.
+    LocalSteps schedule =
+        byEpochs
+            ? new LocalSteps.Fixed(plan(config, 0).steps())
+            : ConfiguredMethods.localSteps(config);
+    return new PeerPaces(schedule, !config.schedule().perShard());
+  }
+
+  private static Pace pace(RunConfig config) {
+    if (config.peers().asynchronous() || !provider(config).paces().contains(Pace.SYNCHRONOUS)) {
+      return Pace.ASYNCHRONOUS;
+    }
+    return config.peers().overlap() ? Pace.OVERLAPPED : Pace.SYNCHRONOUS;
+  }
+
+  /** The graph as the workers see it, also after some of them are lost. */
+  public static GraphView graphView(RunConfig config) {
+    if (config.peers().doubleTrees()) {
+      DoubleTrees trees = DoubleTrees.binary(config.workers().count());
+      return GraphView.relay(RelayTree.of(trees.a(), 0), RelayTree.of(trees.b(), 0));
+    }
+    return provider(config)
+        .graphView(
+            request(config, 0),
+            ConfiguredGraph.graph(config),
+            rest -> ConfiguredGraph.mixingAfterRepair(config, rest));
+  }
+
+  /** A worker of run {@code run}. It owns {@code first} from now on. */
+  public static Peer worker(
+      RunConfig config, long run, Layout layout, Float32Vector first, boolean joins) {
+    return provider(config).create(request(config, run), graphView(config), layout, first, joins);
+  }
+
+  /** The method's own inner optimizer; empty if the configured one is used. */
+  public static Optional<InnerOptimizer> optimizer(RunConfig config) {
+    return config.withoutServer()
+        ? provider(config).optimizer(request(config, 0))
+        : Optional.empty();
+  }
+
+  /**
+   * Checks everything but the graph.
+   *
+   * @throws ConfigException if values contradict each other
+   */
+  public static void check(RunConfig config) {
+    if (config.shards().count() < config.workers().count()) {
+      throw new ConfigException(
+          "estafette.shards.count = "
+              + config.shards().count()
+              + " (expected at least workers.count = "
+              + config.workers().count()
+              + ": without a server each worker has a shard of its own)");
+    }
+    String section = config.strategyKind().toString();
+    String method = kind(config).key();
+    PeerProvider provider = provider(config);
+    if (config.peers().overlap()
+        && (config.peers().asynchronous() || !provider.paces().contains(Pace.OVERLAPPED))) {
+      throw new ConfigException(
+          String.format(
+              Locale.ROOT,
+              "estafette.%s.overlap = true (expected false, unless %s.asynchronous = false and %s ="
+                  + " %s)",
+              section,
+              section,
+              method,
+              methodsSupporting(config, Pace.OVERLAPPED)));
+    }
+    if (config.peers().asynchronous() && !provider.paces().contains(Pace.ASYNCHRONOUS)) {
+      throw new ConfigException(
+          String.format(
+              Locale.ROOT,
+              "estafette.%s = %s needs synchronous rounds; expected %s.asynchronous = false, or one"
+                  + " of %s",
+              method,
+              provider.methodInfo().name(),
+              section,
+              methodsSupporting(config, Pace.ASYNCHRONOUS)));
+    }
+    if (config.peers().doubleTrees()) {
+      checkDoubleTrees(config);
+    }
+    delivery(config);
+  }
+
+  private static String methodsSupporting(RunConfig config, Pace pace) {
+    return kind(config).methods().all().stream()
+        .filter(p -> p.paces().contains(pace))
+        .map(p -> p.methodInfo().name())
+        .collect(Collectors.joining(", "));
+  }
+
+  private static void checkDoubleTrees(RunConfig config) {
+    if (!config.topology().kind().equals("binary-tree")) {
+      throw new ConfigException(
+          "estafette.relay.trees = double, with topology.kind = "
+              + config.topology().kind()
+              + " (expected binary-tree, whose mirror is the second tree)");
+    }
+    if (provider(config).graphNeeds() instanceof GraphRequirements.Tree tree && tree.most() < 2) {
+      throw new ConfigException(
+          "estafette.relay.trees = double, with relay.form = "
+              + config.peers().method().name()
+              + " (expected single: it relays over one tree only)");
+    }
+  }
+
+  static Delivery delivery(RunConfig config) {
+    try {
+      return config.withoutServer()
+          ? provider(config).delivery(request(config, 0))
+          : Delivery.PUSHES;
+    } catch (IllegalArgumentException e) {
+      throw new ConfigException("estafette." + config.strategyKind() + ": " + e.getMessage());
+    }
+  }
+
+  /**
+   * Checks that the mailbox policy accepts the messages of this method and does not drop those it
+   * needs.
+   *
+   * @throws ConfigException if it does not fit
+   */
+  static void checkMailbox(RunConfig config, UpdateQueue mailbox) {
+    try {
+      delivery(config).check(mailbox);
+    } catch (IllegalArgumentException e) {
+      throw new ConfigException(
+          "estafette.mailbox = "
+              + config.mailbox().name()
+              + ", with "
+              + (config.withoutServer()
+                  ? kind(config).key() + " = " + provider(config).methodInfo().name()
+                  : "strategy = " + config.strategy())
+              + ": "
+              + e.getMessage());
+    }
+  }
+}

@@ -1,0 +1,137 @@
+package org.estafette.training.model;
+
+import java.io.IOException;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.estafette.algorithm.data.ReadProgress;
+import org.estafette.format.data.ChatData;
+import org.estafette.format.data.TextProvider;
+import org.estafette.format.data.UnreadableDataException;
+import org.estafette.format.model.ModelArchitecture;
+import org.estafette.notice.Notice;
+import org.estafette.training.config.EvaluationSection;
+import org.estafette.training.config.MethodKind;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.Settings;
+
+/**
+ * The settings that a new run takes from its chats. Being part of the configuration, they reach
+ * every node and outlast a resume.
+ */
+public final class ChatSettings {
+  /** The key that follows the data unless the user has set it. */
+  public static final String CONTEXT = "model.context";
+
+  private static final String RULES = "data.chat-rules";
+
+  /** Longer contexts take so much memory that users should ask for them. */
+  private static final int MAX_CONTEXT = 2048;
+
+  /** A few very long examples should not make every step large. */
+  private static final double SHARE_THAT_FITS = 0.995;
+
+  private static final int CONTEXT_STEP = 64;
+
+  private ChatSettings() {}
+
+  /**
+   * The newest rules, the date for the chat template, and a context that is long enough; none for
+   * other data.
+   *
+   * @param measuring whether the data is only evaluated, so that all examples should fit
+   */
+  public static Settings of(RunConfig config, boolean measuring) throws IOException {
+    Settings settings = Settings.NONE;
+    Settings rules =
+        hasText(config) && !config.settings().givenBy(RULES).isUser()
+            ? Settings.NONE.withDerived(
+                RULES, ChatData.NEWEST_RULES, "new chats are read by the newest rules")
+            : Settings.NONE;
+    try (ChatData chats =
+        open(config.with(rules), measuring, ReadProgress.NONE, line -> {}).orElse(null)) {
+      if (chats == null) {
+        return settings;
+      }
+      settings =
+          chats
+              .date()
+              .map(date ->
+                  rules.withDerived(
+                      "data.chat-date",
+                      date.toString(),
+                      "the chat template writes a date, which must not change during the run"))
+              .orElse(rules);
+      int most = Math.min(MAX_CONTEXT, positions(config));
+      if (!config.settings().givenBy(CONTEXT).isUser() && most > config.model().context()) {
+        int needed = chats.lengths().length(measuring ? 1 : SHARE_THAT_FITS);
+        if (needed > config.model().context()) {
+          int rounded = Math.ceilDiv(needed, CONTEXT_STEP) * CONTEXT_STEP;
+          settings =
+              settings.withDerived(
+                  CONTEXT, Math.min(most, rounded), "the long chats have " + needed + " tokens");
+        }
+      }
+    } catch (UnreadableDataException | IllegalArgumentException e) {
+      // Reading all of the data will fail as well, and report the first bad record.
+      return settings;
+    }
+    return settings;
+  }
+
+  /**
+   * The context in which a model writes the answers that are scored. Reasoning needs more room than
+   * the examples of a run have.
+   */
+  public static int answerContext(RunConfig config, int ofExamples) {
+    if (BaseSettings.architecture(config).isEmpty()) {
+      return ofExamples;
+    }
+    int limit = config.output().evaluation().answerTokens();
+    long room = limit > 0 ? limit : EvaluationSection.REASONING_TOKENS;
+    return (int) Math.max(ofExamples, Math.min(positions(config), ofExamples + room));
+  }
+
+  /** A context that holds every chat that is measured, however long; none for other data. */
+  public static Settings forLongest(RunConfig config) throws IOException {
+    try (ChatData chats = open(config, true, ReadProgress.NONE, line -> {}).orElse(null)) {
+      int wanted = chats == null ? 0 : chats.lengths().length(1);
+      int context = Math.min(wanted, positions(config));
+      return context > config.model().context()
+          ? Settings.NONE.withDerived(
+              CONTEXT, context, "the longest chat has " + wanted + " tokens")
+          : Settings.NONE;
+    } catch (UnreadableDataException | IllegalArgumentException e) {
+      return Settings.NONE; // Reading the data for good will report it.
+    }
+  }
+
+  private static boolean hasText(RunConfig config) {
+    return !config.data().path().isEmpty()
+        && !config.model().external()
+        && MethodKind.DATA.provider(config.data().kind()) instanceof TextProvider;
+  }
+
+  /** The longest context that the model can have. */
+  private static int positions(RunConfig config) {
+    String architecture = BaseSettings.architecture(config);
+    if (!architecture.isEmpty()) {
+      return ModelArchitecture.parse(architecture).positions();
+    }
+    return config.model().init().isEmpty() ? MAX_CONTEXT : config.model().context();
+  }
+
+  /**
+   * Opens the data of a run to look at it.
+   *
+   * @return empty if the data is something else than chats
+   * @throws IllegalArgumentException if a setting is wrong
+   */
+  public static Optional<ChatData> open(
+      RunConfig config, boolean measuring, ReadProgress progress, Consumer<Notice> notices)
+      throws IOException {
+    if (!hasText(config)) {
+      return Optional.empty();
+    }
+    return ChatData.open(DataSettings.request(config, measuring, progress, notices));
+  }
+}

@@ -1,0 +1,155 @@
+package org.estafette.training.model;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.estafette.algorithm.data.DatasetRequest;
+import org.estafette.algorithm.data.Partition;
+import org.estafette.algorithm.data.ReadProgress;
+import org.estafette.format.data.DataFiles;
+import org.estafette.format.data.DataSetName;
+import org.estafette.format.data.HubData;
+import org.estafette.format.data.SplitUse;
+import org.estafette.format.data.UnreadableDataException;
+import org.estafette.notice.Notice;
+import org.estafette.notice.Notices;
+import org.estafette.training.config.DataSection;
+import org.estafette.training.config.MethodKind;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.Settings;
+
+/**
+ * The settings that tie a run to its data: the commits of data sets on the Hub, and the rules for
+ * reading.
+ */
+public final class DataSettings {
+  private static final String VALIDATION = "data.validation";
+  private static final String RULES = "data.rules";
+
+  private DataSettings() {}
+
+  /** Fetches the data sets, and replaces branches and tags by their commits. */
+  public static Settings commits(RunConfig config) throws IOException {
+    if (!config.data().isText()) {
+      return Settings.NONE;
+    }
+    String validation = validation(config);
+    SplitUse use =
+        DataFiles.isShare(validation) ? SplitUse.TRAINING_AND_VALIDATION : SplitUse.TRAINING;
+    return changes(
+        config,
+        pinned(config.data().paths(), use),
+        HubData.pinned(validation, SplitUse.MEASURING),
+        BaseSettings.PINNED);
+  }
+
+  /** The same for some paths and names. */
+  public static List<String> pinned(List<String> given, SplitUse use) throws IOException {
+    List<String> all = new ArrayList<>();
+    for (String one : given) {
+      all.add(HubData.pinned(one, use));
+    }
+    return all;
+  }
+
+  /** Newer rules, if the data of a new run or of a measurement needs them. */
+  public static Settings rules(RunConfig config, boolean measuring) throws IOException {
+    if (!namesText(config) || config.settings().givenBy(RULES).isUser()) {
+      return Settings.NONE;
+    }
+    try {
+      int rules = DataFiles.rulesFor(request(config, measuring));
+      return rules == config.source().getInt("estafette." + RULES)
+          ? Settings.NONE
+          : Settings.NONE.withDerived(RULES, rules, "the rules that this data needs");
+    } catch (UnreadableDataException | IllegalArgumentException e) {
+      return Settings.NONE; // Reading the data will report it.
+    }
+  }
+
+  /** Whether the run's data has validation or test files, on which any model can be measured. */
+  public static boolean hasHeldOutFiles(RunConfig config) throws IOException {
+    return namesText(config) && DataFiles.hasHeldOutFiles(request(config, true));
+  }
+
+  private static boolean namesText(RunConfig config) {
+    return config.data().isText() && !config.data().path().isEmpty() && !config.model().external();
+  }
+
+  private static DatasetRequest request(RunConfig config, boolean measuring) {
+    return request(config, measuring, ReadProgress.NONE, _ -> {});
+  }
+
+  /** For a look at the data of a run, before it is divided into shards. */
+  static DatasetRequest request(
+      RunConfig config, boolean measuring, ReadProgress progress, Consumer<Notice> notices) {
+    DataSection data = config.data();
+    return new DatasetRequest(
+        Map.of("path", data.path()),
+        1,
+        config.model().context(),
+        config.seed(),
+        new Partition.Iid(),
+        MethodKind.DATA.values(data.kind(), MethodKind.DATA.provider(data.kind())),
+        progress,
+        Notices.fromLines(notices),
+        measuring,
+        config.output().runFolder());
+  }
+
+  /** The commits that a resumed run keeps, where it is given the same names without a revision. */
+  static Settings keptCommits(Supplier<RunConfig> begun, RunConfig now) {
+    if (names(now).noneMatch(name -> name.hub().isLatest())) {
+      return Settings.NONE;
+    }
+    RunConfig recorded = begun.get();
+    return changes(
+        now,
+        asBegun(recorded, now.data().paths()),
+        asBegun(recorded, validation(now)),
+        BaseSettings.AS_BEGUN);
+  }
+
+  /** Paths as they are, and names without a revision at the commits that a run has for them. */
+  public static List<String> asBegun(RunConfig recorded, List<String> given) {
+    return given.stream().map(one -> asBegun(recorded, one)).toList();
+  }
+
+  private static String asBegun(RunConfig recorded, String given) {
+    DataSetName name = DataSetName.of(given);
+    if (name == null || !name.hub().isLatest()) {
+      return given;
+    }
+    return names(recorded)
+        .filter(begun -> begun.hub().repository().equals(name.hub().repository()))
+        .min(Comparator.comparing(begun -> !begun.choice().equals(name.choice())))
+        .map(begun -> name.at(begun.hub().revision()).toString())
+        .orElse(given);
+  }
+
+  private static Stream<DataSetName> names(RunConfig config) {
+    return Stream.concat(config.data().paths().stream(), Stream.of(validation(config)))
+        .flatMap(given -> Stream.ofNullable(DataSetName.of(given)));
+  }
+
+  private static String validation(RunConfig config) {
+    return config.source().getString("estafette." + VALIDATION);
+  }
+
+  private static Settings changes(
+      RunConfig config, List<String> paths, String validation, String reason) {
+    Settings settings = Settings.NONE;
+    if (!paths.equals(config.data().paths())) {
+      settings = settings.withDerived("data.path", DataSection.setting(paths), reason);
+    }
+    if (!validation.equals(validation(config))) {
+      settings = settings.withDerived(VALIDATION, validation, reason);
+    }
+    return settings;
+  }
+}

@@ -1,0 +1,61 @@
+package org.estafette.training.model;
+
+import java.io.IOException;
+import org.estafette.training.config.Request;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.Settings;
+import org.estafette.training.config.Source;
+
+/** Looks at a run's model and data, and adds what it finds to the request. */
+public final class FoundSettings {
+  private static final String DIGEST = "model.digest";
+
+  private FoundSettings() {}
+
+  /**
+   * For a new run, it leaves out the {@linkplain BaseSettings#digest digests}, for which all
+   * weights are read.
+   */
+  public static Request of(Request request) throws IOException {
+    return request.isNew() ? ofData(ofNewModel(request)) : ofResumed(withKeptCommits(request));
+  }
+
+  /** Only the rules for reading a new run's data, and what follows from its chats. */
+  public static Request ofData(Request request) throws IOException {
+    Request read = request.withFound(DataSettings.rules(request.resolve(), false));
+    return read.withFound(ChatSettings.of(read.resolve(), false));
+  }
+
+  /** A name that is given again to a resumed run means the commit that the run began with. */
+  public static Request withKeptCommits(Request request) {
+    return request.isNew()
+        ? request
+        : request.withFound(BaseSettings.keptCommits(request::asBegun, request.resolve()));
+  }
+
+  private static Request ofNewModel(Request request) throws IOException {
+    RunConfig config = request.resolve();
+    boolean otherFiles =
+        !config.model().init().isEmpty()
+            && !config.typed(DIGEST)
+            && (config.typed("model.init") || config.typed("data.tokenizer"));
+    Settings reset =
+        otherFiles
+            ? Settings.NONE.withDerived(DIGEST, "", "the file may be a copy of another run's")
+            : Settings.NONE;
+    return request.withFound(BaseSettings.withoutDigest(config.with(reset), false).over(reset));
+  }
+
+  private static Request ofResumed(Request request) throws IOException {
+    RunConfig config = request.resolve();
+    Request kept = request;
+    if (!config.model().init().isEmpty()
+        && (request.file() != null || request.known().model() != null)) {
+      kept =
+          request.withFound(
+              BaseSettings.kept(request.asBegun(), config)
+                  .filter(s -> request.given().givenBy(s.key()) != Source.SET));
+    }
+    return kept.withFound(BaseSettings.recorded(kept.resolve(), true));
+  }
+}

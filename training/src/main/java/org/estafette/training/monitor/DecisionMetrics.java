@@ -1,0 +1,117 @@
+package org.estafette.training.monitor;
+
+import java.util.stream.Collectors;
+import org.estafette.algorithm.Decision;
+import org.estafette.algorithm.PeerId;
+import org.estafette.training.record.Metric;
+
+/** Converts decisions about rounds and workers to metrics. */
+public final class DecisionMetrics {
+  private DecisionMetrics() {}
+
+  static Metric.PushRecord of(double at, Decision.Applied a) {
+    return new Metric.PushRecord(
+        at,
+        a.header().sender().toString(),
+        a.header().round(),
+        a.report().seconds(),
+        a.report().steps(),
+        a.report().tokens(),
+        a.report().meanLoss(),
+        a.staleness(),
+        a.weight(),
+        a.merged() ? Metric.PushStatus.MERGED : Metric.PushStatus.ACCEPTED,
+        null);
+  }
+
+  static Metric.PushRecord of(double at, Decision.Mixed m) {
+    return new Metric.PushRecord(
+        at,
+        m.worker().toString(),
+        m.round(),
+        m.report().seconds(),
+        m.report().steps(),
+        m.report().tokens(),
+        m.report().meanLoss(),
+        0,
+        1,
+        Metric.PushStatus.ACCEPTED,
+        null,
+        new Metric.Mix(
+            m.fresh(), m.held(), m.mass(), Double.isNaN(m.spread()) ? null : m.spread()));
+  }
+
+  static Metric.PushRecord of(double at, Decision.Refused r) {
+    return new Metric.PushRecord(
+        at,
+        r.header().sender().toString(),
+        r.header().round(),
+        0,
+        0,
+        0,
+        Double.NaN,
+        0,
+        0,
+        Metric.PushStatus.REFUSED,
+        r.reason().key() + ": " + r.detail());
+  }
+
+  public static Metric.WorkerEvent of(double at, Decision.Quarantined q) {
+    return line(
+        at,
+        q.worker(),
+        Metric.Kind.QUARANTINED,
+        q.refusals()
+            + " of its recent pushes were refused, most recently: "
+            + q.reason().key()
+            + ", "
+            + q.detail());
+  }
+
+  public static Metric.WorkerEvent of(double at, Decision.Released r) {
+    return line(
+        at,
+        r.worker(),
+        Metric.Kind.RELEASED,
+        (r.by().isEmpty() ? r.goodPushes() + " good pushes in a row" : "manually, by " + r.by())
+            + "; its next round counts again");
+  }
+
+  public static Metric.WorkerEvent of(double at, Decision.Outlier o) {
+    return line(
+        at, o.worker(), o.marked() ? Metric.Kind.OUTLIER : Metric.Kind.ORDINARY, o.reason());
+  }
+
+  static Metric of(double at, Decision.Wasted w) {
+    return new Metric.WorkerEvent(
+        at,
+        w.worker().toString(),
+        Metric.Kind.NOTE,
+        w.steps()
+            + " local steps ("
+            + w.tokens()
+            + " tokens) of round "
+            + w.round()
+            + " were discarded: "
+            + w.reason(),
+        w.incarnation(),
+        w.steps());
+  }
+
+  static Metric of(double at, Decision.Rewired r) {
+    return line(
+        at,
+        r.worker(),
+        Metric.Kind.NOTE,
+        "neighbours are now "
+            + r.neighbours().stream().map(PeerId::toString).collect(Collectors.joining(", "))
+            + " (epoch "
+            + r.generation()
+            + ")");
+  }
+
+  private static Metric.WorkerEvent line(
+      double at, PeerId worker, Metric.Kind kind, String reason) {
+    return new Metric.WorkerEvent(at, worker.toString(), kind, reason);
+  }
+}

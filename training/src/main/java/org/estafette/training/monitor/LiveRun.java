@@ -1,0 +1,477 @@
+package org.estafette.training.monitor;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalDouble;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.DoubleSupplier;
+import java.util.function.Supplier;
+import org.estafette.actor.record.WorkerLink;
+import org.estafette.algorithm.PeerId;
+import org.estafette.training.record.Metric;
+import org.estafette.training.record.PreviousRun;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The current state of a run, collected from its metrics as they are written. Memory is bounded,
+ * however long the run; each line costs only a few additions. Fed by one thread, read by any.
+ */
+public final class LiveRun implements RunView, Consumer<Metric> {
+  /**
+   * The facts about a run that do not change.
+   *
+   * @param run its number
+   * @param name of its folder
+   * @param release version of Estafette
+   * @param strategy a short name such as "async delayed-nesterov dylu"
+   * @param topology "server" for a run with a server, else the name of the graph
+   * @param directed whether the graph's links are directed
+   * @param workers configured number of workers
+   * @param gain G = K·w·lr/(1−β) of the outer step
+   * @param folder of the run, an absolute path; null if it has none
+   */
+  public record Identity(
+      long run,
+      String name,
+      String release,
+      String strategy,
+      String topology,
+      boolean directed,
+      int workers,
+      double gain,
+      @Nullable String folder) {}
+
+  private static final int EVENTS = 4096;
+  private static final int POINTS = 2048;
+  private static final int PUSHES = 4096;
+  private static final int LINES = 1000;
+  private static final int FAULTS = 1000;
+
+  private final Identity identity;
+  private final RunMonitor monitor;
+  private final DoubleSupplier clock;
+  private final EventSubscribers subscribers = new EventSubscribers(EVENTS);
+  private final Supplier<PreviousRun> previousLoader;
+  private final Object previousLock = new Object();
+
+  /** Guarded by {@link #previousLock}, so that reading its files blocks no other query. */
+  private @Nullable PreviousRun previous;
+
+  // This field and all below are guarded by this object's lock. Lock order: this, then the
+  // subscribers'.
+  private final Map<String, WorkerStatistics> statistics = new TreeMap<>(BY_SLOT);
+  private final Map<String, List<String>> neighbours = new TreeMap<>(BY_SLOT);
+  private final TreeSet<String> unreachable = new TreeSet<>();
+  private final DownsampledCurve curve = new DownsampledCurve(POINTS);
+  private final RingBuffer<Metric.PushRecord> pushes = new RingBuffer<>(PUSHES);
+  private final RingBuffer<Metric> lines = new RingBuffer<>(LINES);
+  private final TreeMap<Long, FaultStatus> faults = new TreeMap<>();
+  private final RecentPushes recent = new RecentPushes();
+  private final Newest<String> departed = new Newest<>(Newest.DEPARTED, this::forget);
+
+  /** Σ weight·steps of the workers that are forgotten. */
+  private double forgottenSteps;
+
+  private String config;
+  private String server = "";
+  private long generation;
+  private double rate;
+  private String paused = "";
+  private String stopping = "";
+  private String ended = "";
+  private String checkpointFailed = "";
+  private String cluster = "";
+  private String awaited = "";
+  private List<StageStatus> stages = List.of();
+  private RunStatus.@Nullable CheckpointStatus checkpoint;
+
+  static final Comparator<String> BY_SLOT =
+      Comparator.<String, Boolean>comparing(name -> !PeerId.isRegion(name))
+          .thenComparingInt(LiveRun::slot)
+          .thenComparing(Comparator.naturalOrder());
+
+  private static int slot(String worker) {
+    String digits = worker.substring(worker.lastIndexOf('-') + 1);
+    return digits.matches("[0-9]{1,9}") ? Integer.parseInt(digits) : Integer.MAX_VALUE;
+  }
+
+  /**
+   * @param monitor gives the run's current counts
+   * @param clock seconds of the run without pauses; may be called from any thread
+   * @param config effective configuration, as {@link RunView#config} returns it
+   * @param previousLoader reads the previous run; called once, on first use
+   */
+  public LiveRun(
+      Identity identity,
+      RunMonitor monitor,
+      DoubleSupplier clock,
+      String config,
+      Supplier<PreviousRun> previousLoader) {
+    this.previousLoader = previousLoader;
+    this.identity = identity;
+    this.monitor = monitor;
+    this.clock = clock;
+    this.config = config;
+  }
+
+  // Updates.
+
+  /** Adds a line of the metrics. */
+  @Override
+  public synchronized void accept(Metric metric) {
+    store(metric);
+    subscribers.add(metric);
+  }
+
+  /**
+   * Replays the metrics from before a resume. Subscribers are not notified, and no warnings are
+   * derived from them.
+   *
+   * @param past feeds the earlier metrics to the given consumer, in order
+   */
+  public synchronized void replay(Consumer<Consumer<Metric>> past) {
+    past.accept(this::store);
+    statistics.values().forEach(WorkerStatistics::resetAfterResume);
+    List.copyOf(statistics.keySet()).forEach(this::listed);
+    rate = 0;
+    recent.clear();
+    checkpointFailed = "";
+    paused = "";
+    stopping = "";
+  }
+
+  /** Removes all outlier marks. */
+  public synchronized void clearOutlierMarks() {
+    statistics.values().forEach(WorkerStatistics::unmark);
+  }
+
+  private void store(Metric metric) {
+    switch (metric) {
+      case Metric.ProgressPoint p -> {
+        rate = p.tokensPerSecond();
+        curve.add(p);
+      }
+      case Metric.PushRecord p -> {
+        pushes.add(p);
+        recent.add(p);
+        // A refused push may name any slot, so it does not create a worker.
+        if (p.outcome() != Metric.PushStatus.REFUSED || statistics.containsKey(p.worker())) {
+          statistics(p.worker()).add(p);
+        }
+      }
+      case Metric.WorkerEvent e -> {
+        lines.add(e);
+        statistics(e.worker()).add(e);
+        listed(e.worker());
+      }
+      case Metric.RunEvent e -> {
+        lines.add(e);
+        onRunEvent(e);
+      }
+      case Metric.FaultRecord e -> {
+        lines.add(e);
+        faults.compute(e.id(), (id, before) -> FaultStatus.of(before, e));
+        if (faults.size() > FAULTS) {
+          faults.pollFirstEntry();
+        }
+      }
+    }
+  }
+
+  private void onRunEvent(Metric.RunEvent e) {
+    switch (e.kind()) {
+      case PAUSED -> paused = e.text();
+      case RESUMED -> paused = "";
+      case STOPPING -> stopping = e.text();
+      case CHECKPOINT -> checkpointFailed = "";
+      case CHECKPOINT_FAILED -> checkpointFailed = e.text();
+      case CHANGED, MEMBER, NOTE -> {}
+    }
+  }
+
+  /** A worker that is not live is kept only until too many others have gone. */
+  private void listed(String worker) {
+    if (statistics(worker).live()) {
+      departed.remove(worker);
+    } else {
+      departed.add(worker);
+    }
+  }
+
+  private void forget(String worker) {
+    WorkerStatistics gone = statistics.remove(worker);
+    forgottenSteps += gone == null ? 0 : gone.weightedSteps();
+    neighbours.remove(worker);
+  }
+
+  private WorkerStatistics statistics(String worker) {
+    return statistics.computeIfAbsent(worker, WorkerStatistics::new);
+  }
+
+  /** A worker has registered. */
+  public synchronized void registered(String worker, String key, String node, int incarnation) {
+    statistics(worker).registered(key, node, incarnation);
+    listed(worker);
+  }
+
+  /** Sets what is known of a registered worker's link. */
+  public synchronized void link(String worker, WorkerLink link) {
+    WorkerStatistics known = statistics.get(worker);
+    if (known != null) {
+      known.link(link);
+    }
+  }
+
+  /** These workers wait for the server, so no push is due from them. */
+  public synchronized void idle(List<String> workers) {
+    double at = clock.getAsDouble();
+    workers.stream().map(statistics::get).filter(Objects::nonNull).forEach(w -> w.idle(at));
+  }
+
+  /** Sets a worker's neighbours in the graph of that generation. */
+  public synchronized void exchanges(String worker, List<String> with, long graphGeneration) {
+    neighbours.put(worker, List.copyOf(with));
+    generation = Math.max(generation, graphGeneration);
+  }
+
+  /** Sets the server's address and its fencing generation. */
+  public synchronized void server(String address, long fencing) {
+    server = address;
+    generation = fencing;
+  }
+
+  /** Sets whether a node is reachable. A removed node no longer counts as unreachable. */
+  public synchronized void reachable(String node, boolean isReachable) {
+    if (isReachable) {
+      unreachable.remove(node);
+    } else {
+      unreachable.add(node);
+    }
+  }
+
+  /** Sets a warning about the cluster as a whole; empty for none. */
+  public synchronized void cluster(String warning) {
+    cluster = warning;
+  }
+
+  /** Replaces what is known of the stages of all chains. */
+  public synchronized void stages(List<StageStatus> all) {
+    stages = List.copyOf(all);
+  }
+
+  /**
+   * Sets what a divided model waits for, such as "waiting for a machine with 1.2 GB"; empty for
+   * nothing. Without a worker it is the reason of the run's state, and otherwise a warning.
+   */
+  public synchronized void awaiting(String what) {
+    awaited = what;
+  }
+
+  /** What was last given to {@link #awaiting}. */
+  public synchronized String awaited() {
+    return awaited;
+  }
+
+  /** A checkpoint has been written. */
+  public synchronized void checkpoint(RunStatus.CheckpointStatus written) {
+    checkpoint = written;
+  }
+
+  /** The effective configuration has changed. */
+  public synchronized void config(String effective) {
+    config = effective;
+  }
+
+  /** The run has ended. */
+  public synchronized void ended(String reason) {
+    ended = reason;
+  }
+
+  // Queries.
+
+  @Override
+  public synchronized RunStatus status() {
+    RunMonitor.Snapshot s = monitor.now();
+    RunState state = state(s);
+    // The counts stay those of the model: steps that are not pushed yet may still be lost.
+    RunMonitor.Snapshot latest = state == RunState.TRAINING ? s.withUnpushed() : s;
+    double speed = rate > 0 ? rate : latest.tokensPerSecond();
+    OptionalDouble left = monitor.secondsLeft();
+    return new RunStatus(
+        new RunStatus.Identity(
+            Long.toHexString(identity.run()),
+            identity.name(),
+            identity.release(),
+            identity.strategy()),
+        state,
+        reason(state, s),
+        new RunStatus.Progress(
+            Math.max(clock.getAsDouble(), s.seconds()),
+            s.tokens(),
+            s.budgetTokens(),
+            state == RunState.TRAINING && left.isPresent() ? (Double) left.getAsDouble() : null,
+            speed,
+            s.localSteps()),
+        new RunStatus.Scores(
+            Double.isNaN(latest.trainLoss()) ? null : (Double) latest.trainLoss(),
+            s.validated().validationLoss(),
+            s.validated().validationAccuracy()),
+        s.version(),
+        new RunStatus.Crew(s.workers(), identity.workers(), s.restarts()),
+        identity.gain(),
+        s.updates().pushes(),
+        s.updates().staleness(),
+        s.updates().exchanges(),
+        checkpoint,
+        warnings(state),
+        s.telemetry(),
+        identity.folder(),
+        s.epsilon(),
+        stages.isEmpty() ? null : stages);
+  }
+
+  private RunState state(RunMonitor.Snapshot s) {
+    if (!ended.isEmpty()) {
+      return RunState.ENDED;
+    }
+    if (!stopping.isEmpty()) {
+      return RunState.STOPPING;
+    }
+    if (!paused.isEmpty()) {
+      return RunState.PAUSED;
+    }
+    boolean stalled = !awaited.isEmpty() && s.workers() == 0;
+    return stalled || Double.isNaN(s.start().beganAt()) ? RunState.WAITING : RunState.TRAINING;
+  }
+
+  private String reason(RunState state, RunMonitor.Snapshot s) {
+    return switch (state) {
+      case ENDED -> ended;
+      case STOPPING -> stopping;
+      case PAUSED -> paused;
+      case WAITING ->
+          awaited.isEmpty() ? counted(s.workers(), "has joined", "have joined") : awaited;
+      case TRAINING -> counted(s.workers(), "is active", "are active");
+    };
+  }
+
+  /**
+   * More workers than are configured may join, so that number matters only while some are missing.
+   */
+  private String counted(int workers, String one, String many) {
+    if (workers < identity.workers()) {
+      return workers + " of " + identity.workers() + " workers " + many;
+    }
+    return workers == 1 ? "1 worker " + one : workers + " workers " + many;
+  }
+
+  private List<String> warnings(RunState state) {
+    List<String> warnings = new ArrayList<>();
+    if (!checkpointFailed.isEmpty()) {
+      warnings.add("the newest checkpoint could not be written: " + checkpointFailed);
+    }
+    if (!cluster.isEmpty()) {
+      warnings.add(cluster);
+    }
+    if (!awaited.isEmpty() && state == RunState.TRAINING) {
+      warnings.add(awaited);
+    }
+    unreachable.forEach(node -> warnings.add("node " + node + " cannot be reached"));
+    recent.warning().ifPresent(warnings::add);
+    statistics.forEach((worker, statistics) -> {
+      if (!statistics.quarantine().isEmpty()) {
+        warnings.add(worker + " is in quarantine: " + statistics.quarantine());
+      }
+      if (!statistics.outlier().isEmpty()) {
+        warnings.add(worker + " is an outlier: " + statistics.outlier());
+      }
+    });
+    if (state == RunState.TRAINING) {
+      double at = clock.getAsDouble();
+      statistics.forEach((worker, statistics) -> {
+        Double silent = statistics.overdue(at);
+        if (silent != null) {
+          warnings.add(
+              worker
+                  + " on "
+                  + statistics.place()
+                  + " is overdue: no push for "
+                  + Math.round(silent)
+                  + " s");
+        }
+      });
+    }
+    return warnings;
+  }
+
+  @Override
+  public synchronized List<WorkerStatus> workers() {
+    // Regions push their workers' steps again, so each kind has shares of its own.
+    double ofWorkers = forgottenSteps + weightedSteps(false);
+    double ofRegions = weightedSteps(true);
+    return statistics.entrySet().stream()
+        .map(e -> e.getValue().status(PeerId.isRegion(e.getKey()) ? ofRegions : ofWorkers))
+        .toList();
+  }
+
+  private double weightedSteps(boolean ofRegions) {
+    return statistics.entrySet().stream()
+        .filter(e -> PeerId.isRegion(e.getKey()) == ofRegions)
+        .mapToDouble(e -> e.getValue().weightedSteps())
+        .sum();
+  }
+
+  @Override
+  public synchronized TopologyStatus topology() {
+    return TopologyStatus.of(identity, generation, server, statistics, neighbours);
+  }
+
+  @Override
+  public synchronized MetricsHistory history(int points) {
+    if (points < 2) {
+      throw new IllegalArgumentException("points=" + points + " (expected >= 2)");
+    }
+    return new MetricsHistory(
+        subscribers.next(), curve.downsampled(points), pushes.all(), lines.all());
+  }
+
+  @Override
+  public PreviousRun previous(int points) {
+    synchronized (previousLock) {
+      PreviousRun read = previous;
+      if (read == null) {
+        PreviousRun whole = previousLoader.get();
+        read = new PreviousRun(whole.name(), downsampled(whole.progress(), POINTS));
+        previous = read;
+      }
+      return new PreviousRun(read.name(), downsampled(read.progress(), points));
+    }
+  }
+
+  private static List<Metric.ProgressPoint> downsampled(
+      List<Metric.ProgressPoint> all, int points) {
+    DownsampledCurve curve = new DownsampledCurve(POINTS);
+    all.forEach(curve::add);
+    return curve.downsampled(points);
+  }
+
+  @Override
+  public synchronized List<FaultStatus> faults() {
+    return List.copyOf(faults.values());
+  }
+
+  @Override
+  public synchronized String config() {
+    return config;
+  }
+
+  @Override
+  public synchronized AutoCloseable follow(long lastSeen, Consumer<LiveEvent> listener) {
+    return subscribers.follow(lastSeen, listener);
+  }
+}

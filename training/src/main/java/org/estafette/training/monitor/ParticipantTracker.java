@@ -1,0 +1,97 @@
+package org.estafette.training.monitor;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeSet;
+import org.estafette.algorithm.Decision;
+import org.estafette.algorithm.PeerId;
+import org.estafette.training.record.Metric;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks which workers take part in a run, which have returned after a loss, and why others have
+ * gone.
+ */
+final class ParticipantTracker {
+  private final TreeSet<PeerId> live = new TreeSet<>();
+  private final TreeSet<PeerId> seen = new TreeSet<>();
+  private final Map<PeerId, Departure> departures = new HashMap<>();
+  private final TreeSet<PeerId> excused = new TreeSet<>();
+  private int restarts;
+
+  private record Departure(String cause, boolean orderly) {}
+
+  /** Continues the count of a resumed run. */
+  void resume(int restartsBefore) {
+    restarts = restartsBefore;
+  }
+
+  /** Marks a worker from before the resume as still live. */
+  void present(PeerId worker) {
+    seen.add(worker);
+    live.add(worker);
+  }
+
+  /** Stores the cause of a departure that is about to be reported. */
+  void departs(PeerId worker, String cause, boolean orderly) {
+    departures.put(worker, new Departure(cause, orderly));
+  }
+
+  /** Its departure loses nothing, and its next incarnation counts as its first. */
+  void expectBack(PeerId worker) {
+    excused.add(worker);
+  }
+
+  Metric.WorkerEvent joined(double at, Decision.Joined j) {
+    // A worker's first incarnation in this part of the run is not a restart, whatever its number.
+    boolean again = !seen.add(j.worker());
+    live.add(j.worker());
+    restarts += again ? 1 : 0;
+    departures.remove(j.worker());
+    excused.remove(j.worker());
+    return new Metric.WorkerEvent(
+        at,
+        j.worker().toString(),
+        again ? Metric.Kind.RESTARTED : Metric.Kind.JOINED,
+        "incarnation " + j.incarnation(),
+        j.incarnation(),
+        null);
+  }
+
+  /** Null for a worker known only from before the resume, whose departure is already recorded. */
+  Metric.@Nullable WorkerEvent left(double at, Decision.Left l) {
+    if (!live.remove(l.worker()) && !seen.contains(l.worker())) {
+      return null;
+    }
+    Departure why = departures.remove(l.worker());
+    if (excused.remove(l.worker()) && why != null) {
+      seen.remove(l.worker());
+      return new Metric.WorkerEvent(
+          at, l.worker().toString(), Metric.Kind.LEFT, why.cause(), l.incarnation(), 0);
+    }
+    return new Metric.WorkerEvent(
+        at,
+        l.worker().toString(),
+        why != null && why.orderly() ? Metric.Kind.LEFT : Metric.Kind.LOST,
+        DepartureReason.of(why == null ? null : why.cause(), l.stepsLost()),
+        l.incarnation(),
+        l.stepsLost());
+  }
+
+  /** Should this worker ever return, it counts as new. */
+  void forget(PeerId worker) {
+    seen.remove(worker);
+    departures.remove(worker);
+    excused.remove(worker);
+  }
+
+  /** Number of live workers, without the servers of regions. */
+  int live() {
+    return live.size() - live.tailSet(PeerId.region(0)).size();
+  }
+
+  /** Number of workers that have returned after a loss. */
+  int restarts() {
+    return restarts;
+  }
+}

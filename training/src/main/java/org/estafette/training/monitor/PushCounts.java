@@ -1,0 +1,61 @@
+package org.estafette.training.monitor;
+
+import java.util.Map;
+import java.util.TreeMap;
+import org.estafette.actor.record.DiscardedWork;
+import org.estafette.actor.record.Pushes;
+import org.estafette.actor.record.Staleness;
+import org.jspecify.annotations.Nullable;
+
+/** Counts applied and refused pushes and discarded rounds. */
+final class PushCounts {
+  private final Map<String, Long> refused = new TreeMap<>();
+  private long accepted;
+  private long merged;
+  private double stalenessSum;
+  private long stalenessMax;
+  private @Nullable DiscardedWork wasted;
+
+  /** Continues the counts of a resumed run. */
+  void resume(SavedCounters before) {
+    accepted = before.pushes().accepted();
+    merged = before.pushes().merged();
+    refused.putAll(before.pushes().refused());
+    stalenessSum = before.staleness().mean() * (accepted + merged);
+    stalenessMax = before.staleness().max();
+    wasted = before.wasted();
+  }
+
+  void applied(long staleness, boolean together) {
+    if (together) {
+      merged++;
+    } else {
+      accepted++;
+    }
+    stalenessSum += staleness;
+    stalenessMax = Math.max(stalenessMax, staleness);
+  }
+
+  void refused(String reason) {
+    refused.merge(reason, 1L, Long::sum);
+  }
+
+  void wasted(int steps, long tokens) {
+    DiscardedWork before = wasted == null ? new DiscardedWork(0, 0) : wasted;
+    wasted = new DiscardedWork(before.steps() + steps, before.tokens() + tokens);
+  }
+
+  /** Null if no work was discarded. */
+  @Nullable DiscardedWork wasted() {
+    return wasted;
+  }
+
+  Pushes pushes() {
+    return new Pushes(accepted, merged, refused);
+  }
+
+  Staleness staleness() {
+    long n = accepted + merged;
+    return n == 0 ? Staleness.NONE : new Staleness(stalenessSum / n, stalenessMax);
+  }
+}

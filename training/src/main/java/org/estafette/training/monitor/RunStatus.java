@@ -1,0 +1,109 @@
+package org.estafette.training.monitor;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import java.util.List;
+import org.estafette.actor.record.Exchanges;
+import org.estafette.actor.record.Pushes;
+import org.estafette.actor.record.Staleness;
+import org.estafette.training.record.Telemetry;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The status of a run. In JSON, the fields of its groups are its own.
+ *
+ * @param state what the run is doing
+ * @param reason for that state, as text: who paused it, what it waits for
+ * @param version updates of the global model
+ * @param gain G = K·w·lr/(1−β) of the outer step
+ * @param pushes by outcome
+ * @param staleness of all pushes so far
+ * @param exchanges of a run without a server; null with a server
+ * @param checkpoint the newest; null before the first
+ * @param warnings that need attention, such as a failed checkpoint, refused pushes or an overdue
+ *     worker; empty if there are none
+ * @param telemetry learning rate, gradient norm, memory and processors; null if unknown
+ * @param folder of the run, an absolute path; null if it has none
+ * @param epsilon privacy spent by the whole run; null without differential privacy
+ * @param stages of all chains, in order; null if the run has none at present
+ */
+@JsonInclude(JsonInclude.Include.NON_NULL)
+public record RunStatus(
+    @JsonUnwrapped Identity identity,
+    RunState state,
+    String reason,
+    @JsonUnwrapped Progress progress,
+    @JsonUnwrapped Scores scores,
+    long version,
+    @JsonUnwrapped Crew crew,
+    double gain,
+    Pushes pushes,
+    Staleness staleness,
+    @Nullable Exchanges exchanges,
+    @Nullable CheckpointStatus checkpoint,
+    List<String> warnings,
+    @Nullable Telemetry telemetry,
+    @Nullable String folder,
+    @Nullable Double epsilon,
+    @Nullable List<StageStatus> stages) {
+  /**
+   * Which run it is.
+   *
+   * @param run number of the run, in hexadecimal
+   * @param name name of its folder
+   * @param release version of Estafette
+   * @param strategy a short name such as "async delayed-nesterov dylu"
+   */
+  public record Identity(String run, String name, String release, String strategy) {}
+
+  /**
+   * How far it has come.
+   *
+   * @param seconds since the run began, including the resumed part
+   * @param tokens trained on by all workers
+   * @param budgetTokens length of the run
+   * @param etaSeconds until the final model is validated, as {@link Forecast} has it; null if
+   *     unknown
+   * @param tokensPerSecond throughput over the last few points
+   * @param localSteps of all workers
+   */
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  public record Progress(
+      double seconds,
+      long tokens,
+      long budgetTokens,
+      @Nullable Double etaSeconds,
+      double tokensPerSecond,
+      long localSteps) {}
+
+  /**
+   * How good its model is.
+   *
+   * @param trainLoss moving average of the training loss, nats; null before the first round
+   * @param validationLoss newest; null before the first
+   * @param validationAccuracy newest, 0 … 1; null if the model is not a classifier
+   */
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  public record Scores(
+      @Nullable Double trainLoss,
+      @Nullable Double validationLoss,
+      @Nullable Double validationAccuracy) {}
+
+  /**
+   * Who trains.
+   *
+   * @param workers live workers
+   * @param workersExpected configured number of workers
+   * @param restarts of workers
+   */
+  public record Crew(int workers, int workersExpected, int restarts) {}
+
+  /**
+   * The newest checkpoint.
+   *
+   * @param path its folder
+   * @param version of the model in it
+   * @param seconds when it was written
+   */
+  public record CheckpointStatus(String path, long version, double seconds) {}
+}

@@ -1,0 +1,49 @@
+package org.estafette.training.monitor;
+
+import java.util.List;
+import java.util.function.Consumer;
+import org.estafette.training.record.PreviousRun;
+
+/** Read access to an active run. Every method may be called from any thread. */
+public interface RunView {
+  /** The run's current status. */
+  RunStatus status();
+
+  /** The statistics of every worker that ever took part, ordered by slot. */
+  List<WorkerStatus> workers();
+
+  /** Which participants exchange with each other now. */
+  TopologyStatus topology();
+
+  /**
+   * The metrics so far.
+   *
+   * @param points maximum number of progress lines, at least 2
+   */
+  MetricsHistory history(int points);
+
+  /**
+   * The previous run on the same data, if there is one. May read files.
+   *
+   * @param points maximum number of progress points, at least 2
+   */
+  default PreviousRun previous(int points) {
+    return PreviousRun.NONE;
+  }
+
+  /** The newest 1000 injected faults, in the order in which they began. */
+  List<FaultStatus> faults();
+
+  /** The effective configuration as HOCON with comments, without secrets. */
+  String config();
+
+  /**
+   * Subscribes to the run's events. The listener is called once for each event, in order, starting
+   * with the stored ones after {@code lastSeen}. It must not block, because it is called by the
+   * thread that decides on updates.
+   *
+   * @param lastSeen id of the last event that the listener knows; -1 for new events only
+   * @return cancels the subscription
+   */
+  AutoCloseable follow(long lastSeen, Consumer<LiveEvent> listener);
+}

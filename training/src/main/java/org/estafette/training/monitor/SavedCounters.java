@@ -1,0 +1,63 @@
+package org.estafette.training.monitor;
+
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import java.util.List;
+import java.util.Map;
+import org.estafette.actor.record.DiscardedWork;
+import org.estafette.actor.record.Exchanges;
+import org.estafette.actor.record.Pushes;
+import org.estafette.actor.record.Staleness;
+import org.estafette.actor.record.WorkerDoubt;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A run's counters at a checkpoint. A resumed run continues from them, so that its summary covers
+ * the whole run.
+ *
+ * @param seconds since the run began, without pauses
+ * @param trainingSeconds of these, since the first round was assigned
+ * @param pushes by outcome
+ * @param staleness of the applied pushes
+ * @param restarts of workers
+ * @param exchanges of a run without a server; null with a server
+ * @param wasted training in discarded rounds; null if there was none
+ * @param doubts workers that may have harmed the run; null or empty for none
+ * @param otherDataSteps as {@link RunMonitor#otherDataSteps}. They are saved apart, because earlier
+ *     releases refuse counters with a field that they do not know.
+ */
+public record SavedCounters(
+    double seconds,
+    double trainingSeconds,
+    Pushes pushes,
+    Staleness staleness,
+    int restarts,
+    @Nullable Exchanges exchanges,
+    // Omitted if null, so that releases without this field can still read most checkpoints.
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable DiscardedWork wasted,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable List<WorkerDoubt> doubts,
+    @JsonIgnore Map<String, Long> otherDataSteps) {
+  public SavedCounters {
+    otherDataSteps = otherDataSteps == null ? Map.of() : otherDataSteps;
+  }
+
+  /** A copy with these steps on other data. */
+  public SavedCounters withOtherData(Map<String, Long> steps) {
+    return new SavedCounters(
+        seconds, trainingSeconds, pushes, staleness, restarts, exchanges, wasted, doubts, steps);
+  }
+
+  /** A copy whose clocks have gone on to that second. */
+  public SavedCounters at(double later) {
+    return new SavedCounters(
+        later,
+        trainingSeconds + later - seconds,
+        pushes,
+        staleness,
+        restarts,
+        exchanges,
+        wasted,
+        doubts,
+        otherDataSteps);
+  }
+}

@@ -1,0 +1,196 @@
+package org.estafette.training.monitor;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.estafette.actor.record.Pushes;
+import org.estafette.actor.record.WorkerLink;
+import org.estafette.training.record.Metric;
+import org.estafette.training.record.WorkerMachine;
+import org.jspecify.annotations.Nullable;
+
+/** Adds up one worker's work, its pushes' outcomes and its restarts. */
+final class WorkerStatistics {
+  // For a worker that keeps crashing, the newest restarts are enough.
+  private static final int MAX_RESTARTS = 100;
+
+  private final String worker;
+  private final PushCounts counts = new PushCounts();
+  private final List<WorkerStatus.Restart> restarts = new ArrayList<>();
+  private String key = "";
+  private String node = "";
+  private boolean live;
+  private int incarnation = 1;
+  private String quarantine = "";
+  private String outlier = "";
+  private long rounds;
+  private long localSteps;
+  private long tokens;
+  private double weightedSteps;
+  private double longestRound;
+  private double joinedAt = Double.NaN;
+  private double idleAt;
+  private @Nullable Double stepsPerSecond;
+  private @Nullable Double loss;
+  private @Nullable Double lastPushAt;
+  private @Nullable WorkerMachine machine;
+  private @Nullable WorkerLink link;
+
+  WorkerStatistics(String worker) {
+    this.worker = worker;
+  }
+
+  void registered(String newKey, String newNode, int newIncarnation) {
+    key = newKey;
+    node = newNode;
+    incarnation = newIncarnation;
+  }
+
+  void link(WorkerLink newest) {
+    link = newest;
+  }
+
+  /** It has no round at that time. */
+  void idle(double at) {
+    idleAt = at;
+  }
+
+  void add(Metric.PushRecord push) {
+    lastPushAt = push.seconds();
+    if (push.outcome() == Metric.PushStatus.REFUSED) {
+      counts.refused(reason(push));
+      return;
+    }
+    rounds++;
+    localSteps += push.steps();
+    tokens += push.tokens();
+    weightedSteps += push.weight() * push.steps();
+    loss = Double.isNaN(push.loss()) ? null : (Double) push.loss();
+    longestRound = Math.max(push.roundSeconds(), longestRound / 2);
+    if (push.roundSeconds() > 0) {
+      stepsPerSecond = push.steps() / push.roundSeconds();
+    }
+    counts.applied(push.staleness(), push.outcome() == Metric.PushStatus.MERGED);
+    completeRestart(push.seconds());
+  }
+
+  /** The reason in a refusal's text, "reason: detail". */
+  static String reason(Metric.PushRecord push) {
+    String text = push.reason() == null ? "refused" : push.reason();
+    int colon = text.indexOf(':');
+    return colon < 0 ? text : text.substring(0, colon);
+  }
+
+  /** The first push after a restart has been applied, so the time lost to the restart is known. */
+  private void completeRestart(double at) {
+    if (restarts.isEmpty() || restarts.getLast().secondsLost() != null) {
+      return;
+    }
+    WorkerStatus.Restart r = restarts.getLast();
+    restarts.set(
+        restarts.size() - 1,
+        new WorkerStatus.Restart(
+            r.seconds(), r.incarnation(), r.cause(), r.stepsLost(), at - r.seconds()));
+  }
+
+  void add(Metric.WorkerEvent event) {
+    machine = event.machine() == null ? machine : event.machine();
+    switch (event.kind()) {
+      case JOINED, RESTARTED -> {
+        live = true;
+        joinedAt = event.seconds();
+        incarnation = event.incarnation() == null ? incarnation : event.incarnation();
+      }
+      case LEFT, LOST -> {
+        live = false;
+        int ended = event.incarnation() == null ? incarnation : event.incarnation();
+        long steps = event.stepsLost() == null ? 0 : event.stepsLost();
+        if (restarts.size() == MAX_RESTARTS) {
+          restarts.removeFirst();
+        }
+        restarts.add(
+            new WorkerStatus.Restart(
+                event.seconds(), ended, DepartureReason.cause(event.reason()), steps, null));
+      }
+      case QUARANTINED -> quarantine = event.reason();
+      case RELEASED -> quarantine = "";
+      case OUTLIER -> outlier = event.reason();
+      case ORDINARY -> outlier = "";
+      case NOTE -> {}
+    }
+  }
+
+  /** A worker from before the resume is no longer live. */
+  void resetAfterResume() {
+    live = false;
+    longestRound = 0;
+    stepsPerSecond = null;
+  }
+
+  void unmark() {
+    outlier = "";
+  }
+
+  boolean live() {
+    return live;
+  }
+
+  /** Why the worker is in quarantine; empty if it is not. */
+  String quarantine() {
+    return live ? quarantine : "";
+  }
+
+  /** How its pushes deviate from the others'; empty if they do not. */
+  String outlier() {
+    return live ? outlier : "";
+  }
+
+  String node() {
+    return node;
+  }
+
+  /** Its host's name if it has told it, else its node. */
+  String place() {
+    return machine == null || machine.hardware() == null ? node : machine.host();
+  }
+
+  /** Σ weight·steps of its applied pushes. */
+  double weightedSteps() {
+    return weightedSteps;
+  }
+
+  /**
+   * Seconds since it last pushed or was idle, if that is much longer than its rounds take; else
+   * null.
+   */
+  @Nullable Double overdue(double now) {
+    if (!live || longestRound <= 0) {
+      return null;
+    }
+    double since = Math.max(lastPushAt == null ? joinedAt : lastPushAt, joinedAt);
+    double silent = now - Math.max(since, idleAt);
+    return silent > 3 * longestRound + 10 ? (Double) silent : null;
+  }
+
+  WorkerStatus status(double totalWeightedSteps) {
+    Pushes pushes = counts.pushes();
+    return new WorkerStatus(
+        worker,
+        key,
+        node,
+        live,
+        incarnation,
+        new WorkerStatus.Work(stepsPerSecond, rounds, localSteps, tokens),
+        new WorkerStatus.Outcomes(
+            pushes.accepted(),
+            pushes.merged(),
+            pushes.refused(),
+            counts.staleness(),
+            totalWeightedSteps > 0 ? weightedSteps / totalWeightedSteps : 0),
+        loss,
+        lastPushAt,
+        List.copyOf(restarts),
+        new WorkerStatus.Standing(!quarantine().isEmpty(), outlier().isEmpty() ? null : outlier()),
+        machine,
+        link);
+  }
+}

@@ -1,0 +1,139 @@
+package org.estafette.training.plan;
+
+import static org.estafette.training.plan.Capability.FULL_MODEL_ONLY;
+import static org.estafette.training.plan.Capability.FURTHER_GRADIENTS;
+import static org.estafette.training.plan.Capability.NEW_MOMENTS;
+import static org.estafette.training.plan.Capability.NO_REGIONS;
+import static org.estafette.training.plan.Capability.ONE_OPTIMIZER;
+import static org.estafette.training.plan.Capability.PAIRS;
+import static org.estafette.training.plan.Capability.PUSH_ON_DEVICE;
+import static org.estafette.training.plan.Capability.RUNS_BATCHES;
+import static org.estafette.training.plan.Capability.SINGLE_SERVER;
+import static org.estafette.training.plan.Capability.WHOLE_PASSES;
+import static org.estafette.training.plan.Question.ENGINE;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.estafette.training.config.Processors;
+import org.estafette.training.config.RunConfig;
+
+/** Who computes a step. */
+@SuppressWarnings("ImmutableEnumChecker") // Terms are immutable.
+public enum EngineKind implements Choice {
+  /** The worker itself, on its device. */
+  JAVA(
+      Terms.of(ENGINE, "built-in engine")
+          .offers(
+              RUNS_BATCHES,
+              WHOLE_PASSES,
+              PAIRS,
+              FULL_MODEL_ONLY,
+              FURTHER_GRADIENTS,
+              ONE_OPTIMIZER,
+              PUSH_ON_DEVICE,
+              NEW_MOMENTS)),
+
+  /** The same for a model with a core, which is trained beside it. */
+  CORE(core("core").offers(RUNS_BATCHES, WHOLE_PASSES, PAIRS, FURTHER_GRADIENTS, PUSH_ON_DEVICE)),
+
+  /** The same, but some workers of this machine train nothing else. */
+  CORE_ONLY(
+      core("weak workers")
+          .asked(_ -> "a worker that trains only the core", "workers that train all parameters")
+          .offers(RUNS_BATCHES, WHOLE_PASSES, PAIRS, FURTHER_GRADIENTS)
+          .lacks("a weak worker completes its push in main memory", PUSH_ON_DEVICE)
+          .limited(Limits::hasCore, Limits::coreOfAdapters)),
+
+  /** A chain of stages, each of which has some of the layers. */
+  CHAIN(
+      Terms.of(ENGINE, "stages")
+          .asked(config -> "--stages " + config.features().stages().inWords(), "no --stages")
+          .offers(RUNS_BATCHES)
+          .lacks("a chain computes only the mean cross-entropy", WHOLE_PASSES, PAIRS)
+          .lacks("no stage has the whole model", FULL_MODEL_ONLY, FURTHER_GRADIENTS, ONE_OPTIMIZER)
+          .lacks("a chain's push is put together in main memory", PUSH_ON_DEVICE)
+          .needs(FULL_MODEL_ONLY, "a chain divides the layers of the full model")
+          .needs(SINGLE_SERVER, "a chain gets its parameters from the coordinator's server")
+          .limited(Limits::servesTokens, Limits::microBatch, Limits::layersOfStages)),
+
+  /** A process with PyTorch, which we start. */
+  TORCH(
+      Terms.of(ENGINE, "PyTorch engine")
+          .asked(
+              config ->
+                  config.device().engine() == Processors.Engine.TORCH
+                      ? "--engine torch"
+                      : "the PyTorch engine",
+              "--engine java and a model that it can compute")
+          .offers(RUNS_BATCHES, PAIRS, FULL_MODEL_ONLY, FURTHER_GRADIENTS, ONE_OPTIMIZER)
+          .lacks("PyTorch computes only the cross-entropy and DPO of whole batches", WHOLE_PASSES)
+          .lacks("PyTorch hands its parameters over in main memory", PUSH_ON_DEVICE)
+          .lacks("PyTorch has one set of moments for each worker", NEW_MOMENTS)
+          .needs(FULL_MODEL_ONLY, "PyTorch computes the model as transformers defines it")
+          .limited(Limits::ofTransformers)),
+
+  /** The user's own program. */
+  SCRIPT(
+      Terms.of(ENGINE, "your own program")
+          .asked(_ -> "a program of your own", "a built-in model")
+          // It brings its optimizer, so it has no quarrel with the run's, which is reported as
+          // unused.
+          .offers(FURTHER_GRADIENTS, ONE_OPTIMIZER, PUSH_ON_DEVICE)
+          .lacks("your program reads its data itself", RUNS_BATCHES)
+          .lacks(
+              "only your program knows the layers of its model, and it computes its own loss",
+              WHOLE_PASSES,
+              PAIRS,
+              FULL_MODEL_ONLY)
+          .needs(
+              NO_REGIONS, "your program gets the models that it evaluates from the main server"));
+
+  private final Terms terms;
+
+  EngineKind(Terms terms) {
+    this.terms = terms;
+  }
+
+  @Override
+  public Terms terms() {
+    return terms;
+  }
+
+  private static Terms core(String name) {
+    return Terms.of(ENGINE, name)
+        .asked(_ -> "a core", "no core.width and core.layers")
+        .lacks("a core is a second model, with steps of its own", FULL_MODEL_ONLY, ONE_OPTIMIZER)
+        .needs(WHOLE_PASSES, "a core is cut out of the model's layers")
+        .limited(Limits::coreOfAdapters);
+  }
+
+  /** The engine of a run's workers, unless a node brings a program. Nothing is checked. */
+  public static EngineKind of(RunConfig config) {
+    return asked(config, Facts.NONE).getFirst();
+  }
+
+  /** All that the settings ask for. Their needs refuse a run that asks for more than one. */
+  static List<EngineKind> asked(RunConfig config, Facts facts) {
+    List<EngineKind> asked = new ArrayList<>();
+    if (config.model().external() || facts.has(Circumstance.PROGRAM)) {
+      asked.add(SCRIPT);
+    }
+    if (config.features().stages().fixed()) {
+      asked.add(CHAIN);
+    }
+    if (config.features().core().hasWeakWorkers()) {
+      asked.add(CORE_ONLY);
+    } else if (config.features().core().enabled()) {
+      asked.add(CORE);
+    }
+    if (config.device().engine() == Processors.Engine.TORCH || facts.has(Circumstance.TORCH)) {
+      asked.add(TORCH);
+    }
+    return asked.isEmpty() ? List.of(JAVA) : asked;
+  }
+
+  /** Whether the model has a core. */
+  public boolean hasCore() {
+    return this == CORE || this == CORE_ONLY;
+  }
+}

@@ -1,0 +1,177 @@
+package org.estafette.training.plan;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import org.estafette.algorithm.loss.Dpo;
+import org.estafette.algorithm.privacy.PrivacyAccountant;
+import org.estafette.training.config.CoreSection;
+import org.estafette.training.config.PrivacySection;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.StagesSection;
+
+/** What single choices ask of their values, of the data and of the model. */
+final class Limits {
+  private Limits() {}
+
+  /** Not checked when the keys are read: a node reads its own before it knows the run's. */
+  static Optional<String> hasCore(RunPlan plan) {
+    CoreSection core = plan.config().features().core();
+    return when(
+        !core.enabled(),
+        "%s in a run without a core (expected one that was started with core.width or core.layers)",
+        core.weak().isEmpty() ? "--core or core.training = core" : CoreSection.WEAK.name());
+  }
+
+  static Optional<String> coreOfAdapters(RunPlan plan) {
+    RunConfig config = plan.config();
+    return when(
+        config.model().lora().isPresent()
+            && config.features().core().size().filter(size -> size.width() < 1).isPresent(),
+        "a core with core.width and adapters, whose frozen matrices cannot be sliced (expected"
+            + " core.layers alone, or no --lora)");
+  }
+
+  static Optional<String> servesTokens(RunPlan plan) {
+    RunConfig config = plan.config();
+    // With auto, a node that joins would become a stage without anybody having asked.
+    return ofStages(
+        plan,
+        !config.network().files().serveData()
+            && (config.features().stages().automatic() || plan.othersCanJoin()),
+        "every stage is sent the tokens that it trains on, and this run keeps its data on the"
+            + " coordinator; if the other machines may see it, set files.serve-data = true");
+  }
+
+  static Optional<String> microBatch(RunPlan plan) {
+    RunConfig config = plan.config();
+    return ofStages(
+        plan,
+        config.features().stages().microBatch() > config.model().stepBatch(),
+        "stages.micro-batch = %d (expected at most the %d sequences of a step, which is"
+            + " model.batch × model.accumulate)",
+        config.features().stages().microBatch(),
+        config.model().stepBatch());
+  }
+
+  static Optional<String> layersOfStages(RunPlan plan) {
+    Facts.Model model = plan.facts().model();
+    if (model == null) {
+      return Optional.empty();
+    }
+    StagesSection stages = plan.config().features().stages();
+    int layers = model.layers();
+    int byHand = stages.layers().isEmpty() ? layers : stages.layers().getLast().end();
+    return ofStages(
+            plan,
+            layers == 0,
+            "model.kind = %s cannot be divided (expected gpt, llama, or a model of --model)",
+            plan.config().model().kind().name())
+        .or(() ->
+            ofStages(
+                plan,
+                byHand != layers,
+                "stages.layers adds up to %d (expected the model's %d layers)",
+                byHand,
+                layers))
+        .or(() ->
+            ofStages(
+                plan,
+                Math.max(2, stages.count()) > layers,
+                "the model has %d %s (expected at least one for each stage)",
+                layers,
+                layers == 1 ? "layer" : "layers"));
+  }
+
+  private static Optional<String> ofStages(
+      RunPlan plan, boolean broken, String format, Object... values) {
+    return when(broken, format, values)
+        .map(why ->
+            "this run cannot have "
+                + plan.config().features().stages().inWords()
+                + " stages: "
+                + why);
+  }
+
+  static Optional<String> hasDocuments(RunPlan plan) {
+    Facts.Data data = plan.facts().data();
+    return when(
+        data != null && !data.documents(),
+        "%s with data of kind %s, which has no documents (expected text or chats)",
+        SharedModelKind.MODULES.terms().setting().apply(plan.config()),
+        plan.config().data().kind().name());
+  }
+
+  static Optional<String> hasLayers(RunPlan plan) {
+    Facts.Model model = plan.facts().model();
+    return when(
+        model != null && !model.decoder(),
+        "%s with a model whose layers are not known (expected a built-in language model)",
+        SharedModelKind.MODULES.terms().setting().apply(plan.config()));
+  }
+
+  static Optional<String> formOfData(RunPlan plan) {
+    Facts.Data data = plan.facts().data();
+    if (data == null) {
+      return Optional.empty();
+    }
+    return when(
+        data.preferences() != (plan.objective() == Objective.PREFERENCES),
+        "estafette.loss.kind = %s with %s",
+        plan.loss().name(),
+        data.preferences()
+            ? "preferences as data (expected dpo, or another loss that compares answers: this one"
+                + " would learn the rejected answers too); leave out --loss"
+            : "data that is not preferences (expected records with the fields chosen and rejected);"
+                + " give such data, or leave out --loss");
+  }
+
+  static Optional<String> shardsOfRegions(RunPlan plan) {
+    RunConfig config = plan.config();
+    return when(
+        config.shards().count() < config.features().regions().count(),
+        "%s with a lower shards.count (expected at least one shard per region)",
+        config.features().regions().setting());
+  }
+
+  static Optional<String> epsilon(RunPlan plan) {
+    PrivacySection keys = plan.config().features().privacy();
+    double least = PrivacyAccountant.minEpsilon(keys.delta());
+    return when(
+        keys.epsilon() < least,
+        "estafette.privacy.epsilon = %s with delta = %s (expected at least %.3g: no amount of noise"
+            + " achieves less)",
+        keys.epsilon(),
+        keys.delta(),
+        least);
+  }
+
+  static Optional<String> pairsOfWorkers(RunPlan plan) {
+    return when(
+        plan.config().workers().count() < 2,
+        "estafette.privacy.secure-aggregation with workers.count = 1 (expected at least 2: masks"
+            + " are agreed between pairs of workers)");
+  }
+
+  private static Optional<String> when(boolean broken, String format, Object... values) {
+    return broken ? Optional.of(String.format(Locale.ROOT, format, values)) : Optional.empty();
+  }
+
+  /** PyTorch has the language models of transformers, and DPO as its loss of preferences. */
+  static Optional<String> ofTransformers(RunPlan plan) {
+    String kind = plan.config().model().kind().name();
+    if (!plan.config().model().external()
+        && !List.of("pretrained", "gpt", "llama").contains(kind)) {
+      return Optional.of(
+          "--engine torch with model.kind = "
+              + kind
+              + ", which transformers lacks (expected a language model, or --engine java)");
+    }
+    return plan.objective() == Objective.PREFERENCES && !plan.loss().name().equals(Dpo.NAME)
+        ? Optional.of(
+            "the PyTorch engine with the loss "
+                + plan.loss().name()
+                + " (expected dpo, or --engine java)")
+        : Optional.empty();
+  }
+}

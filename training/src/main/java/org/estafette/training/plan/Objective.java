@@ -1,0 +1,55 @@
+package org.estafette.training.plan;
+
+import static org.estafette.training.plan.Capability.PAIRS;
+import static org.estafette.training.plan.Capability.WHOLE_PASSES;
+import static org.estafette.training.plan.Question.OBJECTIVE;
+
+import org.estafette.algorithm.loss.CrossEntropy;
+import org.estafette.training.config.MethodChoice;
+import org.estafette.training.config.MethodKind;
+
+/** What is minimised. */
+@SuppressWarnings("ImmutableEnumChecker") // Terms are immutable.
+public enum Objective implements Choice {
+  /** The model's own loss. */
+  CROSS_ENTROPY(loss("cross-entropy")),
+
+  /** A loss that compares a chosen with a rejected answer. */
+  PREFERENCES(
+      loss("preferences")
+          .asked(config -> "the loss " + config.loss().kind(true).name(), "chats or text as data")
+          .needs(PAIRS, "the loss of preferences compares whole answers")),
+
+  /** Any other loss. */
+  OTHER(
+      loss("other losses")
+          .askedByKey("loss.kind", "no --loss")
+          .needs(WHOLE_PASSES, "another loss takes the place of the model's own"));
+
+  private final Terms terms;
+
+  Objective(Terms terms) {
+    this.terms = terms;
+  }
+
+  @Override
+  public Terms terms() {
+    return terms;
+  }
+
+  private static Terms loss(String name) {
+    return Terms.of(OBJECTIVE, name).limited(Limits::formOfData);
+  }
+
+  static Objective of(MethodChoice loss) {
+    if (loss.name().equals(CrossEntropy.NAME)) {
+      return CROSS_ENTROPY;
+    }
+    return MethodKind.LOSS.provider(loss).comparesPairs() ? PREFERENCES : OTHER;
+  }
+
+  /** Whether the loss may ask a worker for the model that the run began with. */
+  public boolean needsReference() {
+    return this != CROSS_ENTROPY;
+  }
+}

@@ -1,0 +1,122 @@
+package org.estafette.training.plan;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.estafette.training.config.MethodChoice;
+import org.estafette.training.config.RunConfig;
+
+/**
+ * What kind of run this is: one choice for each {@link Question}, and all of them go together. Only
+ * the {@link Planner} makes plans, and the parts of a run are built from them.
+ */
+public final class RunPlan {
+  private final RunConfig config;
+  private final Facts facts;
+  private final List<Choice> choices;
+
+  RunPlan(RunConfig config, Facts facts, List<Choice> choices) {
+    this.config = config;
+    this.facts = facts;
+    this.choices = List.copyOf(choices);
+  }
+
+  /** The settings, which have the values of the choices. */
+  public RunConfig config() {
+    return config;
+  }
+
+  /** What else it was planned for. */
+  public Facts facts() {
+    return facts;
+  }
+
+  /** Who computes a step on this machine. */
+  public EngineKind engine() {
+    return chosen(EngineKind.class);
+  }
+
+  /** Which batches a step gets. */
+  public FeedKind feed() {
+    return chosen(FeedKind.class);
+  }
+
+  /** What is minimised. */
+  public Objective objective() {
+    return chosen(Objective.class);
+  }
+
+  /** The loss of the {@link #objective}, with its options. */
+  public MethodChoice loss() {
+    return facts.loss(config);
+  }
+
+  /** What a push changes. */
+  public SharedModelKind sharedModel() {
+    return chosen(SharedModelKind.class);
+  }
+
+  /** How updates meet. */
+  public ExchangeKind exchange() {
+    return chosen(ExchangeKind.class);
+  }
+
+  /** Whether the plan has made that choice. */
+  public boolean has(Choice choice) {
+    return choices.contains(choice);
+  }
+
+  /** Whether the server may only see the pushes of a round together. */
+  public boolean hidesPushes() {
+    return has(Privacy.NOISE) || has(Privacy.MASKS);
+  }
+
+  /** Whether workers may be chains of stages: all of them, or those that are short of memory. */
+  public boolean allowsChains() {
+    // PyTorch is this machine's choice, and the stages of others compute without it.
+    List<Choice> ofOthers =
+        choices.stream().map(c -> c == EngineKind.TORCH ? EngineKind.JAVA : c).toList();
+    return config.features().stages().count() != 1
+        && new RunPlan(config, facts, ofOthers).refusalOf(EngineKind.CHAIN).isEmpty();
+  }
+
+  /** Why the run could not make that choice too; empty if it could. */
+  public Optional<PlanRefusal> refusalOf(Choice further) {
+    List<Choice> all = new ArrayList<>(choices);
+    if (!has(further)) {
+      all.add(further);
+    }
+    return Planner.refusals(new RunPlan(config, facts, all)).stream()
+        .filter(refusal -> refusal.concerns(further))
+        .findFirst();
+  }
+
+  /** Whether the run has a gateway for invited nodes. */
+  public boolean invites() {
+    return config.network().gateway().open() || facts.has(Circumstance.INVITATION);
+  }
+
+  /** Whether the run listens for other machines. */
+  public boolean othersCanJoin() {
+    return invites() || config.listensForNodes();
+  }
+
+  /** All choices, in the order of the questions, and then the refinements. */
+  public List<Choice> choices() {
+    return choices;
+  }
+
+  private <T extends Choice> T chosen(Class<T> question) {
+    return choices.stream()
+        .filter(question::isInstance)
+        .map(question::cast)
+        .findFirst()
+        .orElseThrow();
+  }
+
+  @Override
+  public String toString() {
+    return choices.stream().map(choice -> choice.terms().name()).collect(Collectors.joining(", "));
+  }
+}

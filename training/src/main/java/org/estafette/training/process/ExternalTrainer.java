@@ -1,0 +1,27 @@
+package org.estafette.training.process;
+
+import java.util.OptionalLong;
+import org.estafette.algorithm.train.LocalTrainer;
+import org.estafette.memory.FlatVector;
+
+/**
+ * A trainer whose steps are taken by the user's script. The script has code after its loop, which
+ * needs the run's model rather than its own.
+ */
+public interface ExternalTrainer extends LocalTrainer {
+  /** Whether the script asks for the run's model at the end of its loop. */
+  boolean wantsModel();
+
+  /** How many epochs the script has ended, if it is out of data and waits for the model. */
+  OptionalLong outOfData();
+
+  /**
+   * Gives the model to a script that is out of data, and waits until it begins another loop.
+   *
+   * @throws ProcessFailure an orderly one if the script ends instead
+   */
+  void release(FlatVector model);
+
+  /** Gives the script the run's final model; only {@link #close} may follow. */
+  void finish(FlatVector model);
+}

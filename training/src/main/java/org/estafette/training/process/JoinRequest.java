@@ -1,0 +1,139 @@
+package org.estafette.training.process;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import org.estafette.memory.Layout;
+import org.estafette.memory.TensorSpec;
+
+/**
+ * The first message from a training process.
+ *
+ * @param tensors names and shapes of what it trains, in its own order
+ * @param interactive whether a user drives the steps, so that they never time out
+ * @param stacks number of the signal that makes it dump its stack traces; 0 for none
+ * @param config JSON for the {@code config.json} next to the saved model; empty for none
+ * @param files whether it has files to save with the model
+ * @param wantsModel whether it wants the run's model after its loop
+ */
+record JoinRequest(
+    List<Tensor> tensors,
+    boolean interactive,
+    int stacks,
+    String config,
+    boolean files,
+    boolean wantsModel) {
+  private static final int VERSION = 1;
+  private static final int DIFFERENCES_SHOWN = 5;
+
+  /** A tensor that the process trains. */
+  record Tensor(String name, List<Integer> shape) {}
+
+  /**
+   * Reads the message.
+   *
+   * @throws IllegalArgumentException if it violates the protocol
+   */
+  static JoinRequest read(JsonNode message) {
+    int version = message.path("join").asInt();
+    if (version != VERSION) {
+      throw new IllegalArgumentException(
+          "speaks version "
+              + message.path("join")
+              + " of the protocol (expected "
+              + VERSION
+              + "; is its client from this release?)");
+    }
+    List<Tensor> tensors = new ArrayList<>();
+    Set<String> names = new HashSet<>();
+    for (JsonNode tensor : message.path("tensors")) {
+      List<Integer> shape = new ArrayList<>();
+      long size = 1;
+      for (JsonNode n : tensor.path(1)) {
+        if (!n.canConvertToInt() || n.intValue() < 1) {
+          throw new IllegalArgumentException(
+              "has a tensor " + tensor + " (expected a name and a list of sizes >= 1)");
+        }
+        shape.add(n.intValue());
+        size = Math.multiplyExact(size, n.intValue());
+      }
+      String name = tensor.path(0).asText();
+      if (name.isEmpty() || !names.add(name)) {
+        throw new IllegalArgumentException(
+            "has a tensor " + tensor + " (expected each name once, not empty)");
+      }
+      tensors.add(new Tensor(name, shape));
+    }
+    if (tensors.isEmpty()) {
+      throw new IllegalArgumentException(
+          "trains no tensors (expected parameters that need gradients)");
+    }
+    JsonNode config = message.path("config");
+    return new JoinRequest(
+        tensors,
+        message.path("interactive").asBoolean(),
+        Math.clamp(message.path("stacks").asInt(), 0, 64),
+        config.isObject() ? config.toPrettyString() : "",
+        message.path("files").asBoolean(),
+        message.path("final").asBoolean());
+  }
+
+  /** A layout with these tensors, in this order. */
+  Layout layout() {
+    Layout.Builder layout = Layout.builder();
+    for (Tensor t : tensors) {
+      layout.add(t.name(), t.shape().stream().mapToInt(Integer::intValue).toArray());
+    }
+    return layout.build();
+  }
+
+  /**
+   * Where each tensor begins in a vector of the run.
+   *
+   * @param saved maps names of the layout to those in checkpoints; the process may use either
+   * @throws IllegalArgumentException if the run has other tensors; names the differences
+   */
+  long[] offsets(Layout layout, UnaryOperator<String> saved) {
+    Map<String, TensorSpec> wanted = new HashMap<>();
+    for (TensorSpec spec : layout.tensors()) {
+      wanted.put(spec.name(), spec);
+      wanted.put(saved.apply(spec.name()), spec);
+    }
+    List<String> differences = new ArrayList<>();
+    Set<String> matched = new HashSet<>();
+    long[] offsets = new long[tensors.size()];
+    for (int i = 0; i < offsets.length; i++) {
+      Tensor own = tensors.get(i);
+      TensorSpec spec = wanted.get(own.name());
+      if (spec == null) {
+        differences.add(own.name() + " " + own.shape() + " is not in the run's model");
+      } else {
+        matched.add(spec.name());
+        offsets[i] = spec.offset();
+        if (!spec.shape().equals(own.shape())) {
+          differences.add(
+              own.name() + " has shape " + own.shape() + " (expected " + spec.shape() + ")");
+        }
+      }
+    }
+    for (TensorSpec spec : layout.tensors()) {
+      if (!matched.contains(spec.name())) {
+        differences.add(
+            saved.apply(spec.name()) + " " + spec.shape() + " of the run's model is missing");
+      }
+    }
+    if (!differences.isEmpty()) {
+      int more = differences.size() - DIFFERENCES_SHOWN;
+      throw new IllegalArgumentException(
+          "trains a different model from the run's: "
+              + String.join("; ", differences.subList(0, differences.size() - Math.max(0, more)))
+              + (more > 0 ? "; and " + more + " more" : ""));
+    }
+    return offsets;
+  }
+}

@@ -1,0 +1,175 @@
+package org.estafette.training.process;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.net.SocketTimeoutException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.UnaryOperator;
+import org.estafette.memory.Layout;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A training process that has joined a run; sends it commands and reads its answers. Used by one
+ * thread at a time.
+ */
+final class JoinedProcess implements AutoCloseable {
+  /** After the run's end a process may finish its own work, such as saving, for this long. */
+  private static final long END_SECONDS = 15;
+
+  private final TrainingProcess process;
+  private final ProcessLink link;
+  private final JoinRequest request;
+  private @Nullable SharedVectors vectors;
+  private List<VectorParts.Part> parts = List.of();
+  private String lastCommand = "";
+  private boolean worked;
+  private long endSeconds = END_SECONDS;
+
+  /**
+   * Reads the process's first message.
+   *
+   * @throws ProcessFailure if it violates the protocol
+   */
+  JoinedProcess(TrainingProcess process, ProcessLink link) {
+    this.process = process;
+    this.link = link;
+    try {
+      this.request = JoinRequest.read(link.receive(Double.POSITIVE_INFINITY));
+    } catch (IOException | IllegalArgumentException | ArithmeticException e) {
+      throw failed(String.valueOf(e.getMessage()));
+    }
+  }
+
+  JoinRequest request() {
+    return request;
+  }
+
+  /**
+   * Maps the shared vectors into the process, if they are not mapped yet.
+   *
+   * @param saved maps tensor names of the layout to those in checkpoints
+   * @param state the last state that it reported
+   * @throws ProcessFailure if its tensors do not match the layout
+   */
+  SharedVectors map(Layout layout, UnaryOperator<String> saved, JsonNode state) {
+    if (vectors != null && vectors.get(SharedVectors.IN).length() == layout.length()) {
+      return vectors;
+    }
+    long[] offsets;
+    try {
+      offsets = request.offsets(layout, saved);
+    } catch (IllegalArgumentException e) {
+      throw failed(String.valueOf(e.getMessage()));
+    }
+    parts = VectorParts.of(offsets, layout.length());
+    SharedVectors shared = SharedVectors.create(layout.length());
+    vectors = shared;
+    Map<String, Object> map = new LinkedHashMap<>();
+    map.put("file", shared.file().toString());
+    map.put("vectors", shared.byteOffsets());
+    map.put("offsets", offsets);
+    map.put("state", state);
+    ask("map", map);
+    shared.unlink();
+    return shared;
+  }
+
+  List<VectorParts.Part> parts() {
+    return parts;
+  }
+
+  /** Records that the process has completed a round. */
+  void worked() {
+    worked = true;
+  }
+
+  /** Sends a command and waits for the answer. */
+  JsonNode ask(String command, Map<String, ?> fields) {
+    send(command, fields);
+    return answer(Double.POSITIVE_INFINITY);
+  }
+
+  /** Sends a command; {@link #answer} must follow before the next one. */
+  void send(String command, Map<String, ?> fields) {
+    lastCommand = command;
+    Map<String, Object> message = new LinkedHashMap<>();
+    message.put("do", command);
+    message.putAll(fields);
+    try {
+      link.send(message);
+    } catch (IOException e) {
+      throw failed("closed its connection");
+    }
+  }
+
+  /**
+   * Waits for the answer to the last command.
+   *
+   * @param seconds after which the process counts as hung
+   * @throws ProcessFailure if the process ends, or answers with an error
+   */
+  JsonNode answer(double seconds) {
+    JsonNode answer;
+    try {
+      answer = link.receive(seconds);
+    } catch (SocketTimeoutException e) {
+      String refusal = process.printStacks(request.stacks()).map(r -> " (" + r + ")").orElse("");
+      throw failed(e.getMessage() + refusal);
+    } catch (IOException e) {
+      throw failed(Objects.requireNonNullElse(e.getMessage(), "closed its connection"));
+    }
+    if (answer.has("error")) {
+      throw failed("could not " + lastCommand + ": " + answer.path("error").asText());
+    }
+    return answer;
+  }
+
+  /** Kills the process and returns the failure to throw. */
+  ProcessFailure failed(String what) {
+    ProcessFailure failure = process.failure(what, worked);
+    boolean interrupted = process.interrupted();
+    close(0);
+    return interrupted ? ProcessFailure.left(process + " was interrupted") : failure;
+  }
+
+  /** Gives the process at least that long after the run's end. */
+  void allowAtEnd(double seconds) {
+    endSeconds = Math.max(END_SECONDS, (long) seconds);
+  }
+
+  /** Asks the process to exit. */
+  void requestExit() {
+    try {
+      link.send(Map.of("do", "end", "reason", "the worker is stopping"));
+    } catch (IOException e) {
+      // The process is already exiting.
+    }
+  }
+
+  /** Asks the process to exit, and waits. */
+  @Override
+  public void close() {
+    requestExit();
+    close(endSeconds);
+  }
+
+  private void close(long seconds) {
+    if (seconds == 0) {
+      process.kill();
+    }
+    process.end(seconds);
+    link.close();
+    if (vectors != null) {
+      vectors.close();
+      vectors = null;
+    }
+  }
+
+  @Override
+  public String toString() {
+    return process.toString();
+  }
+}

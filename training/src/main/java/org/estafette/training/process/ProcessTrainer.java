@@ -1,0 +1,450 @@
+package org.estafette.training.process;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.estafette.algorithm.model.Score;
+import org.estafette.algorithm.train.LearningRate;
+import org.estafette.algorithm.train.RoundTally;
+import org.estafette.algorithm.train.TrainOrder;
+import org.estafette.algorithm.train.TrainedRound;
+import org.estafette.algorithm.train.TrainerState;
+import org.estafette.device.Device;
+import org.estafette.device.DeviceVector;
+import org.estafette.device.Devices;
+import org.estafette.device.PendingCopy;
+import org.estafette.memory.FlatVector;
+import org.estafette.memory.Float32Vector;
+import org.estafette.memory.Precision;
+import org.estafette.platform.Platform;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Delegates a worker's local steps to a process, one at a time, so that pauses, faults and
+ * slowdowns apply to it as to any other worker. Work on vectors that can wait is done while the
+ * process is in a step.
+ */
+final class ProcessTrainer implements ExternalTrainer {
+  private static final Logger LOG = LoggerFactory.getLogger(ProcessTrainer.class);
+
+  /** A step may take this multiple of the longest earlier step, plus five timeouts. */
+  private static final double LONGEST_STEP_FACTOR = 20;
+
+  /** Timeouts allowed for the first step, which may compile the model. */
+  private static final double FIRST_STEP_TIMEOUTS = 30;
+
+  /** Timeouts allowed for the code after the loop, which may save or evaluate the model. */
+  private static final double AFTER_LOOP_TIMEOUTS = 30;
+
+  private static final Map<String, Integer> READ = Map.of("vector", SharedVectors.IN);
+  private static final Map<String, Integer> WRITE = Map.of("vector", SharedVectors.OUT);
+
+  private final JoinedProcess process;
+  private final SharedVectors vectors;
+  private final TrainerPlan plan;
+  private final RoundTally tally = new RoundTally();
+  private final Consumer<JsonNode> state;
+  private final Float32Vector in;
+  private final Float32Vector out;
+  private final @Nullable Device cpu;
+
+  /** Where the round's base x is: in {@link #in}, or in {@link #overlapBase} after an overlap. */
+  private Float32Vector base;
+
+  private @Nullable Float32Vector overlapBase;
+  private @Nullable Deferred deferred;
+  private boolean diverged;
+  private boolean last;
+  private OptionalLong outOfData = OptionalLong.empty();
+  private double longestStep;
+  private int shard;
+  private long shardStep;
+
+  /** The position in the shard after the last round; negative before the first. */
+  private long reached = -1;
+
+  /**
+   * @param process has mapped its vectors
+   * @param state receives the state that the process wants saved
+   */
+  ProcessTrainer(
+      JoinedProcess process, SharedVectors vectors, TrainerPlan plan, Consumer<JsonNode> state) {
+    this.process = process;
+    this.vectors = vectors;
+    this.plan = plan;
+    this.state = state;
+    this.in = vectors.get(SharedVectors.IN);
+    this.out = vectors.get(SharedVectors.OUT);
+    this.base = in;
+    this.cpu = plan.preparation() == null ? null : Devices.open("cpu");
+  }
+
+  @Override
+  public long dimension() {
+    return in.length();
+  }
+
+  @Override
+  public Precision precision() {
+    return Precision.FLOAT32;
+  }
+
+  @Override
+  public void load(FlatVector parameters) {
+    if (last) {
+      throw ProcessFailure.left(process + " has finished");
+    }
+    base = in;
+    if (parameters instanceof Float32Vector v) {
+      // The process reads a part while the next one is copied.
+      boolean reading = false;
+      for (VectorParts.Part part : process.parts()) {
+        List<Float32Vector> from = part.of(v);
+        List<Float32Vector> to = part.of(in);
+        for (int i = 0; i < to.size(); i++) {
+          to.get(i).copyFrom(from.get(i));
+        }
+        if (reading) {
+          process.answer(Double.POSITIVE_INFINITY);
+        }
+        process.send("read", read(part.command()));
+        reading = true;
+      }
+      process.answer(Double.POSITIVE_INFINITY);
+    } else {
+      in.copyFrom(parameters);
+      process.ask("read", read(Map.of()));
+    }
+  }
+
+  private Map<String, Object> read(Map<String, Integer> part) {
+    Map<String, Object> read = new LinkedHashMap<>(part);
+    read.put("vector", SharedVectors.IN);
+    if (diverged) {
+      read.put("diverged", true);
+      diverged = false;
+    }
+    return read;
+  }
+
+  @Override
+  public TrainedRound soFar() {
+    return tally.round(Double.NaN);
+  }
+
+  @Override
+  public TrainedRound train(TrainOrder order, BooleanSupplier interrupted) {
+    shard = order.shard();
+    shardStep = order.shardStep();
+    // A script trains on each batch once, so rounds that were skipped must not skip any.
+    long from = plan.skipsRounds() && reached >= 0 ? reached : shardStep;
+    LearningRate schedule = plan.schedule().get();
+    long tokens = 0;
+    int taken = 0;
+    double rates = 0;
+    tally.set(0, 0, Double.NaN, Double.NaN);
+    while (taken < order.steps() && !last && !interrupted.getAsBoolean()) {
+      double rate = schedule.at(order, taken);
+      JsonNode answer = step(rate, from + taken);
+      last = answer.path("last").asBoolean();
+      if (last && answer.path("wait").isIntegralNumber()) {
+        outOfData = OptionalLong.of(answer.path("wait").asLong());
+      }
+      if (!last) {
+        tokens += answer.path("tokens").asLong();
+        rates += rate;
+        taken++;
+        tally.set(taken, tokens, Double.NaN, rate); // A process tells its losses after the round.
+      }
+    }
+    reached = from + taken;
+    JsonNode report = process.ask("losses", Map.of());
+    if (report.path("state").isObject()) {
+      state.accept(report.path("state"));
+    }
+    if (report.path("warning").isTextual()) {
+      // Only errors reach the screen.
+      LOG.error("{} warns: {}", process, report.path("warning").asText());
+    }
+    // If the parameters are finite, a step without a loss has done no harm.
+    boolean finite = report.path("finite").asBoolean();
+    double sum = 0;
+    double newest = Double.NaN;
+    int counted = 0;
+    for (JsonNode loss : report.path("losses")) {
+      if (loss.isNumber() || !finite) {
+        newest = loss.isNumber() ? loss.doubleValue() : Double.NaN;
+        sum += newest;
+        counted++;
+      }
+    }
+    int losses = report.path("losses").size();
+    if (losses != taken) {
+      throw process.failed(
+          "reported " + losses + " losses for " + taken + " steps (expected one for each)");
+    }
+    if (taken > 0) {
+      diverged = !Double.isFinite(sum);
+      plan.trained().round(taken, tokens);
+      process.worked();
+    }
+    return new TrainedRound(
+        taken,
+        tokens,
+        counted == 0 ? Double.NaN : sum / counted,
+        newest,
+        rates,
+        report.path("rate").asDouble(Double.NaN),
+        report.path("norm").asDouble(Double.NaN),
+        taken > 0 && counted == 0);
+  }
+
+  @Override
+  public boolean wantsModel() {
+    return process.request().wantsModel();
+  }
+
+  @Override
+  public OptionalLong outOfData() {
+    return outOfData;
+  }
+
+  /** Whether the script is ending, and takes no more models. */
+  private boolean exiting() {
+    return last && outOfData.isEmpty();
+  }
+
+  @Override
+  public void release(FlatVector model) {
+    in.copyFrom(model);
+    process.ask("read", read(Map.of()));
+    outOfData = OptionalLong.empty();
+    last = process.ask("idle", Map.of()).path("last").asBoolean();
+    if (last) {
+      process.allowAtEnd(AFTER_LOOP_TIMEOUTS * plan.timeout());
+      throw ProcessFailure.left(process + " has finished");
+    }
+  }
+
+  @Override
+  public void finish(FlatVector model) {
+    if (exiting()) {
+      return;
+    }
+    deferred = null;
+    in.copyFrom(model);
+    JsonNode answer = process.ask("read", Map.of("vector", SharedVectors.IN, "final", true));
+    if (answer.path("stays").asBoolean()) {
+      process.allowAtEnd(AFTER_LOOP_TIMEOUTS * plan.timeout());
+    }
+  }
+
+  private JsonNode step(double rate, long at) {
+    Map<String, Object> step = new LinkedHashMap<>();
+    step.put("rate", rate / plan.highestRate());
+    step.put("shard", shard);
+    step.put("shards", plan.shards());
+    step.put("at", at);
+    long began = System.nanoTime();
+    process.send("step", step);
+    if (deferred != null) {
+      deferred.await();
+    }
+    JsonNode answer = process.answer(stepTimeout());
+    longestStep = Math.max(longestStep, (System.nanoTime() - began) / 1e9);
+    return answer;
+  }
+
+  /** Seconds after which a step counts as hung. */
+  private double stepTimeout() {
+    if (process.request().interactive()) {
+      return Double.POSITIVE_INFINITY;
+    }
+    return longestStep == 0
+        ? FIRST_STEP_TIMEOUTS * plan.timeout()
+        : 5 * plan.timeout() + LONGEST_STEP_FACTOR * longestStep;
+  }
+
+  @Override
+  public void pseudoGradient(FlatVector into) {
+    finishDeferred();
+    if (!(into instanceof Float32Vector v)) {
+      startPseudoGradient(into).await();
+      return;
+    }
+    // The process writes a part while the previous one is subtracted.
+    VectorParts.@Nullable Part before = null;
+    for (VectorParts.Part part : process.parts()) {
+      Map<String, Integer> write = new LinkedHashMap<>(part.command());
+      write.put("vector", SharedVectors.OUT);
+      process.send("write", write);
+      if (before != null) {
+        subtract(before, v);
+      }
+      process.answer(Double.POSITIVE_INFINITY);
+      before = part;
+    }
+    if (before != null) {
+      subtract(before, v);
+    }
+    prepare(v, shard, shardStep);
+    if (exiting()) {
+      process.requestExit(); // It need not wait until its push is answered.
+    }
+  }
+
+  private void subtract(VectorParts.Part part, Float32Vector into) {
+    List<Float32Vector> delta = part.of(into);
+    List<Float32Vector> from = part.of(base);
+    List<Float32Vector> now = part.of(out);
+    for (int i = 0; i < delta.size(); i++) {
+      delta.get(i).difference(from.get(i), now.get(i));
+    }
+  }
+
+  private void prepare(FlatVector push, int ofShard, long ofStep) {
+    if (plan.preparation() != null && cpu != null && push instanceof Float32Vector v) {
+      plan.preparation().prepare(cpu, new DeviceVector(v.address(), v.length()), ofShard, ofStep);
+    }
+  }
+
+  @Override
+  public PendingCopy startPseudoGradient(FlatVector into) {
+    finishDeferred();
+    process.ask("write", WRITE);
+    int ofShard = shard;
+    long ofStep = shardStep;
+    return defer(() -> {
+      into.difference(base, out);
+      prepare(into, ofShard, ofStep);
+    });
+  }
+
+  @Override
+  public void startOverlap() {
+    // The process has written the parameters y that the round starts from: endOverlap() needs them.
+  }
+
+  @Override
+  public PendingCopy startBaseUpload(FlatVector x) {
+    finishDeferred();
+    return defer(() -> {
+      Float32Vector own = overlapBase;
+      if (own == null) {
+        own = Float32Vector.allocate(in.length());
+        overlapBase = own;
+      }
+      own.copyFrom(x);
+      in.difference(own, out);
+      base = own;
+    });
+  }
+
+  @Override
+  public void endOverlap() {
+    finishDeferred();
+    process.ask("add", READ);
+  }
+
+  /**
+   * Evaluates parameters on the process's validation data.
+   *
+   * @return null if it has none
+   */
+  @Override
+  public @Nullable Score evaluate(FlatVector parameters) {
+    if (exiting()) {
+      return null;
+    }
+    Float32Vector evaluated = vectors.evaluated();
+    if (evaluated == null) {
+      throw new IllegalStateException(
+          Platform.current().sharedMemory().name()
+              + " has no room for the parameters to validate (expected room for three models for"
+              + " each process; enlarge it, or set evaluation.every = 1)");
+    }
+    evaluated.copyFrom(parameters);
+    JsonNode answer = process.ask("evaluate", Map.of("vector", SharedVectors.EVALUATED));
+    if (answer.has("failed")) {
+      throw new IllegalStateException(process + ": " + answer.path("failed").asText());
+    }
+    if (!answer.has("loss")) {
+      return null;
+    }
+    JsonNode accuracy = answer.path("accuracy");
+    double loss = answer.path("loss").asDouble(Double.NaN);
+    return accuracy.isNumber() ? new Score(loss, accuracy.doubleValue()) : Score.of(loss);
+  }
+
+  /** The process keeps its optimizer's state itself. */
+  @Override
+  public TrainerState state() {
+    return new TrainerState(0, List.of());
+  }
+
+  @Override
+  public void restore(TrainerState saved) {
+    throw new IllegalStateException(
+        "a process keeps its own optimizer state (expected a method without moments)");
+  }
+
+  @Override
+  public void close() {
+    deferred = null;
+    if (cpu != null) {
+      cpu.close();
+    }
+    process.close();
+  }
+
+  private PendingCopy defer(Runnable work) {
+    Deferred d = new Deferred(work);
+    deferred = d;
+    return d;
+  }
+
+  private void finishDeferred() {
+    if (deferred != null) {
+      deferred.await();
+    }
+  }
+
+  /** Work on vectors that is done during the next step, or when it is awaited. */
+  private final class Deferred implements PendingCopy {
+    private @Nullable Runnable work;
+
+    Deferred(Runnable work) {
+      this.work = work;
+    }
+
+    @Override
+    public void await() {
+      Runnable due = work;
+      if (due != null) {
+        work = null;
+        deferred = null;
+        due.run();
+      }
+    }
+
+    @Override
+    public boolean arrived() {
+      return work == null;
+    }
+
+    /** Cancels the work: at a run's end the shared memory may be gone already. */
+    @Override
+    public void close() {
+      work = null;
+      if (deferred == this) {
+        deferred = null;
+      }
+    }
+  }
+}

@@ -1,0 +1,152 @@
+package org.estafette.training.process;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.estafette.platform.Platform;
+import org.estafette.training.invitation.GivenInvitation;
+
+/** A process that runs the user's training script, or an engine. Its output goes to a file. */
+final class TrainingProcess {
+  private final Platform platform;
+  private final String name;
+  private final Path output;
+  private final long outputOffset;
+  private final Process process;
+
+  private TrainingProcess(
+      Platform platform, String name, Path output, long outputOffset, Process process) {
+    this.platform = platform;
+    this.name = name;
+    this.output = output;
+    this.outputOffset = outputOffset;
+    this.process = process;
+  }
+
+  /**
+   * Starts the process.
+   *
+   * @param environment added to this process's own
+   * @param output file to which its output is appended
+   * @throws ProcessFailure if there is no such program
+   */
+  static TrainingProcess start(
+      Platform platform,
+      String name,
+      List<String> command,
+      Map<String, String> environment,
+      Path output) {
+    ProcessBuilder builder =
+        new ProcessBuilder(command)
+            .redirectErrorStream(true)
+            .redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()));
+    builder.environment().remove(GivenInvitation.VARIABLE); // Programs log their environment.
+    platform.scripts().environment().forEach(builder.environment()::putIfAbsent);
+    builder.environment().putAll(environment);
+
+    long outputOffset = output.toFile().length();
+    try {
+      Process process = platform.processes().start(builder);
+      process.getOutputStream().close(); // It reads nothing from a terminal.
+      return new TrainingProcess(platform, name, output, outputOffset, process);
+    } catch (IOException e) {
+      throw ProcessFailure.lost(
+          name + " cannot be started: " + e.getMessage() + " (expected a command after --)", false);
+    }
+  }
+
+  /** Calls {@code action} once it has ended. */
+  void onExit(Runnable action) {
+    var _ = process.onExit().thenRun(action);
+  }
+
+  /** Whether it exited with the status for Ctrl+C. */
+  boolean interrupted() {
+    return !process.isAlive() && platform.scripts().interrupted(process.exitValue());
+  }
+
+  /**
+   * A failure whose message says what happened, followed by the end of the process's output.
+   *
+   * @param what such as "closed its connection"; replaced by the exit status if the process has
+   *     exited
+   * @param worked whether it had completed a round
+   */
+  ProcessFailure failure(String what, boolean worked) {
+    try {
+      process.waitFor(2, TimeUnit.SECONDS); // The socket closes before the process exits.
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    String how = process.isAlive() ? what : describeExit(process.exitValue());
+    OutputTail tail = OutputTail.of(output, outputOffset);
+    // The last output of a killed process does not explain why it died.
+    boolean explained = process.isAlive() ? tail.hung() : process.exitValue() == 1;
+    return ProcessFailure.lost(
+        this
+            + " "
+            + how
+            + (explained && !tail.reason().isEmpty() ? ": " + tail.reason() : "")
+            + (tail.lines().isEmpty()
+                ? "\n  It printed nothing to " + output
+                : "\n  " + output + " ends with\n    " + String.join("\n    ", tail.lines())),
+        worked);
+  }
+
+  private String describeExit(int status) {
+    return status == 0 ? "ended before the run did" : platform.scripts().describeExit(status);
+  }
+
+  /**
+   * Signals the process to dump its stack traces, and waits a moment.
+   *
+   * @param signal that it has asked for; 0 for none
+   * @return why this platform cannot; empty if it can
+   */
+  Optional<String> printStacks(int signal) {
+    Optional<String> refusal = platform.scripts().cannotPrintStacks();
+    if (signal == 0 || refusal.isPresent()) {
+      return refusal;
+    }
+    try {
+      platform.processes().signal(process.pid(), signal);
+      Thread.sleep(500);
+    } catch (IOException e) {
+      // The hang is still reported, without a stack trace.
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    return Optional.empty();
+  }
+
+  /** Waits for its end; if it takes longer than {@code seconds}, ends it and its descendants. */
+  void end(long seconds) {
+    List<ProcessHandle> descendants = process.descendants().toList();
+    try {
+      if (!process.waitFor(seconds, TimeUnit.SECONDS)) {
+        platform.processes().askToStop(process);
+        if (!process.waitFor(3, TimeUnit.SECONDS)) {
+          process.destroyForcibly();
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      process.destroyForcibly();
+    }
+    // Processes that load data outlive a killed parent for some seconds.
+    descendants.forEach(ProcessHandle::destroyForcibly);
+  }
+
+  /** Kills it and its descendants. */
+  void kill() {
+    platform.processes().killTree(process);
+  }
+
+  @Override
+  public String toString() {
+    return name + " (pid " + process.pid() + ")";
+  }
+}

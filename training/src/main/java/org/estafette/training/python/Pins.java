@@ -1,0 +1,47 @@
+package org.estafette.training.python;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Objects;
+import org.estafette.format.hub.PackageIndex;
+import org.estafette.platform.Platform;
+
+/** The versions that this release installs, which {@code dev/engine-pins} has written. */
+final class Pins {
+  private Pins() {}
+
+  /** The wheel of uv for a platform that has a release. */
+  static PackageIndex.Wheel uv(Platform platform) {
+    String[] words =
+        lines("uv.txt").stream()
+            .filter(line -> line.startsWith(platform.id() + " "))
+            .findFirst()
+            .orElseThrow()
+            .split(" ", -1);
+    return new PackageIndex.Wheel(words[1], Long.parseLong(words[2]), words[3]);
+  }
+
+  /**
+   * For all builds. A build from another index names the versions of its GPU's libraries itself.
+   */
+  static List<String> common() {
+    return lines("constraints.txt");
+  }
+
+  /** NVIDIA's libraries for the build of the package index. */
+  static List<String> cuda() {
+    return lines("constraints-cu132.txt");
+  }
+
+  private static List<String> lines(String name) {
+    try (InputStream in = Objects.requireNonNull(Pins.class.getResourceAsStream(name), name)) {
+      String text = new String(in.readAllBytes(), StandardCharsets.UTF_8);
+      return text.lines().filter(line -> !line.startsWith("#")).toList();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

@@ -1,0 +1,53 @@
+package org.estafette.training.record;
+
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
+
+/**
+ * What a {@link Metric.RunEvent} is about. The stored event has no field for that, so its text
+ * begins with a prefix, which only this type writes and reads.
+ */
+public enum EventTopic {
+  /** The module servers. */
+  MODULES("modules: ", Label.MODULES),
+
+  /** The gateway and its nodes. */
+  GATEWAY("gateway: ", Label.GATEWAY),
+
+  /** Who has which layers, and what a chain waits for. */
+  STAGES("stages: ", Label.STAGES),
+
+  /** A long validation. */
+  VALIDATING("validating ", Label.NONE),
+
+  /** What a run does after Ctrl+C. */
+  INTERRUPTED("interrupted: ", Label.NONE),
+
+  /** Why a node has gone without starting a worker. */
+  NOT_JOINED("failed to join: ", Label.NONE);
+
+  private final String prefix;
+  private final Label label;
+
+  EventTopic(String prefix, Label label) {
+    this.prefix = prefix;
+    this.label = label;
+  }
+
+  /** The topic of an event, if it has one. */
+  public static Optional<EventTopic> of(Metric.RunEvent event) {
+    return Stream.of(values()).filter(topic -> event.text().startsWith(topic.prefix)).findFirst();
+  }
+
+  /** The text of an event on this topic. */
+  public String text(String detail) {
+    return prefix + detail;
+  }
+
+  /** An event on this topic for the screen, where a label takes the place of the prefix. */
+  public Notice notice(Metric.RunEvent event) {
+    return Notice.of(label, event.text().substring(label == Label.NONE ? 0 : prefix.length()));
+  }
+}

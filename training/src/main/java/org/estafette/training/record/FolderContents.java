@@ -1,0 +1,61 @@
+package org.estafette.training.record;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.stream.Stream;
+import org.estafette.actor.record.Summary;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The contents of a run folder.
+ *
+ * @param name the run's name
+ * @param config the effective configuration as HOCON; empty if there is none
+ * @param summary null if the run has not ended properly
+ * @param metrics in the order in which they were written
+ */
+public record FolderContents(
+    String name, String config, @Nullable Summary summary, List<Metric> metrics) {
+  /** Copies the list. */
+  public FolderContents {
+    metrics = List.copyOf(metrics);
+  }
+
+  /**
+   * Reads a run folder.
+   *
+   * @throws IOException if one of its files cannot be read
+   */
+  public static FolderContents load(RunFolder folder) throws IOException {
+    return new FolderContents(
+        folder.name(),
+        Files.exists(folder.config()) ? Files.readString(folder.config()) : "",
+        Files.exists(folder.summary()) ? Summary.read(folder.summary()) : null,
+        Files.exists(folder.metrics()) ? MetricsLog.read(folder.metrics()) : List.of());
+  }
+
+  /** The progress points. */
+  Stream<Metric.ProgressPoint> progress() {
+    return only(Metric.ProgressPoint.class);
+  }
+
+  /** The pushes. */
+  public Stream<Metric.PushRecord> pushes() {
+    return only(Metric.PushRecord.class);
+  }
+
+  /** The events of workers. */
+  Stream<Metric.WorkerEvent> events() {
+    return only(Metric.WorkerEvent.class);
+  }
+
+  /** The phases of injected faults. */
+  public Stream<Metric.FaultRecord> faults() {
+    return only(Metric.FaultRecord.class);
+  }
+
+  private <T extends Metric> Stream<T> only(Class<T> kind) {
+    return metrics.stream().filter(kind::isInstance).map(kind::cast);
+  }
+}

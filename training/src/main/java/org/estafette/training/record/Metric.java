@@ -1,0 +1,385 @@
+package org.estafette.training.record;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.JsonValue;
+import java.util.Locale;
+import org.estafette.actor.record.Exchanges;
+import org.estafette.actor.record.HeldOutQuestion;
+import org.estafette.actor.record.Pushes;
+import org.estafette.actor.record.Staleness;
+import org.estafette.actor.record.TaskScores;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A line of {@code metrics.jsonl}. Times are seconds since the run began; a resumed run continues
+ * from the time of its checkpoint. Losses are in nats.
+ */
+@JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
+@JsonSubTypes({
+  @JsonSubTypes.Type(value = Metric.ProgressPoint.class, name = "progress"),
+  @JsonSubTypes.Type(value = Metric.PushRecord.class, name = "push"),
+  @JsonSubTypes.Type(value = Metric.WorkerEvent.class, name = "worker"),
+  @JsonSubTypes.Type(value = Metric.RunEvent.class, name = "run"),
+  @JsonSubTypes.Type(value = Metric.FaultRecord.class, name = "fault")
+})
+@JsonInclude(JsonInclude.Include.NON_NULL)
+public sealed interface Metric {
+  /** Seconds since the run began. */
+  double seconds();
+
+  /**
+   * The progress of the whole run.
+   *
+   * @param seconds since the run began
+   * @param tokens trained on by all workers
+   * @param localSteps of all workers
+   * @param trainLoss moving average of the training loss
+   * @param validationLoss null if it was not measured at this point
+   * @param validationAccuracy share of correctly classified validation samples, 0 … 1; null if it
+   *     was not measured at this point or the model is not a classifier
+   * @param tokensPerSecond throughput over the last few points
+   * @param version updates of the global model
+   * @param workers live workers
+   * @param pushes all pushes so far
+   * @param staleness of all pushes so far
+   * @param exchanges of a run without a server; null with a server
+   * @param telemetry learning rate, gradient norm, memory and processors; null if unknown
+   * @param sample text that the model wrote when it was validated at this point; null if there is
+   *     none
+   * @param epsilon privacy budget spent so far; null without differential privacy
+   * @param question that the sample answers; null if it answers none
+   * @param coreLoss the validation loss of the model's core; null if it was not measured
+   * @param score of a fine-tune's answers, as far as it is known at a validation; otherwise null
+   */
+  record ProgressPoint(
+      double seconds,
+      long tokens,
+      long localSteps,
+      double trainLoss,
+      @Nullable Double validationLoss,
+      @Nullable Double validationAccuracy,
+      double tokensPerSecond,
+      long version,
+      int workers,
+      Pushes pushes,
+      Staleness staleness,
+      @Nullable Exchanges exchanges,
+      @Nullable Telemetry telemetry,
+      @Nullable String sample,
+      @Nullable Double epsilon,
+      @Nullable HeldOutQuestion question,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Double coreLoss,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable TaskScores score)
+      implements Metric {
+    /** Earlier releases wrote an ε for runs without a server, which were not private. */
+    public ProgressPoint {
+      epsilon = exchanges == null ? epsilon : null;
+    }
+
+    /** Without a question. */
+    public ProgressPoint(
+        double seconds,
+        long tokens,
+        long localSteps,
+        double trainLoss,
+        @Nullable Double validationLoss,
+        @Nullable Double validationAccuracy,
+        double tokensPerSecond,
+        long version,
+        int workers,
+        Pushes pushes,
+        Staleness staleness,
+        @Nullable Exchanges exchanges,
+        @Nullable Telemetry telemetry,
+        @Nullable String sample,
+        @Nullable Double epsilon) {
+      this(
+          seconds,
+          tokens,
+          localSteps,
+          trainLoss,
+          validationLoss,
+          validationAccuracy,
+          tokensPerSecond,
+          version,
+          workers,
+          pushes,
+          staleness,
+          exchanges,
+          telemetry,
+          sample,
+          epsilon,
+          null,
+          null,
+          null);
+    }
+
+    /** For a run with a server. */
+    public ProgressPoint(
+        double seconds,
+        long tokens,
+        long localSteps,
+        double trainLoss,
+        @Nullable Double validationLoss,
+        @Nullable Double validationAccuracy,
+        double tokensPerSecond,
+        long version,
+        int workers,
+        Pushes pushes,
+        Staleness staleness) {
+      this(
+          seconds,
+          tokens,
+          localSteps,
+          trainLoss,
+          validationLoss,
+          validationAccuracy,
+          tokensPerSecond,
+          version,
+          workers,
+          pushes,
+          staleness,
+          null,
+          null,
+          null,
+          null);
+    }
+
+    /** A copy of this point with the validation results and sample of {@code other}. */
+    public ProgressPoint validatedAs(ProgressPoint other) {
+      return new ProgressPoint(
+          seconds,
+          tokens,
+          localSteps,
+          trainLoss,
+          other.validationLoss,
+          other.validationAccuracy,
+          tokensPerSecond,
+          version,
+          workers,
+          pushes,
+          staleness,
+          exchanges,
+          telemetry,
+          other.sample,
+          epsilon,
+          other.question,
+          other.coreLoss,
+          other.score);
+    }
+  }
+
+  /**
+   * One round of a worker: pushed to the server or, without a server, averaged with its neighbours.
+   *
+   * @param seconds when it was applied or refused
+   * @param worker that trained it
+   * @param round number of the worker's round, from 0
+   * @param roundSeconds duration of the round, from pull to push
+   * @param steps local steps
+   * @param tokens of the round
+   * @param loss mean training loss of the round
+   * @param staleness updates of the model since the worker pulled
+   * @param weight factor of the update; 0 if it was refused
+   * @param outcome of the push
+   * @param reason why it was merged or refused; null if it was accepted
+   * @param mix the composition of the average in a run without a server; null with a server
+   */
+  record PushRecord(
+      double seconds,
+      String worker,
+      long round,
+      double roundSeconds,
+      int steps,
+      long tokens,
+      double loss,
+      long staleness,
+      double weight,
+      PushStatus outcome,
+      @Nullable String reason,
+      @Nullable Mix mix)
+      implements Metric {
+    /** For a run with a server. */
+    public PushRecord(
+        double seconds,
+        String worker,
+        long round,
+        double roundSeconds,
+        int steps,
+        long tokens,
+        double loss,
+        long staleness,
+        double weight,
+        PushStatus outcome,
+        @Nullable String reason) {
+      this(
+          seconds,
+          worker,
+          round,
+          roundSeconds,
+          steps,
+          tokens,
+          loss,
+          staleness,
+          weight,
+          outcome,
+          reason,
+          null);
+    }
+  }
+
+  /**
+   * The composition of a worker's average.
+   *
+   * @param fresh neighbours whose message of this round was used
+   * @param held neighbours for which an older message, or none, was used
+   * @param mass number of workers in a relayed sum, or the push-sum weight; otherwise 1
+   * @param spread root mean squared distance to the neighbours' models; null if there were none
+   */
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  record Mix(int fresh, int held, double mass, @Nullable Double spread) {}
+
+  /**
+   * An event of one worker.
+   *
+   * @param seconds when it happened
+   * @param worker concerned
+   * @param kind of the event
+   * @param reason as text
+   * @param incarnation of the worker; null if unknown
+   * @param stepsLost local steps that were lost or discarded; null if there were none
+   * @param machine of a worker that comes or goes; null for other events, and in simulations
+   */
+  record WorkerEvent(
+      double seconds,
+      String worker,
+      Kind kind,
+      String reason,
+      @Nullable Integer incarnation,
+      @Nullable Integer stepsLost,
+      @Nullable WorkerMachine machine)
+      implements Metric {
+    /** Without a machine. */
+    public WorkerEvent(
+        double seconds,
+        String worker,
+        Kind kind,
+        String reason,
+        @Nullable Integer incarnation,
+        @Nullable Integer stepsLost) {
+      this(seconds, worker, kind, reason, incarnation, stepsLost, null);
+    }
+
+    /** An event without further details. */
+    public WorkerEvent(double seconds, String worker, Kind kind, String reason) {
+      this(seconds, worker, kind, reason, null, null);
+    }
+
+    /** A copy that names the worker's machine. */
+    public WorkerEvent on(@Nullable WorkerMachine where) {
+      return new WorkerEvent(seconds, worker, kind, reason, incarnation, stepsLost, where);
+    }
+  }
+
+  /**
+   * An event of the whole run, or a command to it.
+   *
+   * @param seconds when it happened
+   * @param kind of the event
+   * @param text details and reason
+   */
+  record RunEvent(double seconds, RunKind kind, String text) implements Metric {}
+
+  /**
+   * A phase of an injected fault: its beginning, an effect or its end.
+   *
+   * @param seconds when it happened
+   * @param id number of the fault in the run, from 1
+   * @param kind its name in fault plans
+   * @param worker its first target, "server" or a worker; null if it has none
+   * @param phase "began", "effect", "ended" or "not-carried-out"
+   * @param reason what the fault does or did, as text
+   * @param met how many messages, rounds or writes it has affected
+   */
+  record FaultRecord(
+      double seconds,
+      long id,
+      String kind,
+      @Nullable String worker,
+      String phase,
+      String reason,
+      long met)
+      implements Metric {}
+
+  /** Events of a run. */
+  enum RunKind {
+    /** A user paused the run. */
+    PAUSED,
+    /** The run was resumed. */
+    RESUMED,
+    /** A checkpoint was written. */
+    CHECKPOINT,
+    /** A checkpoint could not be written. */
+    CHECKPOINT_FAILED,
+    /** Configuration keys were changed. */
+    CHANGED,
+    /** The run is stopping and accepts no more updates. */
+    STOPPING,
+    /** A node joined, left or became unreachable. */
+    MEMBER,
+    /** Any other event. */
+    NOTE;
+
+    /** Its name in JSON. */
+    @JsonValue
+    public String json() {
+      return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+  }
+
+  /** Outcomes of a push. */
+  enum PushStatus {
+    /** Applied on its own. */
+    ACCEPTED,
+    /** Applied together with others. */
+    MERGED,
+    /** Not applied. */
+    REFUSED;
+
+    /** Its name in JSON. */
+    @JsonValue
+    public String json() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /** Events of a worker. */
+  enum Kind {
+    /** The worker joined the run. */
+    JOINED,
+    /** The worker left gracefully. */
+    LEFT,
+    /** The worker was killed or disconnected. */
+    LOST,
+    /** The worker was restarted after being lost. */
+    RESTARTED,
+    /** The worker was quarantined: all its pushes are refused. */
+    QUARANTINED,
+    /** The worker was released from quarantine. */
+    RELEASED,
+    /** The worker was marked as an outlier; its pushes are still applied. */
+    OUTLIER,
+    /** The worker is no longer an outlier. */
+    ORDINARY,
+    /** Any other event. */
+    NOTE;
+
+    /** Its name in JSON. */
+    @JsonValue
+    public String json() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+}

@@ -1,0 +1,314 @@
+package org.estafette.training.record;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import java.math.BigDecimal;
+import java.math.MathContext;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.DoubleStream;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
+import org.estafette.actor.record.Exchanges;
+import org.estafette.algorithm.train.Figures;
+import org.estafette.training.text.Json;
+import org.estafette.training.text.NaturalOrder;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The data for the report's charts, in columns, downsampled to keep the page small.
+ *
+ * @param runs curves of every run
+ * @param workers names of the timeline's lanes
+ * @param pushes bars of the timeline: lane, begin, end, staleness, outcome (0 accepted, 1 merged, 2
+ *     refused), round, steps, loss, reason
+ * @param events marks on the timeline: lane (−1 for a fault, which is drawn across all), time,
+ *     kind, reason
+ * @param staleness histogram of the applied pushes
+ * @param previous the previous run, drawn as a baseline for a single run; null if there is none
+ */
+record ReportData(
+    List<Curves> runs,
+    List<String> workers,
+    List<List<@Nullable Object>> pushes,
+    List<List<Object>> events,
+    List<Bin> staleness,
+    @Nullable Curves previous) {
+  /** Maximum number of points in a curve: more than a screen can show. */
+  private static final int MAX_POINTS = 1500;
+
+  /** Maximum number of bars in the timeline. */
+  static final int MAX_BARS = 20_000;
+
+  /** Maximum number of lanes in the timeline. */
+  static final int MAX_LANES = 64;
+
+  private static final int MAX_BINS = 40;
+
+  /** The share of the pushes whose staleness decides the scale of the histogram. */
+  private static final double USUAL = 0.97;
+
+  /**
+   * The curves of a run. The columns have equal length; missing values are null.
+   *
+   * @param tokens x
+   * @param seconds x
+   * @param train training loss
+   * @param validation validation loss
+   * @param rate tokens per second
+   * @param consensus Ξ as last measured, in runs without a server
+   * @param learningRate mean over the workers
+   * @param gradientNorm before clipping, mean over the workers
+   * @param memory in GiB, of all processes
+   * @param processors cores in use by all processes
+   * @param gpuMemory in GiB, in use on all GPUs
+   * @param gpuBusy GPU utilization in percent
+   * @param figures a column for each named figure
+   */
+  record Curves(
+      String name,
+      List<Long> tokens,
+      List<Double> seconds,
+      List<@Nullable Double> train,
+      List<@Nullable Double> validation,
+      List<@Nullable Double> rate,
+      List<@Nullable Double> consensus,
+      List<@Nullable Double> learningRate,
+      List<@Nullable Double> gradientNorm,
+      List<@Nullable Double> memory,
+      List<@Nullable Double> processors,
+      List<@Nullable Double> gpuMemory,
+      List<@Nullable Double> gpuBusy,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, List<@Nullable Double>> figures) {}
+
+  /**
+   * Number of pushes with a staleness of {@code from} to {@code to}.
+   *
+   * @param rest whether it is a last, wider bin for the few that are far staler than the others
+   */
+  record Bin(long from, long to, long count, boolean rest) {}
+
+  /**
+   * The data of one run with its timeline, or only the curves of several runs.
+   *
+   * @param previous the baseline for a single run
+   */
+  static ReportData of(List<FolderContents> runs, PreviousRun previous) {
+    List<Curves> curves = runs.stream().map(ReportData::curves).toList();
+    if (runs.size() != 1) {
+      return new ReportData(curves, List.of(), List.of(), List.of(), List.of(), null);
+    }
+    FolderContents run = runs.getFirst();
+    Map<String, Integer> lanes = lanes(run);
+    return new ReportData(
+        curves,
+        List.copyOf(lanes.keySet()),
+        bars(run, lanes),
+        events(run, lanes),
+        staleness(run),
+        previous.progress().isEmpty() ? null : curves(previous.name(), previous.progress()));
+  }
+
+  /** JSON that is safe inside a script element. */
+  String toJson() {
+    // "</" would end the element, "<!--" would begin a comment.
+    return Json.line(this).replace("<", "\\u003c");
+  }
+
+  /** The workers' names in natural order: w2 before w10. */
+  static List<String> workers(FolderContents run) {
+    return Stream.concat(
+            run.pushes().map(Metric.PushRecord::worker),
+            run.events().map(Metric.WorkerEvent::worker))
+        .distinct()
+        .sorted(NaturalOrder.INSTANCE)
+        .toList();
+  }
+
+  private static Map<String, Integer> lanes(FolderContents run) {
+    Map<String, Integer> lanes = new LinkedHashMap<>();
+    for (String worker : workers(run)) {
+      if (lanes.size() < MAX_LANES) {
+        lanes.put(worker, lanes.size());
+      }
+    }
+    return lanes;
+  }
+
+  private static Curves curves(FolderContents run) {
+    return curves(run.name(), MetricsLog.valid(run.progress()::iterator));
+  }
+
+  private static Curves curves(String name, List<Metric.ProgressPoint> points) {
+    int size = Math.max(1, Math.ceilDiv(points.size(), MAX_POINTS));
+    List<List<Metric.ProgressPoint>> groups =
+        points.stream().gather(Gatherers.windowFixed(size)).toList();
+    Map<String, List<@Nullable Double>> figures = new TreeMap<>();
+    for (String figure : figureNames(points.stream())) {
+      figures.put(figure, column(groups, g -> mean(g, t -> t.figures().get(figure))));
+    }
+    return new Curves(
+        name,
+        groups.stream().map(g -> g.getLast().tokens()).toList(),
+        groups.stream().map(g -> Math.round(g.getLast().seconds() * 1e3) / 1e3).toList(),
+        column(groups, g -> mean(g.stream().mapToDouble(Metric.ProgressPoint::trainLoss))),
+        column(groups, ReportData::lastValidation),
+        column(groups, g -> mean(g.stream().mapToDouble(Metric.ProgressPoint::tokensPerSecond))),
+        column(groups, g -> consensus(g.getLast().exchanges())),
+        column(groups, g -> mean(g, Telemetry::learningRate)),
+        column(groups, g -> mean(g, Telemetry::gradientNorm)),
+        column(groups, g -> scaled(mean(g, Telemetry::memoryBytes), 1.0 / (1L << 30))),
+        column(groups, g -> mean(g, Telemetry::processors)),
+        column(groups, g -> scaled(mean(g, Telemetry::gpuMemoryBytes), 1.0 / (1L << 30))),
+        column(groups, g -> scaled(mean(g, Telemetry::gpuBusy), 100)),
+        figures);
+  }
+
+  /** The names of the figures that these points have; a resumed run may have had more than fit. */
+  static List<String> figureNames(Stream<Metric.ProgressPoint> points) {
+    return points
+        .map(Metric.ProgressPoint::telemetry)
+        .filter(Objects::nonNull)
+        .flatMap(t -> t.figures().keySet().stream())
+        .distinct()
+        .limit(Figures.MOST)
+        .sorted()
+        .toList();
+  }
+
+  private static List<@Nullable Double> column(
+      List<List<Metric.ProgressPoint>> groups,
+      Function<List<Metric.ProgressPoint>, @Nullable Double> value) {
+    List<@Nullable Double> column = new ArrayList<>();
+    groups.forEach(group -> column.add(value.apply(group)));
+    return column;
+  }
+
+  private static @Nullable Double lastValidation(List<Metric.ProgressPoint> points) {
+    for (Metric.ProgressPoint point : points.reversed()) {
+      if (point.validationLoss() != null) {
+        return number(point.validationLoss());
+      }
+    }
+    return null;
+  }
+
+  private static @Nullable Double consensus(@Nullable Exchanges e) {
+    return e == null || e.consensus() == null ? null : number(e.consensus());
+  }
+
+  private static List<List<@Nullable Object>> bars(FolderContents run, Map<String, Integer> lanes) {
+    List<Metric.PushRecord> shown =
+        run.pushes().filter(push -> lanes.containsKey(push.worker())).toList();
+    List<List<@Nullable Object>> bars = new ArrayList<>();
+    for (Metric.PushRecord push :
+        shown.subList(Math.max(0, shown.size() - MAX_BARS), shown.size())) {
+      List<@Nullable Object> bar = new ArrayList<>();
+      bar.add(lanes.get(push.worker()));
+      bar.add(number(push.seconds() - push.roundSeconds()));
+      bar.add(number(push.seconds()));
+      bar.add(push.staleness());
+      bar.add(code(push.outcome()));
+      bar.add(push.round());
+      bar.add(push.steps());
+      bar.add(number(push.loss()));
+      if (push.reason() != null) {
+        bar.add(push.reason());
+      }
+      bars.add(bar);
+    }
+    return bars;
+  }
+
+  private static int code(Metric.PushStatus outcome) {
+    return switch (outcome) {
+      case ACCEPTED -> 0;
+      case MERGED -> 1;
+      case REFUSED -> 2;
+    };
+  }
+
+  private static List<List<Object>> events(FolderContents run, Map<String, Integer> lanes) {
+    Stream<List<Object>> workers =
+        run.events()
+            .map(event ->
+                List.of(
+                    lanes.getOrDefault(event.worker(), -1),
+                    Math.round(event.seconds() * 1e3) / 1e3,
+                    event.kind().json(),
+                    event.reason()));
+    Stream<List<Object>> faults =
+        run.faults()
+            .filter(fault -> fault.phase().equals("began"))
+            .map(fault ->
+                List.of(
+                    fault.worker() == null ? -1 : lanes.getOrDefault(fault.worker(), -1),
+                    Math.round(fault.seconds() * 1e3) / 1e3,
+                    "fault",
+                    fault.reason()));
+    return Stream.concat(workers, faults).toList();
+  }
+
+  private static List<Bin> staleness(FolderContents run) {
+    long[] values =
+        run.pushes()
+            .filter(push -> push.outcome() != Metric.PushStatus.REFUSED)
+            .mapToLong(Metric.PushRecord::staleness)
+            .toArray();
+    if (values.length == 0) {
+      return List.of();
+    }
+    Arrays.sort(values);
+    long max = values[values.length - 1];
+    // A push that comes very late would press all others into one bin, so it gets the last one.
+    long usual = values[(int) (USUAL * (values.length - 1))];
+    long limit = Math.min(max, 2 * usual + 8);
+    long shown = Arrays.stream(values).filter(value -> value <= limit).max().orElse(0);
+    long width = shown / MAX_BINS + 1;
+    int regular = (int) (shown / width) + 1;
+    long[] counts = new long[regular + 1];
+    for (long value : values) {
+      counts[(int) Math.min(regular, Math.max(0, value) / width)]++;
+    }
+    List<Bin> bins = new ArrayList<>();
+    for (int i = 0; i < regular; i++) {
+      bins.add(new Bin(i * width, (i + 1) * width - 1, counts[i], false));
+    }
+    if (counts[regular] > 0) {
+      bins.add(new Bin(regular * width, max, counts[regular], true));
+    }
+    return bins;
+  }
+
+  private static @Nullable Double mean(
+      List<Metric.ProgressPoint> points, Function<Telemetry, @Nullable Number> value) {
+    return mean(
+        points.stream()
+            .map(Metric.ProgressPoint::telemetry)
+            .filter(Objects::nonNull)
+            .map(value)
+            .filter(Objects::nonNull)
+            .mapToDouble(Number::doubleValue));
+  }
+
+  private static @Nullable Double scaled(@Nullable Double value, double factor) {
+    return value == null ? null : number(value * factor);
+  }
+
+  private static @Nullable Double mean(DoubleStream values) {
+    return number(values.average().orElse(Double.NaN));
+  }
+
+  /** Rounds to six digits, which is enough for a chart. NaN and infinity become null. */
+  private static @Nullable Double number(double value) {
+    if (Double.isNaN(value) || Double.isInfinite(value)) {
+      return null;
+    }
+    return new BigDecimal(value).round(new MathContext(6)).doubleValue();
+  }
+}

@@ -1,0 +1,46 @@
+package org.estafette.training.record;
+
+import org.estafette.actor.record.FineTuneResult;
+import org.estafette.actor.record.Summary;
+
+/** The report's verdict on a fine-tune: the loss before and after, and the best checkpoint. */
+final class ReportFineTune {
+  private ReportFineTune() {}
+
+  static void write(Html page, FolderContents run) {
+    Summary summary = run.summary();
+    FineTuneResult result = summary == null ? null : summary.fineTune();
+    if (result == null || result.after() == null) {
+      return;
+    }
+    page.raw("<section class='card wide'><h2>Before and after</h2><p>The validation loss on ")
+        .text(result.measuredOn())
+        .raw(" went from ")
+        .text(NumberFormats.loss(result.before()))
+        .raw(" to ")
+        .text(NumberFormats.loss(result.after()))
+        .raw(result.complete() ? "." : " so far.");
+    FineTuneResult.Best best = result.best();
+    if (best != null) {
+      page.raw(" It was lowest, at ")
+          .text(NumberFormats.loss(best.loss()))
+          .raw(", after ")
+          .text(NumberFormats.count(best.tokens()))
+          .raw(" tokens. That model is in <code>")
+          .text(best.checkpoint())
+          .raw("</code>, and commands take it as <code>")
+          .text(run.name())
+          .raw("/best</code>.");
+    }
+    page.raw("</p>");
+    if (result.score() != null) {
+      page.raw("<p>The score was ")
+          .text(result.score().toString())
+          .raw(". The ranges are 95 % confidence intervals.</p>");
+    }
+    for (String warning : result.warnings()) {
+      page.raw("<p role=alert><strong>").text(warning).raw("</strong></p>");
+    }
+    page.raw("</section>");
+  }
+}

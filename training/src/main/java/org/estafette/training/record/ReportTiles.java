@@ -1,0 +1,226 @@
+package org.estafette.training.record;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.OptionalDouble;
+import org.estafette.actor.record.Exchanges;
+import org.estafette.actor.record.FineTuneResult;
+import org.estafette.actor.record.PrivacySpent;
+import org.estafette.actor.record.Pushes;
+import org.estafette.actor.record.Staleness;
+import org.estafette.actor.record.Summary;
+import org.jspecify.annotations.Nullable;
+
+/** The headline figures of a run, from its summary or, if it has not ended, from its last point. */
+final class ReportTiles {
+  private final FolderContents run;
+  private final @Nullable Summary summary;
+  private final Metric.@Nullable ProgressPoint last;
+
+  ReportTiles(FolderContents run) {
+    this.run = run;
+    this.summary = run.summary();
+    this.last = run.progress().reduce((a, b) -> b).orElse(null);
+  }
+
+  void write(Html page) {
+    page.raw("<section class=tiles>");
+    OptionalDouble best = bestValidation();
+    tile(
+        page,
+        "'tile main'",
+        "Validation loss",
+        NumberFormats.loss(validation()),
+        best.isPresent() ? "best " + NumberFormats.loss(best.getAsDouble()) : "not measured");
+    if (accuracy() != null) {
+      tile(page, "Validation accuracy", NumberFormats.percent(accuracy()), "classified correctly");
+    }
+    tile(page, "Training loss", NumberFormats.loss(training()), "mean of the last rounds");
+    tile(page, "Tokens", NumberFormats.count(tokens()), "in " + NumberFormats.duration(seconds()));
+    tile(page, "Tokens/s", NumberFormats.count(rate()), "all workers");
+    Exchanges exchanges = exchanges();
+    if (exchanges == null) {
+      server(page);
+    } else {
+      neighbours(page, exchanges);
+    }
+    if (summary != null) {
+      tile(page, "Restarts", NumberFormats.count(summary.workerRestarts()), "workers replaced");
+    }
+    PrivacySpent privacy = summary == null ? null : summary.privacy();
+    if (privacy != null) {
+      tile(
+          page,
+          "Privacy spent",
+          String.format(Locale.ROOT, "ε %.2f", privacy.epsilon()),
+          String.format(Locale.ROOT, "of %.2f, for δ %.1e", privacy.budget(), privacy.delta()));
+    } else if (FalsePrivacy.in(run.config())) {
+      tile(page, "Privacy", "none", FalsePrivacy.REASON);
+    }
+    page.raw("</section>");
+  }
+
+  private void server(Html page) {
+    Pushes pushes = pushes();
+    tile(
+        page,
+        "Pushes applied",
+        NumberFormats.count(pushes.accepted() + pushes.merged()),
+        NumberFormats.count(pushes.merged())
+            + " merged, "
+            + NumberFormats.count(pushes.refusals())
+            + " refused");
+    tile(
+        page,
+        "Staleness",
+        String.format(Locale.ROOT, "%.2f", staleness().mean()),
+        "mean; max " + staleness().max());
+    if (summary != null) {
+      tile(page, "Gain G", gain(), "K·w·lr/(1−β)");
+    }
+  }
+
+  private void neighbours(Html page, Exchanges e) {
+    tile(
+        page,
+        "Consensus distance",
+        e.consensus() == null ? "–" : String.format(Locale.ROOT, "%.3g", e.consensus()),
+        "√ mean ‖x̄ − xᵢ‖²");
+    tile(
+        page,
+        "Rounds",
+        NumberFormats.count(pushes().accepted()),
+        NumberFormats.count(e.fresh())
+            + " messages fresh, "
+            + NumberFormats.count(e.held())
+            + " held");
+    tile(
+        page,
+        "Not used",
+        NumberFormats.count(e.superseded() + pushes().refusals()),
+        NumberFormats.count(e.superseded())
+            + " superseded, "
+            + NumberFormats.count(pushes().refusals())
+            + " refused");
+    tile(page, "Repairs", NumberFormats.count(e.repairs()), "graph epoch " + e.generation());
+  }
+
+  /** Null for a run with a server. */
+  @Nullable Exchanges exchanges() {
+    return summary != null ? summary.exchanges() : last != null ? last.exchanges() : null;
+  }
+
+  static List<String> comparisonHeads() {
+    return List.of(
+        "run",
+        "strategy",
+        "#workers",
+        "#H",
+        "#validation loss",
+        "#accuracy",
+        "#training loss",
+        "#tokens",
+        "#time",
+        "#tokens/s",
+        "#applied",
+        "#refused",
+        "#staleness",
+        "#G");
+  }
+
+  List<String> comparisonRow(int series) {
+    Pushes pushes = pushes();
+    return List.of(
+        "<span class=dot data-series=" + series + "></span>" + Html.escape(run.name()),
+        summary == null ? "–" : Html.escape(summary.strategy()),
+        summary != null
+            ? NumberFormats.count(summary.workers())
+            : last != null ? NumberFormats.count(last.workers()) : "–",
+        summary == null ? "–" : NumberFormats.count(summary.localSteps()),
+        NumberFormats.loss(validation()),
+        NumberFormats.percent(accuracy()),
+        NumberFormats.loss(training()),
+        NumberFormats.count(tokens()),
+        NumberFormats.duration(seconds()),
+        NumberFormats.count(rate()),
+        NumberFormats.count(pushes.accepted() + pushes.merged()),
+        NumberFormats.count(pushes.refusals()),
+        String.format(Locale.ROOT, "%.2f / %d", staleness().mean(), staleness().max()),
+        gain());
+  }
+
+  Pushes pushes() {
+    return summary != null ? summary.pushes() : last != null ? last.pushes() : Pushes.NONE;
+  }
+
+  private Staleness staleness() {
+    return summary != null ? summary.staleness() : last != null ? last.staleness() : Staleness.NONE;
+  }
+
+  @Nullable Double validation() {
+    if (summary != null && summary.validationLoss() != null) {
+      return summary.validationLoss();
+    }
+    return run.progress()
+        .map(Metric.ProgressPoint::validationLoss)
+        .filter(v -> v != null)
+        .reduce((a, b) -> b)
+        .orElse(null);
+  }
+
+  @Nullable Double accuracy() {
+    if (summary != null && summary.validationAccuracy() != null) {
+      return summary.validationAccuracy();
+    }
+    return run.progress()
+        .map(Metric.ProgressPoint::validationAccuracy)
+        .filter(v -> v != null)
+        .reduce((a, b) -> b)
+        .orElse(null);
+  }
+
+  private OptionalDouble bestValidation() {
+    // The curve of a fine-tune may cover less data than its final loss.
+    FineTuneResult fineTune = summary == null ? null : summary.fineTune();
+    if (fineTune != null && fineTune.best() != null) {
+      return OptionalDouble.of(fineTune.best().loss());
+    }
+    return run.progress()
+        .map(Metric.ProgressPoint::validationLoss)
+        .filter(v -> v != null && !v.isNaN())
+        .mapToDouble(v -> v)
+        .min();
+  }
+
+  double training() {
+    return summary != null ? summary.finalLoss() : last != null ? last.trainLoss() : Double.NaN;
+  }
+
+  double tokens() {
+    return summary != null ? summary.tokens() : last != null ? last.tokens() : 0;
+  }
+
+  double seconds() {
+    return summary != null ? summary.seconds() : last != null ? last.seconds() : 0;
+  }
+
+  double rate() {
+    return summary != null
+        ? summary.tokensPerSecond()
+        : last != null && last.seconds() > 0 ? last.tokens() / last.seconds() : Double.NaN;
+  }
+
+  private String gain() {
+    return summary == null ? "–" : String.format(Locale.ROOT, "%.3g", summary.gain());
+  }
+
+  private static void tile(Html page, String label, String value, String hint) {
+    tile(page, "tile", label, value, hint);
+  }
+
+  private static void tile(Html page, String cssClass, String label, String value, String hint) {
+    page.raw("<div class=" + cssClass + ">");
+    page.raw("<div class=label>").text(label).raw("</div><div class=value>").text(value);
+    page.raw("</div><div class=hint>").text(hint).raw("</div></div>");
+  }
+}

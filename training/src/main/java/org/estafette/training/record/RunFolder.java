@@ -1,0 +1,166 @@
+package org.estafette.training.record;
+
+import java.io.IOException;
+import java.nio.file.AtomicMoveNotSupportedException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.LocalDateTime;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
+import java.util.stream.Stream;
+import org.estafette.actor.record.Summary;
+import org.estafette.platform.Platform;
+
+/**
+ * The folder of a run: {@code config.conf}, {@code metrics.jsonl}, {@code summary.json}, {@code
+ * report.html}, {@code checkpoints/}, {@code logs/}.
+ *
+ * @param path of the folder
+ */
+public record RunFolder(Path path) {
+  /** The name of the folder that holds a fine-tune's best checkpoint. */
+  public static final String BEST = "best";
+
+  private static final DateTimeFormatter STAMP =
+      DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss", Locale.ROOT);
+
+  /**
+   * Creates {@code runs/NAME-TIMESTAMP}; if it exists, {@code NAME-TIMESTAMP-2} and so on.
+   *
+   * @param runs created if it does not exist
+   * @param name characters other than letters, digits, dots, dashes and underscores are replaced by
+   *     dashes
+   * @param began when the run began
+   * @throws IOException if the folder cannot be created
+   */
+  public static RunFolder create(Path runs, String name, LocalDateTime began) throws IOException {
+    String base = name.replaceAll("[^\\p{L}\\p{N}._-]+", "-") + "-" + STAMP.format(began);
+    Files.createDirectories(runs);
+    for (int i = 1; ; i++) {
+      try {
+        Path path = Files.createDirectory(runs.resolve(i == 1 ? base : base + "-" + i));
+        return new RunFolder(path).withSubfolders();
+      } catch (FileAlreadyExistsException e) {
+        if (i == 1000) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  /**
+   * Creates a run folder at exactly this path.
+   *
+   * @throws IOException if it cannot be created, or something else exists there
+   */
+  public static RunFolder createAt(Path path) throws IOException {
+    if (Files.exists(path)) {
+      if (!Files.isDirectory(path)) {
+        throw new IOException(
+            "cannot create a run folder at " + path + ": a file with that name exists");
+      }
+      try (Stream<Path> content = Files.list(path)) {
+        if (content.findAny().isPresent()) {
+          throw new IOException(
+              "cannot create a run folder at "
+                  + path
+                  + ": it is not empty (to continue the run in it, resume it)");
+        }
+      }
+    }
+    Files.createDirectories(path);
+    return new RunFolder(path).withSubfolders();
+  }
+
+  /**
+   * Opens an existing run folder.
+   *
+   * @throws IOException if there is none
+   */
+  public static RunFolder open(Path path) throws IOException {
+    RunFolder folder = new RunFolder(path);
+    if (!Files.isRegularFile(folder.config()) && !Files.isRegularFile(folder.metrics())) {
+      throw new IOException(
+          path + " is not a run folder (expected config.conf or metrics.jsonl in it)");
+    }
+    return folder.withSubfolders();
+  }
+
+  /** The folder's name. */
+  public String name() {
+    Path name = path.toAbsolutePath().normalize().getFileName();
+    return name == null ? path.toString() : name.toString();
+  }
+
+  /** The effective configuration. */
+  public Path config() {
+    return path.resolve("config.conf");
+  }
+
+  /** The metrics, see {@link MetricsLog}. */
+  public Path metrics() {
+    return path.resolve("metrics.jsonl");
+  }
+
+  /** The {@link Summary}, which exists once the run has ended. */
+  public Path summary() {
+    return path.resolve("summary.json");
+  }
+
+  /** The report, see {@link Report}. */
+  public Path report() {
+    return path.resolve("report.html");
+  }
+
+  /** Folder of the checkpoints. */
+  public Path checkpoints() {
+    return path.resolve("checkpoints");
+  }
+
+  /** Folder of a fine-tune's best checkpoint. */
+  public Path best() {
+    return path.resolve(BEST);
+  }
+
+  /** Folder of the logs. */
+  public Path logs() {
+    return path.resolve("logs");
+  }
+
+  /**
+   * Saves the effective configuration.
+   *
+   * @throws IOException if that fails; the previous file is unchanged then
+   */
+  public void writeConfig(String hocon) throws IOException {
+    replace(config(), hocon);
+  }
+
+  /**
+   * Saves the summary.
+   *
+   * @throws IOException if that fails; the previous file is unchanged then
+   */
+  public void writeSummary(Summary summary) throws IOException {
+    replace(summary(), summary.toJson() + "\n");
+  }
+
+  /** Writes a temporary file and renames it, so that nobody reads an incomplete one. */
+  public static void replace(Path file, String content) throws IOException {
+    Path temporary = file.resolveSibling(file.getFileName() + ".part");
+    Files.writeString(temporary, content);
+    try {
+      Platform.current().files().replace(temporary, file);
+    } catch (AtomicMoveNotSupportedException e) {
+      Files.move(temporary, file, StandardCopyOption.REPLACE_EXISTING);
+    }
+  }
+
+  private RunFolder withSubfolders() throws IOException {
+    Files.createDirectories(checkpoints());
+    Files.createDirectories(logs());
+    return this;
+  }
+}

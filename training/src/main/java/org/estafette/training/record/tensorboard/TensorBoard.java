@@ -1,0 +1,156 @@
+package org.estafette.training.record.tensorboard;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.DoubleSupplier;
+import java.util.stream.Collectors;
+import org.estafette.training.record.Metric;
+import org.estafette.training.record.RunFolder;
+import org.estafette.training.record.Telemetry;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes a run's progress to {@code tensorboard/events.out.tfevents.…} in its folder. The step is
+ * the number of tokens. A resumed run adds another file, which TensorBoard shows as a continuation.
+ * Called by one thread.
+ *
+ * <p>This output is optional: if writing fails, that is reported once and the run continues.
+ */
+public final class TensorBoard implements AutoCloseable {
+  private static final double GIB = 1L << 30;
+
+  private final @Nullable FileChannel file;
+  private final DoubleSupplier clock;
+  private final Consumer<String> onFailure;
+  private double beganAt = Double.NaN;
+  private boolean failed;
+
+  private TensorBoard(
+      @Nullable FileChannel file, DoubleSupplier clock, Consumer<String> onFailure) {
+    this.file = file;
+    this.clock = clock;
+    this.onFailure = onFailure;
+  }
+
+  /**
+   * Creates a file, or an object that does nothing.
+   *
+   * @param enabled whether to write at all
+   * @param clock seconds since 1970
+   * @param onFailure called once if writing fails
+   * @throws IOException if the file cannot be created
+   */
+  public static TensorBoard open(
+      boolean enabled, RunFolder folder, DoubleSupplier clock, Consumer<String> onFailure)
+      throws IOException {
+    if (!enabled) {
+      return new TensorBoard(null, clock, onFailure);
+    }
+    Path directory = Files.createDirectories(folder.path().resolve("tensorboard"));
+    double now = clock.getAsDouble();
+    // TensorBoard orders the files by name.
+    String name = String.format(Locale.ROOT, "events.out.tfevents.%010d.estafette", (long) now);
+    Path path = directory.resolve(name);
+    for (int i = 2; Files.exists(path); i++) {
+      path = directory.resolve(name + "." + i);
+    }
+    FileChannel file =
+        FileChannel.open(path, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+    TensorBoard board = new TensorBoard(file, clock, onFailure);
+    board.write(EventMessage.version(now));
+    return board;
+  }
+
+  /** Passes metrics to another consumer first, then writes those that TensorBoard shows. */
+  public Consumer<Metric> after(Consumer<Metric> other) {
+    return file == null ? other : other.andThen(this::append);
+  }
+
+  private void append(Metric metric) {
+    if (failed || !(metric instanceof Metric.ProgressPoint point)) {
+      return;
+    }
+    if (Double.isNaN(beganAt)) {
+      // A resumed run continues its checkpoint's clock, and a simulated run's clock is virtual.
+      beganAt = clock.getAsDouble() - point.seconds();
+    }
+    write(EventMessage.scalars(beganAt + point.seconds(), point.tokens(), scalars(point)));
+    if (point.sample() != null) {
+      write(
+          EventMessage.text(
+              beganAt + point.seconds(), point.tokens(), "sample", verbatim(point.sample())));
+    }
+  }
+
+  /** TensorBoard renders text as Markdown; indenting keeps it verbatim. */
+  private static String verbatim(String text) {
+    return text.lines().map(line -> "    " + line).collect(Collectors.joining("\n"));
+  }
+
+  private static Map<String, Double> scalars(Metric.ProgressPoint p) {
+    Map<String, Double> values = new LinkedHashMap<>();
+    put(values, "loss/train", p.trainLoss());
+    put(values, "loss/validation", p.validationLoss());
+    put(values, "loss/validation_core", p.coreLoss());
+    put(values, "accuracy/validation", p.validationAccuracy());
+    Telemetry t = p.telemetry();
+    if (t != null) {
+      put(values, "train/learning_rate", t.learningRate());
+      put(values, "train/gradient_norm", t.gradientNorm());
+      put(values, "run/memory_gib", t.memoryBytes() == null ? null : t.memoryBytes() / GIB);
+      put(values, "run/processors", t.processors());
+      put(
+          values,
+          "run/gpu_memory_gib",
+          t.gpuMemoryBytes() == null ? null : t.gpuMemoryBytes() / GIB);
+      put(values, "run/gpu_busy", t.gpuBusy());
+      t.figures().forEach((name, value) -> put(values, "figures/" + name, value));
+    }
+    put(values, "run/tokens_per_second", p.tokensPerSecond());
+    put(values, "run/version", (double) p.version());
+    put(values, "run/workers", (double) p.workers());
+    if (p.exchanges() == null) {
+      put(values, "staleness/mean", p.staleness().mean());
+      put(values, "staleness/max", (double) p.staleness().max());
+    } else {
+      put(values, "consensus/distance", p.exchanges().consensus());
+    }
+    return values;
+  }
+
+  private static void put(Map<String, Double> values, String tag, @Nullable Double value) {
+    if (value != null && !value.isNaN()) {
+      values.put(tag, value);
+    }
+  }
+
+  private void write(byte[] event) {
+    if (file == null) {
+      return;
+    }
+    try {
+      ByteBuffer frame = TfRecord.frame(event);
+      while (frame.hasRemaining()) {
+        file.write(frame);
+      }
+    } catch (IOException e) {
+      failed = true;
+      onFailure.accept("stopped writing TensorBoard's file: " + e);
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    if (file != null) {
+      file.close();
+    }
+  }
+}

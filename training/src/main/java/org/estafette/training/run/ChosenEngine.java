@@ -1,0 +1,148 @@
+package org.estafette.training.run;
+
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.estafette.format.model.ModelArchitecture;
+import org.estafette.notice.Notice;
+import org.estafette.training.config.Processors;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.Settings;
+import org.estafette.training.engine.torch.TorchDevices;
+import org.estafette.training.engine.torch.TorchSearch;
+import org.estafette.training.machine.EngineChoice;
+import org.estafette.training.machine.WorkerDevices;
+import org.estafette.training.memory.MemoryPlan;
+import org.estafette.training.model.BaseSettings;
+import org.estafette.training.plan.EngineKind;
+import org.estafette.training.plan.RunPlan;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a machine computes with: the built-in engine on its devices, or PyTorch on others.
+ *
+ * @param devices of the built-in engine; only the CPU if that does not take the steps
+ * @param torch null unless PyTorch computes
+ * @param missing why nothing here can compute the model; empty if something can
+ * @param optional whether PyTorch was looked for, although the built-in engine would do
+ */
+record ChosenEngine(
+    WorkerDevices devices, @Nullable TorchDevices torch, String missing, boolean optional)
+    implements AutoCloseable {
+  /** Chooses in two parts, so that PyTorch's imports run while the data is read. */
+  static final class Search implements AutoCloseable {
+    private final RunConfig config;
+    private final Consumer<Notice> notices;
+    private final EngineChoice choice;
+    private final @Nullable TorchSearch torch;
+    private @Nullable WorkerDevices devices;
+
+    /**
+     * @throws ConfigException if a device that the user has named is missing
+     */
+    Search(RunPlan plan, Consumer<Notice> notices) {
+      this.config = plan.config();
+      this.notices = notices;
+      this.choice =
+          plan.engine() == EngineKind.SCRIPT ? EngineChoice.JAVA : EngineChoice.of(config);
+      if (choice.want() != EngineChoice.Want.NOT) {
+        this.torch = new TorchSearch(choice, config.device(), notices);
+        return;
+      }
+      this.torch = null;
+      if (!choice.reason().isEmpty()) {
+        notices.accept(Notice.note("the built-in engine computes, because " + choice.reason()));
+      }
+      // Programs may use GPUs that we cannot open.
+      boolean programs = EngineKind.of(config) == EngineKind.SCRIPT;
+      this.devices = WorkerDevices.open(programs ? Processors.CPU : config.device(), notices);
+    }
+
+    /** Whether only PyTorch will do. */
+    boolean requiresTorch() {
+      return choice.want() == EngineChoice.Want.REQUIRED;
+    }
+
+    /**
+     * @param several whether there is use for more than one device
+     * @throws ConfigException if PyTorch is installed and needed, and has no working device
+     */
+    ChosenEngine finish(boolean several) {
+      if (torch == null) {
+        ChosenEngine builtIn = new ChosenEngine(Objects.requireNonNull(devices), null, "", false);
+        devices = null;
+        return builtIn;
+      }
+      // Whether this machine can do without is known only when its workers are.
+      String missing = requiresTorch() ? torch.whyMissing().orElse("") : "";
+      TorchDevices found = missing.isEmpty() ? torch.devices(family(), several).orElse(null) : null;
+      WorkerDevices own =
+          found == null && missing.isEmpty()
+              ? torch.builtIn(config.device())
+              : WorkerDevices.open(Processors.CPU, notices);
+      return new ChosenEngine(own, found, missing, !requiresTorch());
+    }
+
+    private String family() {
+      String text = BaseSettings.architecture(config);
+      return text.isEmpty() ? "" : TorchSearch.familyOf(ModelArchitecture.parse(text));
+    }
+
+    @Override
+    public void close() {
+      if (torch != null) {
+        torch.close();
+      }
+      if (devices != null) {
+        devices.close();
+      }
+    }
+  }
+
+  /** Whether the plan's engine is PyTorch. */
+  boolean isTorch() {
+    return torch != null || !missing.isEmpty();
+  }
+
+  /** The number of devices among which workers are divided. */
+  int count() {
+    return torch == null ? devices.count() : torch.count();
+  }
+
+  /** Its first device, for a sentence that says where a run computes instead. */
+  String describe() {
+    String name = torch == null ? devices.of(0).name() : torch.names();
+    if (name.equals("cpu")) {
+      return "the CPU, which is much slower";
+    }
+    return torch == null ? name + " with the built-in engine" : name;
+  }
+
+  /** With the outcome of the search, so that child processes do not repeat it. */
+  RunConfig settle(RunConfig config) {
+    if (torch != null) {
+      return config.with(
+          Settings.NONE.withTemporary("device", torch.names(), "PyTorch has proved itself there"));
+    }
+    return optional
+        ? config.with(
+            Settings.NONE.withTemporary("engine", "java", "PyTorch has no better device here"))
+        : config;
+  }
+
+  /** The machine as it is now, with the GPUs of this engine. */
+  MemoryPlan.Machine machine() {
+    MemoryPlan.Machine here = MemoryPlan.Machine.here(devices);
+    return torch == null || torch.gpus() == 0
+        ? here
+        : new MemoryPlan.Machine(
+            here.processors(), here.held(), here.available(), torch.gpus(), torch.freeBytes());
+  }
+
+  @Override
+  public void close() {
+    if (torch != null) {
+      torch.close();
+    }
+    devices.close();
+  }
+}

@@ -1,0 +1,239 @@
+package org.estafette.training.run;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.algorithm.data.ReadProgress;
+import org.estafette.algorithm.server.InitialParameters;
+import org.estafette.format.data.UnreadableDataException;
+import org.estafette.memory.Float32Vector;
+import org.estafette.memory.Pages;
+import org.estafette.notice.Notice;
+import org.estafette.training.checkpoint.VectorDigests;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.Settings;
+import org.estafette.training.engine.CoordinatorEngine;
+import org.estafette.training.engine.Engine;
+import org.estafette.training.engine.JavaEngine;
+import org.estafette.training.engine.ScriptEngine;
+import org.estafette.training.engine.torch.TorchDevices;
+import org.estafette.training.engine.torch.TorchEngine;
+import org.estafette.training.exchange.CentralExchange;
+import org.estafette.training.exchange.DecentralizedExchange;
+import org.estafette.training.exchange.Exchange;
+import org.estafette.training.feature.core.CoreEngine;
+import org.estafette.training.feature.paths.PathEngine;
+import org.estafette.training.feature.paths.PathExchange;
+import org.estafette.training.feature.privacy.ConfiguredPrivacy;
+import org.estafette.training.feature.regions.HierarchicalExchange;
+import org.estafette.training.feature.stages.ConfiguredStages;
+import org.estafette.training.feed.DataUse;
+import org.estafette.training.feed.Feed;
+import org.estafette.training.machine.ConfiguredThreads;
+import org.estafette.training.machine.ProcessUsage;
+import org.estafette.training.machine.WorkerDevices;
+import org.estafette.training.memory.LeastMemory;
+import org.estafette.training.memory.MachinePlan;
+import org.estafette.training.memory.WorkerNeed;
+import org.estafette.training.method.ConfiguredCodecs;
+import org.estafette.training.model.ConfiguredModel;
+import org.estafette.training.model.RunSize;
+import org.estafette.training.plan.EngineKind;
+import org.estafette.training.plan.FeedKind;
+import org.estafette.training.plan.Planner;
+import org.estafette.training.plan.RunPlan;
+import org.estafette.training.plan.SharedModelKind;
+import org.jspecify.annotations.Nullable;
+
+/** Builds what a plan has chosen. It is the only place that knows all engines and exchanges. */
+public final class RunBuilder {
+  private RunBuilder() {}
+
+  /**
+   * Plans and builds a run as it is configured, without fitting it into this machine.
+   *
+   * @throws UnreadableDataException if the data cannot be read
+   * @throws ConfigException if the configuration cannot be used on this node
+   */
+  public static RunParts open(RunConfig config, ReadProgress progress, Consumer<Notice> notices)
+      throws UnreadableDataException {
+    return open(config, DataUse.of(config), progress, notices);
+  }
+
+  /** The same with the data for another use. */
+  public static RunParts open(
+      RunConfig config, DataUse use, ReadProgress progress, Consumer<Notice> notices)
+      throws UnreadableDataException {
+    try (RunInputs inputs = RunInputs.open(config, use, progress, notices)) {
+      return build(inputs);
+    }
+  }
+
+  /** The parts as they are configured. Until their threads are divided, one thread computes. */
+  public static RunParts build(RunInputs inputs) {
+    RunPlan plan = inputs.plan();
+    return build(inputs, plan, RunSize.of(plan.config().model(), 1), null, inputs.notices());
+  }
+
+  /**
+   * The parts as they fit into this machine, whose processors they divide.
+   *
+   * @param more settings for the run to record, which change nothing that was planned
+   */
+  public static RunParts build(RunInputs inputs, MachinePlan machine, Settings more) {
+    RunPlan plan = inputs.plan();
+    Settings settings = more.over(machine.settings(plan.config()));
+    if (!settings.isEmpty()) {
+      plan = Planner.plan(plan.config().with(settings), plan.facts());
+    }
+    if (machine.inherited()) {
+      plan = Planner.plan(inputs.engine().settle(plan.config()), plan.facts());
+    }
+    RunParts parts = build(inputs, plan, machine.size(), machine, inputs.notices());
+    if (machine.stages().isPresent()) {
+      parts.threads().divideAmongStages(machine.stages().get().hosts());
+      parts.stages().orElseThrow().caution().ifPresent(inputs.notices());
+    } else {
+      parts.threads().divide(machine.workers());
+    }
+    return parts;
+  }
+
+  /** The parts at a size, only to count their memory. */
+  static RunParts probe(RunInputs inputs, RunPlan plan, RunSize size) {
+    return build(inputs, plan, size, null, _ -> {});
+  }
+
+  private static RunParts build(
+      RunInputs inputs,
+      RunPlan plan,
+      RunSize size,
+      @Nullable MachinePlan machine,
+      Consumer<Notice> notices) {
+    Deque<Runnable> opened = new ArrayDeque<>();
+    RefCount users = new RefCount(() -> opened.forEach(Runnable::run));
+    inputs.retain();
+    opened.push(inputs::close);
+    try {
+      RunConfig config = plan.config();
+      Feed feed = inputs.feed();
+      WorkerDevices devices = inputs.devices();
+      ConfiguredModel model = model(inputs, config, size, notices, opened);
+      boolean streams =
+          plan.engine() == EngineKind.CHAIN || (machine != null && machine.streamsBase());
+      Engine engine =
+          engine(new Engine.Setup(plan, feed, model, size, streams, devices, notices), inputs);
+      opened.push(engine::close);
+      ConfiguredPrivacy privacy = new ConfiguredPrivacy(plan, model.layout(), feed.budget()::steps);
+      ConfiguredCodecs codecs =
+          new ConfiguredCodecs(config, model.layout(), devices.of(0), newAdapters(model, size));
+      Exchange exchange = exchange(new Exchange.Setup(plan, feed, model.spec(), codecs, privacy));
+      Supplier<WorkerNeed> least =
+          new Lazy<>(() -> MachinePlanner.leastOfWorker(inputs, plan, model, exchange));
+      return new RunParts(
+          config,
+          plan,
+          feed,
+          model,
+          engine,
+          exchange,
+          privacy.budget(),
+          new Lazy<>(() ->
+              plan.allowsChains()
+                  ? Optional.of(new ConfiguredStages(plan, feed, model, devices, least))
+                  : Optional.empty()),
+          Optional.ofNullable(machine),
+          new ConfiguredThreads(config.device()),
+          new ProcessUsage(engine.site() == Engine.Site.PROCESS, devices::uses),
+          () -> LeastMemory.of(least.get(), devices.gpus(1).isEmpty()),
+          users);
+    } catch (RuntimeException e) {
+      users.release();
+      throw e instanceof IllegalArgumentException
+          ? new ConfigException(String.valueOf(e.getMessage()))
+          : e;
+    }
+  }
+
+  /** The one that was described for the plan, unless the size or the recorded settings differ. */
+  private static ConfiguredModel model(
+      RunInputs inputs,
+      RunConfig config,
+      RunSize size,
+      Consumer<Notice> notices,
+      Deque<Runnable> opened) {
+    boolean sameDigest = config.model().digest().equals(inputs.plan().config().model().digest());
+    if (sameDigest && inputs.model().has(size)) {
+      return inputs.model();
+    }
+    ConfiguredModel other =
+        new ConfiguredModel(
+            config,
+            size.applyTo(config.model()),
+            inputs.feed().dataset(),
+            inputs.devices().of(0),
+            notices);
+    opened.push(other::close);
+    return other;
+  }
+
+  /**
+   * Null unless the run trains adapters that follow from the seed. For a whole model, the memory
+   * plan has no room to compute the initial parameters beside the current ones.
+   */
+  private static @Nullable InitialParameters newAdapters(ConfiguredModel model, RunSize size) {
+    if (!size.adapters() || !model.seeded()) {
+      return null;
+    }
+    return new InitialParameters(
+        model::initialParameters,
+        new Lazy<>(() -> {
+          Float32Vector values = model.initialParameters();
+          String digest = VectorDigests.of(values);
+          Pages.release(values);
+          return digest;
+        }));
+  }
+
+  static Engine engine(Engine.Setup setup, RunInputs inputs) {
+    RunPlan plan = setup.plan();
+    return switch (plan.engine()) {
+      case JAVA ->
+          plan.sharedModel() == SharedModelKind.MODULES
+              ? new PathEngine(setup)
+              : new JavaEngine(setup);
+      // It validates, and the stages make the trainers.
+      case CHAIN -> new JavaEngine(setup);
+      case CORE, CORE_ONLY -> new CoreEngine(setup);
+      case SCRIPT ->
+          new ScriptEngine(
+              setup,
+              inputs.processes(),
+              plan.feed() == FeedKind.PROGRAMS_OWN
+                      || setup.model().spec().whyNotBuiltIn().isPresent()
+                  ? null
+                  : new JavaEngine(setup));
+      case TORCH -> {
+        TorchDevices torch = inputs.engine().torch();
+        yield torch == null
+            ? new CoordinatorEngine(inputs.engine().missing())
+            : new TorchEngine(setup, torch, inputs.mayRoundBase());
+      }
+    };
+  }
+
+  private static Exchange exchange(Exchange.Setup setup) {
+    return switch (setup.plan().exchange()) {
+      case ASYNC, SYNC ->
+          setup.plan().sharedModel() == SharedModelKind.MODULES
+              ? new PathExchange(setup)
+              : new CentralExchange(setup);
+      case REGIONS -> new HierarchicalExchange(setup);
+      case PEERS -> new DecentralizedExchange(setup);
+      case OWN -> new CustomExchange(setup);
+    };
+  }
+}

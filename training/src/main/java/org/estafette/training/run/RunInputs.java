@@ -1,0 +1,226 @@
+package org.estafette.training.run;
+
+import java.util.function.Consumer;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.algorithm.data.Dataset;
+import org.estafette.algorithm.data.ReadProgress;
+import org.estafette.algorithm.data.Routing;
+import org.estafette.cache.UserCache;
+import org.estafette.format.data.UnreadableDataException;
+import org.estafette.notice.Notice;
+import org.estafette.notice.Notices;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.Settings;
+import org.estafette.training.feature.paths.RoutedData;
+import org.estafette.training.feature.regions.RegionPlacement;
+import org.estafette.training.feed.DataUse;
+import org.estafette.training.feed.Datasets;
+import org.estafette.training.feed.Feed;
+import org.estafette.training.feed.SettledData;
+import org.estafette.training.machine.WorkerDevices;
+import org.estafette.training.method.ConfiguredGraph;
+import org.estafette.training.method.ConfiguredMethods;
+import org.estafette.training.method.ConfiguredPeers;
+import org.estafette.training.model.AdapterSettings;
+import org.estafette.training.model.ConfiguredModel;
+import org.estafette.training.model.VocabularyCheck;
+import org.estafette.training.plan.Circumstance;
+import org.estafette.training.plan.ConfigAdvice;
+import org.estafette.training.plan.ExchangeKind;
+import org.estafette.training.plan.Facts;
+import org.estafette.training.plan.Planner;
+import org.estafette.training.plan.RunPlan;
+import org.estafette.training.plan.UnusedKeys;
+import org.estafette.training.process.Processes;
+import org.estafette.training.score.Scoring;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a node opens to plan a run: the data, the devices and the description of the model. The
+ * planner is asked before each, so that a refusal comes as early as it can.
+ */
+public final class RunInputs implements AutoCloseable {
+  private final RunPlan plan;
+  private final Feed feed;
+  private final ConfiguredModel model;
+  private final ChosenEngine engine;
+  private final @Nullable Processes processes;
+  private final Consumer<Notice> notices;
+  private final RefCount users = new RefCount(this::free);
+  private volatile Runnable afterClose = () -> {};
+
+  private RunInputs(
+      SettledData data,
+      Facts facts,
+      ChosenEngine engine,
+      @Nullable Processes processes,
+      Consumer<Notice> notices) {
+    RunConfig config = data.config();
+    this.model =
+        new ConfiguredModel(
+            config, config.model(), data.dataset(), engine.devices().of(0), notices);
+    this.plan = Planner.plan(config, facts.with(model.spec().facts()));
+    this.feed = new Feed(plan, data.dataset(), data.run());
+    this.engine = engine;
+    this.processes = processes;
+    this.notices = notices;
+  }
+
+  /** As the other {@code open}, for workers that train in this JVM. */
+  public static RunInputs open(
+      RunConfig config, DataUse use, ReadProgress progress, Consumer<Notice> notices)
+      throws UnreadableDataException {
+    return open(config, use, progress, notices, null);
+  }
+
+  /**
+   * Opens them, and plans the run.
+   *
+   * @param notices receives warnings and hints for the user, one sentence each
+   * @param processes that train for the workers of this node, and are closed with the result; null
+   *     if they train in this JVM
+   * @throws UnreadableDataException if the data cannot be read
+   * @throws ConfigException if the run cannot be planned for this node
+   */
+  public static RunInputs open(
+      RunConfig config,
+      DataUse use,
+      ReadProgress progress,
+      Consumer<Notice> notices,
+      @Nullable Processes processes)
+      throws UnreadableDataException {
+    Consumer<Notice> once = Notices.once(notices); // Data and model may be opened twice.
+    Facts facts =
+        Facts.NONE
+            .with(Circumstance.PROGRAM, processes != null)
+            .with(Circumstance.MEASURING, use instanceof DataUse.Measured);
+    boolean settled = use instanceof DataUse.Recorded || use instanceof DataUse.Own;
+    RunPlan first = Planner.plan(config, facts.with(Circumstance.OPEN_LENGTH, !settled));
+    checkMethods(first, once);
+    config.notes().forEach(hint -> once.accept(Notice.note(hint)));
+    UnusedKeys.report(config, once);
+    ConfigAdvice.advise(config, once);
+    UserCache.limit(config.network().files().cacheSize());
+    try (ChosenEngine.Search search = new ChosenEngine.Search(first, once)) {
+      facts = facts.with(Circumstance.TORCH, search.requiresTorch());
+      Planner.plan(config, facts.with(Circumstance.OPEN_LENGTH, !settled));
+      SettledData read = use.read(config, new Datasets(facts, progress, once));
+      Dataset dataset = read.dataset();
+      VocabularyCheck.check(read.config(), dataset, once);
+      facts = facts.with(new Facts.Data(Feed.isPreferences(dataset), Routing.supports(dataset)));
+      Planner.plan(read.config(), facts);
+      SettledData data = RoutedData.routed(use instanceof DataUse.New ? begun(read, once) : read);
+      UnusedKeys.report(config, data.dataset(), once);
+      checkScore(data, use, once);
+      ChosenEngine engine = search.finish(!(use instanceof DataUse.Measured));
+      try {
+        RunInputs inputs =
+            new RunInputs(
+                data, facts.with(Circumstance.TORCH, engine.isTorch()), engine, processes, once);
+        if (use instanceof DataUse.New) {
+          RegionPlacement.cost(data.config(), inputs.feed.budget().steps()).ifPresent(once);
+        }
+        return inputs;
+      } catch (RuntimeException e) {
+        engine.close();
+        throw e;
+      }
+    } catch (IllegalArgumentException e) {
+      throw new ConfigException(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** A new run chooses its own router and rows, even if its file is a copy of another run's. */
+  private static SettledData begun(SettledData read, Consumer<Notice> notices) {
+    Settings settings = AdapterSettings.of(read.config(), read.dataset(), notices);
+    return RoutedData.withoutRouter(new SettledData(read.config().with(settings), read.dataset()));
+  }
+
+  /**
+   * A score that cannot work is refused before the first step, and not found out after the last.
+   */
+  private static void checkScore(SettledData data, DataUse use, Consumer<Notice> notices) {
+    RunConfig config = data.config();
+    boolean typed = config.typed("evaluation.score") || config.typed("evaluation.reward");
+    if (!config.output().evaluation().judge().isEmpty()
+        && (use instanceof DataUse.New || (typed && !(use instanceof DataUse.Measured)))) {
+      Scoring.ofRun(config, data.dataset(), notices).rehearse(notices);
+    }
+  }
+
+  /** Makes each method once, so that wrong options are reported before the data is read. */
+  private static void checkMethods(RunPlan plan, Consumer<Notice> notices) {
+    RunConfig config = plan.config();
+    if (plan.exchange() == ExchangeKind.PEERS) {
+      ConfiguredPeers.check(config);
+      ConfiguredGraph.check(config, notices);
+    } else {
+      ConfiguredMethods.check(config);
+    }
+    if (plan.exchange() == ExchangeKind.OWN) {
+      CustomExchange.strategy(config);
+    }
+    ConfiguredMethods.checkRounds(config);
+  }
+
+  /** The run's plan. Its configuration has the settings that follow from the data. */
+  public RunPlan plan() {
+    return plan;
+  }
+
+  /** Has the last {@link #close} also give up the files that were read. */
+  public void afterClose(Runnable release) {
+    afterClose = release;
+  }
+
+  Feed feed() {
+    return feed;
+  }
+
+  ConfiguredModel model() {
+    return model;
+  }
+
+  WorkerDevices devices() {
+    return engine.devices();
+  }
+
+  /**
+   * Whether this machine may round the frozen model for itself. A GPU with a rounded base is worth
+   * more than a CPU without, unless the run has chosen the format.
+   */
+  boolean mayRoundBase() {
+    return engine.torch() != null && plan.config().model().base().isEmpty();
+  }
+
+  ChosenEngine engine() {
+    return engine;
+  }
+
+  @Nullable Processes processes() {
+    return processes;
+  }
+
+  Consumer<Notice> notices() {
+    return notices;
+  }
+
+  void retain() {
+    users.retain();
+  }
+
+  /** Parts that were built from them keep them open. */
+  @Override
+  public void close() {
+    users.release();
+  }
+
+  private void free() {
+    if (processes != null) {
+      processes.close();
+    }
+    model.close();
+    engine.close();
+    afterClose.run();
+  }
+}

@@ -1,0 +1,164 @@
+package org.estafette.training.run;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.algorithm.data.Dataset;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.engine.Engine;
+import org.estafette.training.engine.JavaEngine;
+import org.estafette.training.exchange.CentralExchange;
+import org.estafette.training.exchange.DecentralizedExchange;
+import org.estafette.training.exchange.Exchange;
+import org.estafette.training.feature.paths.ConfiguredPaths;
+import org.estafette.training.feature.paths.PathExchange;
+import org.estafette.training.feature.privacy.PrivacyBudget;
+import org.estafette.training.feature.stages.ConfiguredStages;
+import org.estafette.training.feed.Feed;
+import org.estafette.training.feed.StepBudget;
+import org.estafette.training.machine.ConfiguredThreads;
+import org.estafette.training.machine.ProcessUsage;
+import org.estafette.training.memory.LeastMemory;
+import org.estafette.training.memory.LocalStages;
+import org.estafette.training.memory.MachinePlan;
+import org.estafette.training.memory.MemoryEstimate;
+import org.estafette.training.model.ConfiguredModel;
+import org.estafette.training.plan.EngineKind;
+import org.estafette.training.plan.RunPlan;
+
+/**
+ * The parts that {@link RunBuilder} has built from a plan. All workers of a node share them.
+ *
+ * @param config the plan's, and the one to record; later also with the node's own address
+ * @param privacy the budget of differential privacy, to which the server charges rounds
+ * @param chains see {@link #stages}
+ * @param machine how the run fits into this machine; empty if that was not asked
+ * @param leastMemory what a node must have at least, for those that have yet to fetch the model
+ */
+public record RunParts(
+    RunConfig config,
+    RunPlan plan,
+    Feed feed,
+    ConfiguredModel model,
+    Engine engine,
+    Exchange exchange,
+    PrivacyBudget privacy,
+    Supplier<Optional<ConfiguredStages>> chains,
+    Optional<MachinePlan> machine,
+    ConfiguredThreads threads,
+    ProcessUsage usage,
+    Supplier<LeastMemory> leastMemory,
+    RefCount users)
+    implements AutoCloseable {
+  /**
+   * The same parts with the node's own address and keys. No part depends on them, and keys in the
+   * run's folder exist only after the parts. Closing either closes both.
+   */
+  public RunParts listeningAs(RunConfig withAddress) {
+    return new RunParts(
+        withAddress,
+        plan,
+        feed,
+        model,
+        engine,
+        exchange,
+        privacy,
+        chains,
+        machine,
+        threads,
+        usage,
+        leastMemory,
+        users);
+  }
+
+  /** The data. */
+  public Dataset dataset() {
+    return feed.dataset();
+  }
+
+  /** The length of the run in local steps. */
+  public StepBudget budget() {
+    return feed.budget();
+  }
+
+  /** The exchange of a run that has a server. */
+  public CentralExchange servers() {
+    return (CentralExchange) exchange;
+  }
+
+  /** The exchange of a run that has none. */
+  public DecentralizedExchange peers() {
+    return (DecentralizedExchange) exchange;
+  }
+
+  /**
+   * The built-in engine, for what only that can do.
+   *
+   * @throws ConfigException if the run has another
+   */
+  public JavaEngine javaEngine() {
+    if (engine instanceof JavaEngine builtIn) {
+      return builtIn;
+    }
+    throw new ConfigException(
+        "this command with "
+            + plan.engine().terms().setting().apply(config)
+            + " (expected a run of the built-in engine)");
+  }
+
+  /** Whether this machine cannot compute the model, so that a node has to validate for it. */
+  public boolean nodesValidate() {
+    return !engine.scores() && plan.engine() != EngineKind.SCRIPT;
+  }
+
+  /** The model's paths, each of which has its layout; empty if it has none. */
+  public Optional<ConfiguredPaths> paths() {
+    return exchange instanceof PathExchange mixture
+        ? Optional.of(mixture.paths())
+        : Optional.empty();
+  }
+
+  /** Makes chains; empty if the plan allows none. Only a coordinator asks, so it is built then. */
+  public Optional<ConfiguredStages> stages() {
+    return chains.get();
+  }
+
+  /** The stages that this machine starts in place of workers. */
+  public Optional<LocalStages> localStages() {
+    return machine.flatMap(MachinePlan::stages);
+  }
+
+  /** What the run needs on this machine, if it was fitted into it. */
+  public Optional<MemoryEstimate> memory() {
+    return machine.map(MachinePlan::memory);
+  }
+
+  /** Describes the run to users. */
+  public TrainingOverview overview() {
+    return new TrainingOverview(this);
+  }
+
+  /**
+   * Opens the checkpoints of a run.
+   *
+   * @param folder {@code checkpoints/}
+   * @param keep number of checkpoints to keep
+   * @param run its name
+   */
+  public StateCheckpoints checkpoints(Path folder, int keep, String run) throws IOException {
+    return new StateCheckpoints(folder, keep, run, this);
+  }
+
+  /** Keeps the parts open until {@link #close} has been called once more. */
+  public RunParts retain() {
+    users.retain();
+    return this;
+  }
+
+  @Override
+  public void close() {
+    users.release();
+  }
+}

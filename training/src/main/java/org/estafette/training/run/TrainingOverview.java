@@ -1,0 +1,213 @@
+package org.estafette.training.run;
+
+import java.math.BigDecimal;
+import java.math.MathContext;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.estafette.algorithm.data.Batch;
+import org.estafette.algorithm.data.Dataset;
+import org.estafette.algorithm.data.Example;
+import org.estafette.algorithm.data.ExampleDataset;
+import org.estafette.algorithm.model.lora.LoraConfig;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.Setting;
+import org.estafette.training.config.Tuning;
+import org.estafette.training.feed.Feed;
+import org.estafette.training.feed.StepBudget;
+import org.estafette.training.method.ConfiguredMethods;
+import org.estafette.training.method.ConfiguredPeers;
+import org.estafette.training.model.AdapterSettings;
+import org.estafette.training.model.BaseSettings;
+import org.estafette.training.model.ConfiguredModel;
+import org.estafette.training.plan.EngineKind;
+import org.estafette.training.plan.ExchangeKind;
+import org.estafette.training.plan.UnusedKeys;
+
+/** What users are told about a run when it starts. */
+public final class TrainingOverview {
+  private final RunParts parts;
+  private final RunConfig config;
+  private final Dataset dataset;
+  private final StepBudget budget;
+  private final ConfiguredModel model;
+
+  TrainingOverview(RunParts parts) {
+    this.parts = parts;
+    this.config = parts.config();
+    this.dataset = parts.dataset();
+    this.budget = parts.budget();
+    this.model = parts.model();
+  }
+
+  /** The settings that tuning chose and the run uses, each with its reason. */
+  public List<String> choices() {
+    return used(Tuning.choices(config));
+  }
+
+  /** As {@link #choices}, but for a fine-tune only those that the user's settings have led to. */
+  public List<String> mainChoices() {
+    return isFineTune() ? used(Tuning.unusualChoices(config)) : choices();
+  }
+
+  private List<String> used(List<Setting> choices) {
+    return choices.stream()
+        .filter(choice -> !UnusedKeys.isUnused(choice.key(), config))
+        .map(Setting::toString)
+        .toList();
+  }
+
+  /** Whether the run starts from a trained language model. */
+  public boolean isFineTune() {
+    return !BaseSettings.architecture(config).isEmpty()
+        && parts.plan().engine() != EngineKind.SCRIPT;
+  }
+
+  /** As {@link #facts}, but without how updates are merged if that is as in any fine-tune. */
+  public Map<String, String> mainFacts() {
+    Map<String, String> facts = facts();
+    if (isFineTune()
+        && config.strategy().equals("async sgd by-cost")
+        && config.changedIn("outer").findAny().isEmpty()
+        && !config.settings().get("local-steps.count").source().isTyped()) {
+      facts.remove("strategy");
+      facts.put("training", optimizer());
+    }
+    return facts;
+  }
+
+  /** What the run is made of, as text for users: one line per fact. */
+  public Map<String, String> facts() {
+    Map<String, String> facts = new LinkedHashMap<>();
+    facts.put("data", dataset.toString());
+    long size = Feed.size(config, dataset);
+    if (size > 0) {
+      facts.put("length", length(size));
+    }
+    facts.put("model", model.describe());
+    model.describeBase().ifPresent(base -> facts.put("base", base));
+    config.model().lora().ifPresent(lora -> facts.put("adapters", adapters(lora) + rows()));
+    facts.putAll(parts.exchange().factsOfModel());
+    facts.putAll(parts.engine().facts());
+    // Not in a server's own process: the one that started it has said how the machine is used.
+    parts
+        .memory()
+        .ifPresent(memory -> {
+          facts.put("compute", parts.threads().describe());
+          facts.put("memory", memory.describe());
+        });
+    if (isFineTune()) {
+      facts.put("step", step());
+    }
+    facts.put(
+        "training",
+        String.format(
+            Locale.ROOT,
+            "%s, %d local %s (%s)",
+            parts.plan().engine() == EngineKind.SCRIPT ? "as the processes do" : optimizer(),
+            config.localSteps().count(),
+            config.localSteps().count() == 1 ? "step" : "steps",
+            config.localSteps().schedule().name()));
+    facts.putAll(parts.exchange().facts());
+    return facts;
+  }
+
+  private String optimizer() {
+    return ConfiguredMethods.optimizerName(config)
+        + " at rate "
+        + plain(BigDecimal.valueOf(config.inner().rate()));
+  }
+
+  private String adapters(LoraConfig lora) {
+    if (!config.model().adapter().isEmpty() && !config.model().loraConfig().isEmpty()) {
+      return "those of " + config.model().adapter() + ", with their rank and alpha";
+    }
+    return "LoRA of rank "
+        + lora.rank()
+        + " and alpha "
+        + plain(BigDecimal.valueOf(lora.alpha()))
+        + (lora.targets().contains(LoraConfig.ALL)
+            ? " on all matrices of the blocks" + ends()
+            : " on " + String.join(", ", lora.targets()));
+  }
+
+  private String ends() {
+    return model
+        .form()
+        .map(form -> form.endsNamed(config.model().lora().orElseThrow().targets()))
+        .filter(_ -> !config.model().loraConfig().isEmpty())
+        .orElse(List.of())
+        .stream()
+        .map(matrix -> ", " + matrix.replaceFirst("\\.weight$", ""))
+        .collect(Collectors.joining());
+  }
+
+  private String rows() {
+    List<Integer> tokens = model.spec().adapters().orElseThrow().tokens();
+    return tokens.isEmpty()
+        ? ""
+        : "; also the rows of " + AdapterSettings.names(tokens, dataset.tokenizer());
+  }
+
+  /** Packed examples make a step much larger than users of other trainers expect of a batch. */
+  private String step() {
+    int sequences = config.model().stepBatch();
+    String step =
+        String.format(
+            Locale.ROOT,
+            "%,d %s with a context of %,d tokens",
+            sequences,
+            sequences == 1 ? "sequence" : "sequences",
+            config.model().context());
+    if (!(dataset instanceof ExampleDataset packed)) {
+      return step;
+    }
+    double tokens = (double) config.tokens() / Math.max(1, budget.steps());
+    boolean pairs = packed.examples().paired();
+    double each =
+        (pairs ? 2 : 1)
+            * packed.examples().training().stream().mapToInt(Example::length).average().orElse(1);
+    return String.format(
+        Locale.ROOT,
+        "%s; on average %.1f %s of %,.0f tokens",
+        step,
+        tokens / each,
+        pairs ? "pairs" : "examples",
+        each);
+  }
+
+  private static String plain(BigDecimal number) {
+    return number.stripTrailingZeros().toPlainString();
+  }
+
+  private String length(long size) {
+    BigDecimal passes = BigDecimal.valueOf((double) config.tokens() / size);
+    String count =
+        plain(passes.round(new MathContext(Math.max(2, passes.precision() - passes.scale() + 1))));
+    return String.format(
+        Locale.ROOT,
+        "%s %s over the data: %,d %s in %,d steps%s",
+        count,
+        count.equals("1") ? "pass" : "passes",
+        config.tokens(),
+        dataset.newBatch(1) instanceof Batch.Tokens ? "tokens" : "rows",
+        budget.steps(),
+        wholeRounds());
+  }
+
+  /** Workers without a server cannot cut their last round short. */
+  private String wholeRounds() {
+    if (parts.plan().exchange() != ExchangeKind.PEERS
+        || !config.localSteps().schedule().name().equals("fixed")) {
+      return "";
+    }
+    int round = ConfiguredPeers.plan(config, 0).steps();
+    long steps = Math.ceilDiv(budget.steps(), round) * (long) round;
+    return steps - budget.steps() <= Math.max(1, budget.steps() / 100)
+        ? ""
+        : String.format(
+            Locale.ROOT, ", but whole rounds of %,d steps make it at least %,d", round, steps);
+  }
+}

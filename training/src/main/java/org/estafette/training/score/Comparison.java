@@ -1,0 +1,89 @@
+package org.estafette.training.score;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
+import java.util.stream.IntStream;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.format.answer.JsonText;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An answer is right if it has the same value as the expected one.
+ *
+ * @param value of a text; null if it has none
+ * @param ofExpected the same for the expected answer
+ * @param lack says in words that there is none
+ */
+record Comparison(
+    Function<String, @Nullable Object> value,
+    Function<String, @Nullable Object> ofExpected,
+    String lack)
+    implements Judge.Check {
+  static Comparison exact() {
+    return new Comparison(text -> text, text -> text, "");
+  }
+
+  static Comparison json() {
+    return new Comparison(JsonText::whole, JsonText::whole, "no JSON");
+  }
+
+  /**
+   * Without a group, the pattern must be found in the answer. With one, that must capture the same
+   * in both answers, or all of an expected answer in which the pattern is not found.
+   */
+  static Comparison regex(String expression) {
+    Pattern pattern;
+    try {
+      pattern = Pattern.compile(expression);
+    } catch (PatternSyntaxException e) {
+      throw new ConfigException(
+          "--score regex:"
+              + expression
+              + ": "
+              + e.getDescription()
+              + " (expected a regular expression)",
+          e);
+    }
+    if (pattern.matcher("").groupCount() == 0) {
+      return new Comparison(text -> pattern.matcher(text).find(), _ -> true, "");
+    }
+    return new Comparison(
+        text -> captured(pattern, text),
+        text -> Objects.requireNonNullElse(captured(pattern, text), text),
+        "");
+  }
+
+  @Override
+  public boolean isRight(Answer answer) {
+    Object given = value.apply(answer.written().result());
+    return given != null
+        && !answer.written().reasoningOpen()
+        && answer.accepted().stream().map(ofExpected).anyMatch(given::equals);
+  }
+
+  @Override
+  public String lack(Answer expected) {
+    return expected.accepted().stream().map(ofExpected).allMatch(Objects::isNull) ? lack : "";
+  }
+
+  private static @Nullable MatchResult last(Pattern pattern, String text) {
+    return pattern.matcher(text).results().reduce((_, next) -> next).orElse(null);
+  }
+
+  private static @Nullable List<String> groups(@Nullable MatchResult match) {
+    return match == null
+        ? null
+        : IntStream.rangeClosed(1, match.groupCount())
+            .mapToObj(group -> Objects.toString(match.group(group), "").strip())
+            .toList();
+  }
+
+  private static @Nullable Object captured(Pattern pattern, String text) {
+    List<String> groups = groups(last(pattern, text));
+    return groups != null && groups.size() == 1 ? groups.getFirst() : groups;
+  }
+}

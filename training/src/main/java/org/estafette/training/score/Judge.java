@@ -1,0 +1,28 @@
+package org.estafette.training.score;
+
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Gives answers their marks. */
+interface Judge {
+  /**
+   * @param output receives the lines that a user's function prints
+   * @throws org.estafette.actor.config.ConfigException if such a function fails
+   */
+  Marked mark(List<Answer> answers, Consumer<String> output);
+
+  /** What an expected answer lacks for this judge, such as "no JSON"; empty if nothing. */
+  default String lack(Answer expected) {
+    return "";
+  }
+
+  /** A judge for which each answer is either right or wrong. */
+  interface Check extends Judge {
+    boolean isRight(Answer answer);
+
+    @Override
+    default Marked mark(List<Answer> answers, Consumer<String> output) {
+      return new Marked(answers, answers.stream().mapToDouble(a -> isRight(a) ? 1 : 0).toArray());
+    }
+  }
+}

@@ -1,0 +1,100 @@
+package org.estafette.training.simulation;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.algorithm.Decision;
+import org.estafette.algorithm.Event;
+import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.Update;
+import org.estafette.history.HistoryListener;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.history.HistoryRecorder;
+
+/**
+ * Writes the history of a simulated run as a real one does, for {@code estafette history check}.
+ */
+public final class SimulatedHistory implements HistoryListener, AutoCloseable {
+  private final HistoryRecorder recorder;
+
+  /**
+   * Creates the file; close it after the run.
+   *
+   * @param runFolder used if {@code history.folder} is empty
+   * @throws ConfigException if the file cannot be created
+   */
+  public SimulatedHistory(RunConfig config, Path runFolder) {
+    String given = config.output().history().folder();
+    Path folder = given.isEmpty() ? runFolder.resolve("history") : Path.of(given);
+    try {
+      recorder =
+          new HistoryRecorder(
+              folder,
+              "simulation",
+              SimulatedRun.RUN,
+              !config.synchronous(),
+              config.output().history().vectors());
+    } catch (IOException e) {
+      throw new ConfigException("the history cannot be written to " + folder + ": " + e);
+    }
+  }
+
+  @Override
+  public void sent(double at, PeerId to, Update update) {
+    if (to.isServer()) {
+      recorder.sent(at, update);
+    }
+  }
+
+  @Override
+  public void duplicated(double at, PeerId to, Update update) {
+    if (to.isServer()) {
+      recorder.duplicated(at, update.header());
+    }
+  }
+
+  @Override
+  public void lost(double at, PeerId to, Update update, String why) {
+    if (to.isServer()) {
+      recorder.notSent(at, update.header(), why);
+    }
+  }
+
+  @Override
+  public void received(double at, PeerId by, int incarnation, Update update) {
+    if (by.isServer()) {
+      recorder.received(at, update);
+    }
+  }
+
+  @Override
+  public void beforeEvent(double at, PeerId who, int incarnation, Event event) {
+    if (who.isServer()) {
+      recorder.turn();
+    }
+  }
+
+  @Override
+  public void decided(double at, PeerId who, Decision decision) {
+    if (who.isServer()) {
+      recorder.decided(at, decision);
+    }
+  }
+
+  @Override
+  public void serverStarted(double at, long generation, long version) {
+    recorder.serving(at, generation, version);
+  }
+
+  @Override
+  public void died(double at, PeerId who, int incarnation) {
+    if (who.isServer()) {
+      recorder.serverGone(at);
+    }
+  }
+
+  @Override
+  public void close() {
+    recorder.close();
+  }
+}

@@ -1,0 +1,653 @@
+package org.estafette.training.simulation;
+
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Objects;
+import java.util.SequencedMap;
+import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
+import java.util.function.DoubleConsumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.algorithm.Decision;
+import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.codec.PersistentMemory;
+import org.estafette.algorithm.codec.PushEncoder;
+import org.estafette.algorithm.path.Modules;
+import org.estafette.algorithm.peer.Peer;
+import org.estafette.algorithm.peer.PeerPaces;
+import org.estafette.algorithm.random.CounterRandom;
+import org.estafette.algorithm.random.KeyedNoise;
+import org.estafette.algorithm.server.RegionWorker;
+import org.estafette.algorithm.server.Server;
+import org.estafette.algorithm.server.ServerState;
+import org.estafette.algorithm.server.ServerWorker;
+import org.estafette.algorithm.server.SharedModules;
+import org.estafette.algorithm.server.WorkerRecord;
+import org.estafette.algorithm.train.LocalTrainer;
+import org.estafette.algorithm.train.TrainedRound;
+import org.estafette.fault.FaultPlan;
+import org.estafette.history.HistoryListener;
+import org.estafette.memory.FlatVector;
+import org.estafette.memory.Lease;
+import org.estafette.memory.Precision;
+import org.estafette.memory.VectorPool;
+import org.estafette.simulation.Link;
+import org.estafette.simulation.Links;
+import org.estafette.simulation.MessageLoss;
+import org.estafette.simulation.PeerSimulator;
+import org.estafette.simulation.ServerSimulator;
+import org.estafette.simulation.SimulatedServerParts;
+import org.estafette.simulation.SimulatedWorkerParts;
+import org.estafette.simulation.SimulationListener;
+import org.estafette.simulation.SimulationPlan;
+import org.estafette.simulation.SimulationState;
+import org.estafette.simulation.Simulator;
+import org.estafette.simulation.StepTime;
+import org.estafette.training.config.ExchangeSection;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.SimulationSection;
+import org.estafette.training.exchange.CentralExchange;
+import org.estafette.training.exchange.DecentralizedExchange;
+import org.estafette.training.feature.regions.ConfiguredRegions;
+import org.estafette.training.feature.regions.SimulatedRegions;
+import org.estafette.training.feature.stages.ChainMachines;
+import org.estafette.training.feature.stages.ConfiguredStages;
+import org.estafette.training.method.ConfiguredFaults;
+import org.estafette.training.method.ConfiguredMailbox;
+import org.estafette.training.monitor.RunMonitor;
+import org.estafette.training.plan.Privacy;
+import org.estafette.training.record.EventTopic;
+import org.estafette.training.record.Metric;
+import org.estafette.training.run.RunParts;
+import org.estafette.training.run.StateCheckpoints;
+import org.estafette.training.validation.ModelAt;
+import org.estafette.training.validation.Validator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A configured run in virtual time, with or without a server: real models and gradients, a
+ * simulated clock.
+ */
+public final class SimulatedRun implements AutoCloseable {
+  static final long RUN = 1;
+
+  /** Training tokens per token of sample text. */
+  private static final long TOKENS_PER_SAMPLED_TOKEN = 100;
+
+  private final RunConfig config;
+  private final RunParts parts;
+  private final RunMonitor monitor;
+  private final FaultPlan faults;
+  private final VectorPool pool;
+  private final Simulator<?> simulator;
+  private final Validator validator;
+  private final HistoryListener history;
+  private final @Nullable LocalTrainer[] trainers;
+
+  /** Of the first workers, which are chains of stages. */
+  private final @Nullable SimulatedChain[] chains;
+
+  /** A worker's replacement inherits the state of its codec. */
+  private final @Nullable PushEncoder[] encoders;
+
+  private final SimulatedRegions places;
+
+  /** Creates the regional servers; null if there are none. */
+  private final @Nullable ConfiguredRegions regions;
+
+  /** Slots of the regions' servers, which come before the workers'. */
+  private final int servers;
+
+  /** They join, and have the slots after the run's own workers. */
+  private final List<SimulationSection.Node> nodes;
+
+  private long graph;
+  private long nextValidation;
+
+  /** Whether a worker has kept training while its push was in flight. */
+  private boolean overlapped;
+
+  /**
+   * A run that has not started, with the configured faults.
+   *
+   * @param monitor receives the decisions of the server or, without one, of the workers
+   * @throws IllegalArgumentException if a fault names the server in a run without one
+   * @throws ConfigException if this run cannot have its regions or its nodes
+   */
+  public SimulatedRun(RunParts parts, RunMonitor monitor) {
+    this(parts, monitor, null);
+  }
+
+  /**
+   * The same, but a fine-tune also validates the untrained model and keeps its best checkpoint.
+   *
+   * @param checkpoints of the run; null to validate as in a run from scratch
+   */
+  public SimulatedRun(RunParts parts, RunMonitor monitor, @Nullable StateCheckpoints checkpoints) {
+    this(parts, monitor, checkpoints, HistoryListener.NONE);
+  }
+
+  /**
+   * The same with a history.
+   *
+   * @param history learns what becomes of each push, in a run with a server
+   */
+  public SimulatedRun(
+      RunParts parts,
+      RunMonitor monitor,
+      @Nullable StateCheckpoints checkpoints,
+      HistoryListener history) {
+    this.config = parts.config();
+    this.history = history;
+    this.chains = new SimulatedChain[config.simulation().stages().chains()];
+    this.parts = parts;
+    this.monitor = monitor;
+    this.faults = ConfiguredFaults.plan(config);
+    this.places =
+        new SimulatedRegions(parts.exchange().setup(), chains.length > 0, !faults.isEmpty());
+    this.regions = places.servers();
+    this.servers = places.serverSlots();
+    this.nodes = config.simulation().nodes();
+    if (!nodes.isEmpty() && (config.withoutServer() || places.count() > 1 || regions != null)) {
+      throw new ConfigException(
+          "estafette.simulation.nodes in a run "
+              + (config.withoutServer() ? "without a server" : "with regions")
+              + " (expected a single server, which the nodes join; use workers.count instead)");
+    }
+    this.pool =
+        VectorPool.unbounded("simulation", Precision.FLOAT32, parts.model().layout().length());
+    this.validator = Validator.of(parts, checkpoints, false, monitor.activity()::set);
+    this.trainers = new LocalTrainer[config.workers().count() + nodes.size()];
+    this.encoders = new PushEncoder[servers + trainers.length];
+    this.nextValidation = validationTokens();
+
+    this.simulator =
+        switch (parts.exchange()) {
+          case DecentralizedExchange peers -> peerSimulator(peers.newPaces());
+          case CentralExchange _ -> serverSimulator();
+        };
+  }
+
+  private ServerSimulator serverSimulator() {
+    return new ServerSimulator(
+        plan(),
+        new SimulatedServerParts(
+            () ->
+                regions == null
+                    ? parts.servers().newServer(RUN, parts.model().initialParameters(), key(-1, 0))
+                    : regions.globalServer(RUN, parts.model().initialParameters()),
+            ConfiguredMailbox.create(config),
+            config.simulation().serverSeconds(),
+            faults.isEmpty()
+                ? Double.POSITIVE_INFINITY
+                : config.output().checkpoint().every().toNanos() / 1e9),
+        this::participant,
+        pool::lease,
+        withFigures((at, who, decision) -> {
+          overlapped |=
+              decision instanceof Decision.Assigned a && a.assignment().overlapped() != null;
+          if (who.isServer() || decision instanceof Decision.Wasted) {
+            if (decision instanceof Decision.Applied) {
+              exchanged();
+            }
+            monitor.decided(at, decision);
+          }
+        }),
+        history,
+        monitor::fault);
+  }
+
+  private SimulationListener withFigures(SimulationListener decisions) {
+    return new SimulationListener() {
+      @Override
+      public void decided(double at, PeerId who, Decision decision) {
+        decisions.decided(at, who, decision);
+      }
+
+      @Override
+      public void trained(double at, PeerId who, TrainedRound round) {
+        monitor.figures(at, who, round.figures());
+      }
+    };
+  }
+
+  /** Secrets of server and workers are derived from the seed, so that runs are reproducible. */
+  private byte[] key(int slot, int incarnation) {
+    long seed = CounterRandom.key(config.seed(), slot, incarnation);
+    byte[] key = new byte[KeyedNoise.KEY_BYTES];
+    for (int i = 0; i < key.length; i++) {
+      key[i] = (byte) CounterRandom.bits(seed, i);
+    }
+    return key;
+  }
+
+  private void exchanged() {
+    monitor.exchanged(simulator.pushBytes(), simulator.answerBytes());
+  }
+
+  private PeerSimulator peerSimulator(PeerPaces paces) {
+    return new PeerSimulator(
+        plan(),
+        this::peer,
+        pool::lease,
+        withFigures((at, _, decision) -> decided(at, decision, paces)),
+        HistoryListener.NONE,
+        monitor::fault);
+  }
+
+  private SimulationPlan plan() {
+    SimulationSection s = config.simulation();
+    Link link = link(s.latency(), s.bandwidth());
+    Links links =
+        places.count() == 1
+            ? (from, to) -> linkOf(Math.max(from, to), link)
+            : (from, to) -> places.of(from) == places.of(to) ? Link.INSTANT : link;
+    return new SimulationPlan(
+        servers + trainers.length,
+        links,
+        MessageLoss.NONE,
+        0,
+        s.deaths().stream()
+            .map(d -> new SimulationPlan.Death(d.at(), servers + d.slot(), d.downtime()))
+            .toList(),
+        IntStream.range(0, nodes.size())
+            .mapToObj(i -> new SimulationPlan.Join(nodes.get(i).at(), config.workers().count() + i))
+            .toList(),
+        faults);
+  }
+
+  private static Link link(double latency, double bandwidth) {
+    return new Link(latency, bandwidth == 0 ? 0 : Float.BYTES / bandwidth);
+  }
+
+  private Link linkOf(int slot, Link usual) {
+    SimulationSection.Node node = node(slot);
+    if (node != null) {
+      return link(node.latency(), node.bandwidth());
+    }
+    // A chain's worker is at the server; only its stages are far away.
+    return slot < chains.length ? Link.INSTANT : usual;
+  }
+
+  /** Null if the slot is one of the run's own. */
+  private SimulationSection.@Nullable Node node(int slot) {
+    int index = slot - servers - config.workers().count();
+    return index < 0 ? null : nodes.get(index);
+  }
+
+  private SimulatedWorkerParts<ServerWorker> participant(int slot, int incarnation) {
+    if (regions == null) {
+      return worker(slot, incarnation);
+    }
+    if (slot >= servers) {
+      SimulatedWorkerParts<ServerWorker> worker = worker(slot - servers, incarnation);
+      return new SimulatedWorkerParts<>(
+          new RegionWorker(worker.participant(), PeerId.worker(places.of(slot))),
+          worker.trainer(),
+          worker.stepTime());
+    }
+    return new SimulatedWorkerParts<>(
+        regions.region(RUN, slot, Double.POSITIVE_INFINITY, encoder(slot)),
+        new NoTrainer(parts.model().layout().length()),
+        StepTime.constant(1));
+  }
+
+  private SimulatedWorkerParts<ServerWorker> worker(int slot, int incarnation) {
+    // Without faults no message is lost, so no timeouts are needed, and the simulation has no timer
+    // events.
+    double timeout =
+        faults.isEmpty() ? Double.POSITIVE_INFINITY : config.workers().timeout().toNanos() / 1e9;
+    // Within a region, links are fast.
+    PushEncoder encoder = regions == null ? encoder(slot) : null;
+    if (slot < chains.length) {
+      SimulatedChain chain = chain(slot, incarnation, encoder);
+      return new SimulatedWorkerParts<>(
+          parts
+              .servers()
+              .newWorker(RUN, timeout, chain.stepSeconds(), encoder, key(slot, incarnation)),
+          chain.trainer(),
+          chain.time());
+    }
+    // As among real machines, the server has to find out how fast each is.
+    double seconds = nodes.isEmpty() ? stepSeconds(slot) : Double.NaN;
+    return new SimulatedWorkerParts<>(
+        parts.servers().newWorker(RUN, timeout, seconds, encoder, key(slot, incarnation)),
+        trainer(slot, encoder),
+        stepTime(slot, incarnation));
+  }
+
+  private SimulatedChain chain(int slot, int incarnation, @Nullable PushEncoder encoder) {
+    ConfiguredStages stages = parts.stages().orElseThrow();
+    SimulatedChain former = chains[slot];
+    ChainMachines machines =
+        former == null ? ChainMachines.of(config, stages.costs(), slot) : former.survivors();
+    if (former != null) {
+      chains[slot] = null;
+      former.close();
+    }
+    SimulatedChain chain =
+        new SimulatedChain(stages, machines, slot, incarnation, encoder, pool::lease);
+    chains[slot] = chain;
+    if (former != null && !former.division().equals(chain.division())) {
+      chain.division().forEach(this::noteOnStages);
+    }
+    return chain;
+  }
+
+  private void noteOnStages(String line) {
+    monitor.event(now(), Metric.RunKind.NOTE, EventTopic.STAGES.text(line));
+  }
+
+  private Stream<SimulatedChain> chains() {
+    return Arrays.stream(chains).filter(Objects::nonNull);
+  }
+
+  /** Reports who has which layers, if the run has chains and has started. */
+  public void reportDivision() {
+    chains().flatMap(chain -> chain.division().stream()).forEach(this::noteOnStages);
+  }
+
+  /** Reports the busy share of each stage, if the run has chains. */
+  public void reportBusyShares() {
+    chains().map(SimulatedChain::busy).filter(Objects::nonNull).forEach(this::noteOnStages);
+  }
+
+  private @Nullable PushEncoder encoder(int slot) {
+    PushEncoder encoder = encoders[slot];
+    if (encoder == null) {
+      encoder = parts.exchange().newEncoder(PersistentMemory.NONE);
+      encoders[slot] = encoder;
+    }
+    SimulationSection.Node node = node(slot);
+    double bandwidth = node == null ? config.simulation().bandwidth() : node.bandwidth();
+    if (encoder != null && bandwidth > 0 && slot >= chains.length) {
+      encoder.link(bandwidth);
+    }
+    return encoder;
+  }
+
+  private SimulatedWorkerParts<Peer> peer(int slot, int incarnation) {
+    return new SimulatedWorkerParts<>(
+        parts.peers().newPeer(RUN, parts.model().initialParameters(), incarnation > 1),
+        ConfiguredMailbox.create(config),
+        trainer(slot, null),
+        stepTime(slot, incarnation));
+  }
+
+  private LocalTrainer trainer(int slot, @Nullable PushEncoder encoder) {
+    LocalTrainer former = trainers[slot];
+    if (former != null) {
+      former.close();
+    }
+    LocalTrainer trainer = parts.engine().newSimulatedTrainer(slot, encoder);
+    trainers[slot] = trainer;
+    return trainer;
+  }
+
+  private double stepSeconds(int slot) {
+    double work = parts.engine().workOf(slot);
+    SimulationSection.Node node = node(slot);
+    double speed = node == null ? config.workers().speed(slot) : node.speed();
+    return work * config.workers().stepSeconds() / speed;
+  }
+
+  /** A constant duration, or one drawn for each round from a log-normal distribution. */
+  private StepTime stepTime(int slot, int incarnation) {
+    double seconds = stepSeconds(slot);
+    double jitter = config.simulation().jitter();
+    if (jitter == 0) {
+      return StepTime.constant(seconds);
+    }
+    long key = config.seed() * 0x9E3779B97F4A7C15L + slot * 31L + incarnation;
+    return (round, steps) -> {
+      double z = new SplittableRandom(key ^ (round * 0xD1B54A32D192ED03L)).nextGaussian();
+      return steps * seconds * Math.exp(jitter * z - jitter * jitter / 2);
+    };
+  }
+
+  /** A decision of a worker without a server. */
+  private void decided(double at, Decision decision, PeerPaces paces) {
+    switch (decision) {
+      case Decision.Mixed m -> {
+        monitor.decided(at, m);
+        adaptPaces(at, m, paces);
+      }
+      case Decision.Refused r -> monitor.decided(at, r);
+      case Decision.Rewired r -> {
+        if (r.generation() > graph) {
+          graph = r.generation();
+          monitor.graph(at, graph, false);
+          workers().filter(w -> !simulator.live(w.slot())).forEach(paces::left);
+        }
+        monitor.decided(at, r);
+      }
+      default -> {}
+    }
+  }
+
+  private void adaptPaces(double at, Decision.Mixed m, PeerPaces paces) {
+    PeerSimulator peers = (PeerSimulator) simulator;
+    int live = (int) workers().filter(w -> peers.live(w.slot())).count();
+    long reached = monitor.now().localSteps();
+    paces
+        .finished(m.worker(), m.report(), live, at)
+        .forEach((worker, pace) -> peers.peer(worker.slot()).pace(pace, reached));
+  }
+
+  private Stream<PeerId> workers() {
+    return IntStream.range(0, config.workers().count()).mapToObj(PeerId::worker);
+  }
+
+  private long validationTokens() {
+    return validator.interval(config);
+  }
+
+  /** Starts the participants. */
+  public void start() {
+    simulator.start();
+    if (simulator instanceof PeerSimulator) {
+      for (int slot = 0; slot < config.workers().count(); slot++) {
+        if (simulator.live(slot)) {
+          monitor.present(PeerId.worker(slot));
+        }
+      }
+    }
+  }
+
+  /** Whether the token budget is used up. */
+  public boolean finished() {
+    return switch (simulator) {
+      case ServerSimulator s -> s.server().finished();
+      case PeerSimulator p -> monitor.now().localSteps() >= parts.budget().steps();
+    };
+  }
+
+  /**
+   * Runs until the budget is used up or {@code stop} returns true.
+   *
+   * @param progress receives the virtual time regularly
+   */
+  public void run(BooleanSupplier stop, DoubleConsumer progress) {
+    if (validator.fineTunes()) {
+      announce(false);
+      monitor.awaitUntrained();
+      monitor.untrained(simulator.now(), validator.validateUntrained(config, early -> {}));
+    }
+    while (!finished() && !stop.getAsBoolean()) {
+      long version = monitor.now().version();
+      long handled =
+          simulator.run(
+              Double.POSITIVE_INFINITY,
+              () -> finished() || monitor.now().version() != version || stop.getAsBoolean());
+      // A fine-tune cannot afford to validate its final model twice.
+      if (monitor.now().tokens() >= nextValidation && !(validator.fineTunes() && finished())) {
+        nextValidation = monitor.now().tokens() + validationTokens();
+        validate(textIsDue(), false);
+      }
+      progress.accept(simulator.now());
+      if (handled == 0) {
+        break; // No events are left: all workers are gone.
+      }
+    }
+  }
+
+  /**
+   * Whether this validation should also sample a text, which slows the simulation. It depends on
+   * the tokens alone, so that runs can be repeated and resumed.
+   */
+  private boolean textIsDue() {
+    long tokens = monitor.now().tokens();
+    long period = TOKENS_PER_SAMPLED_TOKEN * config.output().evaluation().sample();
+    return period > 0 && tokens / period > (tokens - validationTokens()) / period;
+  }
+
+  /**
+   * Validates the current parameters, and samples a text from a language model. Without a server,
+   * validates the workers' mean and also measures Ξ.
+   */
+  public void validate() {
+    announce(true);
+    validate(true, true);
+  }
+
+  private void announce(boolean last) {
+    String text = validator.announcement(config, last);
+    if (!text.isEmpty()) {
+      monitor.event(simulator.now(), Metric.RunKind.NOTE, text);
+    }
+  }
+
+  private void validate(boolean sample, boolean last) {
+    if (simulator instanceof PeerSimulator p) {
+      monitor.consensus(p.now(), Math.sqrt(p.consensusDistance2()));
+    }
+    long version = monitor.now().version();
+    long tokens = monitor.now().tokens();
+    Modules live = parts.paths().isPresent() ? SharedModules.of(server().state()) : null;
+    try (Modules modules = live == null ? null : live.hold(false)) {
+      ModelAt model =
+          modules == null
+              ? new ModelAt(parameters(), version, tokens)
+              : new ModelAt(modules, version, tokens);
+      monitor.validated(simulator.now(), validator.validate(model, config, sample, last));
+    }
+  }
+
+  private FlatVector parameters() {
+    return switch (simulator) {
+      case ServerSimulator s -> s.server().parameters();
+      case PeerSimulator p -> p.mean();
+    };
+  }
+
+  /** Whether {@link #state} may be called. */
+  public boolean atRest() {
+    return !cannotResume() && simulation().atRest();
+  }
+
+  /** The run has ended: reports the effects of faults that are still active. */
+  public void endFaults() {
+    simulator.endFaults();
+  }
+
+  /**
+   * Whether the simulation cannot be saved and resumed. This is the case with faults or nodes,
+   * without a server, with overlapped exchange or servers of regions (the workers are never at
+   * rest), and with secure aggregation (which keeps secrets).
+   */
+  public boolean cannotResume() {
+    return !faults.isEmpty()
+        || !nodes.isEmpty()
+        || overlapped
+        || config.exchange().overlap() == ExchangeSection.Overlap.ON
+        || parts.plan().has(Privacy.MASKS)
+        || regions != null
+        || simulator instanceof PeerSimulator;
+  }
+
+  private ServerSimulator simulation() {
+    return (ServerSimulator) simulator;
+  }
+
+  /** Runs until {@link #state} may be called. */
+  public void runToRest() {
+    simulator.run(Double.POSITIVE_INFINITY, simulation()::atRest);
+  }
+
+  /** The complete state between two events. It is not a copy: write it before the next event. */
+  public SimulationState state() {
+    return simulation().state();
+  }
+
+  /** Restores a saved state; called instead of {@link #start}. */
+  public void restore(SimulationState state) {
+    simulation().restore(state);
+    monitor.resume(state.server().tokens(), state.server().localSteps(), state.server().version());
+    state.server().workers().stream()
+        .filter(WorkerRecord::live)
+        .forEach(w -> monitor.present(PeerId.worker(w.slot())));
+    nextValidation = (monitor.now().tokens() / validationTokens() + 1) * validationTokens();
+  }
+
+  /** A lease for a vector of a saved state. */
+  public Lease lease() {
+    return pool.lease();
+  }
+
+  /** The server, in a run with one; use it only between events. */
+  public Server server() {
+    return simulation().server();
+  }
+
+  /** The state from which a cluster could continue. It is not a copy. */
+  public ServerState model() {
+    if (simulator instanceof ServerSimulator s) {
+      return s.server().state();
+    }
+    RunMonitor.Snapshot now = monitor.now();
+    SequencedMap<String, FlatVector> vectors = new LinkedHashMap<>();
+    vectors.put(ServerState.PARAMETERS, parameters());
+    long[] progress = new long[parts.dataset().shards()];
+    Arrays.fill(progress, now.localSteps() / config.workers().count());
+    return new ServerState(
+        ServerState.SCHEMA,
+        graph,
+        now.version(),
+        0,
+        now.localSteps(),
+        now.tokens(),
+        0,
+        finished(),
+        progress,
+        List.of(),
+        List.of(),
+        Double.NaN,
+        vectors);
+  }
+
+  /** The virtual time in seconds. */
+  public double now() {
+    return simulator.now();
+  }
+
+  @Override
+  public void close() {
+    simulator.close();
+    for (LocalTrainer trainer : trainers) {
+      if (trainer != null) {
+        trainer.close();
+      }
+    }
+    chains().forEach(SimulatedChain::close);
+    Arrays.fill(chains, null);
+    validator.close();
+  }
+
+  /** Describes vectors that were not released, null if there are none; for tests. */
+  @Nullable String leaks() {
+    return pool.outstanding() == 0 ? null : pool.toString();
+  }
+}

@@ -1,0 +1,48 @@
+package org.estafette.training.sweep;
+
+import java.util.List;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.training.record.NumberFormats;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * When a sweep ends: at the first of two limits, of which one may be null.
+ *
+ * @param seconds of real time in recorded trials, after which no further one begins
+ */
+public record Budget(@Nullable Integer trials, @Nullable Double seconds) {
+  /** If the user gives none. */
+  public static final Budget DEFAULT = new Budget(20, null);
+
+  /** The tables and charts are written anew after each trial. */
+  private static final int MAX_TRIALS = 10_000;
+
+  /**
+   * The budget of {@code --trials} and {@code --time}; null if neither is given.
+   *
+   * @throws ConfigException if one is out of range
+   */
+  public static @Nullable Budget of(@Nullable Integer trials, @Nullable String time) {
+    if (trials != null && (trials < 1 || trials > MAX_TRIALS)) {
+      throw new ConfigException("--trials " + trials + " (expected 1 … " + MAX_TRIALS + ")");
+    }
+    Double seconds = time == null ? null : Unit.SECONDS.read(time);
+    if (time != null && (seconds == null || seconds <= 0)) {
+      throw new ConfigException("--time " + time + " (expected a duration, such as 30m or 2h)");
+    }
+    return trials == null && seconds == null ? null : new Budget(trials, seconds);
+  }
+
+  /** Whether another trial may follow these. */
+  public boolean allows(List<Trial> done) {
+    return done.size() < (trials == null ? MAX_TRIALS : trials)
+        && (seconds == null || done.stream().mapToDouble(Trial::realSeconds).sum() < seconds);
+  }
+
+  /** Such as "20 trials or 30 min". */
+  public String describe() {
+    String count = trials == null ? "" : trials + (trials == 1 ? " trial" : " trials");
+    String time = seconds == null ? "" : NumberFormats.duration(seconds);
+    return count + (count.isEmpty() || time.isEmpty() ? "" : " or ") + time;
+  }
+}

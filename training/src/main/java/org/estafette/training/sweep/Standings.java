@@ -1,0 +1,95 @@
+package org.estafette.training.sweep;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.estafette.algorithm.search.Tunability;
+import org.estafette.training.record.NumberFormats;
+import org.jspecify.annotations.Nullable;
+
+/** The trials of a sweep so far, ranked. */
+public record Standings(SearchSpace space, Goal goal, List<Trial> trials) {
+  /**
+   * The {@link Tunability}, in the unit of the score.
+   *
+   * @param expectedBest of 1, 2, … trials
+   */
+  public record Figures(double early, double late, double peak, List<Double> expectedBest) {
+    /** The three sums in a line. */
+    public String describe() {
+      return "early " + number(early) + ", late " + number(late) + ", peak " + number(peak);
+    }
+  }
+
+  /** Copies the list. */
+  public Standings {
+    trials = List.copyOf(trials);
+  }
+
+  /** The best first. Of equal ones the earlier comes first, so the best is never a repetition. */
+  List<Trial> ranked() {
+    return trials.stream().sorted(Comparator.comparingDouble(this::error)).toList();
+  }
+
+  /** Empty while no trial has a result. */
+  public Optional<Trial> best() {
+    return ranked().stream().findFirst().filter(trial -> goal.score(trial) != null);
+  }
+
+  /** Empty while no trial has a result. */
+  public Optional<Figures> tunability() {
+    if (best().isEmpty()) {
+      return Optional.empty();
+    }
+    Tunability search = new Tunability(trials.stream().mapToDouble(this::error).toArray());
+    return Optional.of(
+        new Figures(
+            goal.signed(search.early()),
+            goal.signed(search.late()),
+            goal.signed(search.peak()),
+            IntStream.rangeClosed(1, trials.size())
+                .mapToObj(k -> goal.signed(search.expectedBest(k)))
+                .toList()));
+  }
+
+  private double error(Trial trial) {
+    Double score = goal.score(trial);
+    return score == null ? Double.POSITIVE_INFINITY : goal.signed(score);
+  }
+
+  /** The heads, and a row for each trial, the best first. */
+  public List<List<String>> table() {
+    boolean accuracy = trials.stream().anyMatch(trial -> trial.validationAccuracy() != null);
+    List<String> heads = new ArrayList<>(List.of("trial", "state"));
+    space.ranges().forEach(range -> heads.add(range.key()));
+    heads.addAll(accuracy ? List.of("loss", "accuracy", "time") : List.of("loss", "time"));
+    List<List<String>> rows = new ArrayList<>(List.of(heads));
+    for (Trial trial : ranked()) {
+      List<String> row = start(trial);
+      row.add(number(trial.validationLoss()));
+      if (accuracy) {
+        row.add(number(trial.validationAccuracy()));
+      }
+      row.add(trial.seconds() == null ? "–" : NumberFormats.duration(trial.seconds()));
+      rows.add(row);
+    }
+    return rows;
+  }
+
+  /** A trial's number, state and values. */
+  List<String> start(Trial trial) {
+    List<String> row = new ArrayList<>();
+    row.add(String.valueOf(trial.number()));
+    row.add(trial.state().toString());
+    space.ranges().forEach(range -> row.add(trial.values().getOrDefault(range.key(), "")));
+    return row;
+  }
+
+  /** A score, with enough digits to tell good trials apart. */
+  public static String number(@Nullable Double score) {
+    return score == null ? "–" : String.format(Locale.ROOT, "%.5g", score);
+  }
+}

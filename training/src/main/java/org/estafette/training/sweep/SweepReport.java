@@ -1,0 +1,102 @@
+package org.estafette.training.sweep;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.estafette.format.data.PredictionTable;
+import org.estafette.training.record.RunFolder;
+import org.estafette.training.text.Json;
+
+/** The files that show a sweep's results. They are written anew after each trial. */
+public record SweepReport(SweepFolder folder, SweepPlan plan, Standings standings) {
+  /** The tables and charts. */
+  public Path page() {
+    return folder.path().resolve("report.html");
+  }
+
+  /** A row for each trial, in their order. */
+  public Path table() {
+    return folder.path().resolve("trials.csv");
+  }
+
+  /** The whole configuration of the best trial. */
+  public Path best() {
+    return folder.path().resolve("best.conf");
+  }
+
+  /** Writes all files. */
+  public void write() throws IOException {
+    Optional<Trial> best = standings.best();
+    // A user may have deleted the trials' folders to save space.
+    if (best.isPresent() && Files.exists(folder.run(best.get().number()).config())) {
+      RunFolder.replace(best(), configuration(best.get()));
+    }
+    RunFolder.replace(table(), csv());
+    RunFolder.replace(folder.path().resolve("results.json"), json() + "\n");
+    RunFolder.replace(page(), SweepPage.html(folder.path(), plan, standings));
+  }
+
+  /** The ranges, the best trial and the tunability. */
+  public String json() throws IOException {
+    Map<String, String> ranges = new LinkedHashMap<>();
+    standings.space().ranges().forEach(range -> ranges.put(range.key(), range.describe()));
+    Map<String, Object> all = new LinkedHashMap<>();
+    all.put("metric", plan.metric());
+    all.put("ranges", ranges);
+    all.put("trials", standings.trials().size());
+    standings.best().ifPresent(best -> all.put("best", best));
+    standings.tunability().ifPresent(figures -> all.put("tunability", figures));
+    return Json.LINES.writerWithDefaultPrettyPrinter().writeValueAsString(all);
+  }
+
+  private String configuration(Trial best) throws IOException {
+    return "# Trial "
+        + best.number()
+        + " of a sweep, with a "
+        + plan.metric().label()
+        + " of "
+        + Standings.number(plan.metric().score(best))
+        + ". `estafette train` takes this file.\n"
+        + best.values().entrySet().stream()
+            .flatMap(value -> (value.getKey() + " = " + value.getValue()).lines())
+            .map(line -> "#   " + line + "\n")
+            .collect(Collectors.joining())
+        + Files.readString(folder.run(best.number()).config());
+  }
+
+  private String csv() {
+    List<String> heads = new ArrayList<>(List.of("trial", "state"));
+    standings.space().ranges().forEach(range -> heads.add(range.key()));
+    heads.addAll(
+        List.of("validation_loss", "validation_accuracy", "seconds", "real_seconds", "note"));
+    StringBuilder csv = new StringBuilder(line(heads));
+    for (Trial trial : standings.trials()) {
+      List<String> row = standings.start(trial);
+      Stream.of(
+              trial.validationLoss(),
+              trial.validationAccuracy(),
+              trial.seconds(),
+              trial.realSeconds())
+          .forEach(number -> row.add(Objects.toString(number, "")));
+      row.add(trial.note());
+      csv.append(line(row));
+    }
+    return csv.toString();
+  }
+
+  static String line(List<String> cells) {
+    return cells.stream()
+        .map(PredictionTable::harmless)
+        // A spreadsheet may split at another separator than ours, and find a formula behind it.
+        .map(c -> c.matches("[^\",;|\t\r\n]*") ? c : '"' + c.replace("\"", "\"\"") + '"')
+        .collect(Collectors.joining(",", "", "\n"));
+  }
+}

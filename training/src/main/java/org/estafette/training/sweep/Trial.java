@@ -1,0 +1,84 @@
+package org.estafette.training.sweep;
+
+import com.fasterxml.jackson.annotation.JsonValue;
+import java.util.Locale;
+import java.util.Map;
+import org.estafette.actor.record.Summary;
+import org.estafette.training.record.PlainText;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A trial that has ended: a line of {@code trials.jsonl}.
+ *
+ * @param number from 1
+ * @param values of the keys that have a range
+ * @param validationLoss null unless it has finished
+ * @param validationAccuracy null also if the model has none
+ * @param seconds of the run, on its own clock; null unless it has finished
+ * @param realSeconds of its process
+ * @param note why it has not finished, or which trial it repeats
+ */
+public record Trial(
+    int number,
+    Map<String, String> values,
+    State state,
+    @Nullable Double validationLoss,
+    @Nullable Double validationAccuracy,
+    @Nullable Double seconds,
+    double realSeconds,
+    String note) {
+  /** How a trial ended. */
+  public enum State {
+    /** It trained to its end. */
+    FINISHED,
+    /** Its loss or its updates were no longer finite. */
+    DIVERGED,
+    /** Its values do not go together. */
+    REFUSED,
+    /** Anything else, such as a lack of memory. */
+    FAILED;
+
+    @JsonValue
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /** A trial whose run has reached its end. */
+  public static Trial of(int number, Map<String, String> values, Summary run, double realSeconds) {
+    Double loss = run.validationLoss();
+    if (loss != null && !Double.isFinite(loss)) {
+      return without(number, values, State.DIVERGED, realSeconds, "the validation loss is " + loss);
+    }
+    return new Trial(
+        number,
+        values,
+        State.FINISHED,
+        loss,
+        run.validationAccuracy(),
+        run.seconds(),
+        realSeconds,
+        "");
+  }
+
+  /** A trial without a result. */
+  public static Trial without(
+      int number, Map<String, String> values, State state, double realSeconds, String why) {
+    return new Trial(
+        number,
+        values,
+        state,
+        null,
+        null,
+        null,
+        realSeconds,
+        PlainText.line(why, PlainText.REASON));
+  }
+
+  /** A later trial with the same values, which need not run. */
+  public Trial repeatedAs(int later) {
+    return new Trial(
+        later, values, state, validationLoss, validationAccuracy, seconds, 0, "as trial " + number);
+  }
+}

@@ -1,0 +1,11 @@
+/**
+ * A random search over runs: the ranges of keys, the record of the trials in a folder, and the
+ * tables and charts that are made from it.
+ *
+ * <p>Allowed here: configurations and files. Not allowed: starting runs, which is the command's
+ * job.
+ */
+@NullMarked
+package org.estafette.training.sweep;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,668 @@
+package org.estafette.training.transport;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.LongPredicate;
+import org.estafette.algorithm.GlobalModel;
+import org.estafette.algorithm.Header;
+import org.estafette.algorithm.MergedPush;
+import org.estafette.algorithm.NeighbourModel;
+import org.estafette.algorithm.NeighbourShare;
+import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.PseudoGradient;
+import org.estafette.algorithm.Update;
+import org.estafette.channel.ChannelConfig;
+import org.estafette.channel.ChannelListener;
+import org.estafette.channel.ChannelStats;
+import org.estafette.channel.DropReason;
+import org.estafette.channel.Endpoint;
+import org.estafette.channel.FrameHeader;
+import org.estafette.channel.FrameKey;
+import org.estafette.channel.SendCallback;
+import org.estafette.channel.SendOutcome;
+import org.estafette.memory.FlatVector;
+import org.estafette.memory.Lease;
+import org.estafette.memory.Precision;
+import org.estafette.memory.VectorPool;
+import org.estafette.training.exchange.PortPlan;
+import org.estafette.training.fault.FaultInjectingSender;
+import org.estafette.training.fault.FrameSender;
+import org.estafette.training.fault.NodeFaults;
+import org.estafette.training.wire.Payloads;
+import org.estafette.training.wire.UnreadableUpdateException;
+import org.estafette.training.wire.UpdateCodec;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * A node's port for tensors: sends updates through its {@link Carrier}, and delivers incoming ones
+ * to the participant that they are addressed to. All participants of a node share one port.
+ */
+public final class TensorPort implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(TensorPort.class);
+
+  /** Added to a worker's slot to address its evaluator; larger than any slot. */
+  private static final int EVALUATOR_OFFSET = 1 << 30;
+
+  /** Added to the slot of a region's server for the pushes of its workers. */
+  private static final int REGION_OFFSET = 1 << 29;
+
+  /** A vector of which a quarter still measures a link well. */
+  private static final long MEASURABLE_BYTES = 4 << 20;
+
+  private final long run;
+  private final Payloads payloads;
+  private final VectorPool incoming;
+  private final VectorPool outgoing;
+
+  /** For what is sent to the server, if that takes turns. */
+  private final VectorPool pushes;
+
+  private final @Nullable PushTurns turns;
+  private final boolean handsOver;
+  private final Listener listener;
+  private final Map<Long, Consumer<Update>> sinks = new ConcurrentHashMap<>();
+  private final Traffic traffic = new Traffic();
+  private final AtomicLong unreadable = new AtomicLong();
+  private final AtomicLong pushBytes = new AtomicLong();
+  private final AtomicLong answerBytes = new AtomicLong();
+  private final Map<String, AtomicLong> warned = new ConcurrentHashMap<>();
+  private final Carrier carrier;
+  private final FrameSender sender;
+  private final @Nullable NodeFaults activeFaults;
+  private final PortHistory history = new PortHistory();
+  private volatile @Nullable String lost;
+  private volatile boolean ending;
+  private volatile long lastSent;
+  private volatile boolean servesRegion;
+  private final ServerLink link = new ServerLink(System::nanoTime);
+  private final String keys;
+  private final PacketPort packets;
+
+  /**
+   * Opens the channel.
+   *
+   * @param advertised {@code host:port} at which other nodes reach it; empty for the bound address
+   * @param activeFaults faults to apply to sent updates; null if the run allows none
+   * @param payloads unpacks incoming tensors
+   * @param plan how it spends memory
+   * @param lost called if the channel fails
+   * @throws org.estafette.channel.ChannelException if it cannot be opened; the message says why
+   */
+  public TensorPort(
+      ChannelConfig config,
+      String advertised,
+      @Nullable NodeFaults activeFaults,
+      Payloads payloads,
+      PortPlan plan,
+      Consumer<String> lost) {
+    this(
+        config.run(),
+        config.name(),
+        config.key(),
+        activeFaults,
+        payloads,
+        plan,
+        lost,
+        (port, here) -> new MemberCarrier(config, advertised, port, plan, payloads.length()));
+    if (activeFaults != null) {
+      member().channel().sharedMemoryFull(activeFaults::sharedMemoryFull);
+    }
+  }
+
+  /**
+   * Opens the port of a guest, which needs neither Aeron nor shared memory. Give the frames that
+   * come from the gateway to {@link #fromGateway}.
+   */
+  public TensorPort(
+      long run,
+      String name,
+      Tunnel gateway,
+      @Nullable NodeFaults activeFaults,
+      Payloads payloads,
+      PortPlan plan) {
+    this(
+        run,
+        name,
+        null,
+        activeFaults,
+        payloads,
+        plan,
+        why -> {},
+        (port, here) -> new GuestCarrier(gateway, port, here));
+  }
+
+  private TensorPort(
+      long run,
+      String name,
+      @Nullable FrameKey key,
+      @Nullable NodeFaults activeFaults,
+      Payloads payloads,
+      PortPlan plan,
+      Consumer<String> lost,
+      BiFunction<ChannelListener, LongPredicate, Carrier> open) {
+    this.activeFaults = activeFaults;
+    this.run = run;
+    this.keys = key == null ? "" : key.fingerprint();
+    this.payloads = payloads;
+    long length = payloads.length();
+    this.incoming =
+        VectorPool.bounded("incoming updates", Precision.FLOAT32, length, plan.capacity());
+    this.outgoing = VectorPool.unbounded("outgoing updates", Precision.FLOAT32, length);
+    this.pushes = VectorPool.bounded("incoming pushes", Precision.FLOAT32, length, plan.capacity());
+    this.turns = plan.takesTurns() ? new PushTurns(System::nanoTime, pushes::outstanding) : null;
+    this.handsOver = plan.handsOver();
+    this.packets = new PacketPort(run, new PacketWay());
+    this.listener = new Listener(lost);
+    this.carrier = open.apply(listener, sinks::containsKey);
+    this.sender =
+        activeFaults == null
+            ? carrier
+            : new FaultInjectingSender(name, carrier, activeFaults, history, this::peerAt);
+  }
+
+  private PeerId peerAt(long address) {
+    int host = PacketFrames.host(address);
+    return host < 0 ? new PeerId((int) address) : packets.peer(host);
+  }
+
+  /** Carries the packets of the hosts at this node. */
+  public PacketPort packets() {
+    return packets;
+  }
+
+  /** Whether this is the port of a guest. */
+  public boolean isGuest() {
+    return carrier instanceof GuestCarrier;
+  }
+
+  /** Connects guests to this port, which must be that of a member. */
+  public GuestRoutes guests() {
+    return member();
+  }
+
+  /** Takes the frames that reach this port, which must be that of a guest. */
+  public ChannelListener fromGateway() {
+    return ((GuestCarrier) carrier).listener();
+  }
+
+  private MemberCarrier member() {
+    return (MemberCarrier) carrier;
+  }
+
+  /** The longest payload of an update's frame. */
+  public long maxPayloadBytes() {
+    return payloads.plainBytes();
+  }
+
+  /** The longest payload of a frame with that header, which may be for a host. */
+  public long maxPayloadBytes(FrameHeader header) {
+    return PacketFrames.is(header) ? PacketFrames.MAX_BYTES : maxPayloadBytes();
+  }
+
+  /** The faults that are applied at this node; null if the run allows none. */
+  public @Nullable NodeFaults activeFaults() {
+    return activeFaults;
+  }
+
+  /** Ends the media driver as a crash would; false if this JVM runs none. */
+  public boolean killDriver() {
+    return carrier instanceof MemberCarrier member && member.channel().killDriver();
+  }
+
+  /** The address at which other nodes reach this one. */
+  public Endpoint endpoint() {
+    return carrier.endpoint();
+  }
+
+  /** Fingerprint of the key that authenticates frames; empty if there is none. */
+  public String keys() {
+    return keys;
+  }
+
+  /** The history of the pushes that pass through this port. */
+  public PortHistory history() {
+    return history;
+  }
+
+  /** The bytes of the workers at this port. */
+  public Traffic traffic() {
+    return traffic;
+  }
+
+  /** The push encodings that this node can decode. */
+  public List<String> readable() {
+    return payloads.readable();
+  }
+
+  /** A vector for an update to be sent. */
+  public Lease lease() {
+    return outgoing.lease();
+  }
+
+  /** A copy in a vector for an update to be sent. */
+  public Lease copyOf(FlatVector vector) {
+    Lease copy = lease();
+    copy.vector().copyFrom(vector);
+    return copy;
+  }
+
+  /** Says whether the server at this node is handling an event, which may end in answers. */
+  public void serverBusy(boolean busy) {
+    if (turns != null) {
+      turns.serverBusy(busy);
+    }
+  }
+
+  /** The destination for models that a worker's process should evaluate. */
+  public static PeerId evaluatorOf(PeerId worker) {
+    return new PeerId(EVALUATOR_OFFSET + worker.slot());
+  }
+
+  /** The destination for the pushes of a region's workers. */
+  public static PeerId serverOf(PeerId region) {
+    return new PeerId(REGION_OFFSET + region.slot());
+  }
+
+  private static boolean isRegion(long slot) {
+    return slot == (int) slot && new PeerId((int) slot).isRegion();
+  }
+
+  /**
+   * Whether a frame is an answer that tells the speed of this port's link to its server. Those that
+   * a region's server gives to the workers beside it do not.
+   */
+  private boolean measuresLink(FrameHeader header) {
+    return header.sender() == PeerId.SERVER.slot()
+        && (!servesRegion || isRegion(header.destination()));
+  }
+
+  /** Delivers updates for {@code peer} to {@code sink}, on the channel's or the sender's thread. */
+  public void register(PeerId peer, Consumer<Update> sink) {
+    sinks.put((long) peer.slot(), sink);
+    if (peer.isRegion()) {
+      servesRegion = true;
+    }
+  }
+
+  public void unregister(PeerId peer, Consumer<Update> sink) {
+    sinks.remove((long) peer.slot(), sink);
+  }
+
+  /**
+   * Sends an update, and takes over its lease. A receiver at this port may get that very vector, so
+   * neither side may change it while the other holds it.
+   *
+   * @param failed called with the reason if the update could not be sent
+   */
+  public void send(Endpoint to, PeerId destination, Update update, Consumer<String> failed) {
+    Header h = update.header();
+    FrameHeader frame =
+        new FrameHeader(run, h.sender().slot(), h.incarnation(), h.sequence(), destination.slot());
+    byte[] head = UpdateCodec.write(update);
+    history.sent(destination, update);
+    traffic.sent(update);
+    long bytes = Payloads.packedBytes(update);
+    boolean plain = Payloads.isPlain(update);
+    Lease payload = payloads.packCovered(update);
+    if (h.sender().isServer()) {
+      // Like the pushes that are counted, those of the main server only.
+      answerBytes.addAndGet(!servesRegion || destination.isRegion() ? bytes : 0);
+    } else if (!servesRegion || h.sender().isRegion()) {
+      lastSent = bytes;
+    }
+    boolean local = to.equals(endpoint());
+    if (handsOver && plain && local) {
+      member().channel().countHandedOver(head.length + bytes);
+      listener.received(frame, ByteBuffer.wrap(head), payload, bytes);
+      return;
+    }
+    Transfer transfer = new Transfer(destination, local, h, payload, failed);
+    try {
+      sender.send(to, frame, head, payload, bytes, transfer);
+    } catch (IllegalArgumentException e) {
+      transfer.end();
+      payload.close();
+      history.notSent(destination, h, String.valueOf(e.getMessage()));
+      failed.accept(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** Frames waiting to be sent to a peer. */
+  int queued(Endpoint peer) {
+    return member().channel().queued(peer);
+  }
+
+  /** Prepares the way to a peer that will soon be sent something. */
+  public void connect(Endpoint peer) {
+    carrier.connect(peer);
+  }
+
+  public void forget(Endpoint peer) {
+    carrier.forget(peer);
+  }
+
+  public ChannelStats stats() {
+    return carrier.stats();
+  }
+
+  /**
+   * Throughput of the link from that server, as last measured. Before that it is NaN if the link
+   * may be slow and a compressed answer would measure it, and otherwise infinite.
+   */
+  public double bytesPerSecond(Endpoint server) {
+    if (server.sharesMemoryWith(endpoint())) {
+      // In shared memory, copying a vector costs less than compressing it, however long it took.
+      return Double.POSITIVE_INFINITY;
+    }
+    double measured = link.bytesPerSecond();
+    boolean open = Double.isInfinite(measured) && payloads.plainBytes() >= MEASURABLE_BYTES;
+    return open ? Double.NaN : measured;
+  }
+
+  /**
+   * Seconds that the link may need for one push and answer per worker at this port, assuming the
+   * size of the last push, and that a push may have to wait for its turn at the server.
+   */
+  public double exchangeSeconds() {
+    long frames = 2L * sinks.size();
+    return link.queuedSeconds()
+        + link.secondsFor(frames * lastSent, frames * Float.BYTES * incoming.length());
+  }
+
+  /** Bytes of the tensors that have reached the server at this port. */
+  public long pushBytes() {
+    return pushBytes.get();
+  }
+
+  /** Bytes of the tensors that the server has sent from this port. */
+  public long answerBytes() {
+    return answerBytes.get();
+  }
+
+  /** Vectors in use, for received updates, for those to be sent, and for packets. */
+  public int leased() {
+    return incoming.outstanding()
+        + pushes.outstanding()
+        + outgoing.outstanding()
+        + carrier.leased()
+        + packets.leased();
+  }
+
+  /** The sum of the most vectors that each of its pools has leased at once. */
+  public int mostLeased() {
+    return incoming.made() + pushes.made() + outgoing.made() + carrier.mostLeased();
+  }
+
+  /**
+   * The node is about to close. A coordinator on the same machine may take its media driver away
+   * first, which is then no error.
+   */
+  public void ending() {
+    ending = true;
+  }
+
+  /** Why the channel failed; null while it works. */
+  public @Nullable String lost() {
+    return lost;
+  }
+
+  /** Number of updates that were unreadable or addressed to nobody at this node. */
+  long unreadable() {
+    return unreadable.get();
+  }
+
+  @Override
+  public void close() {
+    packets.close();
+    if (sender instanceof FaultInjectingSender delaying) {
+      delaying.close();
+    }
+    carrier.close();
+    history.close();
+  }
+
+  private final class PacketWay implements PacketPort.Way {
+    @Override
+    public Endpoint endpoint() {
+      return carrier.endpoint();
+    }
+
+    @Override
+    public boolean handsOver() {
+      return activeFaults == null;
+    }
+
+    @Override
+    public void send(
+        Endpoint to,
+        FrameHeader header,
+        byte[] meta,
+        Lease payload,
+        long bytes,
+        SendCallback done,
+        boolean own) {
+      (own ? sender : carrier).send(to, header, meta, payload, bytes, done);
+    }
+  }
+
+  /** Follows an update through the channel. */
+  private final class Transfer implements SendCallback {
+    private final PeerId destination;
+    private final Header header;
+    private final Consumer<String> failed;
+    private final PushTurns.@Nullable Answer answer;
+    private final boolean mayWait;
+
+    Transfer(
+        PeerId destination, boolean local, Header header, Lease payload, Consumer<String> failed) {
+      this.destination = destination;
+      this.header = header;
+      this.failed = failed;
+      // No push may wait for an answer to this port, which can be behind it in the same stream.
+      this.answer =
+          turns != null && header.sender().isServer() && !local
+              ? turns.sending(payload.vector())
+              : null;
+      // A guest's link may well be slower towards the server than back, where it is measured.
+      this.mayWait =
+          destination.isServer()
+              && (carrier instanceof GuestCarrier || PortPlan.large(payloads.plainBytes()));
+      if (mayWait) {
+        link.pushQueued();
+      }
+    }
+
+    @Override
+    public void progressed(int bytes) {
+      if (turns != null && answer != null) {
+        turns.progressed(answer, bytes);
+      }
+    }
+
+    @Override
+    public void done(SendOutcome outcome, String detail) {
+      end();
+      if (outcome != SendOutcome.SENT) {
+        history.notSent(destination, header, outcome.sentence());
+        failed.accept(outcome.sentence() + (detail.isEmpty() ? "" : ": " + detail));
+      }
+    }
+
+    void end() {
+      if (turns != null && answer != null) {
+        turns.sent(answer);
+      }
+      if (mayWait) {
+        link.pushLeft();
+      }
+    }
+  }
+
+  private final class Listener implements ChannelListener {
+    private final Consumer<String> lost;
+
+    Listener(Consumer<String> lost) {
+      this.lost = lost;
+    }
+
+    @Override
+    public @Nullable Lease lease(FrameHeader header, long payloadBytes) {
+      if (PacketFrames.is(header)) {
+        return packets.lease(payloadBytes);
+      }
+      if (turns == null || header.destination() != PeerId.SERVER.slot()) {
+        return incoming.tryLease();
+      }
+      return pushes.outstanding() < pushes.capacity() && turns.admit(header)
+          ? pushes.lease()
+          : null;
+    }
+
+    @Override
+    public boolean waitsForTurn(FrameHeader header) {
+      return turns != null && turns.waits(header);
+    }
+
+    @Override
+    public void progressed(FrameHeader header, int bytes) {
+      if (turns != null) {
+        turns.progressed(header, bytes);
+      }
+    }
+
+    private void ended(@Nullable FrameHeader header) {
+      if (turns != null && header != null) {
+        turns.ended(header);
+      }
+    }
+
+    @Override
+    public void measured(FrameHeader header, long bytes, long nanos) {
+      if (measuresLink(header)) {
+        link.measured(bytes, nanos);
+      }
+    }
+
+    @Override
+    public void arriving(FrameHeader header) {
+      if (measuresLink(header)) {
+        link.arriving();
+      }
+    }
+
+    @Override
+    public void received(
+        FrameHeader header, ByteBuffer meta, @Nullable Lease payload, long payloadBytes) {
+      if (PacketFrames.is(header)) {
+        packets.received(header, meta, payload, payloadBytes);
+        return;
+      }
+      ended(header);
+      if (payload == null) {
+        drop(header, "it has no tensor");
+        return;
+      }
+      Consumer<Update> sink = sinks.get(header.destination());
+      if (sink == null) {
+        payload.close();
+        drop(header, "this node has no participant in slot " + header.destination());
+        return;
+      }
+      try {
+        UpdateCodec.Read read = UpdateCodec.read(meta, payload);
+        Update update = read.update();
+        Header own = update.header();
+        if (own.sender().slot() != header.sender()
+            || own.incarnation() != header.incarnation()
+            || own.run() != run) {
+          throw new IllegalStateException("its sender or run differs from the frame's");
+        }
+        check(
+            update,
+            header.destination() == PeerId.SERVER.slot()
+                || isRegion(header.destination() - REGION_OFFSET));
+        synchronized (payloads) { // Each guest's frames arrive on a thread of their own.
+          update = payloads.unpack(read, payloadBytes);
+        }
+        if (header.destination() == PeerId.SERVER.slot()) {
+          pushBytes.addAndGet(payloadBytes);
+        }
+        history.received(header.destination(), update);
+        traffic.received((int) header.destination() & ~EVALUATOR_OFFSET, payloadBytes);
+        sink.accept(update);
+      } catch (UnreadableUpdateException | IllegalStateException e) {
+        payload.close();
+        drop(header, String.valueOf(e.getMessage()));
+      }
+    }
+
+    private static void check(Update update, boolean toServer) {
+      boolean fromServer = update.header().sender().isServer();
+      boolean fits =
+          switch (update) {
+            case PseudoGradient p -> toServer && !fromServer;
+            case GlobalModel m -> !toServer && fromServer;
+            // Workers send their models to the run actor, too, on request.
+            case NeighbourModel m -> !fromServer;
+            case NeighbourShare s -> !toServer && !fromServer;
+            case MergedPush m -> false;
+          };
+      if (!fits) {
+        throw new IllegalStateException(
+            update.getClass().getSimpleName()
+                + " from "
+                + update.header().sender()
+                + (toServer ? " to the server" : " to a worker")
+                + " (expected pushes and worker models at the server, global models and neighbours'"
+                + " messages at a worker)");
+      }
+    }
+
+    private void drop(FrameHeader header, String why) {
+      unreadable.incrementAndGet();
+      warn("unreadable", "update from {} dropped: {}", header.sender(), why);
+    }
+
+    @Override
+    public void refused(@Nullable FrameHeader header, DropReason reason, String detail) {
+      ended(header);
+      if (reason == DropReason.NOT_AUTHENTIC || reason == DropReason.REPLAYED) {
+        return; // The channel logs these itself, rate-limited against floods.
+      }
+      String seen = detail.isEmpty() ? reason.sentence() : reason.sentence() + " (" + detail + ")";
+      warn(reason.name(), "frame {} refused: {}", String.valueOf(header), seen);
+    }
+
+    /**
+     * Logs the 1st, 2nd, 4th, 8th … warning of a kind, so that a faulty peer cannot fill the disk.
+     */
+    private void warn(String kind, String format, Object what, String why) {
+      long times = warned.computeIfAbsent(kind, k -> new AtomicLong()).incrementAndGet();
+      if (Long.bitCount(times) == 1) {
+        LOG.warn(format + "{}", what, why, times == 1 ? "" : "; " + times + " of this kind so far");
+      }
+    }
+
+    @Override
+    public void peerLost(Endpoint peer, String why) {
+      LOG.info("tensor link to {} closed: {}", peer, why);
+    }
+
+    @Override
+    public void channelLost(String why, @Nullable Throwable cause) {
+      TensorPort.this.lost = why;
+      LOG.atLevel(ending ? Level.INFO : Level.ERROR)
+          .setCause(cause)
+          .log("the tensor channel ended: {}", why);
+      lost.accept(why);
+    }
+  }
+}

@@ -1,0 +1,62 @@
+package org.estafette.training.validation;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Map;
+import org.estafette.algorithm.path.Modules;
+import org.estafette.training.checkpoint.StoredCheckpoint;
+import org.estafette.training.run.RunParts;
+import org.estafette.training.run.StateCheckpoints;
+import org.estafette.training.text.Json;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The best checkpoint of a fine-tune. It holds its own scores, so the two cannot disagree after a
+ * crash.
+ */
+record BestModel(StoredCheckpoint checkpoint, List<BatchScore> scores) {
+  private static final String SCORES = "scores.json";
+
+  /** Null if there is none that is intact. */
+  static @Nullable BestModel read(StateCheckpoints checkpoints) throws IOException {
+    StoredCheckpoint best = checkpoints.best();
+    return best == null
+        ? null
+        : new BestModel(best, List.of(Json.LINES.readValue(best.file(SCORES), BatchScore[].class)));
+  }
+
+  /** Replaces the best checkpoint. */
+  static BestModel write(StateCheckpoints checkpoints, ModelAt model, List<BatchScore> scores)
+      throws IOException {
+    Map<String, byte[]> files = Map.of(SCORES, Json.LINES.writeValueAsBytes(scores));
+    return new BestModel(
+        model.modules() == null
+            ? checkpoints.writeBest(model.dense(), model.version(), model.tokens(), files)
+            : checkpoints.writeBest(model.modules(), model.version(), model.tokens(), files),
+        scores);
+  }
+
+  BestModel with(List<BatchScore> others) {
+    return new BestModel(checkpoint, others);
+  }
+
+  /** The tokens that it was trained on. */
+  long tokens() {
+    return checkpoint.attributes().get("tokens") instanceof Number n ? n.longValue() : 0;
+  }
+
+  ModelAt read(RunParts parts) {
+    try {
+      Modules modules = StateCheckpoints.modules(checkpoint, parts);
+      return modules == null
+          ? new ModelAt(
+              StateCheckpoints.parameters(checkpoint, parts.model()),
+              checkpoint.version(),
+              tokens())
+          : new ModelAt(modules, checkpoint.version(), tokens());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

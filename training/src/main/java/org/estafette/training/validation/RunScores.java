@@ -1,0 +1,147 @@
+package org.estafette.training.validation;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CancellationException;
+import java.util.function.Consumer;
+import org.estafette.actor.record.TaskScore;
+import org.estafette.actor.record.TaskScores;
+import org.estafette.memory.FlatVector;
+import org.estafette.memory.Pages;
+import org.estafette.training.record.PlainText;
+import org.estafette.training.run.RunParts;
+import org.estafette.training.run.StateCheckpoints;
+import org.estafette.training.score.Answer;
+import org.estafette.training.score.AnswerFile;
+import org.estafette.training.score.Marked;
+import org.estafette.training.score.Scoring;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Scores the answers of a fine-tune's untrained and final model, if its keys ask for that. */
+final class RunScores {
+  private static final Logger LOG = LoggerFactory.getLogger(RunScores.class);
+
+  /**
+   * The untrained model's score, as it is kept for a resume.
+   *
+   * @param checksum see {@link Scoring#checksum}
+   */
+  record Saved(int checksum, TaskScore score) {}
+
+  private final RunParts parts;
+  private final BatchScorer scorer;
+  private final Path folder;
+
+  private final boolean secret;
+
+  /** Without samples, no text of the data is to reach the run's files. */
+  private final boolean keepsAnswers;
+
+  private final Set<String> output = new LinkedHashSet<>();
+  private @Nullable String failure;
+  private @Nullable Scoring scoring;
+  private @Nullable Saved before;
+  private @Nullable TaskScore after;
+
+  RunScores(
+      RunParts parts, BatchScorer scorer, StateCheckpoints checkpoints, @Nullable Saved before) {
+    this.folder = checkpoints.folder().resolveSibling("answers");
+    this.secret = checkpoints.ofPrivateRun();
+    this.keepsAnswers = !secret && parts.config().output().evaluation().sample() > 0;
+    this.parts = parts;
+    this.scorer = scorer;
+    this.before = before;
+  }
+
+  boolean isWanted() {
+    return !parts.config().output().evaluation().judge().isEmpty();
+  }
+
+  /** Does nothing if an earlier start of the run has done it. */
+  void measureUntrained() {
+    attempt(questions -> {
+      Saved known = before;
+      if (known == null || known.checksum() != questions.checksum()) {
+        before = null;
+        FlatVector parameters = parts.model().initialParameters();
+        try {
+          before = new Saved(questions.checksum(), measure(questions, parameters, "before.jsonl"));
+        } finally {
+          Pages.release(parameters);
+        }
+      }
+    });
+  }
+
+  void measureFinal(ModelAt model) {
+    attempt(questions -> after = measure(questions, model.dense(), "after.jsonl"));
+  }
+
+  private TaskScore measure(Scoring questions, FlatVector parameters, String file) {
+    List<Answer> answers =
+        scorer.with(parameters, loaded -> questions.answers(loaded.generator(), _ -> {}));
+    keep(Marked.notYet(answers), file);
+    Marked marked = questions.mark(answers, line -> output.add(told(line)));
+    keep(marked, file);
+    return marked.score(questions.leftOut());
+  }
+
+  private void keep(Marked answers, String file) {
+    try {
+      if (keepsAnswers) {
+        AnswerFile.write(Files.createDirectories(folder).resolve(file), answers);
+      }
+    } catch (IOException e) {
+      LOG.warn("the answers are not written to {}, training continues: {}", folder, e.toString());
+    }
+  }
+
+  /** Logs a message of the score, and returns what may be shown of it. */
+  private String told(String message) {
+    LOG.warn("score: {}", message);
+    return secret ? "the message may quote private data, so it is only in the run's log" : message;
+  }
+
+  /** A score that fails must not cost the run its validation. */
+  private void attempt(Consumer<Scoring> work) {
+    if (!isWanted()) {
+      return;
+    }
+    try {
+      if (scoring == null) {
+        scoring = Scoring.ofRun(parts.config(), parts.dataset(), _ -> {});
+      }
+      work.accept(scoring);
+    } catch (CancellationException e) {
+      throw e;
+    } catch (RuntimeException e) {
+      failure =
+          "A score is missing: "
+              + told(PlainText.lines(Objects.toString(e.getMessage(), e.toString())));
+    }
+  }
+
+  @Nullable Saved saved() {
+    return before;
+  }
+
+  /** Null if no score is wanted, or none has been tried. */
+  @Nullable TaskScores result() {
+    if (scoring == null) {
+      return failure == null ? null : new TaskScores("--score", null, null, List.of(), failure);
+    }
+    return new TaskScores(
+        scoring.name(),
+        before == null ? null : before.score(),
+        after,
+        List.copyOf(output),
+        failure);
+  }
+}

@@ -1,0 +1,249 @@
+package org.estafette.training.wire;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.estafette.algorithm.NeighbourShare;
+import org.estafette.algorithm.PrefixLease;
+import org.estafette.algorithm.PseudoGradient;
+import org.estafette.algorithm.Update;
+import org.estafette.algorithm.codec.CodecProvider;
+import org.estafette.algorithm.codec.EncodedVector;
+import org.estafette.algorithm.codec.Encoding;
+import org.estafette.algorithm.codec.PushDecoder;
+import org.estafette.kernel.BlockQuantizer;
+import org.estafette.memory.Coverage;
+import org.estafette.memory.FlatVector;
+import org.estafette.memory.Float32Vector;
+import org.estafette.memory.Layout;
+import org.estafette.memory.Lease;
+import org.estafette.memory.Precision;
+import org.estafette.memory.VectorPool;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The tensor of an update as it travels: {@link #pack} for the sender, {@link #unpack} for the
+ * receiver. Pushes and answers may be encoded with any codec of this node; everything else is
+ * float32.
+ *
+ * <p>The sender's participant has encoded the tensor already, since its codec has state and must
+ * learn what became of each push. Decoding needs no state, so the channel's thread does it and the
+ * receiver's participant sees plain values.
+ */
+public final class Payloads {
+  private static final Logger LOG = LoggerFactory.getLogger(Payloads.class);
+
+  /**
+   * The encodings that a node of an older release can decode. Those releases send no codec names
+   * and tell the two apart by their length.
+   */
+  public static final List<String> UNNAMED = List.of("8-bit/1", "4-bit/1");
+
+  private final Layout layout;
+  private final PushDecoder decoder;
+
+  /** Buffers for the pushes of this node's workers, by the size of their coverage. */
+  private final Map<Long, VectorPool> covered = new ConcurrentHashMap<>();
+
+  /**
+   * @param layout the tensors of every update
+   * @param codecs that can be decoded
+   */
+  public Payloads(Layout layout, List<CodecProvider> codecs) {
+    this.layout = layout;
+    this.decoder = new PushDecoder(layout, codecs);
+  }
+
+  /** Number of elements of each tensor. */
+  public long length() {
+    return layout.length();
+  }
+
+  /** Size in bytes of a tensor that is not encoded. */
+  public long plainBytes() {
+    return Float.BYTES * layout.length();
+  }
+
+  /** The encodings that this node can decode, as it reports them to senders. */
+  public List<String> readable() {
+    return decoder.readable();
+  }
+
+  /** The number of bytes to send for an update's tensor; ask before {@link #pack}. */
+  public static long packedBytes(Update update) {
+    Lease tensor = UpdateCodec.payload(update);
+    EncodedVector.Payload encoded = EncodedVector.payload(tensor);
+    if (encoded != null) {
+      return encoded.bytes();
+    }
+    Coverage coverage = coverage(update);
+    return coverage.isAll() ? PrefixLease.bytes(tensor) : Float.BYTES * coverage.size();
+  }
+
+  /** Whether the bytes to send are the update's vector itself. */
+  public static boolean isPlain(Update update) {
+    return EncodedVector.payload(UpdateCodec.payload(update)) == null && coverage(update).isAll();
+  }
+
+  private static Coverage coverage(Update update) {
+    return update instanceof PseudoGradient push ? push.report().coverage() : Coverage.ALL;
+  }
+
+  /** Like {@link #pack}, but of an unencoded push only the parameters that it covers. */
+  public Lease packCovered(Update update) {
+    Lease tensor = UpdateCodec.payload(update);
+    Coverage coverage = coverage(update);
+    if (coverage.isAll() || EncodedVector.payload(tensor) != null) {
+      return pack(update);
+    }
+    // Not in place: the worker may have to send the push again.
+    Lease packed =
+        covered
+            .computeIfAbsent(
+                coverage.size(),
+                size -> VectorPool.unbounded("covered parameters", Precision.FLOAT32, size))
+            .lease();
+    coverage.gather(tensor.vector(), packed.vector());
+    tensor.close();
+    return packed;
+  }
+
+  /**
+   * Takes over an update, and returns it in a form that sends the whole vector, padded as a
+   * receiver would pad a prefix. Release 0.1.0 drops anything shorter.
+   */
+  public static Update whole(Update update) {
+    if (update instanceof NeighbourShare share && share.values() instanceof PrefixLease prefix) {
+      pad(share, PrefixLease.bytes(prefix));
+      return new NeighbourShare(share.header(), share.tag(), prefix.lease());
+    }
+    return update;
+  }
+
+  private static void pad(NeighbourShare share, long usedBytes) {
+    ((Float32Vector) share.values().vector()).segment().asSlice(usedBytes).fill((byte) 0);
+  }
+
+  /**
+   * Takes over the lease of an update's tensor, and returns one that begins with the bytes to send:
+   * the encoded ones, or else the tensor itself. The caller owns it.
+   */
+  public static Lease pack(Update update) {
+    Lease tensor = UpdateCodec.payload(update);
+    EncodedVector.Payload encoded = EncodedVector.payload(tensor);
+    if (encoded == null) {
+      return tensor;
+    }
+    Lease bytes = encoded.memory().retain();
+    tensor.close();
+    return bytes;
+  }
+
+  /**
+   * Decodes the tensor of a received update in place, on the channel's thread. A push remembers its
+   * encoding, because the server answers in the same one.
+   *
+   * @param bytes received
+   * @throws UnreadableUpdateException if they are not a valid tensor; its contents are undefined
+   *     then, and the caller still owns it
+   */
+  public Update unpack(UpdateCodec.Read read, long bytes) throws UnreadableUpdateException {
+    Encoding encoding = read.encoding();
+    decode(read.update(), encoding, bytes);
+    return encoding != null && read.update() instanceof PseudoGradient push
+        ? new PseudoGradient(
+            push.header(), EncodedVector.arrived(push.delta(), encoding), push.report())
+        : read.update();
+  }
+
+  private void decode(Update update, @Nullable Encoding encoding, long bytes)
+      throws UnreadableUpdateException {
+    Coverage coverage = coverage(update);
+    if (encoding == null && !coverage.isAll()) {
+      spread(coverage, UpdateCodec.payload(update).vector(), bytes);
+      return;
+    }
+    if (encoding == null && bytes == plainBytes()) {
+      return;
+    }
+    if (encoding == null && update instanceof NeighbourShare share && bytes < plainBytes()) {
+      pad(share, bytes); // Only a prefix was sent.
+      return;
+    }
+    CodecProvider codec = encoding == null ? unnamed(bytes) : named(encoding);
+    if (encoding == null && !(update instanceof PseudoGradient)) {
+      throw new UnreadableUpdateException(
+          String.format(
+              Locale.ROOT,
+              "payload=%d bytes in a %s (expected %d)",
+              bytes,
+              update.getClass().getSimpleName(),
+              plainBytes()));
+    }
+    Float32Vector into = (Float32Vector) UpdateCodec.payload(update).vector();
+    try {
+      decoder.decode(codec, into, bytes);
+    } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+      throw new UnreadableUpdateException("codec " + codec.encoding() + ": " + e.getMessage());
+    } catch (RuntimeException e) {
+      // Not the sender's fault, and the channel's thread must survive it.
+      LOG.error("codec {} failed on {}", codec.getClass().getName(), update.header(), e);
+      throw new UnreadableUpdateException("codec " + codec.encoding() + " threw " + e);
+    }
+  }
+
+  /** Moves the covered parameters to their places, and sets the others to 0. */
+  private void spread(Coverage coverage, FlatVector push, long bytes)
+      throws UnreadableUpdateException {
+    if (coverage.end() > length() || bytes != Float.BYTES * coverage.size()) {
+      throw new UnreadableUpdateException(
+          String.format(
+              Locale.ROOT,
+              "payload=%d bytes for a coverage of %s up to element %d (expected %d bytes for each,"
+                  + " and at most element %d)",
+              bytes,
+              coverage,
+              coverage.end(),
+              Float.BYTES,
+              length()));
+    }
+    coverage.scatter(push, push);
+    coverage.rest(length()).clear(push);
+  }
+
+  private CodecProvider named(Encoding encoding) throws UnreadableUpdateException {
+    CodecProvider codec = decoder.codec(encoding);
+    if (codec != null) {
+      return codec;
+    }
+    throw new UnreadableUpdateException(
+        "payload encoded with codec "
+            + encoding
+            + " (expected one of "
+            + String.join(", ", readable())
+            + ")");
+  }
+
+  /** The codec of a push from a release that does not name it. */
+  private CodecProvider unnamed(long bytes) throws UnreadableUpdateException {
+    List<Long> expected = new ArrayList<>();
+    for (int bits : new int[] {8, 4}) {
+      long packed = BlockQuantizer.of(bits).packedBytes(layout.length());
+      if (packed == bytes) {
+        return named(new Encoding(bits + "-bit", 1));
+      }
+      expected.add(packed);
+    }
+    throw new UnreadableUpdateException(
+        String.format(
+            Locale.ROOT,
+            "payload=%d bytes (expected %d, or packed %s)",
+            bytes,
+            plainBytes(),
+            expected));
+  }
+}

@@ -1,0 +1,17 @@
+package org.estafette.training.config;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+
+/** Resumes a configuration without a folder. */
+public final class Resumed {
+  private Resumed() {}
+
+  /** The configuration that a run has after it was written and read again. */
+  public static RunConfig of(RunConfig config) {
+    Config written = ConfigFactory.parseString(ConfigWriter.render(config));
+    return Request.of(Settings.NONE)
+        .withBegun(FormerDefaults.complete(written, Source.BEGUN_RUN))
+        .resolve();
+  }
+}

@@ -1,0 +1,99 @@
+package org.estafette.training.plan;
+
+import java.util.List;
+
+/**
+ * Settings that ask for one choice.
+ *
+ * @param page of the manual that describes it
+ * @param base settings that it usually comes with, but which another choice may replace
+ */
+record ChoiceExample(Choice choice, String page, String settings, String base, Facts facts) {
+  /** They go with everything, or come with another choice. */
+  static final List<Choice> USUAL =
+      List.of(
+          EngineKind.JAVA,
+          FeedKind.SHARDS,
+          FeedKind.ROUTED,
+          FeedKind.PROGRAMS_OWN,
+          Objective.CROSS_ENTROPY,
+          SharedModelKind.WHOLE,
+          Round.ONE_EXCHANGE,
+          Privacy.NONE);
+
+  private static final String SYNC = "strategy=sync";
+
+  /** One for every other choice. */
+  static final List<ChoiceExample> ALL =
+      List.of(
+          of(EngineKind.TORCH, "engines", "engine=torch"),
+          of(EngineKind.SCRIPT, "pytorch", "model.kind=process"),
+          of(EngineKind.CHAIN, "stages", "stages.count=2"),
+          of(EngineKind.CORE, "core", "core.layers=1"),
+          of(EngineKind.CORE_ONLY, "core", "core.layers=1 core.weak-workers=[1]"),
+          of(FeedKind.EPOCHS, "epochs", "epochs=1"),
+          of(Objective.PREFERENCES, "losses", "")
+              .given(Facts.NONE.with(new Facts.Data(true, true))),
+          of(Objective.OTHER, "losses", "loss.kind=noisy-softmax"),
+          // No key asks for them: a worker's model and data show that it has some.
+          of(SharedModelKind.PARTIAL, "tables", ""),
+          of(SharedModelKind.MODULES, "paths", "paths.modules=2"),
+          of(ExchangeKind.ASYNC, "concepts", "strategy=async"),
+          of(ExchangeKind.SYNC, "concepts", SYNC),
+          of(ExchangeKind.REGIONS, "regions", "strategy=async regions.names=[eu,us]"),
+          of(ExchangeKind.PEERS, "gossip", "strategy=gossip"),
+          of(ExchangeKind.OWN, "bring-your-own", "strategy=com.example.MyStrategy"),
+          of(Round.PHASES, "optimizers", "inner.optimizer=savic inner.global=true").on(SYNC),
+          of(Privacy.NOISE, "privacy", "privacy.epsilon=8").on(SYNC),
+          of(Privacy.MASKS, "privacy", "privacy.secure-aggregation=true").on(SYNC),
+          of(Privacy.PERSONAL, "privacy", "privacy.personal=[head]"),
+          of(Refinement.CURRICULUM, "epochs", "data.order=curriculum"),
+          of(Refinement.TRANSFORM, "epochs", "data.transform=token-noise"),
+          of(Refinement.PARTITION, "configuration", "data.partition=dirichlet"),
+          of(Refinement.SHARD_COUNT, "configuration", "shards.count=4"),
+          of(Refinement.SHARD_CHOICE, "configuration", "shards.choice=least-visited"),
+          of(Refinement.SHARD_SCHEDULE, "configuration", "schedule.scope=shard"),
+          of(Refinement.SHARING_LOSS, "losses", "loss.kind=fedbr"),
+          of(Refinement.GLOBAL_BATCH, "configuration", "local-steps.schedule=global-batch")
+              .on(SYNC),
+          of(Refinement.ESTIMATED_GRADIENTS, "optimizers", "inner.gradient.source=zo-sgd"),
+          of(Refinement.CHOSEN_GRADIENTS, "optimizers", "inner.optimizer=entropy-sgd"),
+          of(Refinement.NEWTON, "optimizers", "inner.optimizer=newton inner.global=false"),
+          of(Refinement.GOSSIP_OPTIMIZER, "gossip", "strategy=gossip gossip.method=qg"),
+          of(Refinement.CODEC, "quantization", "exchange.codec=8-bit"),
+          of(Refinement.CODEC_ON_DEVICE, "quantization", "exchange.on-device=true"),
+          of(Refinement.ROBUST_AGGREGATION, "faults", "outer.aggregation.rule=median")
+              .on(SYNC + " outer.rule=fedbuff"),
+          of(Refinement.CLIPPED_PUSHES, "faults", "outer.clip.norm=5"),
+          of(Refinement.WEIGHTED_PUSHES, "configuration", "outer.averaging=tokens"),
+          of(Refinement.AVERAGED_MODEL, "configuration", "outer.average=0.9"),
+          of(Refinement.COMPENSATION, "configuration", "staleness.compensation=0.1"),
+          of(
+              Refinement.SIMULATED_REGIONS,
+              "regions",
+              "strategy=async simulation.regions.servers=true simulation.regions.count=2"),
+          of(Refinement.FAULTS, "faults", "faults.enabled=true"),
+          of(Refinement.HISTORY, "testing", "history.record=true"),
+          of(Refinement.GUEST, "routes", "").given(Facts.of(Circumstance.GUEST)),
+          of(Refinement.STANDBY, "cluster", "").given(Facts.of(Circumstance.STANDBY)));
+
+  /** Those that answer a question. */
+  static final List<ChoiceExample> MAIN =
+      ALL.stream().filter(e -> !(e.choice instanceof Refinement)).toList();
+
+  private static ChoiceExample of(Choice choice, String page, String settings) {
+    return new ChoiceExample(choice, page, settings, "", Facts.NONE);
+  }
+
+  private ChoiceExample on(String usual) {
+    return new ChoiceExample(choice, page, settings, usual, facts);
+  }
+
+  private ChoiceExample given(Facts known) {
+    return new ChoiceExample(choice, page, settings, base, known);
+  }
+
+  String name() {
+    return choice.terms().name();
+  }
+}
