@@ -62,8 +62,15 @@ public final class MemoryPlan {
    * @param available bytes that it can still get
    * @param gpus among which the workers are divided; 0 on the CPU
    * @param gpuFree bytes that are free on one of them
+   * @param shared whether the GPU's memory is a part of main memory, as on a Mac
    */
-  public record Machine(int processors, long held, long available, int gpus, long gpuFree) {
+  public record Machine(
+      int processors, long held, long available, int gpus, long gpuFree, boolean shared) {
+    /** A machine whose GPUs have memory of their own. */
+    public Machine(int processors, long held, long available, int gpus, long gpuFree) {
+      this(processors, held, available, gpus, gpuFree, false);
+    }
+
     public static Machine here(WorkerDevices devices) {
       Device first = devices.of(0);
       return new Machine(
@@ -200,7 +207,7 @@ public final class MemoryPlan {
             + parts.worker().bytes(Place.DEVICE) * Math.ceilDiv(workers, machine.gpus())
             + validator.bytes(Place.DEVICE)
             + children * DeviceCosts.PROCESS;
-    long host = all.bytes() - all.bytes(Place.DEVICE);
+    long host = all.bytes() - all.bytes(Place.DEVICE) + (machine.shared() ? gpu : 0);
     return new MemoryEstimate(all, new MemoryNeed(host, gpu), room, limited);
   }
 

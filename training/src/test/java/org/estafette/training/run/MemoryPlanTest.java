@@ -276,4 +276,20 @@ final class MemoryPlanTest {
                 + " 8.00 GB available\\); as it is, a model of about \\d+ million parameters would"
                 + " fit");
   }
+
+  @Test
+  void sharedMemoryIsNotOfferedTwice() throws IOException {
+    MemoryNeed apart =
+        estimate(placement(1, false), new MemoryPlan.Machine(4, HELD, PLENTY, 1, PLENTY)).need();
+    long both = apart.host() + apart.gpu() - HELD;
+    assertThat(
+            estimate(placement(1, false), new MemoryPlan.Machine(4, HELD, both, 1, PLENTY, true))
+                .need()
+                .gpu())
+        .isEqualTo(apart.gpu());
+    assertThatThrownBy(() ->
+            estimate(
+                placement(1, false), new MemoryPlan.Machine(4, HELD, both - 1, 1, PLENTY, true)))
+        .isInstanceOf(ConfigException.class);
+  }
 }
