@@ -34,9 +34,9 @@ def play_cards() -> None:
     cards = [
         {
             "name": f"cuda:{index}", "title": "NVIDIA GeForce RTX 4060", "memory": 8_200_000_000,
-            "precision": precision, "build": "CUDA 13.2",
+            "precision": devices.FASTEST, "build": "CUDA 13.2",
         }
-        for index, precision in enumerate(faults["cards"])
+        for index in range(len(faults["cards"]))
     ]
     cpu, use, step = devices.survey()[-1], Server.do_use, Server.do_step
     gradient, used = Server.do_gradient, []
@@ -45,6 +45,10 @@ def play_cards() -> None:
         used.append(request["device"])
         use(self, {**request, "device": "cpu"})
         return {"free": 8_000_000_000}, None
+
+    def played_time(self: Server, request: dict[str, Any]) -> Any:
+        fastest = devices.PRECISIONS[faults["cards"][int(used[-1].removeprefix("cuda:"))]]
+        return {"seconds": 0.01 if self.device.dtype == fastest else 0.05}, None
 
     def noted_step(self: Server, request: dict[str, Any]) -> Any:
         (folder / f"stepped.{used[-1]}").touch()
@@ -56,6 +60,7 @@ def play_cards() -> None:
 
     setattr(devices, "survey", lambda: [*cards, cpu])
     setattr(Server, "do_use", use_cpu)
+    setattr(Server, "do_time", played_time)
     setattr(Server, "do_step", noted_step)
     setattr(Server, "do_gradient", short_gradient)
 

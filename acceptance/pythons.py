@@ -45,7 +45,7 @@ class Faulty:
     wrong_by: a factor on its losses.
     memory_needs: the savings without which a step is out of memory; "more" cannot be had.
     slow_from: the number of the step from which each pass takes so many `seconds`.
-    cards: the precision of each RTX 4060 that it and nvidia-smi report; the CPU computes for them.
+    cards: the fastest precision of each RTX 4060 that is reported; the CPU computes for them.
     """
 
     def __init__(self, folder: Path, **faults: object) -> None:

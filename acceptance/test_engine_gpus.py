@@ -6,10 +6,12 @@
 from __future__ import annotations
 
 import re
+import shutil
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
 import pytest
+from safetensors.torch import load_file, save_file
 
 import samples
 from joining import join_line, until_pushed
@@ -72,6 +74,23 @@ def test_a_node_takes_its_card(with_cards: Machines, bare: Estafette, tmp_path: 
     node = machine.start(*join_line(train))
     until_pushed(node, RunFolder(tmp_path / "run"))
     assert re.search(DEVICE, node.screen) and python.stepped_on() == {"cuda:0"}, node
+
+
+def test_a_model_that_overflows_goes_on_in_float32(with_cards: Machines, tmp_path: Path) -> None:
+    model = shutil.copytree(samples.STORIES, tmp_path / "large-activations")
+    weights = load_file(samples.STORIES / "model.safetensors")
+    for side, factor in {"up": 2.0**17, "down": 2.0**-17}.items():
+        weights[f"model.layers.1.mlp.{side}_proj.weight"] *= factor
+    save_file(weights, model / "model.safetensors")
+    machine, python = with_cards("float16")
+    train = machine.run(
+        "train", "--model", model, "--data", samples.write_text(tmp_path / "text.txt"), "--lora",
+        "--context", 32, "--tokens", 2000, "--out", tmp_path / "run",
+        *settings({"evaluation.sample": 2, "management.port": 0}))
+    assert train.screen.count("overflows in float16") == 1 and "diverged" not in train.screen, train
+    assert RunFolder(tmp_path / "run").summary()["tokens"] >= 2000 and len(python.starts()) == 1
+    story = machine.run("generate", model, "--prompt", "Once upon", "--temperature", 0)
+    assert "overflows in float16" in story.screen and " a time" in story.screen, story
 
 
 def test_the_proof_leaves_room_in_every_precision(with_cards: Machines) -> None:

@@ -21,7 +21,7 @@ from torch.utils._pytree import tree_leaves
 
 import tiny_models
 from engine_node import ADAMW, SCALE, Chat, EngineError, Node, batch
-from estafette_engine import devices, head, passes, proof
+from estafette_engine import devices, head, passes, proof, timing
 from estafette_engine.frozen import Stored
 from estafette_engine.model import LanguageModel
 from estafette_engine.optimizer import FIRST_SCALE
@@ -267,8 +267,49 @@ def test_float16_recovers_from_a_round_that_diverged(models: Models) -> None:
     optimizer = node.server._replicas[1].optimizer
     assert end["norm"] > 0 and optimizer.scale() == FIRST_SCALE
     optimizer.scaler = torch.amp.GradScaler("cpu", 1e-3)
-    with pytest.raises(EngineError, match="overflow in float16.*precision=float32"):
-        node.ask("end")
+    assert node.ask("end")["overflow"]
+
+
+def test_steps_that_overflow_in_float16_are_repeated_in_float32(models: Models) -> None:
+    half, full = (Node(models("qwen3"), precision=each) for each in ("float16", "float32"))
+    for node in half, full:
+        for side in "gate", "up":
+            node.tensors[f"model.layers.0.mlp.{side}_proj.weight"] *= 1e4
+        node.build("bfloat16")
+        node.ask("optimize", **ADAMW)
+    # What the model finds out about itself would overflow before the first step.
+    half.server.model._head = full.server.model._head = None
+    for packs in PACKS, EQUALLY_LONG:
+        assert "loss" in half.on("step", packs, rate=1e-2)
+        full.on("step", packs, rate=1e-2)
+    assert half.on("score", PACKS)["overflow"] and half.on("gradient", PACKS)["overflow"]
+    assert half.ask("end")["overflow"]
+    half.ask("widen")
+    half.build("bfloat16")
+    assert half.ask("end")["losses"] == pytest.approx(full.ask("end")["losses"], rel=1e-4)
+    assert half.server._replicas[1].optimizer.steps == 2
+
+
+def test_timing_rules_out_a_precision_that_the_device_lacks(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    def lacking(*_: Any) -> None:
+        raise TypeError("BFloat16 is not supported")
+
+    monkeypatch.setattr(timing, "SIZE", 128)
+    monkeypatch.setattr(timing, "SECONDS", 0)
+    each = [devices.Device.open("cpu", precision) for precision in devices.PRECISIONS]
+    assert np.isfinite([timing.seconds(device) for device in each]).all()
+    monkeypatch.setattr(torch.nn.functional, "silu", lacking)
+    assert timing.seconds(devices.Device.open("cpu", "bfloat16")) == np.inf
+
+
+@pytest.mark.parametrize("rocm, length", [("7.2", 320), (None, 300)])
+def test_rocm_sees_few_lengths(
+    monkeypatch: pytest.MonkeyPatch, rocm: str | None, length: int
+) -> None:
+    monkeypatch.setattr(torch.version, "hip", rocm)
+    assert devices.Device(torch.device("cuda:0"), torch.bfloat16).padded(300) == length
 
 
 def test_an_embedding_expands_only_the_rows_that_are_read(

@@ -26,11 +26,15 @@ for line in requests:
     requests.read(request["bytes"])
     if request["op"] == "use":
         device = devices[request["device"]]
+        is_fast = request["precision"] == device["fastest"]
         if device["fault"] == "BUSY":
             send({"error": "RuntimeError: CUDA error: device is busy", "kind": "other"})
         else:
             send({"free": device["free"]})
+    elif request["op"] == "time":
+        send({"seconds": 0.01 if is_fast else 0.05})
     elif request["op"] == "gradient":
-        send({"loss": loss}, bytes(len(gradient)) if device["fault"] == "WRONG" else gradient)
+        wrong = device["fault"] == "WRONG" or (is_fast and device["fault"] == "WRONG_WHEN_FAST")
+        send({"loss": loss}, bytes(len(gradient)) if wrong else gradient)
     else:
         send({})

@@ -6,6 +6,7 @@ import threading
 import time
 import traceback
 
+from . import environment
 from .link import Link
 
 
@@ -15,6 +16,7 @@ def main() -> None:
     link = Link.connect(os.environ["ESTAFETTE_SOCKET"])
     threading.Thread(target=_end_with_node, args=[link], daemon=True).start()
     try:
+        environment.prepare()
         from .server import Server
     except Exception as error:  # A broken installation fails in many ways.
         traceback.print_exc()

@@ -10,9 +10,13 @@ import numpy as np
 import numpy.typing as npt
 import torch
 
+from .environment import has_windows_driver
 from .link import Message
 
 PRECISIONS = {"float32": torch.float32, "bfloat16": torch.bfloat16, "float16": torch.float16}
+
+# In place of a GPU's precision, which the node finds by timing.
+FASTEST = "fastest"
 
 # On a Mac, copies that do not block have delivered wrong data.
 QUEUES_COPIES = ("cuda", "xpu")
@@ -21,6 +25,10 @@ OUT_OF_MEMORY = (
     "out of memory", "can't allocate memory", "not enough memory", "_alloc_failed",
     "out_of_device_memory", "invalid buffer size",
 )
+
+
+class Overflow(Exception):
+    """Finite parameters have given a result that float16 cannot hold."""
 
 
 def survey() -> list[Message]:
@@ -39,41 +47,29 @@ def _entry(name: str, title: str, memory: int, precision: str, build: str) -> Me
     return {"name": name, "title": title, "memory": memory, "precision": precision, "build": build}
 
 
-def _card(name: str, card: Any, precision: str, build: str) -> Message:
+def _card(name: str, card: Any, build: str) -> Message:
     # Each make has its own word for it.
     integrated = any(getattr(card, key, False) for key in ("is_integrated", "is_integrated_gpu"))
-    entry = _entry(name, card.name, card.total_memory, precision, build)
+    entry = _entry(name, card.name, card.total_memory, FASTEST, build)
     return {**entry, "integrated": integrated}
 
 
 def _cuda(index: int) -> Message:
-    card = torch.cuda.get_device_properties(index)
-    if torch.version.hip:
-        # PyTorch claims bfloat16 for every AMD card, but those before RDNA 3 only emulate it.
-        native = not card.gcnArchName.startswith(("gfx10", "gfx900", "gfx906"))
-        precision = "bfloat16" if native else "float16"
-        build = f"ROCm {torch.version.hip}"
-    else:
-        # Before Volta, consumer cards are slower in float16 than in float32.
-        precision = "bfloat16" if card.major >= 8 else "float16" if card.major == 7 else "float32"
-        build = f"CUDA {torch.version.cuda}"
-    return _card(f"cuda:{index}", card, precision, build)
+    build = f"ROCm {torch.version.hip}" if torch.version.hip else f"CUDA {torch.version.cuda}"
+    return _card(f"cuda:{index}", torch.cuda.get_device_properties(index), build)
 
 
 def _xpu(index: int) -> Message:
     card = torch.xpu.get_device_properties(index)
-    native = torch.xpu.is_bf16_supported(including_emulation=False)
-    precision = "bfloat16" if native else "float16"
-    return _card(f"xpu:{index}", card, precision, card.driver_version)
+    return _card(f"xpu:{index}", card, card.driver_version)
 
 
 def _mps() -> Message:
-    native = torch.backends.mps.is_macos_or_newer(14, 0)
     return _entry(
         "mps",
         torch.backends.mps.get_name(),
         torch.mps.recommended_max_memory(),
-        "bfloat16" if native else "float32",
+        FASTEST,
         f"macOS {platform.mac_ver()[0]}",
     )
 
@@ -96,10 +92,8 @@ class Device:
         place = torch.device(name)
         if place.index is not None:
             torch.accelerator.set_device_index(place.index)
-        # These systems would use main memory instead of failing, at a fraction of the speed.
-        if place.type == "mps":
-            torch.mps.set_per_process_memory_fraction(1.0)
-        elif place.type == "cuda" and _is_windows():
+        # Windows would use main memory instead of failing, at a fraction of the speed.
+        if place.type == "cuda" and has_windows_driver():
             free, total = torch.cuda.mem_get_info(place)
             own = torch.cuda.memory_reserved(place)
             torch.cuda.set_per_process_memory_fraction(min(1.0, (free + own) / total), place)
@@ -129,7 +123,8 @@ class Device:
     @property
     def padded(self) -> Callable[[int], int]:
         """Rounds a length up, for a device that should see only a few."""
-        return few_lengths if self.place.type == "mps" else int
+        is_rocm = self.place.type == "cuda" and bool(torch.version.hip)
+        return few_lengths if self.place.type == "mps" or is_rocm else int
 
     def release_cache(self) -> None:
         if self.place.type == "mps":
@@ -142,12 +137,7 @@ class Device:
             self.release_cache()  # A Mac lets the cache grow until the system swaps.
 
 
-def _is_windows() -> bool:
-    """Also its subsystem for Linux, which has Windows' driver."""
-    return platform.system() == "Windows" or "microsoft" in platform.release().lower()
-
-
 def few_lengths(length: int) -> int:
-    """Four lengths for each doubling: a Mac keeps memory for every shape that it has seen."""
+    """Four lengths for each doubling: for every shape, a Mac keeps memory and ROCm compiles."""
     step = max(32, 1 << max(0, (length - 1).bit_length() - 3))
     return -(-length // step) * step

@@ -9,7 +9,8 @@ from urllib.parse import urlsplit
 
 Message = dict[str, Any]
 
-SKIPPED_BYTES = 1 << 20
+# macOS refuses to read 2 GiB at once.
+PIECE_BYTES = 1 << 22
 
 # With the usual 8 to 208 KiB, both sides wake each other too often while a vector passes.
 SEND_BUFFER_BYTES = 1 << 20
@@ -54,14 +55,16 @@ class Link:
 
     def read(self, into: memoryview) -> None:
         """Reads the next bytes of the current request."""
-        if self._reader.readinto(into) != into.nbytes:
-            raise ConnectionError("the node has closed the connection")
-        self._unread -= into.nbytes
+        for start in range(0, into.nbytes, PIECE_BYTES):
+            piece = into.cast("B")[start : start + PIECE_BYTES]
+            if self._reader.readinto(piece) != len(piece):
+                raise ConnectionError("the node has closed the connection")
+            self._unread -= len(piece)
 
     def send(self, answer: Message) -> None:
         # A request that failed early has left its bytes behind.
         while self._unread:
-            self.read(memoryview(bytearray(min(self._unread, SKIPPED_BYTES))))
+            self.read(memoryview(bytearray(min(self._unread, PIECE_BYTES))))
         self._connection.sendall(json.dumps(answer, allow_nan=False).encode() + b"\n")
 
     def write(self, data: memoryview) -> None:

@@ -127,6 +127,8 @@ class LanguageModel:
         with torch.no_grad(), self.device.autocast(), self._only(places):
             with self._chunked_output():
                 result = self._model(**{**inputs, "use_cache": True, **earlier})
+        # Some models rule tokens out with minus infinity.
+        self.weights.check_range(result.logits.amax(-1))
         return result.logits.flatten(0, -2).float(), getattr(result, "cache", None)
 
     @contextlib.contextmanager

@@ -54,6 +54,11 @@ class Optimizer:
         scales = self._device.dtype == torch.float16
         return torch.amp.GradScaler(self._device.place.type, FIRST_SCALE, enabled=scales)
 
+    def use(self, device: Device) -> None:
+        """Goes on in another precision."""
+        self._device = device
+        self.scaler = self._new_scaler()
+
     def scale(self) -> Tensor:
         """The factor on the loss, on the device."""
         return self.scaler.scale(torch.ones_like(self.norm))

@@ -10,12 +10,11 @@ import numpy as np
 import torch
 from torch import Tensor
 
-from .devices import is_out_of_memory
+from .devices import Device, Overflow, is_out_of_memory
 from .losses import Loss
 from .model import LanguageModel
 from .optimizer import FIRST_SCALE, Optimizer, norm
 from .passes import Ints, Pass, Unit
-from .skeleton import Unsupported
 
 # Below this factor on the loss, float16 would round most of a gradient to zero.
 LEAST_SCALE = 2.0**-4
@@ -36,13 +35,17 @@ class Replica:
         self.values = torch.zeros(model.weights.length, device=model.device.place)
         self.optimizer: Optimizer | None = None
         self._losses: list[Tensor] = []
+        self._in_float16: list[tuple[list[Unit], float]] = []
+        """The batches and rates of the round's steps, as long as these may overflow."""
         self._pass: Pass | None = None
         self._text = np.empty(0, np.int64)
         self._cache: Any = None
 
     def score(self, model: LanguageModel, loss: Loss, batch: list[Unit]) -> Tensor:
         """The batch's mean loss and accuracy."""
-        return self._fitted(model, loss, batch, None)
+        means = self._fitted(model, loss, batch, None)
+        model.weights.check_range(means[0])
+        return means
 
     def gradient(self, model: LanguageModel, loss: Loss, batch: list[Unit], into: Tensor) -> Tensor:
         """Writes the gradient for an optimizer of the node, and returns the loss."""
@@ -50,17 +53,23 @@ class Replica:
         while True:
             mean = self._fitted(model, loss, batch, _Gradient(into, lambda value: value * scale))[0]
             if scale == 1 or not mean.isfinite() or norm(into).isfinite():
+                model.weights.check_range(mean)
                 into.div_(scale)
                 return mean
             scale /= 16
 
     def step(self, model: LanguageModel, loss: Loss, batch: list[Unit], rate: float) -> Tensor:
         """Queues a step on the device, and returns its loss there."""
+        self._losses.append(self._step(model, loss, batch, rate))
+        if model.device.dtype == torch.float16:
+            self._in_float16.append((batch, rate))
+        return self._losses[-1]
+
+    def _step(self, model: LanguageModel, loss: Loss, batch: list[Unit], rate: float) -> Tensor:
         assert self.optimizer is not None
         gradient = _Gradient(self.optimizer.gradient, self.optimizer.scaler.scale)
         mean = self._fitted(model, loss, batch, gradient)[0]
         self.optimizer.step(rate)
-        self._losses.append(mean)
         return mean
 
     def _fitted(
@@ -105,21 +114,28 @@ class Replica:
             total += means.detach()
         return total
 
-    def end_round(self) -> tuple[list[float], float]:
-        """Waits for the steps, and returns their losses and the norm of the last gradient."""
+    def end_round(self, model: LanguageModel, loss: Loss) -> tuple[list[float], float]:
+        """Waits for the steps, and returns their losses and the norm of the last gradient.
+
+        After an `Overflow`, a second call in float32 repeats the steps that were skipped for it.
+        """
         optimizer = self.optimizer
         assert optimizer is not None
+        in_float16 = model.device.dtype == torch.float16
+        if not in_float16:
+            for i, (batch, rate) in enumerate(self._in_float16):
+                if not self._losses[i].isfinite():
+                    self._losses[i] = self._step(model, loss, batch, rate)
         size = torch.stack([norm(each) for each in (self.values, *optimizer.moments)]).sum()
         figures = torch.stack([*self._losses, optimizer.norm, size, optimizer.scale()]).tolist()
         *losses, last_norm, total, scale = figures
+        overflowed = not math.isfinite(sum(losses)) or scale < LEAST_SCALE
+        if in_float16 and overflowed and math.isfinite(total):
+            raise Overflow
         self._losses.clear()
+        self._in_float16.clear()
         if not math.isfinite(total + sum(losses)):
             optimizer.reset()  # Its moments would spoil all later rounds.
-        elif scale < LEAST_SCALE:
-            raise Unsupported(
-                "its gradients overflow in float16 at any useful scale (expected"
-                " --set compute.precision=float32 on this machine)"
-            )
         return losses, last_norm
 
     def read(self, model: LanguageModel, tokens: Ints) -> Tensor:
@@ -130,6 +146,12 @@ class Replica:
         logits, self._cache = model.next_logits(text if cache is None else tokens, cache)
         self._text = text
         return logits
+
+    def use(self, device: Device) -> None:
+        """Goes on in another precision."""
+        self._cache = None
+        if self.optimizer is not None:
+            self.optimizer.use(device)
 
     def forget_text(self) -> None:
         self._text = self._text[:0]

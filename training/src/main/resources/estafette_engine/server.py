@@ -12,7 +12,7 @@ import torch
 import transformers
 from torch import Tensor
 
-from . import devices, frozen, passes, proof
+from . import devices, frozen, passes, proof, timing
 from .answers import Prompt, Writer
 from .devices import Device
 from .link import Link, Message
@@ -63,6 +63,8 @@ class Server:
                 self._close(replica)
             answer: Answer | None = getattr(self, "do_" + request["op"])(request)
             return answer or ({}, None)
+        except devices.Overflow:
+            return {"overflow": True}, None
         except Unsupported as error:
             return {"error": str(error), "kind": "unsupported"}, None
         except Exception as error:
@@ -130,6 +132,16 @@ class Server:
         self.device = Device.open(request["device"], request["precision"])
         return {"free": self.device.free_bytes()}, None
 
+    def do_time(self, request: Message) -> Answer:
+        return {"seconds": _number(timing.seconds(self.device))}, None
+
+    def do_widen(self, request: Message) -> None:
+        """Changes to float32 after an overflow. Replicas stay, and the model must be built anew."""
+        self._drop_model()
+        self.device = Device(self.device.place, torch.float32)
+        for replica in self._replicas.values():
+            replica.use(self.device)
+
     def do_check(self, request: Message) -> None:
         proof.check(self.device)
 
@@ -194,7 +206,7 @@ class Server:
         return {"loss": known, **self._savings()}, None
 
     def do_end(self, request: Message) -> Answer:
-        losses, norm = self._replica(request).end_round()
+        losses, norm = self._replica(request).end_round(self.model, self._loss)
         self.device.end_round()
         return {"losses": [_number(loss) for loss in losses], "norm": _number(norm)}, None
 

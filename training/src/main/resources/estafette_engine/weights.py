@@ -10,7 +10,7 @@ from peft import LoraConfig, inject_adapter_in_model
 from torch import Tensor, nn
 
 from . import frozen
-from .devices import Device
+from .devices import Device, Overflow
 from .frozen import Stored
 from .link import Message
 from .rows import Rows
@@ -158,6 +158,12 @@ class Weights:
         for variable, index in self._gathered:
             variable.data = values[index]
             variable.grad = None
+
+    def check_range(self, result: Tensor) -> None:
+        """In float16, waits for a result, and raises `Overflow` if that is why it is not finite."""
+        if self.device.dtype == torch.float16 and not result.isfinite().all():
+            if self._bound is None or self._bound[0].isfinite().all():
+                raise Overflow
 
     def collect(self, gradient: Tensor) -> None:
         """After a backward pass, adds the gradients of the parameters that are no views."""

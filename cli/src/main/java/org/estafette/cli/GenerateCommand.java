@@ -225,7 +225,7 @@ final class GenerateCommand implements Callable<Integer> {
         return;
       }
       try (TorchSearch search = new TorchSearch(choice, asked, GenerateCommand::tell)) {
-        Optional<TorchDevices> found = search.devices(TorchSearch.familyOf(folder.form()), false);
+        Optional<TorchDevices> found = search.devices(false);
         if (found.isPresent()) {
           load(folder, found.get());
         } else {

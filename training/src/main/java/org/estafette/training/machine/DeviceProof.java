@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.DoubleSupplier;
 import java.util.stream.Stream;
 import org.estafette.algorithm.model.LanguageModel;
 import org.estafette.cache.CacheFiles;
@@ -127,7 +128,9 @@ public final class DeviceProof {
 
   /** The verdict that this machine remembers, or else that of {@link #proveAnew}. */
   public Verdict verdict() {
-    return recall().orElseGet(this::proveAnew);
+    return recall(note, 2)
+        .map(errors -> new Verdict(errors[0], errors[1], tolerance))
+        .orElseGet(this::proveAnew);
   }
 
   /**
@@ -151,25 +154,40 @@ public final class DeviceProof {
       worst = Math.max(worst, Math.sqrt(error.dot(error) / right.dot(right)));
     }
     Verdict verdict = new Verdict(Math.abs(loss / expectedLoss - 1), worst, tolerance);
-    remember(verdict);
+    remember(note, verdict.lossError() + " " + verdict.gradientError());
     return verdict;
   }
 
-  private Optional<Verdict> recall() {
+  /** The device's time in this precision, which is remembered as long as its verdict. */
+  public double seconds(DoubleSupplier timer) {
+    return recall(timeNote(), 1).map(numbers -> numbers[0]).orElseGet(() -> timeAnew(timer));
+  }
+
+  /** Times the device, and remembers that in place of an earlier time. */
+  public double timeAnew(DoubleSupplier timer) {
+    double seconds = timer.getAsDouble();
+    remember(timeNote(), String.valueOf(seconds));
+    return seconds;
+  }
+
+  private Path timeNote() {
+    return note.resolveSibling(note.getFileName() + "-seconds");
+  }
+
+  private static Optional<double[]> recall(Path note, int count) {
     try {
       // The last word shows that the note is whole.
       String[] words = Files.readString(note).split(" ", -1);
-      return words.length == 3 && words[2].equals("end")
-          ? Optional.of(
-              new Verdict(Double.parseDouble(words[0]), Double.parseDouble(words[1]), tolerance))
+      return words.length == count + 1 && words[count].equals("end")
+          ? Optional.of(Stream.of(words).limit(count).mapToDouble(Double::parseDouble).toArray())
           : Optional.empty();
     } catch (IOException | NumberFormatException e) {
       return Optional.empty();
     }
   }
 
-  private void remember(Verdict verdict) {
-    String text = verdict.lossError() + " " + verdict.gradientError() + " end";
+  private static void remember(Path note, String numbers) {
+    String text = numbers + " end";
     try {
       CacheFiles.write(note, part -> Files.writeString(part, text));
     } catch (IOException e) {

@@ -2,7 +2,6 @@ package org.estafette.training.run;
 
 import java.util.Objects;
 import java.util.function.Consumer;
-import org.estafette.format.model.ModelArchitecture;
 import org.estafette.notice.Notice;
 import org.estafette.training.config.Processors;
 import org.estafette.training.config.RunConfig;
@@ -12,7 +11,6 @@ import org.estafette.training.engine.torch.TorchSearch;
 import org.estafette.training.machine.EngineChoice;
 import org.estafette.training.machine.WorkerDevices;
 import org.estafette.training.memory.MemoryPlan;
-import org.estafette.training.model.BaseSettings;
 import org.estafette.training.plan.EngineKind;
 import org.estafette.training.plan.RunPlan;
 import org.jspecify.annotations.Nullable;
@@ -74,17 +72,12 @@ record ChosenEngine(
       }
       // Whether this machine can do without is known only when its workers are.
       String missing = requiresTorch() ? torch.whyMissing().orElse("") : "";
-      TorchDevices found = missing.isEmpty() ? torch.devices(family(), several).orElse(null) : null;
+      TorchDevices found = missing.isEmpty() ? torch.devices(several).orElse(null) : null;
       WorkerDevices own =
           found == null && missing.isEmpty()
               ? torch.builtIn(config.device())
               : WorkerDevices.open(Processors.CPU, notices);
       return new ChosenEngine(own, found, missing, !requiresTorch());
-    }
-
-    private String family() {
-      String text = BaseSettings.architecture(config);
-      return text.isEmpty() ? "" : TorchSearch.familyOf(ModelArchitecture.parse(text));
     }
 
     @Override
@@ -135,7 +128,12 @@ record ChosenEngine(
     return torch == null || torch.gpus() == 0
         ? here
         : new MemoryPlan.Machine(
-            here.processors(), here.held(), here.available(), torch.gpus(), torch.freeBytes());
+            here.processors(),
+            here.held(),
+            here.available(),
+            torch.gpus(),
+            torch.freeBytes(),
+            torch.shareMemory());
   }
 
   @Override

@@ -149,4 +149,14 @@ class DeviceProofTest {
     start.run();
     assertThat(asked).isEqualTo(2);
   }
+
+  @Test
+  void aTimeShouldBeRememberedForItsPrecisionUntilItIsTakenAnew() {
+    DeviceProof half = new DeviceProof(GPU, "float16", this::right);
+    assertThat(half.seconds(() -> Double.POSITIVE_INFINITY)).isInfinite();
+    assertThat(new DeviceProof(GPU, "float16", this::right).seconds(() -> 1)).isInfinite();
+    assertThat(new DeviceProof(GPU, "float32", this::right).seconds(() -> 2)).isEqualTo(2);
+    half.timeAnew(() -> 3);
+    assertThat(half.seconds(() -> 4)).isEqualTo(3);
+  }
 }

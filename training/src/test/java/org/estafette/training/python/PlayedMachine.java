@@ -27,6 +27,8 @@ public final class PlayedMachine implements AutoCloseable {
   /** What is wrong with a card. */
   public enum Fault {
     NONE,
+    /** Its gradient is wrong in its fastest precision alone. */
+    WRONG_WHEN_FAST,
     WRONG,
     BUSY
   }
@@ -129,14 +131,24 @@ public final class PlayedMachine implements AutoCloseable {
 
   private static Map<String, Object> entry(String name, Card card) {
     return Map.of(
-        "name", name,
-        "title", card.title,
-        "memory", card.memory,
-        "free", card.free,
-        "precision", card.precision,
-        "build", "CUDA 13.2",
-        "integrated", card.integrated,
-        "fault", card.fault);
+        "name",
+        name,
+        "title",
+        card.title,
+        "memory",
+        card.memory,
+        "free",
+        card.free,
+        "precision",
+        name.equals("cpu") ? card.precision : "fastest",
+        "fastest",
+        card.precision,
+        "build",
+        "CUDA 13.2",
+        "integrated",
+        card.integrated,
+        "fault",
+        card.fault);
   }
 
   @Override

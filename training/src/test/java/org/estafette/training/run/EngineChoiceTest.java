@@ -33,8 +33,6 @@ import org.estafette.training.config.Processors;
 import org.estafette.training.config.Resumed;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.Settings;
-import org.estafette.training.engine.torch.TorchDevices;
-import org.estafette.training.engine.torch.TorchSearch;
 import org.estafette.training.feature.stages.StageFacts;
 import org.estafette.training.feature.stages.StageParts;
 import org.estafette.training.feed.DataUse;
@@ -282,15 +280,19 @@ final class EngineChoiceTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"llama, float16", "gemma3_text, float32", "qwen3_5_text, float32"})
-  void aCardBeforeAmpereShouldTakeFloat16UnlessTheFamilyOverflows(String family, String precision)
+  @CsvSource({"Tesla T4, float16", "GeForce GTX 1660, float32"})
+  void aCardShouldTakeThePrecisionThatIsFastestOnIt(String card, String precision)
       throws IOException {
-    machine.equip(Card.of("Tesla T4", 15, "float16"));
-    Processors asked = new Processors("auto", null);
-    try (TorchSearch search = new TorchSearch(EngineChoice.of(asked, foreign()), asked, _ -> {});
-        TorchDevices devices = search.devices(family, false).orElseThrow()) {
-      assertThat(devices.facts(1).get("device")).contains("in " + precision + ";");
-    }
+    machine.equip(Card.of(card, 6, precision));
+    assertThat(choose(Role.NODE).device()).contains("in " + precision + ";");
+    assertThat(notices).isEmpty();
+  }
+
+  @Test
+  void aPrecisionThatDisagreesShouldGiveWayToTheNext() throws IOException {
+    machine.equip(RTX_4060.with(Fault.WRONG_WHEN_FAST));
+    assertThat(choose(Role.NODE).device()).contains("RTX 4060", "in float16;");
+    assertThat(notices).singleElement().asString().contains("in bfloat16 disagrees");
   }
 
   /** The shapes of Qwen3-4B, in a file that takes no room on the disk. */

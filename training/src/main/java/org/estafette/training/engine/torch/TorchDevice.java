@@ -1,9 +1,6 @@
 package org.estafette.training.engine.torch;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.util.List;
-import org.estafette.device.ComputePrecision;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A device as PyTorch describes it.
@@ -11,15 +8,13 @@ import org.jspecify.annotations.Nullable;
  * @param name such as {@code cuda:0}
  * @param title such as "NVIDIA GeForce RTX 4060"
  * @param memory in bytes; 0 for the CPU
- * @param precision of its products
+ * @param precision of its products; "fastest" until a GPU has been timed
  * @param build what computes on it, such as "CUDA 13.2"
  * @param integrated whether it is a part of the processor
  */
 record TorchDevice(
     String name, String title, long memory, String precision, String build, boolean integrated) {
-  /** Families whose activations exceed the range of float16, as Unsloth has found. */
-  private static final List<String> OVERFLOWING =
-      List.of("gemma3", "gemma4", "qwen3_5", "qwen3_moe", "gpt_oss");
+  static final String FLOAT32 = "float32";
 
   static TorchDevice of(JsonNode entry) {
     return new TorchDevice(
@@ -42,16 +37,16 @@ record TorchDevice(
         : name.equals(entry) || name.equals(entry + ":0") || entry.equals(name + ":0");
   }
 
-  /**
-   * The same in the precision for a model.
-   *
-   * @param asked null for the fastest. A GPU without bfloat16 takes its fastest instead
-   * @param family the model's {@code model_type}
-   */
-  TorchDevice inPrecision(@Nullable ComputePrecision asked, String family) {
-    boolean overflows =
-        precision.equals("float16") && OVERFLOWING.stream().anyMatch(family::startsWith);
-    String chosen = asked == ComputePrecision.FLOAT32 || overflows ? "float32" : precision;
+  boolean needsTiming() {
+    return precision.equals("fastest");
+  }
+
+  /** Whether what it holds is in main memory. Other integrated GPUs may have a part set aside. */
+  boolean sharesMemory() {
+    return name.equals("mps");
+  }
+
+  TorchDevice inPrecision(String chosen) {
     return new TorchDevice(name, title, memory, chosen, build, integrated);
   }
 

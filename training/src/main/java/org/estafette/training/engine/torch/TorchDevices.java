@@ -61,6 +61,11 @@ public final class TorchDevices implements AutoCloseable {
         .orElse(0);
   }
 
+  /** Whether what the GPUs hold takes main memory. */
+  public boolean shareMemory() {
+    return of(0).sharesMemory();
+  }
+
   /** Their names, as the key {@code device} takes them. */
   public String names() {
     return proved.stream().map(each -> each.device().name()).collect(Collectors.joining(","));

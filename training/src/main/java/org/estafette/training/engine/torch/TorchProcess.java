@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.lang.foreign.MemorySegment;
 import java.net.URI;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -13,7 +12,6 @@ import org.estafette.actor.config.ConfigException;
 import org.estafette.device.DeviceMemoryException;
 import org.estafette.memory.StoredMatrix;
 import org.estafette.memory.StoredWeights;
-import org.estafette.platform.Platform;
 import org.estafette.training.config.PlainCause;
 import org.estafette.training.process.EngineProcess;
 import org.jspecify.annotations.Nullable;
@@ -59,19 +57,8 @@ final class TorchProcess implements AutoCloseable {
 
   /** Nothing in it may renumber the GPUs: cuda:0 is the same card for both engines. */
   static Map<String, String> environment() {
-    Map<String, String> own = new HashMap<>();
-    // Without it, passes of many lengths leave gaps in a GPU's memory. Windows lacks it.
-    if (Platform.current().os() == Platform.Os.LINUX
-        && !System.getenv().containsKey("WSL_DISTRO_NAME")) {
-      own.put("PYTORCH_ALLOC_CONF", "expandable_segments:True");
-    }
-    own.put("PYTORCH_ENABLE_MPS_FALLBACK", "1");
-    // A tenth of the default: threads that spin longer slow each other down on a busy machine.
-    own.put("GOMP_SPINCOUNT", "30000");
-    own.keySet().removeAll(System.getenv().keySet());
     // transformers must not fetch kernels, which are code.
-    own.putAll(Map.of("HF_HUB_OFFLINE", "1", "USE_HUB_KERNELS", "0", "PYTHONUNBUFFERED", "1"));
-    return own;
+    return Map.of("HF_HUB_OFFLINE", "1", "USE_HUB_KERNELS", "0", "PYTHONUNBUFFERED", "1");
   }
 
   Path python() {
@@ -92,7 +79,7 @@ final class TorchProcess implements AutoCloseable {
     return versions;
   }
 
-  /** The devices in their fastest precision, with the CPU last. */
+  /** The devices, with the CPU last. The precision of a GPU is still open. */
   List<TorchDevice> devices() {
     return greeting().path("devices").valueStream().map(TorchDevice::of).toList();
   }

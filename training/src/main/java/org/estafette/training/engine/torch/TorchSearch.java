@@ -9,8 +9,8 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.device.ComputePrecision;
 import org.estafette.device.DeviceMemoryException;
-import org.estafette.format.model.ModelArchitecture;
 import org.estafette.notice.Notice;
 import org.estafette.platform.Gpu;
 import org.estafette.training.config.PlainCause;
@@ -63,11 +63,6 @@ public final class TorchSearch implements AutoCloseable {
     candidates.stream().findFirst().ifPresent(first -> processOf(first.path()));
   }
 
-  /** A model's {@code model_type}. */
-  public static String familyOf(ModelArchitecture form) {
-    return String.valueOf(form.content().get("model_type"));
-  }
-
   /** Why there is nothing to try, and what to do; empty if PyTorch is installed. */
   public Optional<String> whyMissing() {
     return choice.whyMissing(pythons);
@@ -76,28 +71,26 @@ public final class TorchSearch implements AutoCloseable {
   /**
    * The devices for a model; empty if the {@link #builtIn} engine should take over.
    *
-   * @param family its {@code model_type}
    * @param several whether the caller has use for more than one
    * @throws ConfigException if there are none, and only PyTorch will do
    */
-  public Optional<TorchDevices> devices(String family, boolean several) {
+  public Optional<TorchDevices> devices(boolean several) {
     boolean required = choice.want() == EngineChoice.Want.REQUIRED;
     Optional<TorchDevices> found;
     if (!asked.automatic()) {
-      found = first(candidates.size(), this::named, family, several);
+      found = first(candidates.size(), this::named, several);
       if (found.isPresent()) {
         objections.clear(); // The user has got what was asked for.
       }
     } else {
       // One Python may have a build for the CPU, and the next one for the GPU. Trying each takes
       // seconds.
-      found =
-          first(Gpus.forTraining().isEmpty() ? 1 : candidates.size(), this::gpus, family, several);
+      found = first(Gpus.forTraining().isEmpty() ? 1 : candidates.size(), this::gpus, several);
       if (!sawGpu) {
         blind.stream().findFirst().ifPresent(python -> objections.add(lacksBuild(python)));
       }
       if (found.isEmpty() && required) {
-        found = first(candidates.size(), (_, seen) -> List.of(seen.getLast()), family, false);
+        found = first(candidates.size(), (_, seen) -> List.of(seen.getLast()), false);
       }
     }
     if (found.isEmpty() && required) {
@@ -181,13 +174,15 @@ public final class TorchSearch implements AutoCloseable {
   private Optional<TorchDevices> first(
       int most,
       BiFunction<Interpreter, List<TorchDevice>, List<TorchDevice>> wanted,
-      String family,
       boolean several) {
     for (Interpreter python : candidates.stream().limit(most).toList()) {
       try {
         List<TorchDevice> devices =
             wanted.apply(python, processOf(python.path()).devices()).stream()
-                .map(each -> each.inPrecision(asked.precision(), family))
+                .map(each ->
+                    asked.precision() == ComputePrecision.FLOAT32
+                        ? each.inPrecision(TorchDevice.FLOAT32)
+                        : each)
                 .toList();
         List<TorchDevices.Proved> proved =
             proved(python.path(), devices, several || !asked.automatic());
@@ -267,12 +262,21 @@ public final class TorchSearch implements AutoCloseable {
   private Optional<TorchDevices.Proved> prove(TorchProcess with, TorchDevice device) {
     String what = device.inWords() + " through PyTorch ";
     try {
-      long free = with.use(device, 1);
-      DeviceProof.Verdict verdict = TorchProof.of(with, device).verdict();
-      if (verdict.agrees()) {
-        return Optional.of(new TorchDevices.Proved(device, free));
+      long free = with.use(device.inPrecision(TorchDevice.FLOAT32), 1);
+      List<String> faults = new ArrayList<>();
+      for (TorchDevice each : PrecisionRanking.of(with, device)) {
+        DeviceProof.Verdict verdict = TorchProof.of(with, each).verdict();
+        if (verdict.agrees()) {
+          faults.forEach(fault ->
+              notices.accept(Notice.caution(fault + "; it computes in " + each.precision())));
+          return Optional.of(new TorchDevices.Proved(each, free));
+        }
+        faults.add(
+            what
+                + (device.needsTiming() ? "in " + each.precision() + " " : "")
+                + verdict.sentence());
       }
-      objections.add(what + verdict.sentence());
+      faults.stream().findFirst().ifPresent(objections::add);
     } catch (ProcessFailure | DeviceMemoryException | ConfigException e) {
       objections.add(what + "cannot compute: " + cause(e));
     }

@@ -68,6 +68,7 @@ final class TorchSession implements AutoCloseable {
 
   private volatile @Nullable TorchProcess process;
   private volatile boolean closed;
+  private TorchDevice device;
   private Passes passes;
   private int roundings;
   private int replicas;
@@ -84,6 +85,7 @@ final class TorchSession implements AutoCloseable {
       Consumer<Notice> notices) {
     this.devices = devices;
     this.index = index;
+    this.device = devices.of(index);
     this.threads = threads;
     this.task = task;
     this.passes = passes;
@@ -137,7 +139,7 @@ final class TorchSession implements AutoCloseable {
       if (closed) {
         throw new CancellationException("the run is over");
       }
-      started.use(devices.of(index), threads);
+      started.use(device, threads);
       build(started);
       Preferences dpo = task.preferences();
       if (dpo != null) {
@@ -178,7 +180,7 @@ final class TorchSession implements AutoCloseable {
 
   /** Chooses the next smaller base, which is the last resort because it changes the result. */
   private void roundBase(DeviceMemoryException cause) {
-    String device = devices.of(index).describe();
+
     if (roundings == task.smaller().size()) {
       String remedy =
           task.recipe().adapters().isEmpty()
@@ -187,7 +189,7 @@ final class TorchSession implements AutoCloseable {
                   ? "a shorter --context,"
                   : "a shorter --context, a smaller model.base,";
       throw new DeviceMemoryException(
-          device
+          device.describe()
               + " is out of memory with every saving (expected "
               + remedy
               + " or a device with more memory): "
@@ -195,7 +197,7 @@ final class TorchSession implements AutoCloseable {
     }
     notices.accept(
         Notice.caution(
-            device
+            device.describe()
                 + " is out of memory, so it computes with the frozen model rounded to "
                 + task.smaller().get(roundings++)
                 + ", also when it validates, which shifts those losses; --set model.base has all"
@@ -211,11 +213,9 @@ final class TorchSession implements AutoCloseable {
     Map<String, Object> all = new HashMap<>(request);
     all.put("closed", Stream.generate(closedReplicas::poll).takeWhile(Objects::nonNull).toList());
     while (true) {
+      JsonNode answer;
       try {
-        JsonNode answer = own.ask(all, data, into);
-        notePasses(answer);
-
-        return answer;
+        answer = own.ask(all, data, into);
       } catch (DeviceMemoryException e) {
         // A part of an addition may be done.
         if (!trains || "add".equals(request.get("op"))) {
@@ -223,8 +223,28 @@ final class TorchSession implements AutoCloseable {
         }
         roundBase(e);
         build(own);
+        continue;
       }
+      if (!answer.has("overflow")) {
+        notePasses(answer);
+        return answer;
+      }
+      widen(own);
     }
+  }
+
+  /** No list tells which models overflow in float16, so the real one is tried. */
+  private void widen(TorchProcess own) {
+    notices.accept(
+        Notice.caution(
+            "this model overflows in float16, so "
+                + device.inWords()
+                + " repeats that work in float32 and stays with it, which is slower and takes more"
+                + " memory"));
+    device = device.inPrecision(TorchDevice.FLOAT32);
+    // The other replicas need a model, even if this request is cancelled.
+    var _ = Cancellation.call(() -> false, () -> own.ask(Map.of("op", "widen")));
+    build(own);
   }
 
   /** The engine saves memory by itself, as long as that leaves the step the same. */

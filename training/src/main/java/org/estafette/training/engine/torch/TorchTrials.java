@@ -5,10 +5,11 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.estafette.device.ComputePrecision;
+import org.estafette.device.DeviceMemoryException;
 import org.estafette.training.machine.ConfiguredThreads;
 import org.estafette.training.machine.DeviceTrial;
 import org.estafette.training.machine.ProofModel;
+import org.estafette.training.process.ProcessFailure;
 
 /** The devices of one installation of PyTorch, as {@code doctor --self-test} tries them. */
 public final class TorchTrials implements AutoCloseable {
@@ -35,17 +36,17 @@ public final class TorchTrials implements AutoCloseable {
     return process.devices().size() > 1;
   }
 
-  /** Each device in float32 and in its fastest precision. A trial is valid only during its call. */
+  /** Each device in each precision that a run may choose. A trial is valid only during its call. */
   public void forEach(Consumer<DeviceTrial> action) {
     List<TorchDevice> devices =
         process.devices().stream()
-            .flatMap(each -> Stream.of(each.inPrecision(ComputePrecision.FLOAT32, ""), each))
+            .flatMap(each ->
+                Stream.concat(
+                    Stream.of(each.inPrecision(TorchDevice.FLOAT32)), timed(each).stream()))
             .distinct()
             .toList();
     for (TorchDevice device : devices) {
-      if (process.hasFailed()) {
-        process = new TorchProcess(process.python());
-      }
+      replaceIfFailed();
       String title =
           (device.isCpu() ? "" : device.describe() + ", ")
               + "PyTorch ("
@@ -55,6 +56,21 @@ public final class TorchTrials implements AutoCloseable {
       action.accept(
           new DeviceTrial(
               device.name(), title, TorchProof.of(process, device), () -> speed(device)));
+    }
+  }
+
+  private List<TorchDevice> timed(TorchDevice device) {
+    replaceIfFailed();
+    try {
+      return PrecisionRanking.anew(process, device);
+    } catch (ProcessFailure | DeviceMemoryException e) {
+      return List.of(); // The trial in float32 reports what is wrong with the device.
+    }
+  }
+
+  private void replaceIfFailed() {
+    if (process.hasFailed()) {
+      process = new TorchProcess(process.python());
     }
   }
 

@@ -1,0 +1,64 @@
+package org.estafette.training.engine.torch;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.DoubleSupplier;
+import java.util.function.ToDoubleBiFunction;
+import org.estafette.training.machine.DeviceProof;
+
+/** Ranks the precisions of a GPU by the time that each takes on it. */
+final class PrecisionRanking {
+  /**
+   * The factor by which a precision must be faster than bfloat16 to be preferred: float16 can
+   * overflow, and float32 needs twice the memory.
+   */
+  private static final Map<String, Double> HANDICAPS =
+      Map.of("bfloat16", 1.0, "float16", 1.15, TorchDevice.FLOAT32, 1.25);
+
+  private PrecisionRanking() {}
+
+  /**
+   * The device in each precision that it can compute, the best first. The machine remembers the
+   * times.
+   */
+  static List<TorchDevice> of(TorchProcess process, TorchDevice device) {
+    return rank(process, device, DeviceProof::seconds);
+  }
+
+  /** The same with new times. */
+  static List<TorchDevice> anew(TorchProcess process, TorchDevice device) {
+    return rank(process, device, DeviceProof::timeAnew);
+  }
+
+  private static List<TorchDevice> rank(
+      TorchProcess process,
+      TorchDevice device,
+      ToDoubleBiFunction<DeviceProof, DoubleSupplier> seconds) {
+    if (!device.needsTiming()) {
+      return List.of(device);
+    }
+    Map<TorchDevice, Double> costs = new LinkedHashMap<>();
+    new TreeMap<>(HANDICAPS)
+        .forEach((precision, handicap) -> {
+          TorchDevice each = device.inPrecision(precision);
+          costs.put(
+              each,
+              handicap
+                  * seconds.applyAsDouble(TorchProof.of(process, each), () -> time(process, each)));
+        });
+    return costs.entrySet().stream()
+        .filter(cost -> Double.isFinite(cost.getValue()))
+        .sorted(Map.Entry.comparingByValue())
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  private static double time(TorchProcess process, TorchDevice device) {
+    process.use(device, 1);
+    JsonNode seconds = process.ask(Map.of("op", "time")).path("seconds");
+    return seconds.isNumber() ? seconds.doubleValue() : Double.POSITIVE_INFINITY;
+  }
+}

@@ -1,0 +1,35 @@
+"""The variables that PyTorch reads while it is imported."""
+
+import importlib.util
+import os
+import platform
+import runpy
+from pathlib import Path
+
+
+def has_windows_driver() -> bool:
+    """Also in the subsystem for Linux, whose own variables a service or a container lacks."""
+    return platform.system() == "Windows" or "microsoft" in platform.release().lower()
+
+
+def prepare() -> None:
+    """Sets those that the user has left open."""
+    os.environ.setdefault("PYTORCH_ENABLE_MPS_FALLBACK", "1")
+    # Some builds would compile a few products at run time, and fail without a C compiler.
+    os.environ.setdefault("TORCH_DISABLE_NATIVE_JIT", "1")
+    # Each operation waits for all threads, so one that spins keeps another from a busy core.
+    os.environ.setdefault("GOMP_SPINCOUNT", "30000")
+    # Beyond the high mark a Mac would swap instead of failing. At the low one it frees its cache.
+    high, low = (f"PYTORCH_MPS_{mark}_WATERMARK_RATIO" for mark in ("HIGH", "LOW"))
+    if not {high, low} & os.environ.keys():
+        os.environ.update({high: "1.0", low: "0.8"})
+    # Without this, passes of many lengths leave gaps in a GPU's memory. But Windows' driver fails
+    # with it, and ROCm gives NaN (pytorch issues 192330 and 195202).
+    if _is_cuda_build() and not has_windows_driver():
+        os.environ.setdefault("PYTORCH_ALLOC_CONF", "expandable_segments:True")
+
+
+def _is_cuda_build() -> bool:
+    spec = importlib.util.find_spec("torch")
+    version = Path(spec.origin).with_name("version.py") if spec and spec.origin else None
+    return bool(version and version.is_file() and runpy.run_path(str(version)).get("cuda"))

@@ -1,0 +1,48 @@
+"""How fast a device is in a precision. Its name and what it claims to support do not tell."""
+
+import math
+import time
+
+import torch
+from torch.nn import functional
+
+from .devices import Device, is_out_of_memory
+
+# Tokens and width: so large that a fast GPU does not wait for Python.
+SIZE = 2048
+SEQUENCES, HEAD = 4, 64
+
+# Long enough for a GPU to raise its clock. The first pass also loads the kernels.
+SECONDS = 0.5
+FEWEST_PASSES = 3
+
+
+def seconds(device: Device) -> float:
+    """Of a forward and backward pass through a frozen layer; infinite if the device cannot."""
+    try:
+        return _fastest_pass(device)
+    except (RuntimeError, TypeError) as error:
+        if is_out_of_memory(error) or device.dtype == torch.float32:
+            raise
+        return math.inf
+    finally:
+        device.release_cache()
+
+
+def _fastest_pass(device: Device) -> float:
+    noise = torch.randn(SIZE, SIZE, generator=torch.Generator().manual_seed(0))
+    weight = (noise / math.sqrt(SIZE)).to(device.place, device.dtype)
+    inputs = noise.view(SEQUENCES, -1, SIZE).to(device.place, device.dtype).requires_grad_()
+    times: list[float] = []
+    while len(times) < FEWEST_PASSES or sum(times[1:]) < SECONDS:
+        began = time.perf_counter()
+        with device.autocast():
+            heads = functional.linear(inputs, weight).unflatten(-1, (-1, HEAD)).transpose(1, 2)
+            mixed = functional.scaled_dot_product_attention(heads, heads, heads, is_causal=True)
+            hidden = mixed.transpose(1, 2).flatten(2)
+            for _ in range(4):
+                hidden = functional.silu(functional.linear(hidden, weight))
+        [gradient] = torch.autograd.grad(hidden.float().sum(), inputs)
+        gradient[0, 0, 0].item()  # Waits for the device.
+        times.append(time.perf_counter() - began)
+    return min(times)
