@@ -1,6 +1,8 @@
 package org.estafette.platform;
 
 import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
@@ -16,6 +18,9 @@ public final class SleepInhibitor implements AutoCloseable {
   // For SetThreadExecutionState.
   private static final int CONTINUOUS = 0x80000000;
   private static final int SYSTEM_REQUIRED = 0x1;
+
+  private static final String NO_PASSWORD = "--no-ask-password";
+  private static final Duration HELP_TIMEOUT = Duration.ofSeconds(30);
 
   private final CountDownLatch closed = new CountDownLatch(1);
   private @Nullable Process holder;
@@ -38,12 +43,21 @@ public final class SleepInhibitor implements AutoCloseable {
           .map(program -> List.of(program.toString(), "-i", "cat"))
           .toList();
     }
+    return tools.find("systemd-inhibit").map(found -> withSystemd(found, tools)).orElse(List.of());
+  }
+
+  private static List<List<String>> withSystemd(Path program, Tools tools) {
+    // Releases with this option ask a remote login for a password on its terminal, whatever their
+    // input is. Older ones refuse the option.
+    String help = tools.run(HELP_TIMEOUT, List.of(program.toString(), "--help")).text();
+    List<String> start =
+        help.contains(NO_PASSWORD)
+            ? List.of(program.toString(), NO_PASSWORD)
+            : List.of(program.toString());
     // Desktops suspend in spite of a lock on "idle", but a remote login may take no other.
-    return tools.find("systemd-inhibit").stream()
-        .flatMap(program ->
-            Stream.of("--what=sleep:idle", "--what=idle")
-                .map(what ->
-                    List.of(program.toString(), what, "--who=Estafette", "--why=Training", "cat")))
+    return Stream.of("--what=sleep:idle", "--what=idle")
+        .map(what -> Stream.of(what, "--who=Estafette", "--why=Training", "cat"))
+        .map(arguments -> Stream.concat(start.stream(), arguments).toList())
         .toList();
   }
 

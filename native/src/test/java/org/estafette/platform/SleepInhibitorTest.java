@@ -2,6 +2,7 @@ package org.estafette.platform;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -24,27 +25,53 @@ final class SleepInhibitorTest {
   @ParameterizedTest
   @DisabledOnOs(OS.WINDOWS)
   @CsvSource({
-    "Linux, systemd-inhibit, none, --what=sleep:idle --who=Estafette --why=Training cat",
-    "Linux, systemd-inhibit, --what=sleep:idle, --what=idle --who=Estafette --why=Training cat",
-    "Mac OS X, caffeinate, none, -i cat"
+    "--no-pager, none, --what=sleep:idle",
+    "--no-pager, sleep, --what=idle",
+    "--no-ask-password, none, --no-ask-password --what=sleep:idle",
+    "--no-ask-password, sleep, --no-ask-password --what=idle"
   })
-  void shouldHoldTheBestLockThatItGetsUntilItIsClosed(
-      String os, String program, String refused, String expected) throws Exception {
+  void systemdShouldGiveTheBestLockThatNeedsNoPassword(String help, String refused, String expected)
+      throws Exception {
+    standIn("systemd-inhibit", help, refused);
+    assertThat(heldUntilClosed(Platform.LINUX_ARM64))
+        .isEqualTo(expected + " --who=Estafette --why=Training cat");
+  }
+
+  @Test
+  @DisabledOnOs(OS.WINDOWS)
+  void aMacShouldRunCaffeinate() throws Exception {
+    standIn("caffeinate", "", "none");
+    assertThat(heldUntilClosed(Platform.MACOS_ARM64)).isEqualTo("-i cat");
+  }
+
+  private void standIn(String name, String help, String refused) throws IOException {
+    String script =
+        """
+        #!/bin/sh
+        case "$*" in --help) echo '  %s'; exit ;; *%s*) exit 1 ;; esac
+        echo "$*" >'%s'; cat; rm '%3$s'
+        """;
+    Path program = dir.resolve(name);
+    Files.createDirectories(program.resolveSibling(""));
+    Files.writeString(
+        program, String.format(Locale.ROOT, script, help, refused, dir.resolve("lock")));
+    assertThat(program.toFile().setExecutable(true)).isTrue();
+  }
+
+  /** The arguments of the stand-in that has held the lock. */
+  private String heldUntilClosed(Platform platform) throws Exception {
     Path lock = dir.resolve("lock");
-    String script = "#!/bin/sh\n[ $1 != %s ] || exit 1\necho \"$*\" >'%s'; cat; rm '%2$s'\n";
-    Files.writeString(dir.resolve(program), String.format(Locale.ROOT, script, refused, lock));
-    assertThat(dir.resolve(program).toFile().setExecutable(true)).isTrue();
-    try (var _ =
-        new SleepInhibitor(
-            Platform.of(os, "aarch64"), new FakeSystem(), Map.of("PATH", dir.toString()))) {
+    String arguments;
+    try (var _ = new SleepInhibitor(platform, new FakeSystem(), Map.of("PATH", dir.toString()))) {
       while (!Files.exists(lock) || Files.size(lock) == 0) {
         Thread.sleep(5);
       }
-      assertThat(lock).hasContent(expected);
+      arguments = Files.readString(lock).strip();
     }
     while (Files.exists(lock)) {
       Thread.sleep(5);
     }
+    return arguments;
   }
 
   @Test
