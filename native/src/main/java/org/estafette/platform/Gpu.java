@@ -31,4 +31,8 @@ public record Gpu(
     long gigabytes = Math.round(memory / (double) (1L << 30));
     return gigabytes == 0 ? name : name + " (" + gigabytes + " GB)";
   }
+
+  Gpu withProblem(String reason) {
+    return new Gpu(vendor, name, memory, driver, architecture, integrated, reason);
+  }
 }

@@ -22,6 +22,7 @@ public final class GpuFinder {
   /** A driver that was idle takes some seconds for each card. */
   static final Duration TIMEOUT = Duration.ofSeconds(15);
 
+  private static final String AMD_LIBRARY = "atiadlxx.dll";
   private static final String DISPLAY_ADAPTERS =
       "HKLM\\SYSTEM\\CurrentControlSet\\Control\\Class\\{4d36e968-e325-11ce-bfc1-08002be10318}";
 
@@ -42,7 +43,7 @@ public final class GpuFinder {
     if (platform.os() == Platform.Os.MACOS) {
       return onMac();
     }
-    List<Gpu> onBus = platform.os() == Platform.Os.WINDOWS ? onWindows() : onLinux();
+    List<Gpu> onBus = platform.os() == Platform.Os.WINDOWS ? onWindows(system32()) : onLinux();
     List<Gpu> all = new ArrayList<>();
     boolean hidden = hides("CUDA_VISIBLE_DEVICES");
     if (!hidden) {
@@ -54,7 +55,20 @@ public final class GpuFinder {
         all.add(gpu);
       }
     }
-    return List.copyOf(all);
+    return all.isEmpty() && amd ? radeonsOutsideWsl() : List.copyOf(all);
+  }
+
+  /** WSL has no card on its bus, and /dev/dxg for any graphics. Only Windows knows which it is. */
+  private List<Gpu> radeonsOutsideWsl() {
+    String problem =
+        "WSL hides it from the PyTorch that Estafette installs; run Estafette on Windows itself";
+    return Wsl.system32(tools, root)
+        .filter(system32 -> Files.exists(system32.resolve(AMD_LIBRARY)))
+        .stream()
+        .flatMap(system32 -> onWindows(system32).stream())
+        .filter(gpu -> gpu.vendor() == Gpu.Vendor.AMD)
+        .map(gpu -> gpu.withProblem(problem))
+        .toList();
   }
 
   private boolean hides(String variable) {
@@ -131,13 +145,11 @@ public final class GpuFinder {
   }
 
   /** The registry has the adapters. These libraries come with AMD's and Intel's drivers. */
-  private List<Gpu> onWindows() {
-    if (Stream.of("atiadlxx.dll", "ze_loader.dll")
-        .map(system32()::resolve)
-        .noneMatch(Files::exists)) {
+  private List<Gpu> onWindows(Path system32) {
+    if (Stream.of(AMD_LIBRARY, "ze_loader.dll").map(system32::resolve).noneMatch(Files::exists)) {
       return List.of();
     }
-    String reg = system32().resolve("reg.exe").toString();
+    String reg = system32.resolve("reg.exe").toString();
     String listing = tools.run(timeout, List.of(reg, "query", DISPLAY_ADAPTERS, "/s")).text();
     Pattern pci = Pattern.compile("(?i)ven_([0-9a-f]{4})&dev_([0-9a-f]{4})");
     List<Gpu> found = new ArrayList<>();

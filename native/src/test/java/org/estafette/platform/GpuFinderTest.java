@@ -223,4 +223,33 @@ final class GpuFinderTest {
     tool("usr/sbin/sysctl", unknown + rest, 1);
     assertThat(on(intel)).isEmpty();
   }
+
+  private void windowsHas(String name, String ids, String library) throws IOException {
+    String values = "\r\n DriverDesc REG_SZ " + name + "\r\n MatchingDeviceId REG_SZ " + ids;
+    tool("mnt/c/Windows/System32/reg.exe", ADAPTER + values, 0);
+    write("mnt/c/Windows/System32/" + library, "");
+  }
+
+  @Test
+  void inWslARadeonShouldBeSentToWindowsUnlessAnotherCardWorks() throws IOException {
+    windowsHas("AMD Radeon RX 7600", "ven_1002&dev_7480", "atiadlxx.dll");
+    assertThat(onLinux()).as("with only the disk of a Windows").isEmpty();
+    write("dev/dxg", "");
+    assertThat(onLinux()).extracting(Gpu::name).containsExactly("AMD Radeon RX 7600");
+    assertThat(onLinux().getFirst().problem()).endsWith("run Estafette on Windows itself");
+    tool("usr/lib/wsl/lib/nvidia-smi", TWO_CARDS, 0);
+    assertThat(onLinux()).extracting(Gpu::vendor).containsOnly(NVIDIA);
+    environment.put("CUDA_VISIBLE_DEVICES", "");
+    assertThat(onLinux()).isEmpty();
+  }
+
+  @Test
+  void aWslWithoutACardShouldShowNone() throws IOException {
+    write("dev/dxg", "");
+    assertThat(onLinux()).isEmpty();
+    windowsHas("Intel(R) Arc(TM) Graphics", "ven_8086&dev_7d55", "ze_loader.dll");
+    assertThat(onLinux()).isEmpty();
+    windowsHas("AMD Radeon(TM) Graphics", "ven_1002&dev_13c0", "atiadlxx.dll");
+    assertThat(onLinux()).extracting(Gpu::integrated).containsExactly(true);
+  }
 }

@@ -141,4 +141,14 @@ final class BuildChoiceTest {
                 .map(library -> "Requires-Dist: " + library.requirement() + "; extra == \"torch\"")
                 .toList());
   }
+
+  @Test
+  void radeonsThatWslHidesShouldNotTrainAndOnlyACardShouldGetACaution() {
+    List<Gpu> gpus =
+        List.of(
+            new Gpu(Gpu.Vendor.AMD, "RX 7600", 0, "", "gfx1102", false, "WSL hides it"),
+            new Gpu(Gpu.Vendor.AMD, "780M", 0, "", "", true, "WSL hides it"));
+    assertThat(Gpus.forTraining(gpus)).isEmpty();
+    assertThat(Gpus.cautions(gpus)).containsExactly("the RX 7600 cannot be used: WSL hides it");
+  }
 }
