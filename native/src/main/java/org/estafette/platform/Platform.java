@@ -115,7 +115,7 @@ public record Platform(Os os, Cpu cpu) {
 
   /** Keeps this machine awake until the result is closed. */
   public SleepInhibitor keepAwake() {
-    return new SleepInhibitor(this, SystemLibrary.OWN, System.getenv());
+    return new SleepInhibitor(this, SystemLibrary.OWN, System.getenv(), Path.of("/"));
   }
 
   /** What differs for a user's training script. */

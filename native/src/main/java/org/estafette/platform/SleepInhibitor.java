@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -19,29 +20,43 @@ public final class SleepInhibitor implements AutoCloseable {
   private static final int CONTINUOUS = 0x80000000;
   private static final int SYSTEM_REQUIRED = 0x1;
 
+  private static final String POWERSHELL_HOLD =
+      "$power = Add-Type -PassThru -Name Power -MemberDefinition '[DllImport(\"kernel32.dll\")]"
+          + " public static extern int SetThreadExecutionState(int state);';"
+          + " $power::SetThreadExecutionState("
+          + (CONTINUOUS | SYSTEM_REQUIRED)
+          + "); [Console]::In.ReadToEnd()";
+
   private static final String NO_PASSWORD = "--no-ask-password";
   private static final Duration HELP_TIMEOUT = Duration.ofSeconds(30);
 
   private final CountDownLatch closed = new CountDownLatch(1);
   private @Nullable Process holder;
 
-  SleepInhibitor(Platform platform, SystemCalls calls, Map<String, String> environment) {
+  SleepInhibitor(Platform platform, SystemCalls calls, Map<String, String> environment, Path root) {
     Runnable hold =
         platform.os() == Platform.Os.WINDOWS
             ? () -> holdInThisThread(calls)
-            : () -> holdWithOneOf(commands(platform.os(), platform.tools(environment)));
+            : () -> holdWithOneOf(commands(platform.os(), platform.tools(environment), root));
     Thread.ofPlatform().name("estafette-awake").daemon().start(hold);
   }
 
   /**
-   * Programs that hold a lock while they run {@code cat}. That ends with its input, and so with
-   * this process, even if it is killed.
+   * Programs that hold a lock until their input ends. It ends with this process, even if that is
+   * killed.
    */
-  private static List<List<String>> commands(Platform.Os os, Tools tools) {
+  private static List<List<String>> commands(Platform.Os os, Tools tools, Path root) {
     if (os == Platform.Os.MACOS) {
       return tools.find("caffeinate").stream()
           .map(program -> List.of(program.toString(), "-i", "cat"))
           .toList();
+    }
+    Optional<Path> windows = Wsl.system32(tools, root);
+    if (windows.isPresent()) {
+      // A lock inside WSL means nothing to Windows.
+      Path shell = windows.get().resolve("WindowsPowerShell/v1.0/powershell.exe");
+      return List.of(
+          List.of(shell.toString(), "-NoProfile", "-NonInteractive", "-Command", POWERSHELL_HOLD));
     }
     return tools.find("systemd-inhibit").map(found -> withSystemd(found, tools)).orElse(List.of());
   }

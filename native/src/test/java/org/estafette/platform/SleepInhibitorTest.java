@@ -44,6 +44,17 @@ final class SleepInhibitorTest {
     assertThat(heldUntilClosed(Platform.MACOS_ARM64)).isEqualTo("-i cat");
   }
 
+  @Test
+  @DisabledOnOs(OS.WINDOWS)
+  void inWslWindowsShouldHoldTheLock() throws Exception {
+    standIn("systemd-inhibit", "", "none");
+    standIn("mnt/c/Windows/System32/reg.exe", "", "none");
+    standIn("mnt/c/Windows/System32/WindowsPowerShell/v1.0/powershell.exe", "", "none");
+    Files.createDirectories(dir.resolve("dev/dxg"));
+    assertThat(heldUntilClosed(Platform.LINUX_X86_64))
+        .contains("SetThreadExecutionState(-2147483647)");
+  }
+
   private void standIn(String name, String help, String refused) throws IOException {
     String script =
         """
@@ -62,7 +73,8 @@ final class SleepInhibitorTest {
   private String heldUntilClosed(Platform platform) throws Exception {
     Path lock = dir.resolve("lock");
     String arguments;
-    try (var _ = new SleepInhibitor(platform, new FakeSystem(), Map.of("PATH", dir.toString()))) {
+    try (var _ =
+        new SleepInhibitor(platform, new FakeSystem(), Map.of("PATH", dir.toString()), dir)) {
       while (!Files.exists(lock) || Files.size(lock) == 0) {
         Thread.sleep(5);
       }
@@ -83,7 +95,7 @@ final class SleepInhibitorTest {
                 "SetThreadExecutionState",
                 arguments -> calls.add(List.of(Thread.currentThread(), arguments[0])) ? 1 : 0);
     List<Object> set;
-    try (var _ = new SleepInhibitor(Platform.WINDOWS_X86_64, system, Map.of())) {
+    try (var _ = new SleepInhibitor(Platform.WINDOWS_X86_64, system, Map.of(), dir)) {
       set = calls.take();
       assertThat(set.getLast()).isEqualTo(0x80000001);
       assertThat(calls).isEmpty();
