@@ -1,5 +1,6 @@
 package org.estafette.cli;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,6 +10,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.platform.Network;
 import org.estafette.platform.Platform;
 
 /**
@@ -16,8 +18,9 @@ import org.estafette.platform.Platform;
  *
  * @param command the launcher by its full path, and its arguments
  * @param folder in which it starts, and writes its logs
+ * @param home the user's home folder
  */
-record ServiceUnit(List<String> command, Path folder, Map<String, String> environment) {
+record ServiceUnit(List<String> command, Path folder, Path home, Map<String, String> environment) {
   /** A service starts without the variables of the user's shell. Proxies may hold passwords. */
   private static final Pattern KEPT =
       Pattern.compile(
@@ -45,7 +48,8 @@ record ServiceUnit(List<String> command, Path folder, Map<String, String> enviro
     List<String> command = new ArrayList<>(arguments);
     command.addFirst(program.toAbsolutePath().normalize().toString());
     environment.keySet().removeIf(name -> !KEPT.matcher(name).matches());
-    return new ServiceUnit(command, Path.of("").toAbsolutePath(), environment);
+    Path home = Path.of(System.getProperty("user.home", ""));
+    return new ServiceUnit(command, Path.of("").toAbsolutePath(), home, environment);
   }
 
   String text(Manager manager, Platform platform) {
@@ -56,10 +60,37 @@ record ServiceUnit(List<String> command, Path folder, Map<String, String> enviro
               "it has neither systemd nor launchd; let the Task Scheduler start `estafette node`"
                   + " when you log in"));
     }
-    return manager == Manager.LAUNCHD
-            || (manager == Manager.AUTO && platform.os() == Platform.Os.MACOS)
-        ? launchd()
-        : systemd();
+    if (manager != Manager.SYSTEMD && platform.os() == Platform.Os.MACOS) {
+      refuseProtected(Path.of(command.getFirst()), "move Estafette to");
+      refuseProtected(folder, "run this command in");
+      return launchd();
+    }
+    return manager == Manager.LAUNCHD ? launchd() : systemd();
+  }
+
+  /** macOS keeps an agent out of these folders, without asking the user. */
+  private void refuseProtected(Path path, String remedy) {
+    for (String name : List.of("Desktop", "Documents", "Downloads")) {
+      Path denied = home.resolve(name);
+      if (path.startsWith(denied) || real(path).startsWith(real(denied))) {
+        throw new ConfigException(
+            "--service cannot use "
+                + path
+                + ", because macOS keeps services out of "
+                + name
+                + "; "
+                + remedy
+                + " another folder, such as ~/estafette");
+      }
+    }
+  }
+
+  private static Path real(Path path) {
+    try {
+      return path.toRealPath();
+    } catch (IOException e) {
+      return path;
+    }
   }
 
   private String systemd() {
@@ -106,6 +137,8 @@ record ServiceUnit(List<String> command, Path folder, Map<String, String> enviro
   }
 
   private String launchd() {
+    Map<String, String> marked = new TreeMap<>(environment);
+    marked.put(Network.LAUNCHD_AGENT, "1");
     return String.format(
         Locale.ROOT,
         """
@@ -134,7 +167,7 @@ record ServiceUnit(List<String> command, Path folder, Map<String, String> enviro
         """,
         command.stream().map(word -> "    " + string(word) + "\n").collect(Collectors.joining()),
         string(folder.toString()),
-        environment.entrySet().stream()
+        marked.entrySet().stream()
             .map(e -> "    <key>" + e.getKey() + "</key>" + string(e.getValue()) + "\n")
             .collect(Collectors.joining()),
         string(folder.resolve("estafette-node.out").toString()));

@@ -4,14 +4,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import javax.xml.parsers.DocumentBuilderFactory;
+import org.estafette.platform.Network;
 import org.estafette.platform.Platform;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.w3c.dom.NodeList;
 
 final class ServiceUnitTest {
@@ -20,6 +28,7 @@ final class ServiceUnitTest {
       new ServiceUnit(
           List.of("/opt/my tools/estafette", "node", ODD),
           Path.of("work"),
+          Path.of("home"),
           Map.of("ESTAFETTE_OPTS", "-Xmx1g -Da=$b"));
 
   @Test
@@ -47,5 +56,34 @@ final class ServiceUnitTest {
   void windowsShouldBeToldItsOwnWay() {
     assertThatThrownBy(() -> UNIT.text(ServiceUnit.Manager.AUTO, Platform.WINDOWS_X86_64))
         .hasMessageContaining("Task Scheduler");
+  }
+
+  @Test
+  void anAgentShouldKnowThatItIsOne() {
+    assertThat(UNIT.text(ServiceUnit.Manager.AUTO, Platform.MACOS_ARM64))
+        .contains("<key>" + Network.LAUNCHD_AGENT + "</key>");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"Desktop", "Documents", "Downloads"})
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "it needs a symbolic link")
+  void onlyAMacShouldRefuseTheFoldersThatItDeniesToAgents(String name, @TempDir Path home)
+      throws IOException {
+    Path denied = Files.createDirectories(home.resolve(name).resolve("estafette"));
+    Path link = Files.createSymbolicLink(home.resolve("link"), denied);
+    Path open = home.resolve(name + "-old");
+    for (Path launcher : List.of(denied, link)) {
+      assertThatThrownBy(() -> agent(launcher, open, home, Platform.MACOS_ARM64))
+          .hasMessageContaining("out of " + name + "; move Estafette");
+    }
+    assertThatThrownBy(() -> agent(open, denied, home, Platform.MACOS_ARM64))
+        .hasMessageContaining("run this command in another folder");
+    assertThat(agent(open, open, home, Platform.MACOS_ARM64)).contains("<plist");
+    assertThat(agent(denied, denied, home, Platform.LINUX_X86_64)).contains("<plist");
+  }
+
+  private static String agent(Path launcher, Path folder, Path home, Platform platform) {
+    return new ServiceUnit(List.of(launcher.toString()), folder, home, Map.of())
+        .text(ServiceUnit.Manager.LAUNCHD, platform);
   }
 }

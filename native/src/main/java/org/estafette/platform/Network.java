@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -20,6 +21,9 @@ import java.util.stream.Stream;
 
 /** What the system knows about its interfaces, routes and sockets. Nothing is sent. */
 public final class Network {
+  /** The variable that marks a process which launchd has started as an agent. */
+  public static final String LAUNCHD_AGENT = "ESTAFETTE_LAUNCHD_AGENT";
+
   private static final String LINUX_BRIDGES =
       "(docker|virbr|podman|lxcbr|lxdbr|cni|vmnet|vboxnet)[0-9]+|br-[0-9a-f]{12}|flannel.*";
 
@@ -65,10 +69,19 @@ public final class Network {
 
   /** Ends the advice after "no route to host", which macOS 15 also says to a program it blocks. */
   public String noRouteAdvice() {
-    return os == Platform.Os.MACOS
-        ? "; on a Mac, also allow your terminal or editor in System Settings > Privacy & Security"
-            + " > Local Network"
-        : "";
+    return noRouteAdvice(System.getenv());
+  }
+
+  String noRouteAdvice(Map<String, String> environment) {
+    if (os != Platform.Os.MACOS) {
+      return "";
+    }
+    String where = " in System Settings > Privacy & Security > Local Network";
+    return environment.containsKey(LAUNCHD_AGENT)
+        ? "; for a service on a Mac, also allow Java"
+            + where
+            + ", or start `estafette node` in Terminal instead"
+        : "; on a Mac, also allow your terminal or editor" + where;
   }
 
   /** The name of an interface. On Windows only the long one says what it is. */

@@ -7,6 +7,7 @@ import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -94,5 +95,13 @@ final class NetworkTest {
     Network mac = network(Platform.MACOS_ARM64, "");
     assertThat(mac.receiveBuffer(150_000)).isEqualTo(150_000);
     assertThat(mac.sendBuffer(150_000)).isEqualTo(150_000);
+  }
+
+  @Test
+  void aServiceOnAMacShouldBeToldToAllowJava() {
+    Network mac = network(Platform.MACOS_ARM64, "");
+    assertThat(mac.noRouteAdvice(Map.of())).contains("allow your terminal");
+    assertThat(mac.noRouteAdvice(Map.of(Network.LAUNCHD_AGENT, "1")))
+        .contains("allow Java", "`estafette node` in Terminal");
   }
 }
