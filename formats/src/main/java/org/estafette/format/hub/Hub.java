@@ -149,7 +149,8 @@ public final class Hub {
         new Snapshot.Source() {
           @Override
           public Set<String> files() throws IOException {
-            return (listing == null ? cache.noted(api.list(pinned, patient)) : listing).files();
+            return api.allFiles(
+                pinned, listing == null ? cache.noted(api.list(pinned, patient)) : listing);
           }
 
           @Override

@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.estafette.format.ModelFileException;
@@ -24,6 +25,9 @@ final class HubApi implements AutoCloseable {
   private static final int MAX_LISTING_BYTES = 1 << 26;
   private static final String RENEW = "put a valid token into HF_TOKEN, or run `hf auth login`";
 
+  /** From this many names on, the Hub may have cut a listing. */
+  private static final int LONG_LISTING = 1000;
+
   private final HubSettings settings;
   private final Consumer<Notice> notices;
 
@@ -33,7 +37,7 @@ final class HubApi implements AutoCloseable {
   /** What the Hub has answered to the user's token, which is no longer sent; empty if nothing. */
   private String tokenRefusal = "";
 
-  /** A revision's commit, the names of its files, and whether users must accept terms. */
+  /** A revision's commit, some or all of its files, and whether users must accept terms. */
   record Listing(String commit, Set<String> files, boolean gated) {}
 
   HubApi(HubSettings settings, Consumer<Notice> notices) {
@@ -84,8 +88,7 @@ final class HubApi implements AutoCloseable {
    */
   Listing list(HubName name, boolean patient) throws IOException {
     String revision = URLEncoder.encode(name.revision(), StandardCharsets.UTF_8);
-    String path =
-        (name.dataSet() ? "/api/" : "/api/models/") + name.qualified() + "/revision/" + revision;
+    String path = apiPath(name) + "/revision/" + revision;
     Retries retries = new Retries(new HubPatience(e -> patient && e.connected(), notices));
     return retries.get(() -> {
       try (Answer answer = send("GET", path, 0, settings.answerTimeout())) {
@@ -95,6 +98,33 @@ final class HubApi implements AutoCloseable {
         return listing(http().endpoint(), name, answer.body().readNBytes(MAX_LISTING_BYTES));
       }
     });
+  }
+
+  private static String apiPath(HubName name) {
+    return (name.dataSet() ? "/api/" : "/api/models/") + name.qualified();
+  }
+
+  /** The files of a listing with those that the Hub has left out, which may take many requests. */
+  Set<String> allFiles(HubName name, Listing listing) throws IOException {
+    int listed = listing.files().size();
+    if (listed > 0 && listed < LONG_LISTING) {
+      return listing.files();
+    }
+    String path = apiPath(name) + "/tree/" + listing.commit();
+    Retries retries = new Retries(new HubPatience(TransferException::connected, notices));
+    Optional<Set<String>> tree = new HubTree(http(), settings, path, retries).files();
+    if (tree.isEmpty()) {
+      String problem =
+          http().endpoint() + " gives no full list of the files of " + name.repository();
+      if (listed == 0) {
+        throw new TransferException(problem, null);
+      }
+      notices.accept(
+          Notice.caution(problem + ", which may have more than the " + listed + " that it names"));
+    }
+    Set<String> all = new HashSet<>(listing.files());
+    tree.ifPresent(all::addAll);
+    return all;
   }
 
   static Listing listing(URI hub, HubName name, byte[] body) throws IOException {
@@ -107,9 +137,8 @@ final class HubApi implements AutoCloseable {
       throw new TransferException(other, false, Duration.ZERO, e);
     }
     String commit = json.path("sha").asText();
-    if (!HubName.isCommit(commit)
-        || !json.path("siblings").isArray()
-        || (name.isPinned() && !commit.equals(name.revision()))) {
+    if (!HubName.isCommit(commit) || (name.isPinned() && !commit.equals(name.revision()))) {
+
       throw new TransferException(other, false, Duration.ZERO, null);
     }
     Set<String> files = new HashSet<>();

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The environment variables of huggingface_hub, with its defaults. */
 final class HubSettings {
+  private static final String HUB = "https://huggingface.co";
   private static final Set<String> TRUE = Set.of("1", "on", "yes", "true");
   private static final double MAX_TIMEOUT_SECONDS = 86_400;
 
@@ -102,7 +103,7 @@ final class HubSettings {
   /** The Hub's address, without a slash at its end. */
   URI endpoint() throws ModelFileException {
     String given = get("HF_ENDPOINT").replaceFirst("/+$", "");
-    URI address = address(given.isEmpty() ? "https://huggingface.co" : given);
+    URI address = address(given.isEmpty() ? HUB : given);
     if (address == null || address.getUserInfo() != null) {
       // The value is not shown, as it may hold a password.
       throw new ModelFileException(
@@ -110,6 +111,10 @@ final class HubSettings {
               + " password; a token goes into HF_TOKEN)");
     }
     return address;
+  }
+
+  boolean isMirror() throws ModelFileException {
+    return !endpoint().toString().equals(HUB);
   }
 
   /** The text as an address for HTTP or HTTPS; null if it is none. */
