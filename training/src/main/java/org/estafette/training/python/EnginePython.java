@@ -36,12 +36,15 @@ public final class EnginePython {
   /**
    * The result of a search.
    *
-   * @param seen all that were looked at, the best first
+   * @param seen all that were looked at, in the order of the search
    */
   public record Found(List<Interpreter> seen) {
-    /** Those that have the libraries, the best first. */
+    /** Those that have the libraries, with untested versions last. */
     public List<Interpreter> usable() {
-      return seen.stream().filter(Interpreter::isUsable).toList();
+      return seen.stream()
+          .filter(Interpreter::isUsable)
+          .sorted(Comparator.comparing(Interpreter::isUntested))
+          .toList();
     }
 
     /** The same, but on a machine with a GPU those whose build is only for the CPU come last. */

@@ -60,6 +60,12 @@ public record Interpreter(
     return problem.isEmpty();
   }
 
+  /** The engine uses internals of transformers, which any other series than ours may change. */
+  boolean isUntested() {
+    return !Versions.sameSeries(
+        versions.getOrDefault("transformers", ""), Pins.version("transformers"));
+  }
+
   /** Its path and source, with its libraries or with what is wrong. */
   public String describe() {
     String libraries =

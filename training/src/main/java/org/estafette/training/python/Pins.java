@@ -31,6 +31,16 @@ final class Pins {
     return lines("constraints.txt");
   }
 
+  /** The version of one of the {@link #common} packages. */
+  static String version(String name) {
+    String start = name + "==";
+    return common().stream()
+        .filter(pin -> pin.startsWith(start))
+        .findFirst()
+        .orElseThrow()
+        .substring(start.length());
+  }
+
   /** NVIDIA's libraries for the build of the package index. */
   static List<String> cuda() {
     return lines("constraints-cu132.txt");

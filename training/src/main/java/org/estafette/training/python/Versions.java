@@ -15,6 +15,11 @@ final class Versions {
     return Arrays.compare(numbers(version), numbers(least)) >= 0;
   }
 
+  /** Whether two versions differ only after their second number. */
+  static boolean sameSeries(String one, String other) {
+    return Arrays.equals(Arrays.copyOf(numbers(one), 2), Arrays.copyOf(numbers(other), 2));
+  }
+
   private static int[] numbers(String version) {
     Matcher found = NUMBERS.matcher(version);
     return found.lookingAt()

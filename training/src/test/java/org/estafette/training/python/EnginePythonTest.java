@@ -17,7 +17,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A real Python, with the metadata of libraries that fail if they are imported. */
 final class EnginePythonTest {
-  private static final String[] ALL = {"torch-2.14.0+cu126", "transformers-5.27.1", "peft-0.22.0"};
+  private static final String[] ALL = {
+    "torch-2.14.0+cu126", "transformers-" + Pins.version("transformers"), "peft-0.22.0"
+  };
 
   @TempDir Path dir;
   private final Map<String, String> variables = new HashMap<>();
@@ -95,5 +97,16 @@ final class EnginePythonTest {
   @Test
   void aLibraryShouldOfferNothing() {
     assertThat(EnginePython.offer("this machine has a GPU", false)).isFalse();
+  }
+
+  @Test
+  void anUntestedSeriesOfTransformersShouldComeAfterOurOwn() throws IOException {
+    Path newer = python("active", ALL[0], "transformers-5.999.0", ALL[2]);
+    Path patched = python("conda", ALL[0], ALL[1] + "9", ALL[2]);
+    Path own = python("cache/engines/torch-cpu-0123abcd/venv", ALL);
+    Files.createFile(dir.resolve("cache/engines/torch-cpu-0123abcd/complete"));
+    variables.put("VIRTUAL_ENV", dir.resolve("active").toString());
+    variables.put("CONDA_PREFIX", dir.resolve("conda").toString());
+    assertThat(find().usable()).extracting(Interpreter::path).containsExactly(patched, own, newer);
   }
 }
