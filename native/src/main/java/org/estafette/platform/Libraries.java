@@ -1,6 +1,9 @@
 package org.estafette.platform;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -88,6 +91,19 @@ public final class Libraries {
    */
   public Optional<String> openMp() {
     return platform.os() == Platform.Os.WINDOWS ? Optional.of("vcomp140.dll") : Optional.empty();
+  }
+
+  /**
+   * Whether this is a Windows on which other programs find no runtime of Visual C++. Python brings
+   * only the part for C.
+   */
+  public boolean lacksVisualCpp(Map<String, String> environment) {
+    return platform.os() == Platform.Os.WINDOWS
+        && platform
+            .tools(environment)
+            .variable("SystemRoot")
+            .filter(windows -> Files.notExists(Path.of(windows, "System32", "msvcp140.dll")))
+            .isPresent();
   }
 
   private List<String> oneDnn() {

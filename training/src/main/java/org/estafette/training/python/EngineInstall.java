@@ -176,8 +176,18 @@ public final class EngineInstall {
     return disk.free(existing);
   }
 
-  /** Refuses an installation for which the disk is too small. */
-  public void checkRoom() throws IOException {
+  /** Refuses an installation that could not run here, or for which the disk is too small. */
+  public void checkMachine() throws IOException {
+    if (choice.platform().libraries().lacksVisualCpp(variables)) {
+      throw new IOException(
+          "PyTorch needs Microsoft's Visual C++ runtime, which this machine lacks; install"
+              + " https://aka.ms/vs/17/release/vc_redist.x64.exe, and then run `estafette engine"
+              + " install`");
+    }
+    checkRoom();
+  }
+
+  private void checkRoom() throws IOException {
     long needed = choice.size().disk() - CacheFiles.bytesBelow(folder.downloads());
     long free = free();
     // Some network file systems report no size at all.
@@ -238,7 +248,7 @@ public final class EngineInstall {
     InstallSteps steps = new InstallSteps(folder.setup(), environment);
     steps.endOrphan();
     removeHalfMade(files);
-    checkRoom();
+    checkMachine();
     Path program = Uv.get(uvWheel, folder.setup(), variables, listener::line);
     Uv uv = new Uv(program, folder, choice.platform());
     makeEnvironment(uv, steps, listener);

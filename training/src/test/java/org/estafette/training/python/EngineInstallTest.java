@@ -66,6 +66,7 @@ final class EngineInstallTest {
   private HttpServer index;
   private volatile byte[] served;
   private PackageIndex.Wheel wheel;
+  private Platform platform = Platform.LINUX_X86_64;
   private long free = 100_000_000_000L;
 
   @BeforeEach
@@ -112,7 +113,7 @@ final class EngineInstallTest {
   }
 
   private EngineInstall install(TorchBuild build) {
-    BuildChoice choice = BuildChoice.of(Platform.LINUX_X86_64, List.of(), build);
+    BuildChoice choice = BuildChoice.of(platform, List.of(), build);
     return new EngineInstall(choice, List.of(), variables, cache(), _ -> free, wheel);
   }
 
@@ -284,5 +285,15 @@ final class EngineInstallTest {
       Platform.current().processes().killTree(orphan);
       other.destroyForcibly();
     }
+  }
+
+  @Test
+  void aWindowsWithoutVisualCppShouldBeToldBeforeAnyDownload() throws IOException {
+    platform = Platform.WINDOWS_X86_64;
+    variables.put("SYSTEMROOT", dir.toString());
+    assertThatThrownBy(this::run).hasMessageContaining("vc_redist.x64.exe");
+    assertThat(requests).isEmpty();
+    Files.createFile(Files.createDirectory(dir.resolve("System32")).resolve("msvcp140.dll"));
+    assertThat(run().isUsable()).isTrue();
   }
 }
