@@ -37,7 +37,8 @@ def _fastest_pass(device: Device) -> float:
     while len(times) < FEWEST_PASSES or sum(times[1:]) < SECONDS:
         began = time.perf_counter()
         with device.autocast():
-            heads = functional.linear(inputs, weight).unflatten(-1, (-1, HEAD)).transpose(1, 2)
+            heads = functional.linear(inputs, weight).view(SEQUENCES, -1, SIZE // HEAD, HEAD)
+            heads = heads.transpose(1, 2)
             mixed = functional.scaled_dot_product_attention(heads, heads, heads, is_causal=True)
             hidden = mixed.transpose(1, 2).flatten(2)
             for _ in range(4):
