@@ -185,16 +185,10 @@ public final class WorkerRole extends Role {
    * Starts a node. With host "auto" this blocks until the cluster's address is known, for at most
    * {@code cluster.timeout}.
    *
+   * @param rejoins whether it is started again when it ends
    * @throws ConfigException if the join address or a setting is invalid
    * @throws JoinException if there was no route to any of the addresses
    * @throws PortInUseException if the port is taken
-   */
-  static Node start(Plan plan) {
-    return start(plan, false);
-  }
-
-  /**
-   * @param rejoins whether it is started again when it ends
    */
   static Node start(Plan plan, boolean rejoins) {
     AddressSources.check(plan.access().join());

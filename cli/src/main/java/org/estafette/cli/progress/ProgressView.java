@@ -21,15 +21,6 @@ record ProgressView(
     @Nullable Double coreLoss,
     long targetTokens,
     double etaSeconds) {
-  /** Of a model without a core. */
-  ProgressView(
-      Metric.ProgressPoint point,
-      @Nullable Double validationLoss,
-      @Nullable Double validationAccuracy,
-      long targetTokens,
-      double etaSeconds) {
-    this(point, validationLoss, validationAccuracy, null, targetTokens, etaSeconds);
-  }
 
   /** Completed share of the run, 0 … 1; NaN if it has no end. */
   double fraction() {

@@ -306,7 +306,7 @@ final class ChainsTest {
     }
 
     JoinedNode member(String key) {
-      Node node = WorkerRole.start(plan(key, "management.enabled", "false"));
+      Node node = WorkerRole.start(plan(key, "management.enabled", "false"), false);
       nodes.add(node);
       return node;
     }

@@ -169,7 +169,7 @@ final class ClusterTest {
     WorkerRole.Plan plan =
         new WorkerRole.Plan(
             "127.0.0.1:1", "127.0.0.1", 0, "bad/key", 1, 0, Settings.NONE, notice -> {});
-    assertThatThrownBy(() -> WorkerRole.start(plan))
+    assertThatThrownBy(() -> WorkerRole.start(plan, false))
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining("key=bad/key");
   }
@@ -215,7 +215,7 @@ final class ClusterTest {
               1,
               ConfigReader.set(Map.of("akka.loglevel", "WARNING")),
               notice -> {});
-      try (Node node = WorkerRole.start(joining)) {
+      try (Node node = WorkerRole.start(joining, false)) {
         await()
             .atMost(Duration.ofSeconds(30))
             .until(() ->
@@ -456,7 +456,8 @@ final class ClusterTest {
                 1,
                 0,
                 ConfigReader.set(quiet),
-                Notices.asLines(notices::add)))) {
+                Notices.asLines(notices::add)),
+            false)) {
       await().atMost(Duration.ofSeconds(60)).until(() -> !notices.isEmpty());
       assertThat(notices.peek())
           .isEqualTo("waiting   " + address + " listens, but has not answered yet");
@@ -481,7 +482,7 @@ final class ClusterTest {
             0,
             ConfigReader.set(Map.of("cluster.timeout", "2s", "akka.loglevel", "OFF")),
             notice -> {});
-    try (Node node = WorkerRole.start(plan)) {
+    try (Node node = WorkerRole.start(plan, false)) {
       assertThatThrownBy(() -> node.result().get(30, TimeUnit.SECONDS))
           .hasCauseInstanceOf(JoinException.class)
           .hasMessageContaining("no server found via 127.0.0.1:" + nobody)
@@ -490,7 +491,8 @@ final class ClusterTest {
     }
     assertThatThrownBy(() ->
             WorkerRole.start(
-                new WorkerRole.Plan("here", "127.0.0.1", 0, "x", 1, 0, Settings.NONE, n -> {})))
+                new WorkerRole.Plan("here", "127.0.0.1", 0, "x", 1, 0, Settings.NONE, n -> {}),
+                false))
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining("--join here");
   }

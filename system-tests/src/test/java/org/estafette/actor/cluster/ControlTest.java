@@ -296,7 +296,8 @@ final class ControlTest {
                   1,
                   1,
                   ConfigReader.set(Map.of("akka.loglevel", "WARNING")),
-                  notice -> {}))) {
+                  notice -> {}),
+              false)) {
         await()
             .atMost(Duration.ofSeconds(30))
             .until(() ->

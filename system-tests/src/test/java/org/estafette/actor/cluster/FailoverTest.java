@@ -250,7 +250,8 @@ final class FailoverTest {
     Map<String, String> own = Map.of("akka.loglevel", "WARNING", "management.enabled", "false");
     return WorkerRole.start(
         new WorkerRole.Plan(
-            launcher.address(), "127.0.0.1", 0, key, 0, 0, ConfigReader.set(own), notice -> {}));
+            launcher.address(), "127.0.0.1", 0, key, 0, 0, ConfigReader.set(own), notice -> {}),
+        false);
   }
 
   @Test
@@ -285,7 +286,7 @@ final class FailoverTest {
                       "cluster.failure-detection", "quick",
                       "management.enabled", "false")),
               notice -> {});
-      try (Node worker = WorkerRole.start(joining);
+      try (Node worker = WorkerRole.start(joining, false);
           Node standby = host(second, run, launcher, driver, "server-1")) {
         await().atMost(TIMEOUT).until(() -> events(Metric.RunKind.CHECKPOINT) > 1);
         assertThat(takenOver(standby).isDone()).isFalse();

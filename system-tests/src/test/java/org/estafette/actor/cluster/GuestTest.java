@@ -188,7 +188,8 @@ final class GuestTest {
                   1,
                   0,
                   ConfigReader.set(own),
-                  _ -> {}))) {
+                  _ -> {}),
+              false)) {
         assertRefused(guest, "taken the place of twin");
         run.close(guest);
         run.join("twin", 1);

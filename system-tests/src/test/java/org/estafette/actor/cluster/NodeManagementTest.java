@@ -84,7 +84,8 @@ final class NodeManagementTest {
                     1,
                     1,
                     ConfigReader.set(Map.of("akka.loglevel", "WARNING", "management.port", "0")),
-                    Notices.asLines(notices::add)))) {
+                    Notices.asLines(notices::add)),
+                false)) {
       String run = coordinator.management();
       String worker =
           notices.stream()

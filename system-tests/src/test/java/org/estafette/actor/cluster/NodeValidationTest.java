@@ -84,7 +84,8 @@ final class NodeValidationTest {
     own.putAll(Map.of("akka.loglevel", "WARNING", "management.enabled", "false"));
     return WorkerRole.start(
         new WorkerRole.Plan(
-            run.coordinator.address(), "127.0.0.1", 0, key, 1, 0, ConfigReader.set(own), _ -> {}));
+            run.coordinator.address(), "127.0.0.1", 0, key, 1, 0, ConfigReader.set(own), _ -> {}),
+        false);
   }
 
   @Test

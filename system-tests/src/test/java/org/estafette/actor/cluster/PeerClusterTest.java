@@ -202,7 +202,8 @@ final class PeerClusterTest {
                   1,
                   0,
                   ConfigReader.set(Map.of("akka.loglevel", "WARNING")),
-                  notice -> {}))) {
+                  notice -> {}),
+              false)) {
         await().atMost(Duration.ofSeconds(30)).until(() -> rounds("worker-3") > 2);
         long before = rounds("worker-0");
         await().atMost(Duration.ofSeconds(20)).until(() -> rounds("worker-0") > before + 2);

@@ -55,7 +55,8 @@ class RegionsTest {
         Map.of("akka.loglevel", "WARNING", "regions.join", "us", "regions.serve", "" + serves);
     return WorkerRole.start(
         new WorkerRole.Plan(
-            run.coordinator.address(), "127.0.0.1", 0, key, 1, 0, ConfigReader.set(own), _ -> {}));
+            run.coordinator.address(), "127.0.0.1", 0, key, 1, 0, ConfigReader.set(own), _ -> {}),
+        false);
   }
 
   private static long steps(List<Metric.PushRecord> pushes, String prefix) {

@@ -119,7 +119,8 @@ final class ReleaseCompatibilityTest {
             1,
             0,
             ConfigReader.set(Map.of("akka.loglevel", "WARNING")),
-            Notices.asLines(notices::add)));
+            Notices.asLines(notices::add)),
+        false);
   }
 
   private static void end(ActorSystem<Void> system) throws Exception {

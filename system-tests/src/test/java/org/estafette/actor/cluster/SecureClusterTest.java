@@ -86,7 +86,8 @@ final class SecureClusterTest {
             1,
             1,
             ConfigReader.set(settings),
-            notice -> {}));
+            notice -> {}),
+        false);
   }
 
   private long accepted(String worker) {

@@ -107,7 +107,8 @@ final class ServerMemoryTest {
                     workers,
                     0,
                     ConfigReader.set(Map.of("akka.loglevel", "WARNING")),
-                    n -> {}))) {
+                    n -> {}),
+                false)) {
       RunResult ended = coordinator.result().get(150, TimeUnit.SECONDS);
       assertThat(ended.finished()).isTrue();
       assertThat(CheckpointStore.verify(ended.checkpoint()).ok()).isTrue();

@@ -335,7 +335,8 @@ final class SeveralHostsTest {
                   1,
                   0,
                   ConfigReader.set(overrides),
-                  n -> {}))) {
+                  n -> {}),
+              false)) {
         await().atMost(LONG).until(() -> CountingModel.steps(counter) > 25);
         long before = accepted("worker-0");
         node.stop(new RunEnd.Other("enough"));

@@ -128,7 +128,8 @@ final class WorkerMachinesTest {
                 0,
                 ConfigReader.set(overrides),
                 notice -> {})
-            .training(id -> null, listener));
+            .training(id -> null, listener),
+        false);
   }
 
   private WorkerStatus awaitWorker(Predicate<WorkerStatus> condition) {

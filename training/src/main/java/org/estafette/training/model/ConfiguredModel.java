@@ -326,11 +326,6 @@ public final class ConfiguredModel implements AutoCloseable {
     return Objects.requireNonNull(frozen).weights().open(Optional.of(format));
   }
 
-  /** The size of the frozen base in a format. Reads no weights. */
-  public long baseBytes(WeightFormat format) {
-    return Objects.requireNonNull(frozen).weights().bytes(Optional.of(format));
-  }
-
   /** The size of a tensor of the frozen base. */
   public long baseBytes(String tensor) {
     return Objects.requireNonNull(frozen).weights().bytes(tensor);

@@ -82,7 +82,6 @@ final class ListedModelRunTest {
       assertThat(model.baseFootprint(cpu).bytes(Place.HOST)).isZero();
       assertThat(model.openedBase().get(QUERIES + ".weight").format()).isEqualTo(WeightFormat.Q8_0);
       assertThat(model.openedBase(WeightFormat.Q4_0).bytes())
-          .isEqualTo(model.baseBytes(WeightFormat.Q4_0))
           .isLessThan(model.openedBase().bytes());
     }
   }
