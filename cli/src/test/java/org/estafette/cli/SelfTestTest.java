@@ -92,7 +92,8 @@ final class SelfTestTest {
       }
       assertThat(rows)
           .extracting(f -> f.verdict() + " " + f.what() + f.found().replaceAll(".* in|:.*", ""))
-          .containsExactly("BAD cuda:0 float32", "BAD cuda:0 bfloat16", "OK cpu float32");
+          .containsExactly(
+              "BAD cuda:0 float32", "BAD cuda:0 bfloat16", "BAD cuda:0 float16", "OK cpu float32");
     }
   }
 
