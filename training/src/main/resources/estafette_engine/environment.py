@@ -8,16 +8,16 @@ from pathlib import Path
 
 
 def has_windows_driver() -> bool:
-    """Also in the subsystem for Linux, whose own variables a service or a container lacks."""
+    """True in WSL too. It asks the kernel, as a service or a container lacks WSL's variables."""
     return platform.system() == "Windows" or "microsoft" in platform.release().lower()
 
 
 def prepare() -> None:
-    """Sets those that the user has left open."""
+    """Sets the variables that the user has left open."""
     os.environ.setdefault("PYTORCH_ENABLE_MPS_FALLBACK", "1")
     # Some builds would compile a few products at run time, and fail without a C compiler.
     os.environ.setdefault("TORCH_DISABLE_NATIVE_JIT", "1")
-    # Each operation waits for all threads, so one that spins keeps another from a busy core.
+    # A tenth of the default: threads that spin longer slow each other down on a busy machine.
     os.environ.setdefault("GOMP_SPINCOUNT", "30000")
     # Beyond the high mark a Mac would swap instead of failing. At the low one it frees its cache.
     high, low = (f"PYTORCH_MPS_{mark}_WATERMARK_RATIO" for mark in ("HIGH", "LOW"))
