@@ -66,12 +66,13 @@ public final class CardMetadata {
     if (section == null) {
       return MissingNode.getInstance();
     }
+    BareGlobs globs = new BareGlobs(lines);
     try {
-      return UntrustedYaml.parse(section.toString()).path(key);
+      return UntrustedYaml.parse(globs.quote(section.toString())).path(key);
     } catch (IllegalArgumentException inSection) {
       try {
         // An alias may have its anchor under another key.
-        return UntrustedYaml.parse(String.join("\n", lines)).path(key);
+        return UntrustedYaml.parse(globs.quote(String.join("\n", lines))).path(key);
       } catch (IllegalArgumentException inCard) {
         inSection.addSuppressed(inCard);
         throw inSection;

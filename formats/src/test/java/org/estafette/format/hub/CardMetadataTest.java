@@ -90,4 +90,15 @@ final class CardMetadataTest {
     assertThat(ModelTerms.of(dir).fields())
         .containsExactly(entry("base_model", "a/b"), entry("license", "mit"));
   }
+
+  @Test
+  void patternsInBracketsShouldNeedNoQuotes() throws IOException {
+    assertThat(configs("configs: [*.json, x/?.json , ?.csv, **/a b*, *train, 'a, *', \"*\"]"))
+        .isEqualTo("['*.json','x/?.json','?.csv','**/a b*','*train','a, *','*']");
+    assertThat(
+            configs("configs:\n- files: [ # all [\n    {path: *.csv # it's\n  }]\n- a/[?,*].csv"))
+        .isEqualTo("[{'files':[{'path':'*.csv'}]},'a/[?,*].csv']");
+    assertThat(configs("base: &b x\nconfigs: [*b, *b.csv]")).isEqualTo("['x','*b.csv']");
+    assertThat(configs("configs: [*" + "a ".repeat(50_000) + "]")).hasSizeGreaterThan(100_000);
+  }
 }
