@@ -86,7 +86,7 @@ final class EngineCommand implements Callable<Integer> {
       if (install.isInstalled()) {
         printer.line(Notice.of(Label.READY, "it is installed already"));
       } else if (dryRun) {
-        install.checkMachine();
+        install.checkRoom();
       } else {
         printer.install(install);
       }

@@ -96,7 +96,7 @@ final class EngineOffer implements BiPredicate<String, Boolean> {
       printer.line(
           Notice.of(Label.ENGINE, PlainText.line(why, PlainText.REASON))); // It may quote a run.
       install.describe().forEach(printer::line);
-      install.checkMachine();
+      install.checkRoom();
       if (!agrees(install)) {
         return false;
       }

@@ -20,6 +20,7 @@ import org.estafette.actor.worker.WorkerListener;
 import org.estafette.cli.progress.NodeDisplay;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Notices;
 import org.estafette.platform.Platform;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.CoreSection;
@@ -270,7 +271,9 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
     typed.removeIf(option -> option.matches("--set=(estafette\\.)?cluster\\.join=.*"));
     PairedNode paired = new PairedNode(line, typed, program.command);
     if (service != null) {
-      System.out.print(paired.service().text(service, Platform.current()));
+      ServiceUnit unit = paired.service();
+      System.out.print(unit.text(service, Platform.current()));
+      unit.cautions(service, Platform.current()).forEach(Notices.printer(System.err));
       return ExitStatus.OK.code();
     }
     String name = key != null ? key : defaultName();

@@ -9,7 +9,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.notice.Notice;
 import org.estafette.platform.Network;
 import org.estafette.platform.Platform;
 
@@ -60,29 +62,37 @@ record ServiceUnit(List<String> command, Path folder, Path home, Map<String, Str
               "it has neither systemd nor launchd; let the Task Scheduler start `estafette node`"
                   + " when you log in"));
     }
-    if (manager != Manager.SYSTEMD && platform.os() == Platform.Os.MACOS) {
-      refuseProtected(Path.of(command.getFirst()), "move Estafette to");
-      refuseProtected(folder, "run this command in");
-      return launchd();
-    }
-    return manager == Manager.LAUNCHD ? launchd() : systemd();
+    return manager == Manager.LAUNCHD || isAgentOnMac(manager, platform) ? launchd() : systemd();
   }
 
-  /** macOS keeps an agent out of these folders, without asking the user. */
-  private void refuseProtected(Path path, String remedy) {
-    for (String name : List.of("Desktop", "Documents", "Downloads")) {
-      Path denied = home.resolve(name);
-      if (path.startsWith(denied) || real(path).startsWith(real(denied))) {
-        throw new ConfigException(
-            "--service cannot use "
-                + path
-                + ", because macOS keeps services out of "
-                + name
-                + "; "
-                + remedy
-                + " another folder, such as ~/estafette");
-      }
+  private static boolean isAgentOnMac(Manager manager, Platform platform) {
+    return manager != Manager.SYSTEMD && platform.os() == Platform.Os.MACOS;
+  }
+
+  /** What may keep the service from starting. Whether the user has granted access is unknown. */
+  List<Notice> cautions(Manager manager, Platform platform) {
+    if (!isAgentOnMac(manager, platform)) {
+      return List.of();
     }
+    return Stream.concat(
+            ifProtected(Path.of(command.getFirst()), "move Estafette to"),
+            ifProtected(folder, "run this command in"))
+        .toList();
+  }
+
+  private Stream<Notice> ifProtected(Path path, String remedy) {
+    return Stream.of("Desktop", "Documents", "Downloads")
+        .map(home::resolve)
+        .filter(denied -> path.startsWith(denied) || real(path).startsWith(real(denied)))
+        .map(denied ->
+            Notice.caution(
+                "the service needs "
+                    + path
+                    + ", but unless you have granted access, macOS keeps services out of "
+                    + denied.getFileName()
+                    + "; if it does not start, "
+                    + remedy
+                    + " another folder, such as ~/estafette"));
   }
 
   private static Path real(Path path) {

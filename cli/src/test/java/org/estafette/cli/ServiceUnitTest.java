@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import javax.xml.parsers.DocumentBuilderFactory;
+import org.estafette.notice.Notice;
 import org.estafette.platform.Network;
 import org.estafette.platform.Platform;
 import org.junit.jupiter.api.Test;
@@ -67,23 +68,28 @@ final class ServiceUnitTest {
   @ParameterizedTest
   @ValueSource(strings = {"Desktop", "Documents", "Downloads"})
   @DisabledOnOs(value = OS.WINDOWS, disabledReason = "it needs a symbolic link")
-  void onlyAMacShouldRefuseTheFoldersThatItDeniesToAgents(String name, @TempDir Path home)
+  void onlyAMacShouldWarnOfTheFoldersThatItDeniesToAgents(String name, @TempDir Path home)
       throws IOException {
     Path denied = Files.createDirectories(home.resolve(name).resolve("estafette"));
     Path link = Files.createSymbolicLink(home.resolve("link"), denied);
     Path open = home.resolve(name + "-old");
     for (Path launcher : List.of(denied, link)) {
-      assertThatThrownBy(() -> agent(launcher, open, home, Platform.MACOS_ARM64))
-          .hasMessageContaining("out of " + name + "; move Estafette");
+      assertThat(cautions(launcher, open, home, Platform.MACOS_ARM64))
+          .singleElement()
+          .asString()
+          .contains("out of " + name, "move Estafette");
     }
-    assertThatThrownBy(() -> agent(open, denied, home, Platform.MACOS_ARM64))
-        .hasMessageContaining("run this command in another folder");
-    assertThat(agent(open, open, home, Platform.MACOS_ARM64)).contains("<plist");
-    assertThat(agent(denied, denied, home, Platform.LINUX_X86_64)).contains("<plist");
+    assertThat(cautions(open, denied, home, Platform.MACOS_ARM64))
+        .singleElement()
+        .asString()
+        .contains("run this command in another folder");
+    assertThat(cautions(open, open, home, Platform.MACOS_ARM64)).isEmpty();
+    assertThat(cautions(denied, denied, home, Platform.LINUX_X86_64)).isEmpty();
   }
 
-  private static String agent(Path launcher, Path folder, Path home, Platform platform) {
-    return new ServiceUnit(List.of(launcher.toString()), folder, home, Map.of())
-        .text(ServiceUnit.Manager.LAUNCHD, platform);
+  private static List<Notice> cautions(Path launcher, Path folder, Path home, Platform platform) {
+    ServiceUnit unit = new ServiceUnit(List.of(launcher.toString()), folder, home, Map.of());
+    assertThat(unit.text(ServiceUnit.Manager.LAUNCHD, platform)).contains("<plist");
+    return unit.cautions(ServiceUnit.Manager.LAUNCHD, platform);
   }
 }

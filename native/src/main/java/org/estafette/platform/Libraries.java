@@ -94,8 +94,8 @@ public final class Libraries {
   }
 
   /**
-   * Whether this is a Windows on which other programs find no runtime of Visual C++. Python brings
-   * only the part for C.
+   * Whether this is a Windows without a system-wide runtime of Visual C++. Most Pythons bring only
+   * the part for C, but conda's has all of it.
    */
   public boolean lacksVisualCpp(Map<String, String> environment) {
     return platform.os() == Platform.Os.WINDOWS

@@ -111,6 +111,13 @@ public final class EngineInstall {
         lines.add(Notice.caution("the " + gpu.describe() + " needs another build than this one"));
       }
     }
+    if (!folder.isComplete() && choice.platform().libraries().lacksVisualCpp(variables)) {
+      lines.add(
+          Notice.caution(
+              "PyTorch needs Microsoft's Visual C++ runtime, which is not in System32; unless your"
+                  + " Python brings its own, install"
+                  + " https://aka.ms/vs/17/release/vc_redist.x64.exe"));
+    }
     if (isOverridden()) {
       lines.add(Notice.caution("it is not used while " + EnginePython.VARIABLE + " is set"));
     }
@@ -176,18 +183,8 @@ public final class EngineInstall {
     return disk.free(existing);
   }
 
-  /** Refuses an installation that could not run here, or for which the disk is too small. */
-  public void checkMachine() throws IOException {
-    if (choice.platform().libraries().lacksVisualCpp(variables)) {
-      throw new IOException(
-          "PyTorch needs Microsoft's Visual C++ runtime, which this machine lacks; install"
-              + " https://aka.ms/vs/17/release/vc_redist.x64.exe, and then run `estafette engine"
-              + " install`");
-    }
-    checkRoom();
-  }
-
-  private void checkRoom() throws IOException {
+  /** Refuses an installation for which the disk is too small. */
+  public void checkRoom() throws IOException {
     long needed = choice.size().disk() - CacheFiles.bytesBelow(folder.downloads());
     long free = free();
     // Some network file systems report no size at all.
@@ -248,7 +245,7 @@ public final class EngineInstall {
     InstallSteps steps = new InstallSteps(folder.setup(), environment);
     steps.endOrphan();
     removeHalfMade(files);
-    checkMachine();
+    checkRoom();
     Path program = Uv.get(uvWheel, folder.setup(), variables, listener::line);
     Uv uv = new Uv(program, folder, choice.platform());
     makeEnvironment(uv, steps, listener);

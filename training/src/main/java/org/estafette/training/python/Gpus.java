@@ -1,5 +1,6 @@
 package org.estafette.training.python;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.estafette.platform.Gpu;
@@ -46,6 +47,18 @@ public final class Gpus {
    */
   public static List<String> cautions() {
     return cautions(present());
+  }
+
+  /**
+   * The {@link #cautions()} that hold although GPUs of these makes work, with one entry for each
+   * GPU. A user's own PyTorch may work where none of our builds does.
+   */
+  public static List<String> cautionsExcept(List<Gpu.Vendor> working) {
+    // The system and PyTorch have different names for a card, so cards are only counted.
+    List<Gpu> fast = present().stream().filter(Gpus::isFast).toList();
+    List<Gpu.Vendor> idle = new ArrayList<>(fast.stream().map(Gpu::vendor).toList());
+    working.forEach(idle::remove);
+    return cautions(fast.stream().filter(gpu -> idle.contains(gpu.vendor())).toList());
   }
 
   static List<String> cautions(List<Gpu> all) {

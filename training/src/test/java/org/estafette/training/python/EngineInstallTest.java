@@ -291,9 +291,12 @@ final class EngineInstallTest {
   void aWindowsWithoutVisualCppShouldBeToldBeforeAnyDownload() throws IOException {
     platform = Platform.WINDOWS_X86_64;
     variables.put("SYSTEMROOT", dir.toString());
-    assertThatThrownBy(this::run).hasMessageContaining("vc_redist.x64.exe");
+    Path runtime = Files.createDirectory(dir.resolve("System32")).resolve("msvcp140.dll");
+    Files.createFile(runtime);
+    assertThat(install(TorchBuild.CU132).describe().toString()).doesNotContain("vc_redist");
+    Files.delete(runtime);
+    assertThat(install(TorchBuild.CU132).describe().toString()).contains("vc_redist.x64.exe");
     assertThat(requests).isEmpty();
-    Files.createFile(Files.createDirectory(dir.resolve("System32")).resolve("msvcp140.dll"));
     assertThat(run().isUsable()).isTrue();
   }
 }

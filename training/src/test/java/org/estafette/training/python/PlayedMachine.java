@@ -84,6 +84,14 @@ public final class PlayedMachine implements AutoCloseable {
             .toList());
   }
 
+  /** The system has these cards, but none of our builds can use them. */
+  public void plugInUnsupported(Card... cards) {
+    Gpus.assume(
+        Stream.of(cards)
+            .map(c -> new Gpu(Gpu.Vendor.NVIDIA, c.title, c.memory, "", "", false, "it is hidden"))
+            .toList());
+  }
+
   /** The system has these cards, and the active environment has a PyTorch for them. */
   public void equip(Card... cards) throws IOException {
     plugIn(cards);

@@ -158,6 +158,18 @@ final class EngineChoiceTest {
   }
 
   @Test
+  void aCardThatTheUsersOwnPyTorchServesShouldNotBeCalledUnusable() throws IOException {
+    machine.equip(RTX_4060);
+    machine.plugInUnsupported(RTX_4060);
+    assertThat(choose(Role.TRAIN, "engine=torch").device()).isEqualTo(ON_4060);
+    assertThat(notices).isEmpty();
+
+    machine.activate("2.16.0");
+    choose(Role.TRAIN, "engine=torch");
+    assertThat(notices).anyMatch(line -> line.contains("cannot be used: it is hidden"));
+  }
+
+  @Test
   void pyTorchShouldNotBeStartedWithoutAGpuOrForTheCpu() throws IOException {
     machine.equip();
     assertThat(choose(Role.TRAIN).device()).startsWith("cpu in");

@@ -1,6 +1,8 @@
 package org.estafette.training.engine.torch;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.util.Optional;
+import org.estafette.platform.Gpu;
 
 /**
  * A device as PyTorch describes it.
@@ -28,6 +30,16 @@ record TorchDevice(
 
   boolean isCpu() {
     return name.equals("cpu");
+  }
+
+  /** The maker of a GPU. */
+  Optional<Gpu.Vendor> vendor() {
+    return switch (name.replaceFirst(":.*", "")) {
+      case "cuda" -> Optional.of(build.startsWith("ROCm") ? Gpu.Vendor.AMD : Gpu.Vendor.NVIDIA);
+      case "xpu" -> Optional.of(Gpu.Vendor.INTEL);
+      case "mps" -> Optional.of(Gpu.Vendor.APPLE);
+      default -> Optional.empty();
+    };
   }
 
   /** Whether an entry of the key {@code device} means it. */

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
+import org.estafette.platform.Gpu;
 import org.estafette.training.machine.DeviceProof;
 import org.estafette.training.machine.ProofModel;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +51,11 @@ public final class TorchDevices implements AutoCloseable {
   /** The number of GPUs among them. */
   public int gpus() {
     return (int) proved.stream().filter(each -> !each.device().isCpu()).count();
+  }
+
+  /** The maker of each GPU among them. */
+  List<Gpu.Vendor> vendors() {
+    return proved.stream().flatMap(each -> each.device().vendor().stream()).toList();
   }
 
   /** The bytes that are free on the fullest GPU. */

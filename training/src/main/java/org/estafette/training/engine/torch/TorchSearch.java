@@ -102,7 +102,8 @@ public final class TorchSearch implements AutoCloseable {
       TorchDevice first = found.get().of(0);
       caution(first.isCpu() ? "the CPU" : first.name());
       if (asked.automatic()) {
-        Gpus.cautions().forEach(caution -> notices.accept(Notice.caution(caution)));
+        Gpus.cautionsExcept(found.get().vendors())
+            .forEach(caution -> notices.accept(Notice.caution(caution)));
       }
     }
     return found;
