@@ -35,11 +35,12 @@ def play_cards() -> None:
         {
             "name": f"cuda:{index}", "title": "NVIDIA GeForce RTX 4060", "memory": 8_200_000_000,
             "precision": devices.FASTEST, "build": "CUDA 13.2",
+            "options": faults.get("bad_options", []),
         }
         for index in range(len(faults["cards"]))
     ]
     cpu, use, step = devices.survey()[-1], Server.do_use, Server.do_step
-    gradient, used = Server.do_gradient, []
+    gradient, fall_back, used = Server.do_gradient, Server.do_fall_back, []
 
     def use_cpu(self: Server, request: dict[str, Any]) -> Any:
         used.append(request["device"])
@@ -60,6 +61,7 @@ def play_cards() -> None:
 
     setattr(devices, "survey", lambda: [*cards, cpu])
     setattr(Server, "do_use", use_cpu)
+    setattr(Server, "do_fall_back", lambda self, asked: fall_back(self, {**asked, "device": "cpu"}))
     setattr(Server, "do_time", played_time)
     setattr(Server, "do_step", noted_step)
     setattr(Server, "do_gradient", short_gradient)
@@ -98,6 +100,8 @@ def patch() -> None:
         if seen["step"] and torch.is_grad_enabled():
             if not all(saves[each] for each in faults.get("memory_needs", [])):
                 raise torch.OutOfMemoryError("CUDA out of memory. Tried to allocate 2.00 GiB")
+            if self.device.options:
+                return compute(self, step) * torch.nan
         return compute(self, step) * faults.get("wrong_by", 1)
 
     setattr(Server, "handle", faulty_handle)

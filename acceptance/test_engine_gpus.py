@@ -93,6 +93,17 @@ def test_a_model_that_overflows_goes_on_in_float32(with_cards: Machines, tmp_pat
     assert "overflows in float16" in story.screen and " a time" in story.screen, story
 
 
+def test_an_option_that_gives_nan_is_dropped(with_cards: Machines, tmp_path: Path) -> None:
+    machine, python = with_cards("float32")
+    python.set(cards=["float32"], bad_options=["fused attention"])
+    train = machine.run(
+        "train", "--model", samples.STORIES, "--data", samples.write_text(tmp_path / "text.txt"),
+        "--lora", "--context", 32, "--tokens", 2000, "--out", tmp_path / "run",
+        *settings({"evaluation.sample": 2, "management.port": 0}))
+    assert train.screen.count("not finite with fused attention") == 1, train
+    assert "diverged" not in train.screen and len(python.starts()) == 1, train
+
+
 def test_the_proof_leaves_room_in_every_precision(with_cards: Machines) -> None:
     machine, _ = with_cards("bfloat16", "float16")
     report = machine.start("doctor", "--self-test").wait(timeout=600).screen

@@ -284,10 +284,35 @@ def test_steps_that_overflow_in_float16_are_repeated_in_float32(models: Models) 
         full.on("step", packs, rate=1e-2)
     assert half.on("score", PACKS)["overflow"] and half.on("gradient", PACKS)["overflow"]
     assert half.ask("end")["overflow"]
-    half.ask("widen")
+    half.ask("fall_back", device="cpu", precision="float32")
     half.build("bfloat16")
     assert half.ask("end")["losses"] == pytest.approx(full.ask("end")["losses"], rel=1e-4)
     assert half.server._replicas[1].optimizer.steps == 2
+
+
+def test_steps_that_an_option_spoils_are_repeated_without_it(
+    models: Models, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def spoiling(self: Any, gradient: torch.Tensor) -> None:
+        collect(self, gradient)
+        if self.device.options:
+            gradient[0] = torch.nan
+
+    faulty, sound = Node(models("qwen3")), Node(models("qwen3"))
+    faulty.ask("fall_back", device="cpu", precision="float32", options=["fused attention"])
+    faulty.build("bfloat16")
+    for node in faulty, sound:
+        node.ask("optimize", **ADAMW)
+        node.on("step", PACKS, rate=1e-2)
+    collect = type(faulty.server.weights).collect
+    monkeypatch.setattr(type(faulty.server.weights), "collect", spoiling)
+    for node in faulty, sound:
+        node.on("step", EQUALLY_LONG, rate=1e-2)
+    assert faulty.on("gradient", PACKS)["overflow"] and faulty.ask("end")["overflow"]
+    faulty.ask("fall_back", device="cpu", precision="float32")
+    faulty.build("bfloat16")
+    assert faulty.ask("end")["losses"] == pytest.approx(sound.ask("end")["losses"])
+    assert faulty.ask("get")["vector"].allclose(sound.ask("get")["vector"], atol=1e-5)
 
 
 def test_timing_rules_out_a_precision_that_the_device_lacks(

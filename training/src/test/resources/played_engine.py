@@ -27,14 +27,18 @@ for line in requests:
     if request["op"] == "use":
         device = devices[request["device"]]
         is_fast = request["precision"] == device["fastest"]
+        with_option = device["fault"] if request["options"] else None
         if device["fault"] == "BUSY":
             send({"error": "RuntimeError: CUDA error: device is busy", "kind": "other"})
         else:
             send({"free": device["free"]})
+    elif request["op"] in ("time", "gradient") and with_option == "CRASHES_WITH_OPTION":
+        os._exit(139)
     elif request["op"] == "time":
         send({"seconds": 0.01 if is_fast else 0.05})
     elif request["op"] == "gradient":
         wrong = device["fault"] == "WRONG" or (is_fast and device["fault"] == "WRONG_WHEN_FAST")
+        wrong |= is_fast and with_option == "WRONG_WITH_OPTION"
         send({"loss": loss}, bytes(len(gradient)) if wrong else gradient)
     else:
         send({})

@@ -2,15 +2,16 @@
 
 import contextlib
 import platform
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
+from pathlib import Path
 from typing import Any
 
 import numpy as np
 import numpy.typing as npt
 import torch
 
-from .environment import has_windows_driver
+from . import environment
 from .link import Message
 
 PRECISIONS = {"float32": torch.float32, "bfloat16": torch.bfloat16, "float16": torch.float16}
@@ -26,9 +27,17 @@ OUT_OF_MEMORY = (
     "out_of_device_memory", "invalid buffer size",
 )
 
+PCI_DEVICES = Path("/sys/bus/pci/devices")
+
+# Both are guesses. Under Windows, ROCm counts no other program, not even the desktop
+# (ROCm/librocdxg issue 57). WSL fails before a GPU is full (microsoft/WSL issue 41176).
+DESKTOP_RESERVE, WSL_RESERVE = 1 << 30, 1 << 29
+
+_mps_peak = 0
+
 
 class Overflow(Exception):
-    """Finite parameters have given a result that float16 cannot hold."""
+    """Finite parameters have given a result that is not finite, and the device has a fallback."""
 
 
 def survey() -> list[Message]:
@@ -56,7 +65,8 @@ def _card(name: str, card: Any, build: str) -> Message:
 
 def _cuda(index: int) -> Message:
     build = f"ROCm {torch.version.hip}" if torch.version.hip else f"CUDA {torch.version.cuda}"
-    return _card(f"cuda:{index}", torch.cuda.get_device_properties(index), build)
+    card = _card(f"cuda:{index}", torch.cuda.get_device_properties(index), build)
+    return {**card, "options": environment.options}
 
 
 def _xpu(index: int) -> Message:
@@ -76,9 +86,45 @@ def _mps() -> Message:
 
 def is_out_of_memory(error: BaseException) -> bool:
     """Only some allocators raise the exception that is meant for it."""
+    signs = (*OUT_OF_MEMORY, "device not ready") if environment.is_wsl() else OUT_OF_MEMORY
     return isinstance(error, (torch.OutOfMemoryError, MemoryError)) or (
-        isinstance(error, RuntimeError) and any(s in str(error).lower() for s in OUT_OF_MEMORY)
+        isinstance(error, RuntimeError) and any(s in str(error).lower() for s in signs)
     )
+
+
+def _free_on_card(place: torch.device) -> int:
+    free = torch.accelerator.get_memory_info(place)[0]
+    is_rocm = place.type == "cuda" and bool(torch.version.hip)
+    if is_rocm and environment.has_windows_driver():
+        free -= DESKTOP_RESERVE
+    elif environment.is_wsl():
+        free -= WSL_RESERVE
+    elif is_rocm:
+        free = _free_on_radeon(torch.cuda.get_device_properties(place), free)
+    return max(0, free)
+
+
+def _free_on_radeon(card: Any, reported: int) -> int:
+    """ROCm may omit what graphics hold (ROCm/rocm-systems issue 7994); the kernel does not."""
+    address = f"{card.pci_domain_id:04x}:{card.pci_bus_id:02x}:{card.pci_device_id:02x}.0"
+    try:
+        total, used = (
+            int((PCI_DEVICES / address / f"mem_info_vram_{figure}").read_text())
+            for figure in ("total", "used")
+        )
+    except (OSError, ValueError):
+        return reported
+    # Integrated graphics also take main memory, which these files leave out.
+    return reported if card.total_memory > total else min(reported, total - used)
+
+
+def _switch(option: str, on: bool) -> None:
+    """PyTorch reads its variables only once."""
+    if option == environment.FUSED_ATTENTION:
+        torch.backends.cuda.enable_flash_sdp(on)
+        torch.backends.cuda.enable_mem_efficient_sdp(on)
+    else:
+        torch._C._accelerator_setAllocatorSettings(f"expandable_segments:{on}")
 
 
 @dataclass(frozen=True)
@@ -86,18 +132,28 @@ class Device:
     place: torch.device
     dtype: torch.dtype
     """Of matrix products and activations. What is trained stays in float32."""
+    options: tuple[str, ...] = ()
+    """Those of `environment.options` that it uses."""
 
     @staticmethod
-    def open(name: str, precision: str) -> "Device":
+    def open(name: str, precision: str, options: Sequence[str] = ()) -> "Device":
         place = torch.device(name)
         if place.index is not None:
             torch.accelerator.set_device_index(place.index)
+        for option in environment.options:
+            # The CPU obeys the switch for attention too.
+            _switch(option, option in options or place.type == "cpu")
         # Windows would use main memory instead of failing, at a fraction of the speed.
-        if place.type == "cuda" and has_windows_driver():
-            free, total = torch.cuda.mem_get_info(place)
+        if place.type == "cuda" and environment.has_windows_driver():
+            free, total = _free_on_card(place), torch.accelerator.get_memory_info(place)[1]
             own = torch.cuda.memory_reserved(place)
             torch.cuda.set_per_process_memory_fraction(min(1.0, (free + own) / total), place)
-        return Device(place, PRECISIONS[precision])
+        return Device(place, PRECISIONS[precision], tuple(options))
+
+    @property
+    def has_fallback(self) -> bool:
+        """Whether a result that is not finite is worth repeating with safer settings."""
+        return self.dtype == torch.float16 or bool(self.options)
 
     @property
     def is_cpu(self) -> bool:
@@ -106,7 +162,13 @@ class Device:
     def free_bytes(self) -> int:
         if self.place.type == "mps":
             return torch.mps.recommended_max_memory() - torch.mps.driver_allocated_memory()
-        return 0 if self.is_cpu else torch.accelerator.get_memory_info(self.place)[0]
+        return 0 if self.is_cpu else _free_on_card(self.place)
+
+    def peak_bytes(self) -> int:
+        """The most that PyTorch has held on a GPU. A Mac is asked at the end of each round."""
+        if self.place.type == "mps":
+            return max(_mps_peak, torch.mps.driver_allocated_memory())
+        return 0 if self.is_cpu else torch.accelerator.max_memory_reserved(self.place)
 
     def upload(self, values: npt.NDArray[np.int64]) -> torch.Tensor:
         """Copies without waiting for the work that the device has queued."""
@@ -133,7 +195,9 @@ class Device:
             torch.accelerator.empty_cache()
 
     def end_round(self) -> None:
+        global _mps_peak
         if self.place.type == "mps":
+            _mps_peak = self.peak_bytes()
             self.release_cache()  # A Mac lets the cache grow until the system swaps.
 
 

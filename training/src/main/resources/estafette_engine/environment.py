@@ -6,10 +6,21 @@ import platform
 import runpy
 from pathlib import Path
 
+# Optional settings, by the names that users read. They save time or memory, but some drivers get
+# them wrong, so the node may have a device do without them.
+FUSED_ATTENTION, EXPANDABLE_SEGMENTS = "fused attention", "expandable segments"
+
+options: list[str] = []
+"""Those that `prepare` has set. What the user has set is not among them, and is never dropped."""
+
+
+def is_wsl() -> bool:
+    """It asks the kernel, as a service or a container lacks WSL's variables."""
+    return "microsoft" in platform.release().lower()
+
 
 def has_windows_driver() -> bool:
-    """True in WSL too. It asks the kernel, as a service or a container lacks WSL's variables."""
-    return platform.system() == "Windows" or "microsoft" in platform.release().lower()
+    return platform.system() == "Windows" or is_wsl()
 
 
 def prepare() -> None:
@@ -25,11 +36,21 @@ def prepare() -> None:
         os.environ.update({high: "1.0", low: "0.8"})
     # Without this, passes of many lengths leave gaps in a GPU's memory. But Windows' driver fails
     # with it, and ROCm gives NaN (pytorch issues 192330 and 195202).
-    if _is_cuda_build() and not has_windows_driver():
-        os.environ.setdefault("PYTORCH_ALLOC_CONF", "expandable_segments:True")
+    if _is_build("cuda") and not has_windows_driver():
+        if "PYTORCH_CUDA_ALLOC_CONF" not in os.environ:
+            _opt_in(EXPANDABLE_SEGMENTS, "PYTORCH_ALLOC_CONF", "expandable_segments:True")
+    # Without this, many Radeons keep all scores of an attention, in float32.
+    if _is_build("hip"):
+        _opt_in(FUSED_ATTENTION, "TORCH_ROCM_AOTRITON_ENABLE_EXPERIMENTAL", "1")
 
 
-def _is_cuda_build() -> bool:
+def _opt_in(option: str, variable: str, value: str) -> None:
+    if variable not in os.environ:
+        os.environ[variable] = value
+        options.append(option)
+
+
+def _is_build(runtime: str) -> bool:
     spec = importlib.util.find_spec("torch")
     version = Path(spec.origin).with_name("version.py") if spec and spec.origin else None
-    return bool(version and version.is_file() and runpy.run_path(str(version)).get("cuda"))
+    return bool(version and version.is_file() and runpy.run_path(str(version)).get(runtime))

@@ -67,6 +67,9 @@ class Optimizer:
         """With float16, a step whose gradient has overflowed only lowers the loss's scale."""
         self.scaler.unscale_(self._adam)
         self.norm = norm(self.gradient)
+        # As the scaler would, so that the step can be repeated without the optional settings.
+        skips = self._device.has_fallback and not self.scaler.is_enabled()
+        self._adam.__dict__["found_inf"] = (~self.norm.isfinite()).float() if skips else None
         if self._clip > 0:
             self.gradient.mul_((self._clip / self.norm).clamp(max=1))
         for group in self._adam.param_groups:

@@ -35,8 +35,8 @@ class Replica:
         self.values = torch.zeros(model.weights.length, device=model.device.place)
         self.optimizer: Optimizer | None = None
         self._losses: list[Tensor] = []
-        self._in_float16: list[tuple[list[Unit], float]] = []
-        """The batches and rates of the round's steps, as long as these may overflow."""
+        self._repeatable: list[tuple[list[Unit], float, Device]] = []
+        """The batches, rates and devices of the round's steps, as long as there is a fallback."""
         self._pass: Pass | None = None
         self._text = np.empty(0, np.int64)
         self._cache: Any = None
@@ -53,7 +53,7 @@ class Replica:
         while True:
             mean = self._fitted(model, loss, batch, _Gradient(into, lambda value: value * scale))[0]
             if scale == 1 or not mean.isfinite() or norm(into).isfinite():
-                model.weights.check_range(mean)
+                model.weights.check_range(mean + norm(into) if model.device.options else mean)
                 into.div_(scale)
                 return mean
             scale /= 16
@@ -61,8 +61,8 @@ class Replica:
     def step(self, model: LanguageModel, loss: Loss, batch: list[Unit], rate: float) -> Tensor:
         """Queues a step on the device, and returns its loss there."""
         self._losses.append(self._step(model, loss, batch, rate))
-        if model.device.dtype == torch.float16:
-            self._in_float16.append((batch, rate))
+        if model.device.has_fallback:
+            self._repeatable.append((batch, rate, model.device))
         return self._losses[-1]
 
     def _step(self, model: LanguageModel, loss: Loss, batch: list[Unit], rate: float) -> Tensor:
@@ -70,6 +70,8 @@ class Replica:
         gradient = _Gradient(self.optimizer.gradient, self.optimizer.scaler.scale)
         mean = self._fitted(model, loss, batch, gradient)[0]
         self.optimizer.step(rate)
+        if model.device.options and not self.optimizer.scaler.is_enabled():
+            return mean.where(self.optimizer.norm.isfinite(), math.nan)  # Marks a skipped step.
         return mean
 
     def _fitted(
@@ -117,23 +119,21 @@ class Replica:
     def end_round(self, model: LanguageModel, loss: Loss) -> tuple[list[float], float]:
         """Waits for the steps, and returns their losses and the norm of the last gradient.
 
-        After an `Overflow`, a second call in float32 repeats the steps that were skipped for it.
+        After an `Overflow`, a call with safer settings repeats the steps that were skipped for it.
         """
         optimizer = self.optimizer
         assert optimizer is not None
-        in_float16 = model.device.dtype == torch.float16
-        if not in_float16:
-            for i, (batch, rate) in enumerate(self._in_float16):
-                if not self._losses[i].isfinite():
-                    self._losses[i] = self._step(model, loss, batch, rate)
+        for i, (batch, rate, device) in enumerate(self._repeatable):
+            if device != model.device and not self._losses[i].isfinite():
+                self._losses[i] = self._step(model, loss, batch, rate)
         size = torch.stack([norm(each) for each in (self.values, *optimizer.moments)]).sum()
         figures = torch.stack([*self._losses, optimizer.norm, size, optimizer.scale()]).tolist()
         *losses, last_norm, total, scale = figures
         overflowed = not math.isfinite(sum(losses)) or scale < LEAST_SCALE
-        if in_float16 and overflowed and math.isfinite(total):
+        if model.device.has_fallback and overflowed and math.isfinite(total):
             raise Overflow
         self._losses.clear()
-        self._in_float16.clear()
+        self._repeatable.clear()
         if not math.isfinite(total + sum(losses)):
             optimizer.reset()  # Its moments would spoil all later rounds.
         return losses, last_norm

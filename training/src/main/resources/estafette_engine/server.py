@@ -129,16 +129,22 @@ class Server:
         self._loss = CrossEntropy()
         self._drop_model()
         torch.set_num_threads(request["threads"])
-        self.device = Device.open(request["device"], request["precision"])
+        self.device = _device(request)
         return {"free": self.device.free_bytes()}, None
 
     def do_time(self, request: Message) -> Answer:
         return {"seconds": _number(timing.seconds(self.device))}, None
 
-    def do_widen(self, request: Message) -> None:
-        """Changes to float32 after an overflow. Replicas stay, and the model must be built anew."""
+    def do_time_expansion(self, request: Message) -> Answer:
+        return {"tokens": timing.expansion_tokens(self.device)}, None
+
+    def do_peak(self, request: Message) -> Answer:
+        return {"peak": self.device.peak_bytes()}, None
+
+    def do_fall_back(self, request: Message) -> None:
+        """Takes safer settings after an overflow. Replicas stay; the model must be built anew."""
         self._drop_model()
-        self.device = Device(self.device.place, torch.float32)
+        self.device = _device(request)
         for replica in self._replicas.values():
             replica.use(self.device)
 
@@ -239,6 +245,10 @@ class Server:
         self.weights.bind(self._replica(request).values)
         written = self.writer.complete(prompts, set(request["stops"]), request["vocabulary"])
         return {"texts": written}, None
+
+
+def _device(request: Message) -> Device:
+    return Device.open(request["device"], request["precision"], request.get("options", []))
 
 
 def _number(value: float) -> float | None:

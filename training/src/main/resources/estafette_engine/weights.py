@@ -160,8 +160,8 @@ class Weights:
             variable.grad = None
 
     def check_range(self, result: Tensor) -> None:
-        """In float16, waits for a result, and raises `Overflow` if that is why it is not finite."""
-        if self.device.dtype == torch.float16 and not result.isfinite().all():
+        """If the device has a fallback, waits for a result, and raises `Overflow` if need be."""
+        if self.device.has_fallback and not result.isfinite().all():
             if self._bound is None or self._bound[0].isfinite().all():
                 raise Overflow
 

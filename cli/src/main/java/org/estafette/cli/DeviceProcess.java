@@ -59,7 +59,11 @@ final class DeviceProcess {
             blind
                 ? new Finding(Verdict.ABSENT, TORCH, found + ", which sees no GPU")
                 : new Finding(Verdict.OK, TORCH, found));
-        trials.forEach(trial -> rows.accept(row(trial)));
+        trials.forEach(trial -> {
+          Finding row = row(trial);
+          rows.accept(row);
+          return row.verdict() == Verdict.OK;
+        });
         if (!blind) {
           return;
         }

@@ -158,6 +158,12 @@ public final class DeviceProof {
     return verdict;
   }
 
+  /** Remembers that the device fails like this, where trying it again would crash a process. */
+  public void reject() {
+    remember(note, Double.NaN + " " + Double.NaN);
+    remember(timeNote(), String.valueOf(Double.POSITIVE_INFINITY));
+  }
+
   /** The device's time in this precision, which is remembered as long as its verdict. */
   public double seconds(DoubleSupplier timer) {
     return recall(timeNote(), 1).map(numbers -> numbers[0]).orElseGet(() -> timeAnew(timer));

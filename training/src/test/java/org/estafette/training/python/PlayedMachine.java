@@ -30,6 +30,9 @@ public final class PlayedMachine implements AutoCloseable {
     /** Its gradient is wrong in its fastest precision alone. */
     WRONG_WHEN_FAST,
     WRONG,
+    /** The same as {@link #WRONG_WHEN_FAST}, but only with an optional setting. */
+    WRONG_WITH_OPTION,
+    CRASHES_WITH_OPTION,
     BUSY
   }
 
@@ -155,6 +158,8 @@ public final class PlayedMachine implements AutoCloseable {
         "CUDA 13.2",
         "integrated",
         card.integrated,
+        "options",
+        card.fault.name().matches(".*_(OPTION|FAST)") ? List.of("fused attention") : List.of(),
         "fault",
         card.fault);
   }

@@ -169,6 +169,18 @@ final class EngineChoiceTest {
     assertThat(notices).anyMatch(line -> line.contains("cannot be used: it is hidden"));
   }
 
+  @ParameterizedTest
+  @CsvSource({"WRONG_WITH_OPTION, 1", "CRASHES_WITH_OPTION, 2"})
+  void aCardShouldDropTheOptionThatFailsAndRememberThat(Fault fault, int firstStarts)
+      throws IOException {
+    machine.equip(RTX_4060.with(fault));
+    for (int run = 0; run < 2; run++) {
+      assertThat(choose(Role.TRAIN).device()).isEqualTo(ON_4060);
+      assertThat(notices).singleElement().asString().contains("does without fused attention");
+      assertThat(machine.starts()).isEqualTo(firstStarts + run);
+    }
+  }
+
   @Test
   void pyTorchShouldNotBeStartedWithoutAGpuOrForTheCpu() throws IOException {
     machine.equip();

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Objects;
 import java.util.function.DoubleSupplier;
 import java.util.function.ToDoubleBiFunction;
 import org.estafette.training.machine.DeviceProof;
@@ -33,6 +33,13 @@ final class PrecisionRanking {
     return rank(process, device, DeviceProof::timeAnew);
   }
 
+  /** The device in each precision that is tried. */
+  static List<TorchDevice> candidates(TorchDevice device) {
+    return device.needsTiming()
+        ? HANDICAPS.keySet().stream().sorted().map(device::inPrecision).toList()
+        : List.of(device);
+  }
+
   private static List<TorchDevice> rank(
       TorchProcess process,
       TorchDevice device,
@@ -41,14 +48,13 @@ final class PrecisionRanking {
       return List.of(device);
     }
     Map<TorchDevice, Double> costs = new LinkedHashMap<>();
-    new TreeMap<>(HANDICAPS)
-        .forEach((precision, handicap) -> {
-          TorchDevice each = device.inPrecision(precision);
-          costs.put(
-              each,
-              handicap
-                  * seconds.applyAsDouble(TorchProof.of(process, each), () -> time(process, each)));
-        });
+    for (TorchDevice each : candidates(device)) {
+      double handicap = Objects.requireNonNull(HANDICAPS.get(each.precision()));
+      costs.put(
+          each,
+          handicap
+              * seconds.applyAsDouble(TorchProof.of(process, each), () -> time(process, each)));
+    }
     return costs.entrySet().stream()
         .filter(cost -> Double.isFinite(cost.getValue()))
         .sorted(Map.Entry.comparingByValue())

@@ -1,6 +1,7 @@
 package org.estafette.training.engine.torch;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
 import java.util.Optional;
 import org.estafette.platform.Gpu;
 
@@ -13,9 +14,16 @@ import org.estafette.platform.Gpu;
  * @param precision of its products; "fastest" until a GPU has been timed
  * @param build what computes on it, such as "CUDA 13.2"
  * @param integrated whether it is a part of the processor
+ * @param options the optional settings with which it computes, such as "fused attention"
  */
 record TorchDevice(
-    String name, String title, long memory, String precision, String build, boolean integrated) {
+    String name,
+    String title,
+    long memory,
+    String precision,
+    String build,
+    boolean integrated,
+    List<String> options) {
   static final String FLOAT32 = "float32";
 
   static TorchDevice of(JsonNode entry) {
@@ -25,7 +33,8 @@ record TorchDevice(
         entry.path("memory").asLong(),
         entry.path("precision").asText(),
         entry.path("build").asText(),
-        entry.path("integrated").asBoolean());
+        entry.path("integrated").asBoolean(),
+        entry.path("options").valueStream().map(JsonNode::asText).toList());
   }
 
   boolean isCpu() {
@@ -59,7 +68,20 @@ record TorchDevice(
   }
 
   TorchDevice inPrecision(String chosen) {
-    return new TorchDevice(name, title, memory, chosen, build, integrated);
+    return new TorchDevice(name, title, memory, chosen, build, integrated, options);
+  }
+
+  TorchDevice withoutOptions() {
+    return new TorchDevice(name, title, memory, precision, build, integrated, List.of());
+  }
+
+  String optionsInWords() {
+    return String.join(" and ", options);
+  }
+
+  /** For example "bfloat16 with fused attention". */
+  String settings() {
+    return options.isEmpty() ? precision : precision + " with " + optionsInWords();
   }
 
   /** For example "NVIDIA GeForce RTX 4060 (8 GB)", in the binary units that its box has. */

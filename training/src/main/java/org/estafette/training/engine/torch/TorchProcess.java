@@ -105,10 +105,26 @@ final class TorchProcess implements AutoCloseable {
             device.name(),
             "precision",
             device.precision(),
+            "options",
+            device.options(),
             "threads",
             threads))
         .path("free")
         .asLong();
+  }
+
+  /** Has it drop its model, and go on with safer settings of its device. Its replicas stay. */
+  JsonNode fallBack(TorchDevice safer) {
+    return ask(
+        Map.of(
+            "op",
+            "fall_back",
+            "device",
+            safer.name(),
+            "precision",
+            safer.precision(),
+            "options",
+            safer.options()));
   }
 
   /**
@@ -173,6 +189,14 @@ final class TorchProcess implements AutoCloseable {
           PlainCause.attach(new ConfigException(UNSUPPORTED + ": " + line), UNSUPPORTED);
       default -> process.giveUp("has failed: " + line);
     };
+  }
+
+  /**
+   * A failure's message without the number of the process, so that a second search has the same
+   * words.
+   */
+  static String cause(RuntimeException e) {
+    return String.valueOf(e.getMessage()).replaceFirst(" \\(pid \\d+\\)", "");
   }
 
   void worked() {

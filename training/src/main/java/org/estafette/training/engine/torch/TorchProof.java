@@ -24,6 +24,7 @@ final class TorchProof {
                 device.name(),
                 device.title(),
                 device.build()));
+    identity.addAll(device.options());
     Gpus.present().forEach(gpu -> identity.add(gpu.driver()));
     identity.add(process.python().toString()); // Two installations of one version may differ.
     return new DeviceProof(

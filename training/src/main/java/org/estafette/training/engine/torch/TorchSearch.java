@@ -7,22 +7,20 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.device.ComputePrecision;
-import org.estafette.device.DeviceMemoryException;
 import org.estafette.notice.Notice;
 import org.estafette.platform.Gpu;
 import org.estafette.training.config.PlainCause;
 import org.estafette.training.config.Processors;
-import org.estafette.training.machine.DeviceProof;
 import org.estafette.training.machine.EngineChoice;
 import org.estafette.training.machine.WorkerDevices;
 import org.estafette.training.process.ProcessFailure;
 import org.estafette.training.python.EnginePython;
 import org.estafette.training.python.Gpus;
 import org.estafette.training.python.Interpreter;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the best Python and devices for PyTorch, by trying them. The first process starts at once,
@@ -48,7 +46,7 @@ public final class TorchSearch implements AutoCloseable {
   private boolean sawGpu;
 
   /** Started, and not yet part of a result. */
-  private @Nullable TorchProcess process;
+  private final ProcessSlot process = new ProcessSlot();
 
   /**
    * @param choice that wants PyTorch
@@ -60,7 +58,7 @@ public final class TorchSearch implements AutoCloseable {
     this.notices = notices;
     this.pythons = choice.pythons();
     this.candidates = new ArrayList<>(pythons.ranked());
-    candidates.stream().findFirst().ifPresent(first -> processOf(first.path()));
+    candidates.stream().findFirst().ifPresent(first -> process.of(first.path()));
   }
 
   /** Why there is nothing to try, and what to do; empty if PyTorch is installed. */
@@ -179,7 +177,7 @@ public final class TorchSearch implements AutoCloseable {
     for (Interpreter python : candidates.stream().limit(most).toList()) {
       try {
         List<TorchDevice> devices =
-            wanted.apply(python, processOf(python.path()).devices()).stream()
+            wanted.apply(python, process.of(python.path()).devices()).stream()
                 .map(each ->
                     asked.precision() == ComputePrecision.FLOAT32
                         ? each.inPrecision(TorchDevice.FLOAT32)
@@ -189,22 +187,17 @@ public final class TorchSearch implements AutoCloseable {
             proved(python.path(), devices, several || !asked.automatic());
         if (!proved.isEmpty() && (asked.automatic() || proved.size() == devices.size())) {
           TorchDevices result =
-              new TorchDevices(processOf(python.path()), roomy(proved), choice.reason());
-          process = null;
+              new TorchDevices(process.of(python.path()), roomy(proved), choice.reason());
+          process.release();
           return Optional.of(result);
         }
       } catch (ProcessFailure e) {
-        objections.add("with " + python.path() + ", " + cause(e));
+        objections.add("with " + python.path() + ", " + TorchProcess.cause(e));
         candidates.remove(python);
         close();
       }
     }
     return Optional.empty();
-  }
-
-  /** Without the number of the process, so that a second search has the same words. */
-  private static String cause(RuntimeException e) {
-    return String.valueOf(e.getMessage()).replaceFirst(" \\(pid \\d+\\)", "");
   }
 
   /** The GPUs that are worth training on, the largest first. */
@@ -249,39 +242,26 @@ public final class TorchSearch implements AutoCloseable {
     List<TorchDevices.Proved> proved = new ArrayList<>();
     for (TorchDevice device : devices) {
       if (proved.isEmpty()) {
-        prove(processOf(python), device).ifPresentOrElse(proved::add, this::close);
+        prove(() -> process.of(python), device).ifPresentOrElse(proved::add, this::close);
       } else if (all) {
         // A process keeps some memory on every GPU that it has touched.
-        try (TorchProcess other = new TorchProcess(python)) {
-          prove(other, device).ifPresent(proved::add);
+        try (ProcessSlot other = new ProcessSlot()) {
+          prove(() -> other.of(python), device).ifPresent(proved::add);
         }
       }
     }
     return proved;
   }
 
-  private Optional<TorchDevices.Proved> prove(TorchProcess with, TorchDevice device) {
-    String what = device.inWords() + " through PyTorch ";
-    try {
-      long free = with.use(device.inPrecision(TorchDevice.FLOAT32), 1);
-      List<String> faults = new ArrayList<>();
-      for (TorchDevice each : PrecisionRanking.of(with, device)) {
-        DeviceProof.Verdict verdict = TorchProof.of(with, each).verdict();
-        if (verdict.agrees()) {
-          faults.forEach(fault ->
-              notices.accept(Notice.caution(fault + "; it computes in " + each.precision())));
-          return Optional.of(new TorchDevices.Proved(each, free));
-        }
-        faults.add(
-            what
-                + (device.needsTiming() ? "in " + each.precision() + " " : "")
-                + verdict.sentence());
-      }
-      faults.stream().findFirst().ifPresent(objections::add);
-    } catch (ProcessFailure | DeviceMemoryException | ConfigException e) {
-      objections.add(what + "cannot compute: " + cause(e));
+  private Optional<TorchDevices.Proved> prove(Supplier<TorchProcess> with, TorchDevice device) {
+    DeviceSettings found = DeviceSettings.find(with, device);
+    if (found.proved().isEmpty()) {
+      found.faults().stream().findFirst().ifPresent(objections::add);
+    } else {
+      String instead = "; it computes in " + found.proved().get().device().precision();
+      found.faults().forEach(fault -> notices.accept(Notice.caution(fault + instead)));
     }
-    return Optional.empty();
+    return found.proved();
   }
 
   /** All workers of a machine get the same sizes, so a small GPU would hold the others back. */
@@ -303,22 +283,9 @@ public final class TorchSearch implements AutoCloseable {
     return kept;
   }
 
-  private TorchProcess processOf(Path python) {
-    TorchProcess started = process;
-    if (started == null || !started.python().equals(python)) {
-      close();
-      started = new TorchProcess(python);
-      process = started;
-    }
-    return started;
-  }
-
   /** Ends the process that no result has taken over. */
   @Override
   public void close() {
-    if (process != null) {
-      process.close();
-      process = null;
-    }
+    process.close();
   }
 }

@@ -229,21 +229,36 @@ final class TorchSession implements AutoCloseable {
         notePasses(answer);
         return answer;
       }
-      widen(own);
+      fallBack(own);
     }
   }
 
-  /** No list tells which models overflow in float16, so the real one is tried. */
-  private void widen(TorchProcess own) {
-    notices.accept(
-        Notice.caution(
-            "this model overflows in float16, so "
-                + device.inWords()
-                + " repeats that work in float32 and stays with it, which is slower and takes more"
-                + " memory"));
-    device = device.inPrecision(TorchDevice.FLOAT32);
+  /**
+   * No list tells which models fail in float16 or with an optional setting, so the real one is
+   * tried.
+   */
+  private void fallBack(TorchProcess own) {
+    if (device.precision().equals("float16")) {
+      notices.accept(
+          Notice.caution(
+              "this model overflows in float16, so "
+                  + device.inWords()
+                  + " repeats that work in float32 and stays with it, which is slower and takes"
+                  + " more memory"));
+      device = device.inPrecision(TorchDevice.FLOAT32);
+    } else {
+      notices.accept(
+          Notice.caution(
+              "this model's results are not finite with "
+                  + device.optionsInWords()
+                  + ", so "
+                  + device.inWords()
+                  + " drops that setting and repeats the work, which may take more time and"
+                  + " memory"));
+      device = device.withoutOptions();
+    }
     // The other replicas need a model, even if this request is cancelled.
-    var _ = Cancellation.call(() -> false, () -> own.ask(Map.of("op", "widen")));
+    var _ = Cancellation.call(() -> false, () -> own.fallBack(device));
     build(own);
   }
 

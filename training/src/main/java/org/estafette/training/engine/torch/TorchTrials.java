@@ -2,7 +2,7 @@ package org.estafette.training.engine.torch;
 
 import java.nio.file.Path;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.estafette.device.DeviceMemoryException;
@@ -13,11 +13,12 @@ import org.estafette.training.process.ProcessFailure;
 
 /** The devices of one installation of PyTorch, as {@code doctor --self-test} tries them. */
 public final class TorchTrials implements AutoCloseable {
-  private TorchProcess process;
+  private final Path python;
+  private final ProcessSlot slot = new ProcessSlot();
 
-  /** Starts the engine with that Python. */
+  /** The engine starts with the first question. */
   public TorchTrials(Path python) {
-    this.process = new TorchProcess(python);
+    this.python = python;
   }
 
   /**
@@ -26,61 +27,70 @@ public final class TorchTrials implements AutoCloseable {
    * @throws org.estafette.training.process.ProcessFailure if they cannot be imported
    */
   public String versions() {
-    return process.versions().entrySet().stream()
+    return process().versions().entrySet().stream()
         .map(each -> each.getKey() + " " + each.getValue())
         .collect(Collectors.joining(", "));
   }
 
   /** Whether it sees a GPU. */
   public boolean hasGpu() {
-    return process.devices().size() > 1;
+    return process().devices().size() > 1;
   }
 
-  /** Each device in each precision that a run may choose. A trial is valid only during its call. */
-  public void forEach(Consumer<DeviceTrial> action) {
-    List<TorchDevice> devices =
-        process.devices().stream()
-            .flatMap(each ->
-                Stream.concat(
-                    Stream.of(each.inPrecision(TorchDevice.FLOAT32)), timed(each).stream()))
-            .distinct()
-            .toList();
-    for (TorchDevice device : devices) {
-      replaceIfFailed();
-      String title =
-          (device.isCpu() ? "" : device.describe() + ", ")
-              + "PyTorch ("
-              + device.build()
-              + ") in "
-              + device.precision();
-      action.accept(
-          new DeviceTrial(
-              device.name(), title, TorchProof.of(process, device), () -> speed(device)));
+  /**
+   * Each device in each precision that a run may choose, and again without its optional settings if
+   * one of these fails.
+   *
+   * @param passes carries out a trial, which is valid only during that call
+   */
+  public void forEach(Predicate<DeviceTrial> passes) {
+    for (TorchDevice device : process().devices()) {
+      if (!passesAll(device, passes) && !device.options().isEmpty()) {
+        var _ = passesAll(device.withoutOptions(), passes);
+      }
     }
   }
 
+  private boolean passesAll(TorchDevice device, Predicate<DeviceTrial> passes) {
+    List<TorchDevice> timed = timed(device);
+    boolean all = timed.containsAll(PrecisionRanking.candidates(device));
+    for (TorchDevice each :
+        Stream.concat(Stream.of(device.inPrecision(TorchDevice.FLOAT32)), timed.stream())
+            .distinct()
+            .toList()) {
+      String title =
+          (each.isCpu() ? "" : each.describe() + ", ")
+              + "PyTorch ("
+              + each.build()
+              + ") in "
+              + each.settings();
+      all &=
+          passes.test(
+              new DeviceTrial(
+                  each.name(), title, TorchProof.of(process(), each), () -> speed(each)));
+    }
+    return all;
+  }
+
   private List<TorchDevice> timed(TorchDevice device) {
-    replaceIfFailed();
     try {
-      return PrecisionRanking.anew(process, device);
+      return PrecisionRanking.anew(process(), device);
     } catch (ProcessFailure | DeviceMemoryException e) {
       return List.of(); // The trial in float32 reports what is wrong with the device.
     }
   }
 
-  private void replaceIfFailed() {
-    if (process.hasFailed()) {
-      process = new TorchProcess(process.python());
-    }
+  private TorchProcess process() {
+    return slot.of(python);
   }
 
   private double speed(TorchDevice device) {
     ProofModel model = ProofModel.forSpeed(!device.isCpu());
-    return TorchProof.tokensPerSecond(process, device, ConfiguredThreads.processors(), model);
+    return TorchProof.tokensPerSecond(process(), device, ConfiguredThreads.processors(), model);
   }
 
   @Override
   public void close() {
-    process.close();
+    slot.close();
   }
 }
