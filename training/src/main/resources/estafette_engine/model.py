@@ -64,7 +64,8 @@ class LanguageModel:
         return True
 
     def divide(self, batch: list[Unit]) -> Iterator[Pass]:
-        return passes.divide(batch, self.tokens, self.packable, self.device.padded)
+        pack = self.weights.kernels.longest_pack
+        return passes.divide(batch, self.tokens, min(self.packable, pack), self.device.padded, pack)
 
     def log_probabilities(self, step: Pass) -> Tensor:
         """For each example of the pass, the sum over its counted targets."""

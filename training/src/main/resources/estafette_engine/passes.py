@@ -67,7 +67,8 @@ def _examples(inputs: Ints, targets: Ints) -> Iterator[Example]:
 
 
 def divide(
-    batch: list[Unit], tokens: int, packable: int, padded: Callable[[int], int] = int
+    batch: list[Unit], tokens: int, packable: int, padded: Callable[[int], int] = int,
+    longest_pack: int = LONGEST_PACK,
 ) -> Iterator[Pass]:
     """Passes of at most so many tokens, or of one unit.
 
@@ -78,7 +79,7 @@ def divide(
     short = [unit for unit in batch if _longest(unit) <= packable]
     # Sorting brings examples together that begin alike.
     short.sort(key=lambda unit: unit[0].inputs.tobytes())
-    for examples in _filled(short, min(tokens, LONGEST_PACK), _packed_size):
+    for examples in _filled(short, min(tokens, longest_pack), _packed_size):
         yield _pack(examples, padded) if len(examples) > 1 else _rows(examples, padded)
     long = sorted((unit for unit in batch if _longest(unit) > packable), key=_longest, reverse=True)
     for examples in _filled(long, tokens, lambda rows: len(rows) * max(map(len, rows))):

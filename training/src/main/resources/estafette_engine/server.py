@@ -170,10 +170,11 @@ class Server:
             tensors.append(frozen.Stored.of(data, each["shape"], each["format"]))
         self.weights.freeze(self.weights.wanted[request["group"]], tensors)
 
-    def do_complete(self, request: Message) -> None:
+    def do_complete(self, request: Message) -> Answer:
         self.weights.complete()
         self.model = LanguageModel(self.weights, request["tokens"], request["recomputes"])
         self.writer = Writer(self.model)
+        return {"slow_paths": self.weights.kernels.slow_paths}, None
 
     def do_dpo(self, request: Message) -> None:
         """Has the loss compare pairs, with the given values as the reference."""

@@ -12,6 +12,7 @@ from torch import Tensor, nn
 from . import frozen
 from .devices import Device, Overflow
 from .frozen import Stored
+from .kernels import Kernels
 from .link import Message
 from .rows import Rows
 from .skeleton import Group, Skeleton, Unsupported
@@ -43,6 +44,7 @@ class Weights:
         adapters: list[Message] = recipe["adapters"]
         dtype = device.dtype if recipe["frozen"] else torch.float32
         self.skeleton = Skeleton(recipe["config"], dtype)
+        self.kernels = Kernels(self.skeleton.model, device)
         specs = {t["name"]: Spec(t["shape"], t["offset"]) for t in recipe["vector"]}
         self.trained: list[Spec] = []
         """The parts of the vector that get a gradient."""

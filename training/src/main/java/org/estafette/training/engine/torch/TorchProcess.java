@@ -23,6 +23,14 @@ import org.slf4j.LoggerFactory;
  * thread-safe.
  */
 final class TorchProcess implements AutoCloseable {
+  /**
+   * What loading a model has shown.
+   *
+   * @param unused the tensors that the model has no use for
+   * @param slowPaths a sentence for users about each fused kernel that it lacks
+   */
+  record Built(List<String> unused, List<String> slowPaths) {}
+
   private static final String PACKAGE = "estafette_engine";
   private static final String UNSUPPORTED = "the PyTorch engine cannot compute this model";
   private static final Logger LOG = LoggerFactory.getLogger(TorchProcess.class);
@@ -131,19 +139,20 @@ final class TorchProcess implements AutoCloseable {
    * Gives it a model in place of the one that it has. Its replicas stay.
    *
    * @param base null if all weights are trained
-   * @return the tensors that the model has no use for
    */
-  List<String> build(Recipe recipe, @Nullable StoredWeights base, Passes passes) {
+  Built build(Recipe recipe, @Nullable StoredWeights base, Passes passes) {
     JsonNode built = ask(recipe.request(base));
     int group = 0;
     for (JsonNode names : built.path("wanted")) {
-      freeze(
-          group++,
-          Objects.requireNonNull(base),
-          names.valueStream().map(JsonNode::asText).toList());
+      freeze(group++, Objects.requireNonNull(base), texts(names));
     }
-    ask(Map.of("op", "complete", "tokens", passes.tokens(), "recomputes", passes.recompute()));
-    return built.path("unused").valueStream().map(JsonNode::asText).toList();
+    JsonNode completed =
+        ask(Map.of("op", "complete", "tokens", passes.tokens(), "recomputes", passes.recompute()));
+    return new Built(texts(built.path("unused")), texts(completed.path("slow_paths")));
+  }
+
+  static List<String> texts(JsonNode array) {
+    return array.valueStream().map(JsonNode::asText).toList();
   }
 
   private void freeze(int group, StoredWeights base, List<String> names) {

@@ -162,8 +162,10 @@ final class TorchSession implements AutoCloseable {
           roundings == 0 ? Optional.empty() : Optional.of(task.smaller().get(roundings - 1));
       StoredWeights base = task.base().open(format);
       try { // Half a model would be of no use to the other replicas.
-        List<String> unused =
+        TorchProcess.Built built =
             Cancellation.call(() -> false, () -> in.build(task.recipe(), base, passes));
+        built.slowPaths().forEach(path -> notices.accept(Notice.note(path)));
+        List<String> unused = built.unused();
         if (!unused.isEmpty()) {
           notices.accept(
               Notice.note(
