@@ -486,7 +486,8 @@ def test_a_round_waits_once_for_a_device_that_refuses_operands_on_the_cpu(
         # What a model finds out once needs values, which this device has not.
         model = node.server.model
         model.packable = found.packable
-        model._head = head.Head(model._output, model.device, found._head.scale, found._head.cap)
+        model._head = head.Head(
+            model._output, model.weights.scratch, found._head.scale, found._head.cap)
         values = node.flat(node.values).numpy().tobytes()
         if kind == "dpo":
             node.ask("dpo", values, beta=0.1)

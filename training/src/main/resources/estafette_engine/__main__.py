@@ -1,5 +1,6 @@
 """Connects to the node, and serves it until it closes the connection."""
 
+import gc
 import os
 import signal
 import threading
@@ -15,6 +16,8 @@ def main() -> None:
     signal.signal(signal.SIGINT, signal.SIG_IGN)
     link = Link.connect(os.environ["ESTAFETTE_SOCKET"])
     threading.Thread(target=_end_with_node, args=[link], daemon=True).start()
+    # The libraries' objects live for ever, and looking through them for garbage takes seconds.
+    gc.disable()
     try:
         environment.prepare()
         from .server import Server
@@ -22,6 +25,8 @@ def main() -> None:
         traceback.print_exc()
         link.send({"error": f"{type(error).__name__}: {error}"})
         return
+    gc.freeze()
+    gc.enable()
     Server(link).serve()
 
 

@@ -28,8 +28,10 @@ def prepare() -> None:
     os.environ.setdefault("PYTORCH_ENABLE_MPS_FALLBACK", "1")
     # Some builds would compile a few products at run time, and fail without a C compiler.
     os.environ.setdefault("TORCH_DISABLE_NATIVE_JIT", "1")
-    # A tenth of the default: threads that spin longer slow each other down on a busy machine.
-    os.environ.setdefault("GOMP_SPINCOUNT", "30000")
+    # On a busy machine, a thread that spins for another takes the core that the other needs.
+    # The first is for GNU's OpenMP, and the second for that of LLVM and Intel.
+    os.environ.setdefault("GOMP_SPINCOUNT", "1000")
+    os.environ.setdefault("KMP_BLOCKTIME", "0")
     # Beyond the high mark a Mac would swap instead of failing. At the low one it frees its cache.
     high, low = (f"PYTORCH_MPS_{mark}_WATERMARK_RATIO" for mark in ("HIGH", "LOW"))
     if not {high, low} & os.environ.keys():

@@ -53,10 +53,14 @@ class Stored:
     def expand(self, dtype: torch.dtype) -> Tensor:
         if self.scales is None:
             return self.values.to(dtype)
+        return self.expand_into(torch.empty(self.shape, dtype=dtype, device=self.values.device))
+
+    def expand_into(self, expanded: Tensor) -> Tensor:
+        if self.scales is None:
+            return expanded.copy_(self.values)
         levels = self.values.reshape(*self.scales.shape, -1)
         if levels.dtype == torch.uint8:
             levels = torch.cat([levels & 15, levels >> 4], -1).view(torch.int8).sub_(8)
-        expanded = torch.empty(self.shape, dtype=dtype, device=levels.device)
         torch.mul(levels, self.scales.float().unsqueeze(-1), out=expanded.view(levels.shape))
         return expanded
 

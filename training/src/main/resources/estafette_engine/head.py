@@ -2,15 +2,14 @@
 
 from collections.abc import Callable
 from dataclasses import dataclass
-from typing import TypeGuard
 
 import torch
 from torch import Tensor, nn
 from torch.utils.checkpoint import checkpoint
 
 from . import frozen
-from .devices import Device
 from .frozen import Stored
+from .linear import Scratch, is_plain
 from .rows import Rows
 
 # The most logits, and the most expanded weights, at once. A CPU wants them in its cache.
@@ -23,31 +22,27 @@ class Head:
     """A linear output layer, whose logits are scaled and perhaps capped."""
 
     layer: nn.Linear
-    device: Device
+    scratch: Scratch
     scale: float
     cap: float | None
 
     @staticmethod
-    def is_linear(layer: nn.Module) -> TypeGuard[nn.Linear]:
-        """A subclass may compute something else, as one that normalizes its weights does."""
-        return isinstance(layer, nn.Linear) and type(layer).forward is nn.Linear.forward
-
-    @staticmethod
-    def find(layer: nn.Module, device: Device, logits: Callable[[], Tensor]) -> "Head | None":
+    def find(layer: nn.Module, scratch: Scratch, logits: Callable[[], Tensor]) -> "Head | None":
         """Finds out what a model does with the output of its last layer, by replacing that output.
 
         Each family has other keys for it. Returns None if it does something else.
         """
-        if not Head.is_linear(layer):
+        if not is_plain(layer):
             return None
         tiny, huge = 2.0**-10, 2.0**24
         given = torch.linspace(-200, 200, layer.out_features)
         given[0], given[1] = tiny, huge
-        replaced = given.to(device.place, copy=True).view(1, 1, -1)
+        replaced = given.to(scratch.device.place, copy=True).view(1, 1, -1)
         with layer.register_forward_hook(lambda *_: replaced):
             seen = logits().flatten().float().cpu()
         scale = float(f"{seen[0] / tiny:.6g}")
-        head = Head(layer, device, scale, float(seen[1]) if seen[1] < scale * huge / 2 else None)
+        cap = float(seen[1]) if seen[1] < scale * huge / 2 else None
+        head = Head(layer, scratch, scale, cap)
         same = seen.shape == given.shape and torch.allclose(head._finish(given), seen, rtol=1e-5)
         return head if same else None
 
@@ -59,7 +54,7 @@ class Head:
     def _chunks(self, rows: int) -> list[tuple[int, Stored, Tensor | None]]:
         """Parts of the vocabulary: the first token of each, its weights and its biases."""
         weight = frozen.weight_of(self.layer)
-        most = CPU_CHUNK if self.device.is_cpu else GPU_CHUNK
+        most = CPU_CHUNK if self.scratch.device.is_cpu else GPU_CHUNK
         size = max(64, most // max(rows, self.layer.in_features) // 64 * 64)
         return [
             (
@@ -70,18 +65,59 @@ class Head:
             for i, values in enumerate(torch.split(weight.values, size))
         ]
 
-    def _logits(self, hidden: Tensor, first: int, weight: Stored, bias: Tensor | None) -> Tensor:
-        logits = nn.functional.linear(hidden, weight.expand(self.device.dtype), bias)
+    def _logits(self, hidden: Tensor, first: int, weight: Tensor, bias: Tensor | None) -> Tensor:
+        logits = nn.functional.linear(hidden, weight, bias)
         if rows := Rows.of(self.layer):
             logits = rows.replace(logits, hidden, first, bias)
         return self._finish(logits.float())
 
     def logits(self, hidden: Tensor) -> Tensor:
-        return torch.cat([self._logits(hidden, *chunk) for chunk in self._chunks(len(hidden))], -1)
+        """All logits, without a gradient."""
+        parts = [
+            self._logits(hidden, first, self.scratch.expand(weight), bias)
+            for first, weight, bias in self._chunks(len(hidden))
+        ]
+        return torch.cat(parts, -1)
 
     def log_probabilities(self, hidden: Tensor, targets: Tensor) -> Tensor:
+        trained = Rows.of(self.layer) or any(p.requires_grad for p in self.layer.parameters())
+        if torch.is_grad_enabled() and (trained or self.cap is not None):
+            return self._recomputed(hidden, targets)
+        with torch.no_grad():
+            values, slopes = self._in_one_pass(hidden, targets)
+        return values if slopes is None else values + ((hidden - hidden.detach()) * slopes).sum(1)
+
+    def _in_one_pass(self, hidden: Tensor, targets: Tensor) -> tuple[Tensor, Tensor | None]:
+        """Also gives the gradient of each with respect to its hidden state, if that needs one.
+
+        This online softmax spares the backward pass computing the logits again. Its sums leave the
+        target out, or a small gradient would be the difference of two rounded vectors.
+        """
+        chosen = hidden.new_zeros((len(hidden), 1), dtype=torch.float32)
+        largest, others = torch.full_like(chosen, -torch.inf), torch.zeros_like(chosen)
+        mixed = torch.zeros_like(hidden, dtype=torch.float32) if hidden.requires_grad else None
+        for first, stored, bias in self._chunks(len(hidden)):
+            weight = self.scratch.expand(stored)
+            logits = self._logits(hidden, first, weight, bias)
+            index = targets[:, None] - first
+            inside = index.clamp(0, logits.shape[1] - 1)
+            chosen = logits.gather(1, inside).where(inside == index, chosen)
+            before, largest = largest, largest.maximum(logits.amax(1, keepdim=True))
+            shares, decay = logits.sub_(largest).exp_(), (before - largest).exp()
+            shares.scatter_(1, inside, shares.gather(1, inside).where(inside != index, 0))
+            others.mul_(decay).add_(shares.sum(1, keepdim=True))
+            if mixed is not None:
+                mixed.mul_(decay).add_(shares @ weight)
+        total = others + (chosen - largest).exp()
+        values = (chosen - largest - total.log())[:, 0]
+        if mixed is None:
+            return values, None
+        own = frozen.weight_of(self.layer).map(lambda part: part[targets]).expand(torch.float32)
+        return values, (own * others - mixed) * (self.scale / total)
+
+    def _recomputed(self, hidden: Tensor, targets: Tensor) -> Tensor:
         def part(states: Tensor, first: int, weight: Stored, bias: Tensor | None) -> Tensor:
-            logits = self._logits(states, first, weight, bias)
+            logits = self._logits(states, first, weight.expand(self.scratch.device.dtype), bias)
             index = targets - first
             inside = index.clamp(0, logits.shape[1] - 1)
             chosen = logits.gather(1, inside[:, None])[:, 0].where(inside == index, 0)

@@ -14,7 +14,7 @@ from torch.utils.checkpoint import checkpoint
 from transformers import masking_utils
 from transformers.modeling_layers import GradientCheckpointingLayer
 
-from . import frozen, passes
+from . import frozen, linear, passes
 from .devices import is_out_of_memory
 from .head import Head
 from .passes import Example, Pass, Unit
@@ -135,10 +135,10 @@ class LanguageModel:
     @contextlib.contextmanager
     def _chunked_output(self) -> Iterator[None]:
         """Spares the output layer expanding all of its weights at once."""
-        if not Head.is_linear(self._output):
+        if not linear.is_plain(self._output):
             yield
             return
-        setattr(self._output, "forward", Head(self._output, self.device, 1, None).logits)
+        setattr(self._output, "forward", Head(self._output, self.weights.scratch, 1, None).logits)
         try:
             yield
         finally:
@@ -149,7 +149,7 @@ class LanguageModel:
         def logits() -> Tensor:
             return self.next_logits(np.array([1]), None)[0]
 
-        return Head.find(self._output, self.device, logits)
+        return Head.find(self._output, self.weights.scratch, logits)
 
     @functools.cached_property
     def packable(self) -> int:

@@ -1,15 +1,13 @@
 """Gives a skeleton its weights: frozen ones, adapters, and views of the vector that is trained."""
 
-import functools
 import re
 from dataclasses import dataclass
-from typing import Any
 
 import torch
 from peft import LoraConfig, inject_adapter_in_model
 from torch import Tensor, nn
 
-from . import frozen
+from . import frozen, linear
 from .devices import Device, Overflow
 from .frozen import Stored
 from .kernels import Kernels
@@ -40,6 +38,7 @@ class Weights:
 
     def __init__(self, recipe: Message, device: Device) -> None:
         self.device = device
+        self.scratch = linear.Scratch(device)
         self.length: int = recipe["length"]
         adapters: list[Message] = recipe["adapters"]
         dtype = device.dtype if recipe["frozen"] else torch.float32
@@ -77,8 +76,6 @@ class Weights:
             layer = model.get_submodule(name)
             # The run decides each rank and scale, so PEFT's own matrices are only replaced.
             layer.scaling[ADAPTER] = adapter["scale"]
-            if ADAPTER in layer.lora_A:
-                layer.forward = functools.partial(_adapted, layer)
             for side in "AB":
                 matrix, spec = self._placeholder(), specs.pop(adapter[side])
                 if ADAPTER in layer.lora_A:
@@ -87,6 +84,10 @@ class Weights:
                     getattr(layer, f"lora_embedding_{side}")[ADAPTER] = matrix
                 self._views.append((matrix, spec))
                 self.trained.append(spec)
+            if ADAPTER in layer.lora_A:
+                a, b = layer.lora_A[ADAPTER].weight, layer.lora_B[ADAPTER].weight
+                scale = adapter["scale"]
+                layer.forward = linear.adapted(layer.base_layer, a, b, scale, self.scratch)
 
     def _add_rows(self, rows: Message, spec: Spec) -> None:
         values, expected = self._placeholder(), self.skeleton.expected
@@ -180,11 +181,3 @@ class Weights:
             variable.grad = None
             variable.data = variable.new_empty(0)
         self._bound = None
-
-
-def _adapted(layer: Any, inputs: Tensor) -> Tensor:
-    """What PEFT's linear layer computes, without its copy of the input in float32 and with two
-    fewer passes over the output."""
-    outputs: Tensor = layer.base_layer(inputs)
-    low = inputs.flatten(0, -2) @ layer.lora_A[ADAPTER].weight.T * layer.scaling[ADAPTER]
-    return outputs.flatten(0, -2).addmm(low, layer.lora_B[ADAPTER].weight.T).view(outputs.shape)
