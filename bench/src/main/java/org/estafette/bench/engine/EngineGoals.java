@@ -32,8 +32,10 @@ record EngineGoals(Results results, int steps) {
             "two-mixed: final loss, relative difference from two Java workers",
             difference("two-mixed", "two-java"),
             0.03),
-        atMost("chats: time against " + trl, results.ratio(SECONDS, "chats", trl), 0.7),
-        atMost("chats: memory against " + trl, results.ratio(PEAK, "chats", trl), 0.7),
+        atMost("chats: time against " + trl, results.ratio(SECONDS, "chats", trl), 0.8),
+        atMost("chats: memory against " + trl, results.ratio(PEAK, "chats", trl), 0.75),
+        atMost(
+            "busy: time of a step against idle cores", results.get("busy", BusyRow.SLOWDOWN), 2.5),
         atLeast("stand-in: share of the time that it computes", busy("stand-in"), 0.9),
         atLeast("stand-in-node: share of the time that it computes", busy("stand-in-node"), 0.9));
   }

@@ -35,6 +35,7 @@ final class TimedRows {
         row ->
             chats.ours(
                 row, Engines.with("java", workspace.python(), chats.command(row, "train", "1"))));
+    rows.put("busy", new BusyRow(workspace, chats));
     return rows;
   }
 

@@ -34,13 +34,14 @@ class EngineGoalsTest {
     put(results, "two-mixed", "{'own_loss': 1.02}");
     put(results, "trl-float32", "{'seconds': 200, 'peak_bytes': 100}");
     put(results, "trl-packed-float32", "{'seconds': 100, 'peak_bytes': 300}");
-    put(results, "chats", "{'seconds': 80, 'peak_bytes': 200}");
+    put(results, "chats", "{'seconds': 90, 'peak_bytes': 200}");
+    put(results, "busy", "{'slowdown': 3}");
     put(
         results,
         "stand-in",
         "{'training_seconds': 10, 'step_seconds': 8, 'validating_seconds': 1.5}");
     assertThat(verdicts(results, 2))
-        .containsExactly("met", "missed", "met", "missed", "met", "met", "not measured");
+        .containsExactly("met", "missed", "met", "missed", "met", "missed", "met", "not measured");
     assertThat(verdicts(results, 3).getFirst()).isEqualTo("missed");
     assertThat(verdicts(results, 4).getFirst()).isEqualTo("not measured");
   }
