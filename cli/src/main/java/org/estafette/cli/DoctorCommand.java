@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import org.estafette.actor.cluster.RouteRequest;
 import org.estafette.actor.config.ConfigException;
@@ -59,6 +60,7 @@ import picocli.CommandLine.Spec;
       "Examples:",
       "  estafette doctor",
       "  estafette doctor --self-test                   for a report on a new machine",
+      "  estafette doctor --self-test --model Qwen/Qwen3-0.6B",
       "  estafette doctor conf/shakespeare.conf --port 25520",
       "  estafette doctor --keys keys",
       "  estafette doctor --join 192.168.1.10:25520     why a node cannot join"
@@ -74,6 +76,15 @@ final class DoctorCommand implements Callable<Integer> {
               + " each device, write and read a checkpoint, and train with two processes. Takes"
               + " about a minute.")
   boolean selfTest;
+
+  @Option(
+      names = "--model",
+      paramLabel = "MODEL",
+      description =
+          "With --self-test: also take some steps of `train --lora` with this model, and report"
+              + " memory, precision and speed. --engine, --device, --threads, --memory and --set"
+              + " apply to these steps.")
+  @Nullable Path model;
 
   @Spec @Nullable CommandSpec spec;
 
@@ -121,11 +132,11 @@ final class DoctorCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     if (selfTest) {
-      if (Objects.requireNonNull(spec).commandLine().getParseResult().matchedArgs().size() > 1) {
-        throw new ConfigException(
-            "--self-test has its own configuration (expected no other argument)");
-      }
-      return SelfTest.run();
+      return selfTest();
+    }
+    if (model != null) {
+      throw new ConfigException(
+          "--model names what the self-test trains (expected --self-test too)");
     }
     Settings settings =
         machine
@@ -174,6 +185,29 @@ final class DoctorCommand implements Callable<Integer> {
     System.out.println(
         problems == 0 ? "all well" : problems + (problems == 1 ? " problem" : " problems"));
     return problems == 0 ? ExitStatus.OK.code() : ExitStatus.UNEXPECTED.code();
+  }
+
+  private int selfTest() throws IOException {
+    Set<String> allowed =
+        model == null
+            ? Set.of("--self-test")
+            : Set.of(
+                "--self-test", "--model", "--engine", "--device", "--threads", "--memory", "--set");
+    if (conf != null || !TypedOptions.except(allowed, spec).isEmpty()) {
+      throw new ConfigException(
+          "--self-test has its own configuration (expected no other argument, or --model with any"
+              + " of --engine, --device, --threads, --memory and --set)");
+    }
+    if (model == null) {
+      return SelfTest.run(null);
+    }
+    // A mistyped option should not take minutes to show.
+    var _ = machine.settings().over(ConfigReader.set(TrainingOptions.parse(set)));
+    List<String> options = TypedOptions.except(Set.of("--self-test", "--model", "--memory"), spec);
+    if (machine.memory != null) {
+      options.add("--set=compute.memory=" + machine.memory);
+    }
+    return SelfTest.run(new ModelProcess(model, options));
   }
 
   private void report(boolean ok, String what, String found) {

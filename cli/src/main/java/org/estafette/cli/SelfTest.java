@@ -17,6 +17,7 @@ import org.estafette.memory.Layout;
 import org.estafette.platform.Platform;
 import org.estafette.training.checkpoint.Checkpoint;
 import org.estafette.training.checkpoint.CheckpointStore;
+import org.jspecify.annotations.Nullable;
 
 /** {@code doctor --self-test}: proves that this machine computes, stores and trains correctly. */
 final class SelfTest {
@@ -49,12 +50,15 @@ final class SelfTest {
   }
 
   /** Prints the report, and returns the exit status. */
-  static int run() throws IOException {
+  static int run(@Nullable ModelProcess model) throws IOException {
     SelfTestReport report =
         new SelfTestReport(
             System.out, System.getProperty("user.name", ""), System.getProperty("user.home", ""));
     CheckFolder folder = CheckFolder.create();
     new SelfTest(report, folder).steps();
+    if (model != null) {
+      model.findings(folder).forEach(f -> report.add(f.verdict(), f.what(), f.found()));
+    }
     ExitStatus status = report.end(folder.path());
     if (status == ExitStatus.OK) {
       folder.delete();

@@ -12,5 +12,7 @@ public enum Topic {
   RESUMED_EPOCHS,
 
   /** Options of a transform that the run does not apply. */
-  UNUSED_TRANSFORM
+  UNUSED_TRANSFORM,
+  /** A fused kernel that a model has to do without. */
+  SLOW_PATH
 }

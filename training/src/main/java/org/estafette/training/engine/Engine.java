@@ -2,6 +2,7 @@ package org.estafette.training.engine;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.train.LocalScorer;
@@ -108,6 +109,21 @@ public interface Engine extends AutoCloseable {
    */
   default double tokensPerSecond(ProofModel model) {
     throw new UnsupportedOperationException("this engine takes no steps itself");
+  }
+
+  /**
+   * What a device in another process has shown.
+   *
+   * @param settings its precision and optional settings, which a fallback may have changed
+   * @param peakBytes the most that it has held on a GPU; 0 for the CPU
+   * @param expansionTokens expanding a matrix from q4_0 takes as long as multiplying it by so many
+   *     tokens; NaN if there is no room to try
+   */
+  record Diagnosis(String settings, long peakBytes, double expansionTokens) {}
+
+  /** Measures its first device, which takes seconds; empty unless that has a running process. */
+  default Optional<Diagnosis> diagnose() {
+    return Optional.empty();
   }
 
   /** What it computes on, for users: one line for each fact. */

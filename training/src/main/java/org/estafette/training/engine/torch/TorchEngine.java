@@ -224,6 +224,11 @@ public final class TorchEngine implements Engine {
   }
 
   @Override
+  public Optional<Diagnosis> diagnose() {
+    return sessions.getFirst().diagnose();
+  }
+
+  @Override
   public Map<String, String> facts() {
     Map<String, String> facts = new LinkedHashMap<>();
     loss.describe().ifPresent(text -> facts.put("loss", text));

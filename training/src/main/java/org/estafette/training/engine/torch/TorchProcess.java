@@ -173,6 +173,20 @@ final class TorchProcess implements AutoCloseable {
     matrices.forEach(StoredMatrix::release); // The process has its own copy now.
   }
 
+  /** The most that it has held on its GPU. */
+  long peakBytes() {
+    return ask(Map.of("op", "peak")).path("peak").asLong();
+  }
+
+  /** The cost of q4_0, as {@code timing.py} measures it; NaN if the device is full. */
+  double expansionTokens() {
+    try {
+      return ask(Map.of("op", "time_expansion")).path("tokens").asDouble();
+    } catch (DeviceMemoryException e) {
+      return Double.NaN;
+    }
+  }
+
   JsonNode ask(Map<String, ?> request) {
     return ask(request, List.of(), MemorySegment.NULL);
   }

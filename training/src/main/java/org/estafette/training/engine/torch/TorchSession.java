@@ -22,6 +22,7 @@ import org.estafette.memory.Float32Vector;
 import org.estafette.memory.StoredWeights;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
+import org.estafette.training.engine.Engine;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -280,6 +281,15 @@ final class TorchSession implements AutoCloseable {
                   + " tokens"
                   + (now.recompute() ? ", and activations are recomputed" : "")));
     }
+  }
+
+  /** See {@link Engine#diagnose}. */
+  Optional<Engine.Diagnosis> diagnose() {
+    return inOneTurn(() ->
+        Optional.ofNullable(process)
+            .filter(now -> !now.hasFailed())
+            .map(now ->
+                new Engine.Diagnosis(device.settings(), now.peakBytes(), now.expansionTokens())));
   }
 
   /** Notes that a round is complete, so that replacing the process is worthwhile. */
