@@ -118,7 +118,7 @@ def test_the_self_test_reports_on_a_model_that_does_not_fit(with_cards: Machines
     machine, python = with_cards("float32")
     python.set(cards=["float32"], memory_needs=["more"])
     doctor = machine.start("doctor", "--self-test", "--model", samples.STORIES)
-    report = doctor.wait(timeout=600).screen
+    report = doctor.wait(status=1, timeout=600).screen
     for row in "planned memory .* on a GPU", "peak on GPU", "precision +float32", "BAD +training":
         assert re.search(row, report), report
     assert "out of memory with every saving" in report and str(samples.STORIES) not in report

@@ -22,6 +22,7 @@ import org.estafette.memory.Float32Vector;
 import org.estafette.memory.StoredWeights;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Topic;
 import org.estafette.training.engine.Engine;
 import org.jspecify.annotations.Nullable;
 
@@ -165,7 +166,7 @@ final class TorchSession implements AutoCloseable {
       try { // Half a model would be of no use to the other replicas.
         TorchProcess.Built built =
             Cancellation.call(() -> false, () -> in.build(task.recipe(), base, passes));
-        built.slowPaths().forEach(path -> notices.accept(Notice.note(path)));
+        built.slowPaths().forEach(path -> notices.accept(Notice.note(path).about(Topic.SLOW_PATH)));
         List<String> unused = built.unused();
         if (!unused.isEmpty()) {
           notices.accept(
