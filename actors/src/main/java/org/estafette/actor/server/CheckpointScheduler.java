@@ -5,6 +5,7 @@ import akka.actor.typed.javadsl.TimerScheduler;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes checkpoints in the background, one at a time: at the configured interval and on request.
+ * The interval counts from the last push that a checkpoint holds, since all later work is at risk.
  * Used by the actor's thread.
  */
 final class CheckpointScheduler {
@@ -42,6 +44,13 @@ final class CheckpointScheduler {
   private final Executor io;
   private final List<CompletableFuture<Reply>> requests = new ArrayList<>();
   private final List<CompletableFuture<Reply>> beingWritten = new ArrayList<>();
+
+  /** Whether the interval is over, so that the next new version is saved. */
+  private boolean elapsed;
+
+  private long seenVersion;
+  private long seenAt = System.nanoTime();
+  private long writingSince;
   private boolean due;
   private boolean overdue;
   private boolean inProgress;
@@ -72,13 +81,28 @@ final class CheckpointScheduler {
 
   /** Restarts the configured interval. */
   void startInterval() {
-    timers.startTimerAtFixedRate(
-        new ServerMessage.CheckpointDue(), config.now().output().checkpoint().every());
+    elapsed = false;
+    startInterval(Duration.ZERO);
+  }
+
+  private void startInterval(Duration passed) {
+    Duration left = every().minus(passed);
+    ServerMessage tick = new ServerMessage.CheckpointDue();
+    timers.startTimerAtFixedRate(tick, tick, left.isPositive() ? left : Duration.ZERO, every());
+  }
+
+  private Duration every() {
+    return config.now().output().checkpoint().every();
+  }
+
+  private static Duration since(long nanos) {
+    return Duration.ofNanos(System.nanoTime() - nanos);
   }
 
   void intervalOver() {
     overdue = due;
-    due |= !inProgress && monitor.now().version() != savedVersion;
+    // A disk that is too slow for the interval gets a rest.
+    elapsed |= !inProgress || since(writingSince).compareTo(every().dividedBy(2)) < 0;
   }
 
   /** Completes {@code reply} when the next checkpoint is written. */
@@ -87,7 +111,14 @@ final class CheckpointScheduler {
     due = true;
   }
 
+  /** Call it after each push. */
   boolean due() {
+    long version = monitor.now().version();
+    if (version != seenVersion) {
+      seenVersion = version;
+      seenAt = System.nanoTime();
+    }
+    due |= elapsed && !inProgress && version != savedVersion;
     return due && !inProgress;
   }
 
@@ -114,6 +145,9 @@ final class CheckpointScheduler {
     due = false;
     overdue = false;
     inProgress = true;
+    elapsed = false;
+    writingSince = System.nanoTime();
+    startInterval(since(seenAt));
     CrashInjection.reached(CrashInjection.SAVING);
     beingWritten.addAll(requests);
     requests.clear();
@@ -187,6 +221,7 @@ final class CheckpointScheduler {
       savedVersion = m.version();
       outcome = new Reply.Done(newest.toString());
     } else {
+      startInterval(); // Another try at once would fail too.
       log.notSaved(failure);
       context.getLog().error("checkpoint not written, training continues: {}", failure);
       outcome = new Reply.Failed("the checkpoint could not be written: " + failure);

@@ -106,6 +106,11 @@ public interface LocalSteps {
     return false;
   }
 
+  /** The seconds to which a lone worker's rounds are cut, as far as its link allows. */
+  default double longestRoundAlone() {
+    return Double.POSITIVE_INFINITY;
+  }
+
   /**
    * Whether every worker gets rounds. If not, one that would add little waits while others can take
    * the same steps.
@@ -221,16 +226,26 @@ public interface LocalSteps {
    * @param share of a round that an exchange may take
    * @param shareAlone the same while there is only one worker, which has nobody to merge with
    * @param usesAll see {@link LocalSteps#usesAll}
+   * @param longestRoundAlone see {@link LocalSteps#longestRoundAlone}
    */
-  record ByCost(int minSteps, double share, double shareAlone, boolean usesAll)
+  record ByCost(
+      int minSteps, double share, double shareAlone, boolean usesAll, double longestRoundAlone)
       implements LocalSteps {
     private static final int MAX_STEPS = 1 << 12;
     private static final int MAX_PER_SLOWEST_STEP = 100;
     private static final double LATE = 0.3;
 
+    /** A node that joins so shortly before the end gains the run next to nothing. */
+    private static final double LAST_SECONDS = 30;
+
     /** Checks the range. */
     public ByCost {
       check(minSteps);
+    }
+
+    /** With rounds of any duration. */
+    public ByCost(int minSteps, double share, double shareAlone, boolean usesAll) {
+      this(minSteps, share, shareAlone, usesAll, Double.POSITIVE_INFINITY);
     }
 
     /** With rounds for every worker. */
@@ -275,9 +290,11 @@ public interface LocalSteps {
           shareAlone != share
               && Double.isNaN(now.slowestAwaited())
               && now.share().get().equals(Share.WHOLE);
+      boolean endsSoon = now.left() <= LAST_SECONDS * speed;
       while (fastest < MAX_STEPS) {
         // A node may join during a lone worker's long round, so that leaves half of the rest.
-        boolean mayBeLong = alone && (shareAlone > share || 2L * fastest <= now.left() / 2);
+        boolean mayBeLong =
+            alone && (shareAlone > share || endsSoon || 2L * fastest <= now.left() / 2);
         if (!(now.exchange() * fastestSpeed > (mayBeLong ? shareAlone : share) * fastest)) {
           break;
         }

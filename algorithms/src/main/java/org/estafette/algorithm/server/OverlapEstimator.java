@@ -13,15 +13,6 @@ final class OverlapEstimator {
   /** A hidden exchange costs fresh gradients rather than time, so it may take about a round. */
   private static final double WEIGHT = 0.25;
 
-  /**
-   * What overlap cannot hide: the steps stop while the worker copies its parameters from and to its
-   * device. The server does not see that time. This is about a quarter of a second for 132 MB.
-   */
-  private static final double COPY_SECONDS_PER_PARAMETER = 8e-9;
-
-  /** With the usual share of 0.3 for an exchange, the copies then take 3 % of a round. */
-  private static final double WEIGHT_OF_COPIES = 10;
-
   private double last;
   private double seconds;
 
@@ -63,10 +54,5 @@ final class OverlapEstimator {
   /** The equivalent cost in seconds of blocking. */
   double cost() {
     return WEIGHT * seconds;
-  }
-
-  /** The same, but at least what keeps the copies of so many parameters a small part of a round. */
-  double costWithCopies(long parameters) {
-    return Math.max(cost(), WEIGHT_OF_COPIES * COPY_SECONDS_PER_PARAMETER * parameters);
   }
 }

@@ -17,8 +17,8 @@ final class RoundScheduler {
   /** Steps of a round from which its mean learning rate is estimated. */
   private static final int RATE_SAMPLES = 8;
 
-  /** Fewer parameters are copied too quickly to matter. */
-  private static final long MANY_PARAMETERS = 1 << 23;
+  /** So many exchanges last longer than a round at their usual share, which is thus never cut. */
+  private static final double EXCHANGES_OF_A_CUT_ROUND = 7;
 
   /** How a worker comes by a round. */
   private enum Origin {
@@ -60,7 +60,7 @@ final class RoundScheduler {
     }
     TrainOrder first = firstStep(worker);
     // One step shows whether a slow worker has become faster.
-    int wanted = worker.participation.aside() ? 1 : scheduledSteps(worker, first);
+    int wanted = worker.participation.aside() ? 1 : scheduledSteps(worker, first, at);
     int steps = sharing.grant(worker, wanted, at);
     if (steps == 0) {
       return null;
@@ -104,7 +104,7 @@ final class RoundScheduler {
     worker.participation.passOver(crew.weighting().isAbsent(worker));
     // A round that was lengthened for the copies is too short for the rest of an exchange.
     boolean overlaps =
-        shouldOverlap(worker, outlastsCopies() ? plan.localSteps().fastest() : order.steps());
+        shouldOverlap(worker, leastCost() > 0 ? plan.localSteps().fastest() : order.steps());
     worker.begin(
         new Round(
             order.steps(),
@@ -132,7 +132,7 @@ final class RoundScheduler {
     if (worker.standing.quarantined() || worker.participation.aside()) {
       return; // Its current round is only a trial.
     }
-    int steps = sharing.grantOverlapped(worker, scheduledSteps(worker, first), at);
+    int steps = sharing.grantOverlapped(worker, scheduledSteps(worker, first, at), at);
     if (steps != 0) {
       worker.prefetch(budget.reserve(first, steps));
     }
@@ -183,7 +183,7 @@ final class RoundScheduler {
    *
    * @param first the round's first step
    */
-  private int scheduledSteps(KnownWorker worker, TrainOrder first) {
+  private int scheduledSteps(KnownWorker worker, TrainOrder first, double at) {
     LocalSteps.Situation situation =
         new LocalSteps.Situation(
             worker.timings.speed(),
@@ -194,16 +194,45 @@ final class RoundScheduler {
             () -> active.shareOf(worker),
             step -> plan.rate().at(first, step),
             Math.ceilDiv(Math.max(0, budget.unassigned()), Math.max(1, sharing.takers())));
-    return sharing.untilExchange(plan.localSteps().steps(situation));
+    return sharing.untilExchange(
+        Math.min(plan.localSteps().steps(situation), mostSteps(worker, at)));
+  }
+
+  /** Cuts a lone worker's round for the sake of checkpoints and newcomers. */
+  private int mostSteps(KnownWorker worker, double at) {
+    Timings timings = worker.timings;
+    if (active.count() > 1 || !timings.speedKnown()) {
+      return Integer.MAX_VALUE;
+    }
+    double longest = plan.localSteps().longestRoundAlone();
+    for (KnownWorker other : crew.all()) {
+      if (other.participation.aside() && other.training() && !other.timings.speedKnown()) {
+        // It may be fast, and only its first exchange slow.
+        longest = Math.min(longest, at - other.round().assignedAt());
+      }
+    }
+    double exchange = Math.max(timings.exchange(), timings.overlap.cost());
+    double seconds = Math.max(longest, EXCHANGES_OF_A_CUT_ROUND * exchange);
+    return Math.max(plan.localSteps().fastest(), (int) (seconds * timings.speed()));
   }
 
   /** The seconds that an exchange costs the worker, or what they are worth if it overlaps. */
   private double exchangeCost(KnownWorker worker) {
     if (!shouldOverlap(worker, plan.localSteps().fastest())) {
-      return worker.timings.overhead();
+      return overhead(worker);
     }
-    OverlapEstimator overlap = worker.timings.overlap;
-    return outlastsCopies() ? overlap.costWithCopies(model.parameters().length()) : overlap.cost();
+    return Math.max(worker.timings.overlap.cost(), leastCost());
+  }
+
+  /** Until a link is measured, the copies alone spare a fast worker more rounds of one step. */
+  private double overhead(KnownWorker worker) {
+    double measured = worker.timings.overhead();
+    return measured == 0
+            && !worker.timings.predictable()
+            && plan.overlaps()
+            && copies().seconds() > worker.timings.secondsPerStep()
+        ? copies().seconds()
+        : measured;
   }
 
   /**
@@ -215,18 +244,19 @@ final class RoundScheduler {
       return true;
     }
     return !(active.count() == 1 && plan.localSteps().longRoundsAlone())
-        && worker.timings.overhead()
-            > plan.overlapAbove() * steps * worker.timings.secondsPerStep();
+        && overhead(worker) > plan.overlapAbove() * steps * worker.timings.secondsPerStep();
   }
 
-  /**
-   * Whether overlapped rounds are long beside a worker's copies of the parameters. A lone worker
-   * has nobody to merge with, so short rounds gain nothing that would be worth that time.
-   */
-  private boolean outlastsCopies() {
-    return active.count() == 1
-        && !plan.localSteps().longRoundsAlone()
-        && model.parameters().length() >= MANY_PARAMETERS;
+  /** The cost that keeps overlapped rounds long beside a worker's copies of the parameters. */
+  private double leastCost() {
+    if (active.count() == 1 && !plan.localSteps().longRoundsAlone()) {
+      return copies().alone();
+    }
+    return copies().amongSeveral(plan.budget() / active.fastestSpeed());
+  }
+
+  private CopyCost copies() {
+    return new CopyCost(model.parameters().length());
   }
 
   private double meanRate(TrainOrder order) {

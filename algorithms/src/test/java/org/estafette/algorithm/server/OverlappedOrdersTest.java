@@ -14,6 +14,7 @@ import org.estafette.algorithm.outer.LinearOuter;
 import org.estafette.algorithm.outer.Rules;
 import org.estafette.algorithm.pace.GraceWindow;
 import org.estafette.algorithm.pace.LocalSteps;
+import org.estafette.algorithm.pace.ShardChoice;
 import org.estafette.algorithm.train.LearningRate;
 import org.estafette.algorithm.train.ScaledRate;
 import org.estafette.algorithm.train.TrainOrder;
@@ -111,7 +112,7 @@ class OverlappedOrdersTest {
 
   @Test
   void theRoundsOfALoneWorkerThatOverlapsShouldOutlastItsCopiesUntilASecondJoins() {
-    int length = 1 << 23; // Its copies take 0.067 s, which is 3 % of 2.2 s.
+    int length = 1 << 23; // Its copies take 0.017 s, which is 0.75 % of 2.2 s.
     ServerPlan plan = ServerRig.bySpeed(1000, new LocalSteps.ByCost(1, 0.3), GraceWindow.NONE);
     try (ServerRig rig =
         new ServerRig(
@@ -129,6 +130,79 @@ class OverlappedOrdersTest {
       rig.now += 4.1;
       rig.give(rig.push(0, 3, 0.1));
       assertThat(of(rig, 0).overlapped().steps()).isEqualTo(1);
+    }
+  }
+
+  /** Pushes a round whose steps took 10 ms each. */
+  private static void pushQuickly(ServerRig rig, int slot, int sequence) {
+    int steps = of(rig, slot).order().steps();
+    PseudoGradient push = rig.push(slot, sequence, 0.1);
+    rig.give(
+        new PseudoGradient(
+            push.header(),
+            push.delta(),
+            new RoundReport(steps, steps, 0.01, 1, push.report().shard())));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"100000, 16", "500, 2"})
+  void theRoundsOfSeveralFastWorkersShouldOutlastTheirCopiesUnlessTheRunIsShort(
+      long budget, int steps) {
+    int length = 1 << 23; // Its copies take 0.017 s, which is 15 % of 0.11 s.
+    ServerPlan plan = ServerRig.bySpeed(budget, new LocalSteps.ByCost(1, 0.3), GraceWindow.NONE);
+    try (ServerRig rig =
+        new ServerRig(
+            new ParameterServer(
+                plan.withOverlap(0.1),
+                Precision.FLOAT32.zeros(length),
+                new LinearOuter(new Rules.Sgd(1), length, Precision.FLOAT32)),
+            VectorPool.unbounded("test", Precision.FLOAT32, length))) {
+      rig.start(2);
+      rig.now = 0.03;
+      pushQuickly(rig, 0, 2);
+
+      assertThat(of(rig, 0).order().steps()).isEqualTo(steps);
+      assertThat(of(rig, 0).overlapped()).isNotNull();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "100000, 60, 2048",
+    "100000, 10, 1000",
+    "100000, 1, 350",
+    "4000, 60, 1024",
+    "2001, 60, 2000"
+  })
+  void aLoneRoundShouldEndForACheckpointAndLeaveStepsToNewcomersUnlessThatCostsTooMuch(
+      long budget, double longest, int steps) {
+    ServerPlan plan =
+        ServerRig.bySpeed(
+            budget, new LocalSteps.ByCost(1, 0.3, 0.03, true, longest), GraceWindow.NONE);
+    try (ServerRig rig =
+        new ServerRig(
+            new ParameterServer(plan, Float64Vector.zeros(ServerRig.DIMENSION), outer()))) {
+      rig.start(1);
+      rig.now = 0.51;
+      pushQuickly(rig, 0, 2);
+
+      assertThat(of(rig, 0).order().steps()).isEqualTo(steps);
+    }
+  }
+
+  @Test
+  void aNewcomerWhoseFirstPushIsLateShouldNotMeetALongRound() {
+    ServerPlan plan =
+        ServerRig.bySpeed(100_000, new LocalSteps.ByCost(1, 0.3, 0.03, false), GraceWindow.NONE)
+            .withShards(new ShardChoice.Shared());
+    try (ServerRig rig =
+        new ServerRig(
+            new ParameterServer(plan, Float64Vector.zeros(ServerRig.DIMENSION), outer()))) {
+      rig.start(2);
+      rig.now = 0.51;
+      pushQuickly(rig, 0, 2);
+
+      assertThat(of(rig, 0).order().steps()).as("seven exchanges").isEqualTo(350);
     }
   }
 

@@ -32,7 +32,7 @@ public final class ServerPlans {
     if (s.max().isPresent()) {
       policy = new StalenessPolicy.Threshold(s.max().getAsLong(), policy);
     }
-    LocalSteps steps = ConfiguredMethods.localSteps(config);
+    LocalSteps steps = localSteps(config);
     ShardChoice choice =
         plan.feed() == FeedKind.EPOCHS
             ? new ShardChoice.Shared()
@@ -57,6 +57,15 @@ public final class ServerPlans {
         },
         ConfiguredMethods.rate(config, budget),
         stepScale(plan));
+  }
+
+  /** A checkpoint has only what was pushed, so a lone worker must push at least as often. */
+  private static LocalSteps localSteps(RunConfig config) {
+    LocalSteps steps = ConfiguredMethods.localSteps(config);
+    double every = config.output().checkpoint().every().toMillis() / 1e3;
+    return steps instanceof LocalSteps.ByCost s
+        ? new LocalSteps.ByCost(s.minSteps(), s.share(), s.shareAlone(), s.usesAll(), every)
+        : steps;
   }
 
   private static GuardPlan guard(RunPlan plan) {
