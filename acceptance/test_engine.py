@@ -352,6 +352,22 @@ def test_workers_share_an_engine_or_have_processes(
 
 
 @nightly
+def test_a_lone_worker_learns_the_same_with_overlap(
+    models: Models, resident: Resident, tmp_path: Path
+) -> None:
+    """Only a real run computes pushes and bases on another thread while steps are queued."""
+    losses = []
+    for overlap in "false", "true":
+        (tmp_path / overlap).mkdir()
+        tune = FineTune(models("olmo3"), tmp_path / overlap, epochs=3)
+        resident.run(*tune.train, "--workers", 1, *settings({
+            "exchange.overlap": overlap, "exchange.codec": "none",
+            "local-steps.schedule": "fixed", "local-steps.count": 5}))
+        losses.append(tune.run.summary()["validation_loss"])
+    assert losses[1] == pytest.approx(losses[0], abs=TOLERANCE)
+
+
+@nightly
 def test_a_dry_run_names_the_engine_and_its_memory(tune: FineTune, resident: Resident) -> None:
     assert_says(resident.run(*tune.train, "--dry-run"), "through PyTorch", "Python and its libr")
     assert not tune.run.path.exists()

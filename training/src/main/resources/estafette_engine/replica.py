@@ -11,6 +11,7 @@ import torch
 from torch import Tensor
 
 from .devices import Device, Overflow, is_out_of_memory
+from .link import Message
 from .losses import Loss
 from .model import LanguageModel
 from .optimizer import FIRST_SCALE, Optimizer, norm
@@ -34,6 +35,12 @@ class Replica:
     def __init__(self, model: LanguageModel) -> None:
         self.values = torch.zeros(model.weights.length, device=model.device.place)
         self.optimizer: Optimizer | None = None
+        self.mapped: Tensor | None = None
+        """A vector in memory that is shared with the node."""
+        self.queued: tuple[list[Unit], float] | None = None
+        """The batch and rate of a step that is answered, but not yet taken."""
+        self.failure: Message | None = None
+        """Of that step, until the node has been told."""
         self._losses: list[Tensor] = []
         self._repeatable: list[tuple[list[Unit], float, Device]] = []
         """The batches, rates and devices of the round's steps, as long as there is a fallback."""
@@ -64,6 +71,15 @@ class Replica:
         if model.device.has_fallback:
             self._repeatable.append((batch, rate, model.device))
         return self._losses[-1]
+
+    def flush(self, model: LanguageModel, loss: Loss) -> None:
+        """Takes the queued step. If that fails, it stays queued for another try."""
+        if self.queued is not None:
+            self.step(model, loss, *self.queued)
+            self.queued = None
+
+    def latest_loss(self) -> float:
+        return float(self._losses[-1]) if self._losses else math.nan
 
     def _step(self, model: LanguageModel, loss: Loss, batch: list[Unit], rate: float) -> Tensor:
         assert self.optimizer is not None

@@ -2,6 +2,7 @@
 
 import gc
 import math
+import mmap
 import platform
 import traceback
 from collections.abc import Iterator
@@ -56,6 +57,9 @@ class Server:
         if vector is not None:
             for part, staging in self._staged(vector):
                 self._link.write(staging.copy_(part).numpy().data)
+        if answer.get("queued"):
+            outcome, _ = self._answer({"op": "flush", "replica": request["replica"]})
+            self._replica(request).failure = None if "loss" in outcome else outcome
 
     def _answer(self, request: Message) -> Answer:
         try:
@@ -79,13 +83,23 @@ class Server:
     def _staged(self, vector: Tensor) -> Iterator[tuple[Tensor, Tensor]]:
         return ((part, self._staging[: len(part)]) for part in torch.split(vector, STAGING))
 
-    def _read(self, into: Tensor, add: bool = False) -> None:
+    def _received(self, into: Tensor, request: Message) -> Iterator[tuple[Tensor, Tensor]]:
+        """Each part of a vector, with what the request has for it."""
+        if request.get("mapped"):
+            yield from zip(torch.split(into, STAGING), torch.split(self._mapped(request), STAGING))
+            return
         for part, staging in self._staged(into):
             self._link.read(staging.numpy().data)
-            if add:
-                part.add_(staging.to(part.device))
-            else:
-                part.copy_(staging)
+            yield part, staging
+
+    def _read(self, into: Tensor, request: Message) -> None:
+        for part, given in self._received(into, request):
+            part.copy_(given)
+
+    def _mapped(self, request: Message) -> Tensor:
+        mapped = self._replica(request).mapped
+        assert mapped is not None
+        return mapped
 
     def _ints(self, *shape: int) -> passes.Ints:
         values = np.empty(shape, np.int32)
@@ -179,21 +193,36 @@ class Server:
     def do_dpo(self, request: Message) -> None:
         """Has the loss compare pairs, with the given values as the reference."""
         reference = torch.empty(self.weights.length, device=self.device.place)
-        self._read(reference)
+        self._read(reference, request)
         self._loss = Dpo(request["beta"], reference)
 
     # The vectors of a replica.
 
+    def do_map(self, request: Message) -> Answer:
+        replica = self._replica(request)
+        try:
+            with open(request["file"], "r+b") as file:
+                memory = mmap.mmap(file.fileno(), 0)
+        except OSError:  # A Python in a sandbox may see only the socket.
+            return {"mapped": False}, None
+        # Writing takes the page faults now, and not between two steps.
+        replica.mapped = torch.frombuffer(memory, dtype=torch.float32).zero_()
+        return {"mapped": True}, None
+
     def do_put(self, request: Message) -> None:
-        self._read(self._vector(request))
+        self._read(self._vector(request), request)
         if "steps" in request:
             self._optimizer(request).steps = request["steps"]
 
     def do_add(self, request: Message) -> None:
-        self._read(self._vector(request), add=True)
+        for part, given in self._received(self._vector(request), request):
+            part.add_(given.to(part.device))
 
     def do_get(self, request: Message) -> Answer:
         steps = {"steps": self._optimizer(request).steps} if "moment" in request else {}
+        if request.get("mapped"):
+            self._mapped(request).copy_(self._vector(request))
+            return steps, None
         return steps, self._vector(request)
 
     # Training.
@@ -206,11 +235,30 @@ class Server:
         self._optimizer(request).reset()
 
     def do_step(self, request: Message) -> Answer:
-        batch = self._batch(request)
-        loss = self._replica(request).step(self.model, self._loss, batch, request["rate"])
+        """With `queue`, the step follows its answer, while the node sends the next one."""
+        replica, batch = self._replica(request), self._batch(request)
+        earlier, _ = self.do_flush(request)
+        if "loss" not in earlier:
+            return earlier, None
+        if request.get("queue"):
+            replica.queued = batch, request["rate"]
+            return {**earlier, "queued": True}, None
+        replica.step(self.model, self._loss, batch, request["rate"])
+        return self._progress(replica), None
+
+    def do_flush(self, request: Message) -> Answer:
+        """Takes the queued step, or reports its failure once, so that the node can make room."""
+        replica = self._replica(request)
+        failure, replica.failure = replica.failure, None
+        if failure is not None:
+            return failure, None
+        replica.flush(self.model, self._loss)
+        return self._progress(replica), None
+
+    def _progress(self, replica: Replica) -> Message:
         # Only a CPU has its loss by now.
-        known = _number(float(loss)) if self.device.is_cpu else None
-        return {"loss": known, **self._savings()}, None
+        known = _number(replica.latest_loss()) if self.device.is_cpu else None
+        return {"loss": known, **self._savings()}
 
     def do_end(self, request: Message) -> Answer:
         losses, norm = self._replica(request).end_round(self.model, self._loss)

@@ -483,6 +483,9 @@ final class TrainingThread extends Thread {
     }
 
     private void waitAfterStep() {
+      if (speed() < 1 || faults.allowed()) {
+        trainer.awaitSteps(); // A queued step would run during the wait.
+      }
       waitForSpeed();
       faults.afterStep(System.nanoTime() - stepBegan, this::over);
     }

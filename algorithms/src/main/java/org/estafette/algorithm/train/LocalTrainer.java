@@ -42,6 +42,12 @@ public interface LocalTrainer extends AutoCloseable {
   TrainedRound train(TrainOrder order, BooleanSupplier interrupted);
 
   /**
+   * Waits for steps that were only queued, so that {@code interrupted} of {@link #train} can time
+   * them.
+   */
+  default void awaitSteps() {}
+
+  /**
    * What the current round has done so far, for display; null if the trainer does not tell. Call it
    * from {@code interrupted} of {@link #train}, or after it.
    */

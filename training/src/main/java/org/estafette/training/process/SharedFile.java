@@ -13,9 +13,9 @@ import java.util.UUID;
 import org.estafette.platform.Platform;
 
 /**
- * The file behind {@link SharedVectors}. It is unlinked as soon as both processes have mapped it,
- * so nothing is left even if both crash. Windows keeps a mapped file, so there it is deleted at the
- * end, or else when the next one is created.
+ * The file behind {@link SharedVectors} or a {@link MappedVector}. It is unlinked as soon as both
+ * processes have mapped it, so nothing is left even if both crash. Windows keeps a mapped file, so
+ * there it is deleted at the end, or else when the next one is created.
  */
 final class SharedFile {
   private static final String PREFIX = "estafette-process-";

@@ -15,6 +15,8 @@ import org.estafette.algorithm.model.Score;
 import org.estafette.algorithm.model.TextGenerator;
 import org.estafette.algorithm.train.AdamW;
 import org.estafette.memory.Float32Vector;
+import org.estafette.training.process.MappedVector;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One set of parameters in the engine's process, and what can be computed with it. Not thread-safe.
@@ -33,6 +35,9 @@ final class Replica implements AutoCloseable {
    */
   record Steps(double[] losses, double gradientNorm) {}
 
+  /** Beside a longer step, a round trip is nothing, and a pause should not wait for two steps. */
+  private static final long QUICK_NANOS = 250_000_000;
+
   private final int id;
   private final Requests requests;
   private final Runnable onClose;
@@ -40,23 +45,55 @@ final class Replica implements AutoCloseable {
   /** A socket takes only memory outside the heap. */
   private MemorySegment buffer = MemorySegment.NULL;
 
+  private @Nullable MappedVector mapped;
+
+  /** Whether the round's latest step was answered quickly. */
+  private boolean quick;
+
+  /** Whether the engine has answered a step before computing it. */
+  private boolean queued;
+
   Replica(int id, Requests requests, Runnable onClose) {
     this.id = id;
     this.requests = requests;
     this.onClose = onClose;
   }
 
+  /**
+   * A vector that {@link #put}, {@link #add} and {@link #get} pass in shared memory, valid until
+   * this is closed; null if there is none to be had. Call it once.
+   */
+  @Nullable Float32Vector share(long length) {
+    mapped =
+        MappedVector.create(
+            length, file -> ask("map", Map.of("file", file.toString())).path("mapped").asBoolean());
+    return mapped == null ? null : mapped.vector();
+  }
+
+  private boolean isMapped(Float32Vector vector) {
+    return mapped != null && mapped.vector().address() == vector.address();
+  }
+
   void put(Float32Vector parameters) {
-    ask("put", Map.of(), parameters.segment(), MemorySegment.NULL);
+    send("put", parameters);
   }
 
   /** Adds a change to the parameters. */
   void add(Float32Vector change) {
-    ask("add", Map.of(), change.segment(), MemorySegment.NULL);
+    send("add", change);
+  }
+
+  private void send(String op, Float32Vector vector) {
+    boolean shared = isMapped(vector);
+    ask(
+        op,
+        Map.of("mapped", shared),
+        shared ? MemorySegment.NULL : vector.segment(),
+        MemorySegment.NULL);
   }
 
   void get(Float32Vector parameters) {
-    ask("get", Map.of(), MemorySegment.NULL, parameters.segment());
+    ask("get", Map.of("mapped", isMapped(parameters)), MemorySegment.NULL, parameters.segment());
   }
 
   /** Gives it an optimizer. */
@@ -93,13 +130,31 @@ final class Replica implements AutoCloseable {
         .asLong();
   }
 
-  /** Queues a step, and returns its loss; NaN if the device is still computing it. */
+  /**
+   * Queues a step. Quick steps are answered before they are computed, so that the next one waits in
+   * the socket by then. If such a step fails, so does the next request.
+   *
+   * @return the round's latest loss; NaN if only the device knows it
+   */
   double step(Batch.Tokens batch, double rate) {
-    return number(on("step", batch, Map.of("rate", rate), MemorySegment.NULL).path("loss"));
+    long began = System.nanoTime();
+    queued = quick;
+    JsonNode answer = on("step", batch, Map.of("rate", rate, "queue", queued), MemorySegment.NULL);
+    quick = System.nanoTime() - began < QUICK_NANOS;
+    return number(answer.path("loss"));
+  }
+
+  /** Waits until the engine has given all steps to its device. */
+  void flush() {
+    if (queued) {
+      queued = false;
+      ask("flush", Map.of());
+    }
   }
 
   /** Waits for the steps since the last call. If they have diverged, the optimizer is reset. */
   Steps endRound() {
+    quick = false;
     JsonNode answer = ask("end", Map.of());
     return new Steps(
         answer.path("losses").valueStream().mapToDouble(Replica::number).toArray(),
@@ -184,6 +239,9 @@ final class Replica implements AutoCloseable {
   }
 
   private JsonNode ask(String op, Map<String, ?> fields, MemorySegment data, MemorySegment into) {
+    if (!op.equals("step")) {
+      flush();
+    }
     Map<String, Object> request = new HashMap<>(fields);
     request.put("op", op);
     request.put("replica", id);
@@ -198,5 +256,9 @@ final class Replica implements AutoCloseable {
   @Override
   public void close() {
     onClose.run();
+    if (mapped != null) {
+      mapped.close();
+      mapped = null;
+    }
   }
 }

@@ -159,8 +159,12 @@ public final class TorchEngine implements Engine {
     }
     replica.optimize(adam.get(), options.clipNorm());
     Batch.Tokens batch = (Batch.Tokens) feed.dataset().newBatch(step);
-    return new TorchTrainer(
-        replica, layout.length(), batch, feed.batches(index), pairs, options, cpu);
+    TorchTrainer trainer =
+        new TorchTrainer(replica, layout.length(), batch, feed.batches(index), pairs, options, cpu);
+    if (config.exchange().overlap() != ExchangeSection.Overlap.OFF) {
+      trainer.expectOverlap();
+    }
+    return trainer;
   }
 
   @Override

@@ -1,7 +1,8 @@
 package org.estafette.training.engine.torch;
 
 import java.util.List;
-import java.util.Objects;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -25,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Has the engine take a worker's steps with AdamW. Parameters and moments stay on its device, and
- * only the end of a round waits for it.
+ * only the end of a round waits for it. In overlapped rounds, the steps stop for one copy in each
+ * direction, and another thread does the arithmetic.
  */
 final class TorchTrainer implements LocalTrainer {
   private final Replica replica;
@@ -37,15 +39,24 @@ final class TorchTrainer implements LocalTrainer {
   private final Device cpu;
   private final RoundTally tally = new RoundTally();
 
+  private final ExecutorService background =
+      Executors.newSingleThreadExecutor(
+          Thread.ofPlatform().name("engine-vectors").daemon().factory());
+
   /** The parameters from which the round started: leased, or else in {@link #ownStart}. */
   private @Nullable Lease sharedStart;
 
   private @Nullable Float32Vector ownStart;
 
-  /** The base that an overlapped round is about to get. */
-  private @Nullable Float32Vector newBase;
+  /** Carries vectors from and to the engine, in shared memory if possible. */
+  private @Nullable Float32Vector transit;
 
-  /** Whether {@link #ownStart} has the engine's current parameters. */
+  private boolean sharesMemory;
+
+  /** Whether an overlapped round still lacks its base, so that its start is in {@link #transit}. */
+  private boolean startInTransit;
+
+  /** Whether no step has followed that start. */
   private boolean startIsCurrent;
 
   private int shard;
@@ -72,6 +83,15 @@ final class TorchTrainer implements LocalTrainer {
     this.cpu = cpu;
   }
 
+  /**
+   * Takes the vector that overlap needs at once, and in shared memory, which speeds up all
+   * exchanges.
+   */
+  void expectOverlap() {
+    transit = replica.share(dimension);
+    sharesMemory = transit != null;
+  }
+
   @Override
   public long dimension() {
     return dimension;
@@ -86,8 +106,7 @@ final class TorchTrainer implements LocalTrainer {
   public void load(FlatVector parameters) {
     dropSharedStart();
     ownStart().copyFrom(parameters);
-    replica.put(ownStart());
-    startIsCurrent = true;
+    put(ownStart());
   }
 
   @Override
@@ -99,8 +118,16 @@ final class TorchTrainer implements LocalTrainer {
     Lease held = parameters.retain();
     dropSharedStart();
     sharedStart = held;
+    put(vector);
+  }
+
+  private void put(Float32Vector start) {
+    startInTransit = false;
     startIsCurrent = false;
-    replica.put(vector);
+    if (sharesMemory) {
+      transit().copyFrom(start);
+    }
+    replica.put(sharesMemory ? transit() : start);
   }
 
   @Override
@@ -152,6 +179,11 @@ final class TorchTrainer implements LocalTrainer {
   }
 
   @Override
+  public void awaitSteps() {
+    replica.flush();
+  }
+
+  @Override
   public TrainedRound soFar() {
     return tally.round(Double.NaN);
   }
@@ -159,31 +191,44 @@ final class TorchTrainer implements LocalTrainer {
   @Override
   public void pseudoGradient(FlatVector into) {
     Float32Vector delta = inFloat32(into);
-    replica.get(delta);
-    delta.difference(start(), delta);
-    finish(delta, into);
+    Float32Vector now = sharesMemory && !startInTransit ? transit() : delta;
+    replica.get(now);
+    delta.difference(start(), now);
+    finish(delta, into, shard, shardStep);
   }
 
   /** An overlapped round follows and starts from the current parameters, so they are kept. */
   @Override
   public PendingCopy startPseudoGradient(FlatVector into) {
     Float32Vector delta = inFloat32(into);
-    delta.copyFrom(start());
-    startOverlap();
-    delta.difference(delta, ownStart());
-    finish(delta, into);
-    return PendingCopy.DONE;
+    if (startInTransit) {
+      delta.copyFrom(transit());
+    }
+    Float32Vector start = startInTransit ? delta : start();
+    fetchStart();
+    Lease held = sharedStart;
+    sharedStart = null;
+    int ofShard = shard;
+    long fromStep = shardStep;
+    return new BackgroundCopy(
+        background,
+        () -> {
+          try (held) {
+            delta.difference(start, transit());
+          }
+        },
+        () -> finish(delta, into, ofShard, fromStep));
   }
 
   private Float32Vector inFloat32(FlatVector into) {
     return into instanceof Float32Vector vector ? vector : Float32Vector.allocate(dimension);
   }
 
-  private void finish(Float32Vector delta, FlatVector into) {
+  private void finish(Float32Vector delta, FlatVector into, int ofShard, long fromStep) {
     if (options.preparation() != null) {
       options
           .preparation()
-          .prepare(cpu, new DeviceVector(delta.address(), dimension), shard, shardStep);
+          .prepare(cpu, new DeviceVector(delta.address(), dimension), ofShard, fromStep);
     }
     if (!(into instanceof Float32Vector)) {
       into.copyFrom(delta);
@@ -200,33 +245,46 @@ final class TorchTrainer implements LocalTrainer {
   @Override
   public void startOverlap() {
     dropSharedStart();
+    fetchStart();
+  }
+
+  private void fetchStart() {
     if (!startIsCurrent) {
-      replica.get(ownStart());
+      replica.get(transit());
+      startInTransit = true;
       startIsCurrent = true;
     }
   }
 
   @Override
   public PendingCopy startBaseUpload(FlatVector x) {
-    if (newBase == null) {
-      newBase = Float32Vector.allocate(dimension);
-    }
-    newBase.copyFrom(x);
-    return PendingCopy.DONE;
+    startIsCurrent = false;
+    return new BackgroundCopy(
+        background,
+        () -> {
+          ownStart().copyFrom(x);
+          transit().difference(ownStart(), transit());
+        },
+        () -> {});
   }
 
   @Override
   public void endOverlap() {
-    Float32Vector x = Objects.requireNonNull(newBase, "the base of the overlapped round");
-    Float32Vector shift = ownStart();
-    shift.difference(x, shift);
-    replica.add(shift);
-    ownStart = x;
-    newBase = shift;
-    startIsCurrent = false;
+    replica.add(transit());
+    startInTransit = false;
+  }
+
+  private Float32Vector transit() {
+    if (transit == null) {
+      transit = Float32Vector.allocate(dimension);
+    }
+    return transit;
   }
 
   private Float32Vector start() {
+    if (startInTransit) {
+      return transit();
+    }
     return sharedStart == null ? ownStart() : (Float32Vector) sharedStart.vector();
   }
 
@@ -268,6 +326,7 @@ final class TorchTrainer implements LocalTrainer {
 
   @Override
   public void close() {
+    background.close(); // Its work may use memory that the replica unmaps.
     dropSharedStart();
     replica.close();
   }

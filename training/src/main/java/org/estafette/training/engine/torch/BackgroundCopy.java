@@ -1,0 +1,43 @@
+package org.estafette.training.engine.torch;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import org.estafette.device.PendingCopy;
+
+/** Work on vectors that another thread does while the training thread feeds the engine. */
+final class BackgroundCopy implements PendingCopy {
+  private final CompletableFuture<Void> work;
+  private final Runnable finish;
+  private boolean awaited;
+
+  /**
+   * @param finish follows the work once, on the thread that awaits it
+   */
+  BackgroundCopy(Executor executor, Runnable work, Runnable finish) {
+    this.work = CompletableFuture.runAsync(work, executor);
+    this.finish = finish;
+  }
+
+  @Override
+  public boolean arrived() {
+    return work.isDone();
+  }
+
+  @Override
+  public void await() {
+    if (awaited) {
+      return;
+    }
+    awaited = true;
+    try {
+      work.join();
+    } catch (CompletionException e) {
+      if (e.getCause() instanceof Error error) {
+        throw error;
+      }
+      throw e.getCause() instanceof RuntimeException cause ? cause : e;
+    }
+    finish.run();
+  }
+}
