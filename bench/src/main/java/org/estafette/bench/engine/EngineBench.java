@@ -15,6 +15,7 @@ import org.estafette.bench.finetune.Workspace;
  *
  * <pre>
  * dev/bench engine --data FOLDER [--rows 'trl-*,chats*'] [--steps N] [--chats N] [--out FILE]
+ *     [--fast-steps N]
  * </pre>
  */
 public final class EngineBench {
@@ -23,12 +24,14 @@ public final class EngineBench {
   /** Runs the benchmark. */
   public static void main(String[] args) throws IOException, InterruptedException {
     Map<String, String> options = Workspace.options("engine", 20);
+    options.put("--fast-steps", "5000");
     Benchmarks.parse(args, options);
     Workspace workspace = new Workspace(options);
     ChatRows chats = new ChatRows(workspace);
     Map<String, Row> rows = new LinkedHashMap<>(new LossRows(workspace, chats).rows());
     rows.putAll(new TimedRows(workspace, chats).rows());
-    rows.putAll(new StandInRows(workspace).rows());
+    int fastSteps = Workspace.positive(options, "--fast-steps");
+    rows.putAll(new StandInRows(workspace, fastSteps).rows());
     Rows.measure(
         "engine",
         options,

@@ -36,8 +36,18 @@ record EngineGoals(Results results, int steps) {
         atMost("chats: memory against " + trl, results.ratio(PEAK, "chats", trl), 0.75),
         atMost(
             "busy: time of a step against idle cores", results.get("busy", BusyRow.SLOWDOWN), 2.5),
-        atLeast("stand-in: share of the time that it computes", busy("stand-in"), 0.9),
-        atLeast("stand-in-node: share of the time that it computes", busy("stand-in-node"), 0.9));
+        atLeast("stand-in: share of the time that it computes", busy("stand-in", ""), 0.95),
+        atLeast("stand-in-node: the same", busy("stand-in-node", ""), 0.92),
+        atLeast("stand-in-pair: the same for the coordinator's", busy("stand-in-pair", ""), 0.9),
+        atLeast(
+            "stand-in-pair: the same for the node's",
+            busy("stand-in-pair", StandInRows.OF_NODE),
+            0.9),
+        atLeast("stand-in-java: the same", busy("stand-in-java", ""), 0.95),
+        atMost(
+            "stand-in-killed: seconds of steps that a kill can cost",
+            results.get("stand-in-killed", KilledRun.AT_RISK) * StandInRows.STEP_SECONDS,
+            StandInRows.CHECKPOINT_SECONDS + 3));
   }
 
   private double largestDifference() {
@@ -55,8 +65,9 @@ record EngineGoals(Results results, int steps) {
     return Math.abs(results.ratio(OWN_LOSS, row, other) - 1);
   }
 
-  private double busy(String row) {
-    return (results.get(row, StandInRows.STEPPING) + results.get(row, StandInRows.VALIDATING))
-        / results.get(row, StandInRows.TRAINING);
+  private double busy(String row, String prefix) {
+    return (results.get(row, prefix + StandInRows.STEPPING)
+            + results.get(row, prefix + StandInRows.VALIDATING))
+        / results.get(row, prefix + StandInRows.TRAINING);
   }
 }

@@ -38,7 +38,7 @@ final class EngineTables {
           cell("%.4f", results.get(row, Results.LOSS)),
           results.note(row));
     }
-    head("", "adapters", "rounds", "first step to last", "steps", "validation", "load");
+    head("", "adapters", "rounds", "first step to last", "steps", "validation", "hidden", "load");
     for (String row : results.with(StandInRows.TRAINING)) {
       line(
           row,
@@ -47,6 +47,7 @@ final class EngineTables {
           cell("%.1f s", results.get(row, StandInRows.TRAINING)),
           cell("%.1f s", results.get(row, StandInRows.STEPPING)),
           cell("%.1f s", results.get(row, StandInRows.VALIDATING)),
+          cell("%.1f s", results.get(row, StandInRows.HIDDEN)),
           cell("%.1f", results.get(row, StandInRows.LOAD)));
     }
     Tables.print(new EngineGoals(results, steps).all());

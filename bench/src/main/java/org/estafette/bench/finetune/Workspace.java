@@ -60,7 +60,8 @@ public final class Workspace {
     System.out.println("runs and logs: " + folder);
   }
 
-  private static int positive(Map<String, String> options, String name) {
+  /** The value of an option that counts something. */
+  public static int positive(Map<String, String> options, String name) {
     String value = Objects.requireNonNull(options.get(name));
     if (!value.matches("[1-9]\\d{0,8}")) {
       throw new IllegalArgumentException(name + " " + value + " (expected a number above 0)");

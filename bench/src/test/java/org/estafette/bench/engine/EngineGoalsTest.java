@@ -40,8 +40,25 @@ class EngineGoalsTest {
         results,
         "stand-in",
         "{'training_seconds': 10, 'step_seconds': 8, 'validating_seconds': 1.5}");
+    put(
+        results,
+        "stand-in-pair",
+        "{'node_training_seconds': 10, 'node_step_seconds': 8, 'node_validating_seconds': 0}");
+    put(results, "stand-in-killed", "{'most_unsaved_steps': 600}");
     assertThat(verdicts(results, 2))
-        .containsExactly("met", "missed", "met", "missed", "met", "missed", "met", "not measured");
+        .containsExactly(
+            "met",
+            "missed",
+            "met",
+            "missed",
+            "met",
+            "missed",
+            "met",
+            "not measured",
+            "not measured",
+            "missed",
+            "not measured",
+            "met");
     assertThat(verdicts(results, 3).getFirst()).isEqualTo("missed");
     assertThat(verdicts(results, 4).getFirst()).isEqualTo("not measured");
   }
