@@ -90,9 +90,11 @@ class Node:
         vector = [
             dict(name=n, shape=t.shape, offset=self.offsets[n]) for n, t in self.values.items()]
         adapters = [dict(matrix=m, A=m + ":A", B=m + ":B", scale=SCALE) for m in self.matrices]
-        built = self.ask(
-            "build", config=self.config, length=self.length, vector=vector, adapters=adapters,
+        self.recipe = dict(
+            config=self.config, length=self.length, vector=vector, adapters=adapters,
             frozen=list(self.tensors) if adapters or frozen else [])
+        built = self.ask("build", **self.recipe)
+        self.stored: dict[str, Any] = {}
         self.unused = built["unused"]
         self.base = {name: tensor.float() for name, tensor in self.tensors.items()}
         for group, names in enumerate(built["wanted"]):
@@ -106,8 +108,15 @@ class Node:
                     blocks = tensor.bfloat16().flatten().view(torch.uint8).numpy().tobytes()
                 data += blocks
                 described.append(dict(shape=tensor.shape, format=format))
+            self.stored.update(zip(names, described))
             self.ask("freeze", data, group=group, tensors=described)
-        self.ask("complete", tokens=tokens, recomputes=False)
+        self.slow_paths = self.ask("complete", tokens=tokens, recomputes=False)["slow_paths"]
+
+    def trace(self, rows: int, length: int, **fields: Any) -> dict[str, Any]:
+        usual = dict(recomputes=False, packs=False, answers=False)
+        return self.ask(
+            "trace", **self.recipe, stored=self.stored, sequences=rows, sequence_length=length,
+            **usual | fields)
 
     def flat(self, tensors: dict[str, torch.Tensor]) -> torch.Tensor:
         vector = torch.zeros(self.length)

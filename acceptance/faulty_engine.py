@@ -28,14 +28,14 @@ if "broken_library" in faults:
 
 
 def play_cards() -> None:
-    from estafette_engine import devices
+    from estafette_engine import devices, kernels, trace
     from estafette_engine.server import Server
 
     cards = [
         {
             "name": f"cuda:{index}", "title": "NVIDIA GeForce RTX 4060", "memory": 8_200_000_000,
             "precision": devices.FASTEST, "build": "CUDA 13.2",
-            "options": faults.get("bad_options", []),
+            "options": faults.get("bad_options", []), **faults.get("card", {}),
         }
         for index in range(len(faults["cards"]))
     ]
@@ -45,11 +45,22 @@ def play_cards() -> None:
     def use_cpu(self: Server, request: dict[str, Any]) -> Any:
         used.append(request["device"])
         use(self, {**request, "device": "cpu"})
-        return {"free": 8_000_000_000}, None
+        return {"free": cards[0].get("free", 8_000_000_000)}, None
 
     def played_time(self: Server, request: dict[str, Any]) -> Any:
-        fastest = devices.PRECISIONS[faults["cards"][int(used[-1].removeprefix("cuda:"))]]
+        fastest = devices.PRECISIONS[faults["cards"][int(used[-1].partition(":")[2] or 0)]]
         return {"seconds": 0.01 if self.device.dtype == fastest else 0.05}, None
+
+    class Card(devices.Device):
+        is_cpu = False
+
+    def played_trace(self: Server, request: dict[str, Any]) -> Any:
+        card = Card(self.device.place, self.device.dtype)
+        return trace.trace(request, self.device if used[-1] == "cpu" else card), None
+
+    def is_fused(form: kernels.Attention, _: devices.Device) -> bool:
+        unfused = None if used[-1] == "cpu" else cards[0].get("unfused")
+        return not (unfused == "all" or (unfused == "grouped" and form.grouped))
 
     def noted_step(self: Server, request: dict[str, Any]) -> Any:
         (folder / f"stepped.{used[-1]}").touch()
@@ -62,6 +73,8 @@ def play_cards() -> None:
     setattr(devices, "survey", lambda: [*cards, cpu])
     setattr(Server, "do_use", use_cpu)
     setattr(Server, "do_fall_back", lambda self, asked: fall_back(self, {**asked, "device": "cpu"}))
+    setattr(Server, "do_trace", played_trace)
+    setattr(kernels.Attention, "is_fused", is_fused)
     setattr(Server, "do_time", played_time)
     setattr(Server, "do_step", noted_step)
     setattr(Server, "do_gradient", short_gradient)

@@ -46,6 +46,7 @@ class Faulty:
     memory_needs: the savings without which a step is out of memory; "more" cannot be had.
     slow_from: the number of the step from which each pass takes so many `seconds`.
     cards: the fastest precision of each RTX 4060 that is reported; the CPU computes for them.
+    card: what they report instead, with their `free` bytes and which attention is `unfused`.
     bad_options: the optional settings of the cards, which pass the proof and give NaN in steps.
     """
 

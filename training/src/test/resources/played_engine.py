@@ -4,6 +4,7 @@ Its arguments are a JSON file with the devices, and the loss and the gradient of
 """
 
 import json
+import math
 import os
 import socket
 import sys
@@ -36,6 +37,10 @@ for line in requests:
         os._exit(139)
     elif request["op"] == "time":
         send({"seconds": 0.01 if is_fast else 0.05})
+    elif request["op"] == "trace":
+        bits = {"float32": 32, "bfloat16": 16, "float16": 16, "q8_0": 8.5, "q4_0": 4.5}
+        size = sum(math.prod(t["shape"]) * bits[t["format"]] for t in request["stored"].values())
+        send({"weights": int(size / 8)})
     elif request["op"] == "gradient":
         wrong = device["fault"] == "WRONG" or (is_fast and device["fault"] == "WRONG_WHEN_FAST")
         wrong |= is_fast and with_option == "WRONG_WITH_OPTION"

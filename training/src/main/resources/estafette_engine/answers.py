@@ -132,12 +132,13 @@ class Writer:
 
     def __init__(self, model: LanguageModel) -> None:
         self._model = model
+        self.cache_bytes = CACHE_BYTES
 
     def complete(self, prompts: list[Prompt], stops: set[int], vocabulary: int) -> list[list[int]]:
         """The new tokens of each text, without the one at which it has stopped."""
         reach = [len(prompt.tokens) + prompt.most for prompt in prompts]
         waiting = [i for i, n in enumerate(reach) if n <= self._model.packable and self._bytes]
-        rows = CACHE_BYTES // (self._bytes * max(reach[i] for i in waiting)) if waiting else 0
+        rows = self.cache_bytes // (self._bytes * max(reach[i] for i in waiting)) if waiting else 0
         answers: dict[int, list[int]] = {}
         while waiting and rows > 1:
             part = waiting[: math.ceil(len(waiting) / math.ceil(len(waiting) / rows))]

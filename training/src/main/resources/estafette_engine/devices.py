@@ -164,6 +164,14 @@ class Device:
             return torch.mps.recommended_max_memory() - torch.mps.driver_allocated_memory()
         return 0 if self.is_cpu else _free_on_card(self.place)
 
+    def limit(self, size: int) -> None:
+        """Has a GPU fail beyond so many bytes, where the system would swap."""
+        if self.place.type == "mps":
+            torch.mps.set_per_process_memory_fraction(size / torch.mps.recommended_max_memory())
+        elif self.place.type in ("cuda", "xpu"):
+            fraction = size / torch.accelerator.get_memory_info(self.place)[1]
+            getattr(torch, self.place.type).set_per_process_memory_fraction(fraction, self.place)
+
     def peak_bytes(self) -> int:
         """The most that PyTorch has held on a GPU. A Mac is asked at the end of each round."""
         if self.place.type == "mps":

@@ -10,17 +10,13 @@ import torch
 from torch import Tensor, nn
 from torch.nn.utils import parametrize
 
+from .devices import Device
+
 BLOCK = 32
 FLOATS = {"float32": torch.float32, "bfloat16": torch.bfloat16, "float16": torch.float16}
 # ggml's formats: each block has a scale in float16, and then its levels.
 BLOCK_BYTES = {"q8_0": 34, "q4_0": 18}
-
-
-def stored_bytes(shape: list[int], format: str) -> int:
-    size = torch.Size(shape).numel()
-    if format in FLOATS:
-        return size * FLOATS[format].itemsize
-    return size // BLOCK * BLOCK_BYTES[format]
+BLOCKS_AT_ONCE = 1 << 15
 
 
 @dataclass(frozen=True)
@@ -32,13 +28,31 @@ class Stored:
     scales: Tensor | None = None
 
     @staticmethod
-    def of(data: Tensor, shape: list[int], format: str) -> "Stored":
+    def empty(shape: list[int], format: str) -> "Stored":
         if format in FLOATS:
-            return Stored(data.view(FLOATS[format]).view(shape))
-        blocks = data.view(-1, BLOCK_BYTES[format])
-        scales = blocks[:, :2].contiguous().view(torch.float16).view(*shape[:-1], -1)
-        levels = blocks[:, 2:].contiguous().view(*shape[:-1], -1)
-        return Stored(levels.view(torch.int8) if format == "q8_0" else levels, scales)
+            return Stored(torch.empty(shape, dtype=FLOATS[format]))
+        rows, blocks = shape[:-1], shape[-1] // BLOCK
+        kind = torch.int8 if format == "q8_0" else torch.uint8
+        levels = torch.empty(*rows, blocks * (BLOCK_BYTES[format] - 2), dtype=kind)
+        return Stored(levels, torch.empty(*rows, blocks, dtype=torch.float16))
+
+    def fill(self, read: Callable[[memoryview], None]) -> None:
+        """Takes blocks apart as they arrive, so that the tensor is never held twice."""
+        data = self.values.view(-1).view(torch.uint8)
+        if self.scales is None:
+            read(data.numpy().data)
+            return
+        scales = self.scales.view(-1, 1).view(torch.uint8)
+        levels = data.view(len(scales), -1)
+        buffer = data.new_empty(min(len(scales), BLOCKS_AT_ONCE), 2 + levels.shape[1])
+        for start in range(0, len(scales), BLOCKS_AT_ONCE):
+            blocks, part = buffer[: len(scales) - start], slice(start, start + BLOCKS_AT_ONCE)
+            read(blocks.numpy().data)
+            scales[part], levels[part] = blocks[:, :2], blocks[:, 2:]
+
+    @property
+    def nbytes(self) -> int:
+        return self.values.nbytes + (0 if self.scales is None else self.scales.nbytes)
 
     @property
     def shape(self) -> torch.Size:
@@ -93,6 +107,32 @@ class _Expanded(nn.Module):
         self.rows = None
 
 
+class _Uploaded(_Expanded):
+    """Gives a GPU the rows that it looks up in a table in main memory."""
+
+    def __init__(self, stored: Stored, device: Device) -> None:
+        super().__init__(stored, device.dtype)
+        self._place = device.place
+        self._selected = stored
+
+    def forward(self, _: Tensor) -> Tensor:
+        return self._selected.map(lambda part: part.to(self._place)).expand(self.dtype)
+
+    def select_rows(self, module: nn.Module, arguments: tuple[Tensor]) -> Tensor:
+        rows = arguments[0].flatten().cpu()
+        self._selected = self.stored.map(lambda part: part[rows].to(self._place))
+        return super().select_rows(module, arguments)
+
+    def select_all(self, *_: Any) -> None:
+        self._selected = self.stored
+
+
+def looks_up_rows(module: nn.Module) -> bool:
+    """A table of positions may take other arguments, and compute its rows from them."""
+    is_table = isinstance(module, nn.Embedding)
+    return is_table and len(inspect.signature(module.forward).parameters) == 1
+
+
 def prepared(stored: Stored, place: torch.device, dtype: torch.dtype) -> Stored:
     """The tensor on a device that computes in `dtype`, in whichever form is smaller."""
     values = stored.values
@@ -108,11 +148,21 @@ def prepared(stored: Stored, place: torch.device, dtype: torch.dtype) -> Stored:
 def attach(module: nn.Module, name: str, stored: Stored, dtype: torch.dtype) -> None:
     """Makes a prepared tensor the module's parameter of that name."""
     setattr(module, name, nn.Parameter(stored.values, requires_grad=False))
-    if stored.values.dtype.itemsize >= dtype.itemsize:
-        return
-    expanded = _Expanded(stored, dtype)
+    if stored.values.dtype.itemsize < dtype.itemsize:
+        _parametrize(module, name, _Expanded(stored, dtype))
+
+
+def attach_table(table: nn.Module, stored: Stored, device: Device) -> None:
+    """Leaves its weights in main memory."""
+    # transformers takes the device and the precision of a model from its first parameter.
+    nothing = torch.empty(0, dtype=device.dtype, device=device.place)
+    table.weight = nn.Parameter(nothing, requires_grad=False)
+    _parametrize(table, "weight", _Uploaded(stored, device))
+
+
+def _parametrize(module: nn.Module, name: str, expanded: _Expanded) -> None:
     parametrize.register_parametrization(module, name, expanded, unsafe=True)
-    if isinstance(module, nn.Embedding) and len(inspect.signature(module.forward).parameters) == 1:
+    if isinstance(module, nn.Embedding) and looks_up_rows(module):
         module.padding_idx = None  # It only concerns the gradient, and would be out of range.
         module.register_forward_pre_hook(expanded.select_rows)
         module.register_forward_hook(expanded.select_all, always_call=True)

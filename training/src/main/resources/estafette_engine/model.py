@@ -64,7 +64,7 @@ class LanguageModel:
         return True
 
     def divide(self, batch: list[Unit]) -> Iterator[Pass]:
-        pack = self.weights.kernels.longest_pack
+        pack = self.weights.skeleton.kernels.longest_pack
         return passes.divide(batch, self.tokens, min(self.packable, pack), self.device.padded, pack)
 
     def log_probabilities(self, step: Pass) -> Tensor:

@@ -21,7 +21,8 @@ from .losses import CrossEntropy, Dpo, Loss
 from .model import LanguageModel
 from .optimizer import Optimizer
 from .replica import Replica
-from .skeleton import Unsupported
+from .skeleton import Skeleton, Unsupported
+from .trace import trace
 from .weights import Weights
 
 # Vectors pass through a buffer of so many elements, between the socket and the device.
@@ -165,10 +166,13 @@ class Server:
     def do_check(self, request: Message) -> None:
         proof.check(self.device)
 
+    def do_trace(self, request: Message) -> Answer:
+        return trace(request, self.device), None
+
     def do_build(self, request: Message) -> Answer:
         """Begins a model. Replicas stay, so that the base can be replaced within a round."""
         self._drop_model()
-        self.weights = Weights(request, self.device)
+        self.weights = Weights(request, Skeleton(request, self.device), self.device)
         if isinstance(self._loss, Dpo):
             self._loss.forget()
         wanted = [group.names for group in self.weights.wanted]
@@ -176,19 +180,22 @@ class Server:
 
     def do_freeze(self, request: Message) -> None:
         """Takes one of the wanted groups of tensors."""
-        tensors = []
-        for each in request["tensors"]:
-            size = frozen.stored_bytes(each["shape"], each["format"])
-            data = torch.empty(size, dtype=torch.uint8)
-            self._link.read(data.numpy().data)
-            tensors.append(frozen.Stored.of(data, each["shape"], each["format"]))
+        tensors = [frozen.Stored.empty(**each) for each in request["tensors"]]
+        for tensor in tensors:
+            tensor.fill(self._link.read)
         self.weights.freeze(self.weights.wanted[request["group"]], tensors)
 
     def do_complete(self, request: Message) -> Answer:
         self.weights.complete()
         self.model = LanguageModel(self.weights, request["tokens"], request["recomputes"])
         self.writer = Writer(self.model)
-        return {"slow_paths": self.weights.kernels.slow_paths}, None
+        return {"slow_paths": self.weights.skeleton.kernels.slow_paths}, None
+
+    def do_limit(self, request: Message) -> None:
+        """Holds the model that was just completed to the node's memory plan."""
+        self.writer.cache_bytes = request["cache"]
+        if request["share"]:
+            self.device.limit(request["share"])
 
     def do_dpo(self, request: Message) -> None:
         """Has the loss compare pairs, with the given values as the reference."""

@@ -11,6 +11,9 @@ from torch import Tensor, nn
 from transformers import core_model_loading as loading
 from transformers.conversion_mapping import get_model_conversion_mapping
 
+from .devices import Device
+from .frozen import looks_up_rows
+from .kernels import Kernels
 from .link import Message
 
 
@@ -46,8 +49,9 @@ class Group:
 
 
 class Skeleton:
-    def __init__(self, content: Message, dtype: torch.dtype) -> None:
-        self.model = _build(content, dtype)
+    def __init__(self, recipe: Message, device: Device) -> None:
+        self.model = _build(recipe["config"], device.dtype if recipe["frozen"] else torch.float32)
+        self.kernels = Kernels(self.model, device)
         self.expected: dict[str, Tensor] = self.model.state_dict(keep_vars=True)
         # Found now, because adapters move the modules that they wrap.
         self.places: dict[str, tuple[nn.Module, str]] = {}
@@ -90,6 +94,11 @@ class Skeleton:
                 " (expected model.lora.targets without it)"
             )
         return key.removesuffix(".weight")
+
+    def is_lookup_table(self, key: str) -> bool:
+        """Whether the model only takes rows of this tensor: it is tied to no output layer."""
+        owners = sum(tensor is self.expected[key] for tensor in self.expected.values())
+        return owners == 1 and looks_up_rows(self.places[key][0])
 
     def check(self, key: str, shape: torch.Size) -> None:
         if shape != self.expected[key].shape:

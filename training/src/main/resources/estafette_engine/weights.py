@@ -10,12 +10,14 @@ from torch import Tensor, nn
 from . import frozen, linear
 from .devices import Device, Overflow
 from .frozen import Stored
-from .kernels import Kernels
 from .link import Message
 from .rows import Rows
 from .skeleton import Group, Skeleton, Unsupported
 
 ADAPTER = "default"
+
+# A table of so many weights stays in main memory. A smaller one is not worth waiting for a GPU.
+LARGE_TABLE = 1 << 27
 
 
 @dataclass(frozen=True)
@@ -36,14 +38,14 @@ class Spec:
 class Weights:
     """The frozen tensors arrive group by group, and `complete` must follow the last."""
 
-    def __init__(self, recipe: Message, device: Device) -> None:
+    def __init__(self, recipe: Message, skeleton: Skeleton, device: Device) -> None:
         self.device = device
         self.scratch = linear.Scratch(device)
         self.length: int = recipe["length"]
         adapters: list[Message] = recipe["adapters"]
-        dtype = device.dtype if recipe["frozen"] else torch.float32
-        self.skeleton = Skeleton(recipe["config"], dtype)
-        self.kernels = Kernels(self.skeleton.model, device)
+        self.skeleton = skeleton
+        self.table_bytes = 0
+        """Of the frozen tables that stay in main memory."""
         specs = {t["name"]: Spec(t["shape"], t["offset"]) for t in recipe["vector"]}
         self.trained: list[Spec] = []
         """The parts of the vector that get a gradient."""
@@ -71,7 +73,9 @@ class Weights:
         if not by_module:
             raise Unsupported("no adapter is in the part of the model that reads text")
         targets = "|".join(map(re.escape, by_module))
-        inject_adapter_in_model(LoraConfig(target_modules=targets), model, low_cpu_mem_usage=True)
+        config = LoraConfig(target_modules=targets)
+        with torch.device("meta"):
+            inject_adapter_in_model(config, model, low_cpu_mem_usage=True)
         for name, adapter in by_module.items():
             layer = model.get_submodule(name)
             # The run decides each rank and scale, so PEFT's own matrices are only replaced.
@@ -120,10 +124,18 @@ class Weights:
     def freeze(self, group: Group, tensors: list[Stored]) -> None:
         for key, stored in self._converted(group, tensors).items():
             self.skeleton.check(key, stored.shape)
-            if isinstance(self.skeleton.expected[key], nn.Parameter):
+            if self._stays_in_main_memory(key):
+                frozen.attach_table(self.skeleton.places[key][0], stored, self.device)
+                self._filled[key] = stored
+                self.table_bytes += stored.nbytes
+            elif isinstance(self.skeleton.expected[key], nn.Parameter):
                 self._set(key, frozen.prepared(stored, self.device.place, self.device.dtype))
             else:
                 self._set(key, stored.expand(self.skeleton.expected[key].dtype))
+
+    def _stays_in_main_memory(self, key: str) -> bool:
+        is_large = self.skeleton.expected[key].numel() >= LARGE_TABLE
+        return is_large and not self.device.is_cpu and self.skeleton.is_lookup_table(key)
 
     def _converted(self, group: Group, tensors: list[Stored]) -> dict[str, Stored]:
         if group.converter is None:

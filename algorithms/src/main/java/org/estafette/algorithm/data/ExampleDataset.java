@@ -167,6 +167,11 @@ public final class ExampleDataset implements CountedValidation, CountedEpochs, R
     return examples;
   }
 
+  /** The tokens of the longest example. */
+  public int longest() {
+    return longest;
+  }
+
   /** The most tokens that examples take of a sequence; the rest of it is always padding. */
   public int filledLength() {
     return Math.max(limit, longest);

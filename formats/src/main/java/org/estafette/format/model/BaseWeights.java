@@ -133,6 +133,11 @@ public final class BaseWeights {
     return tensor == null || tensor.origin() == Origin.UNUSED ? 0 : bytes(tensor, format);
   }
 
+  /** The format that a tensor has in a base of that format. */
+  public WeightFormat formatOf(String name, Optional<WeightFormat> format) {
+    return formatOf(Objects.requireNonNull(byName.get(name), name), format);
+  }
+
   /** The main memory that the weights take in a format. */
   public Footprint footprint(Optional<WeightFormat> format) {
     long own =

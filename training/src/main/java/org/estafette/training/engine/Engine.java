@@ -97,6 +97,14 @@ public interface Engine extends AutoCloseable {
   /** Computed without allocating. */
   Memory memory();
 
+  /**
+   * Tells an engine that allocates as it goes that the plan has chosen its size.
+   *
+   * @param spareBytes of main memory that the run may use beyond its plan
+   * @param gpuBytes that are planned on a GPU
+   */
+  default void keepToPlan(long spareBytes, long gpuBytes) {}
+
   /** Where its trainers keep their vectors. */
   Site site();
 

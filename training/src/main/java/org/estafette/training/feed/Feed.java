@@ -119,6 +119,13 @@ public final class Feed {
         : context;
   }
 
+  /** The most tokens that attend to each other. */
+  public int longestExample(int context) {
+    return dataset instanceof ExampleDataset examples && !hasTransform()
+        ? Math.clamp(examples.longest(), 1, context)
+        : context;
+  }
+
   private boolean hasTransform() {
     return !config.hasDefault("data.transform");
   }

@@ -1,6 +1,9 @@
 package org.estafette.training.feed;
 
+import java.util.Locale;
 import java.util.Objects;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.CountedEpochs;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.ExampleDataset;
@@ -52,6 +55,9 @@ public final class StepBudget {
             : 1;
     this.padded = dataset instanceof ExampleDataset;
     this.size = shared == null ? 0 : Feed.size(config, dataset);
+    if (!measuresTokens) {
+      checkSize(batchSize, dataset);
+    }
     // An underestimate is corrected later; an overestimate could end the run before that.
     this.tokensPerStep = measuresTokens ? 1 : meanTokens(dataset);
     this.sharedSteps = shared == null ? 0 : countSteps(shared, tokens);
@@ -76,6 +82,21 @@ public final class StepBudget {
         padded && ofTokens / size > Epochs.MOST
             ? (long) Math.ceil(ofTokens / tokensPerStep)
             : data.stepsOfTokens(0, ofTokens, batchSize));
+  }
+
+  /** A batch of tokens is two arrays of ints in the heap. */
+  private static void checkSize(int sequences, Dataset dataset) {
+    long room = Math.min(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory() / (2 * Integer.BYTES));
+    if (dataset.newBatch(1) instanceof Batch.Tokens one && (long) sequences * one.tokens() > room) {
+      throw new ConfigException(
+          String.format(
+              Locale.ROOT,
+              "a step of %,d sequences with %,d tokens each does not fit into memory (expected a"
+                  + " much smaller --batch or model.accumulate; --batch counts sequences, not"
+                  + " tokens)",
+              sequences,
+              one.tokens()));
+    }
   }
 
   private double meanTokens(Dataset dataset) {

@@ -176,6 +176,11 @@ public final class DeviceProof {
     return seconds;
   }
 
+  /** The file for an answer of the device that holds as long as its verdict. */
+  public Path noteOn(String question) {
+    return note.resolveSibling(note.getFileName() + "-" + UserCache.key(List.of(question)));
+  }
+
   private Path timeNote() {
     return note.resolveSibling(note.getFileName() + "-seconds");
   }

@@ -32,6 +32,11 @@ public final class MemoryEstimate {
     return need.host();
   }
 
+  /** Bytes of main memory that the run may use beyond its need. */
+  public long spareBytes() {
+    return Math.max(0, room.host() - need.host());
+  }
+
   /** The need and the room, in one line. */
   public String describe() {
     String text = "about " + MemoryNeed.gigabytes(need.host());

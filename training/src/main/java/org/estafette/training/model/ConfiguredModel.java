@@ -326,6 +326,11 @@ public final class ConfiguredModel implements AutoCloseable {
     return Objects.requireNonNull(frozen).weights().open(Optional.of(format));
   }
 
+  /** The format of a tensor of the frozen base, which is not converted for that. */
+  public WeightFormat baseFormat(String tensor) {
+    return Objects.requireNonNull(frozen).weights().formatOf(tensor);
+  }
+
   /** The size of a tensor of the frozen base. */
   public long baseBytes(String tensor) {
     return Objects.requireNonNull(frozen).weights().bytes(tensor);

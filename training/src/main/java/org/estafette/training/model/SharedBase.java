@@ -55,6 +55,10 @@ public final class SharedBase {
     return files.bytes(tensor, format);
   }
 
+  WeightFormat formatOf(String tensor) {
+    return files.formatOf(tensor, format);
+  }
+
   /** The size of all tensors in a format. */
   long bytes(Optional<WeightFormat> in) {
     return files.bytes(in);

@@ -127,6 +127,9 @@ public final class RunBuilder {
       Engine engine =
           engine(new Engine.Setup(plan, feed, model, size, streams, devices, notices), inputs);
       opened.push(engine::close);
+      if (machine != null) {
+        engine.keepToPlan(machine.memory().spareBytes(), machine.memory().need().gpu());
+      }
       ConfiguredPrivacy privacy = new ConfiguredPrivacy(plan, model.layout(), feed.budget()::steps);
       ConfiguredCodecs codecs =
           new ConfiguredCodecs(config, model.layout(), devices.of(0), newAdapters(model, size));

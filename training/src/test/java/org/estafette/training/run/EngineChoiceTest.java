@@ -19,8 +19,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.data.ReadProgress;
+import org.estafette.cache.UserCache;
 import org.estafette.device.Devices;
 import org.estafette.format.model.ModelArchitecture;
 import org.estafette.format.model.ModelFolder;
@@ -39,6 +41,7 @@ import org.estafette.training.feed.DataUse;
 import org.estafette.training.machine.EngineChoice;
 import org.estafette.training.machine.WorkerChoice;
 import org.estafette.training.memory.LeastMemory;
+import org.estafette.training.memory.MemoryNeed;
 import org.estafette.training.memory.Placement;
 import org.estafette.training.memory.Saving;
 import org.estafette.training.memory.WorkerNeed;
@@ -68,7 +71,8 @@ final class EngineChoiceTest {
   }
 
   /** What has come of a choice. */
-  private record Outcome(String device, WorkerChoice workers, RunConfig config, boolean chains) {}
+  private record Outcome(
+      String device, WorkerChoice workers, RunConfig config, boolean chains, MemoryNeed need) {}
 
   @TempDir Path dir;
   private final List<String> notices = new ArrayList<>();
@@ -141,7 +145,8 @@ final class EngineChoiceTest {
           parts.engine().facts().get("device"),
           fitted.machine().workers(),
           parts.config(),
-          parts.stages().isPresent());
+          parts.stages().isPresent(),
+          fitted.machine().memory().need());
     }
   }
 
@@ -372,6 +377,41 @@ final class EngineChoiceTest {
 
     assertThatThrownBy(() -> choose(Role.NODE, "model.base=bfloat16", "device=\"cuda:0\""))
         .hasMessageContainingAll("on a GPU", "--device cpu");
+  }
+
+  @Test
+  void anIntegratedGpuShouldCountAgainstMainMemoryUnlessItsPartIsSetAside() throws IOException {
+    machine.equip(new Card("Radeon 8060S", 2 * GB, 2 * GB, "bfloat16", true, Fault.NONE));
+    String device = "device=\"cuda:0\"";
+    MemoryNeed shared = choose(Role.NODE, device).need();
+    machine.equip(new Card("Radeon 8060S", 1L << 50, 2 * GB, "bfloat16", true, Fault.NONE));
+    MemoryNeed setAside = choose(Role.NODE, device).need();
+    // What this JVM holds changes meanwhile.
+    assertThat(shared.host() - setAside.host()).isGreaterThan(shared.gpu() / 2);
+  }
+
+  @Test
+  void aTraceShouldBeRememberedUntilTheSizeChanges() throws IOException {
+    machine.equip(RTX_4060);
+    choose(Role.NODE);
+    try (Stream<Path> notes = Files.list(UserCache.folder().resolve("proofs"))) {
+      for (Path note : notes.toList()) {
+        if (Files.readString(note).contains("weights")) {
+          Files.writeString(note, "{\"weights\": 1, \"slow_paths\": [\"remembered\"]}");
+        }
+      }
+    }
+    choose(Role.NODE);
+    assertThat(notices).containsExactly("note      remembered");
+    choose(Role.NODE, "model.context=24");
+    assertThat(notices).isEmpty();
+  }
+
+  @Test
+  void aBatchThatNoArrayHoldsShouldBeRefused() {
+    assertThatThrownBy(() -> choose(Role.TRAIN, "model.batch=100000000"))
+        .isInstanceOf(ConfigException.class)
+        .hasMessageContainingAll("100,000,000 sequences", "--batch");
   }
 
   @Test

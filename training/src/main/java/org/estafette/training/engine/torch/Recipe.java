@@ -8,9 +8,7 @@ import org.estafette.algorithm.model.lora.LoraLayout;
 import org.estafette.algorithm.model.lora.LowRank;
 import org.estafette.algorithm.model.lora.TokenRows;
 import org.estafette.memory.Layout;
-import org.estafette.memory.StoredWeights;
 import org.estafette.memory.TensorSpec;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What the engine builds a model from.
@@ -29,12 +27,12 @@ record Recipe(
   }
 
   /**
-   * @param base null if all weights are trained
+   * @param stored the tensors of the base; none if all weights are trained
    */
-  Map<String, Object> request(@Nullable StoredWeights base) {
+  Map<String, Object> request(List<TensorSpec> stored) {
     List<TensorSpec> tensors = vector.tensors();
     Set<String> trained = tensors.stream().map(TensorSpec::name).collect(Collectors.toSet());
-    List<TensorSpec> stored = base == null ? List.of() : base.layout().tensors();
+
     return Map.of(
         "op", "build",
         "config", config,

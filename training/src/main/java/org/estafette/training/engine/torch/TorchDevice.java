@@ -62,9 +62,12 @@ record TorchDevice(
     return precision.equals("fastest");
   }
 
-  /** Whether what it holds is in main memory. Other integrated GPUs may have a part set aside. */
-  boolean sharesMemory() {
-    return name.equals("mps");
+  /**
+   * Whether what it holds is in main memory. An integrated GPU with more than the system has must
+   * have a part set aside by the firmware.
+   */
+  boolean sharesMemory(long mainMemory) {
+    return name.equals("mps") || (integrated && memory <= mainMemory);
   }
 
   TorchDevice inPrecision(String chosen) {

@@ -7,8 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.estafette.platform.Gpu;
+import org.estafette.platform.Platform;
 import org.estafette.training.machine.DeviceProof;
 import org.estafette.training.machine.ProofModel;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +29,7 @@ public final class TorchDevices implements AutoCloseable {
   private final String version;
   private final List<Proved> proved;
   private final String reason;
+  private final Traces traces;
 
   /** The process that proved the first device; it has paid for its imports. */
   private final AtomicReference<@Nullable TorchProcess> spare;
@@ -37,6 +40,7 @@ public final class TorchDevices implements AutoCloseable {
         first.versions().getOrDefault("torch", "").replaceFirst("^(\\d+\\.\\d+).*", "$1");
     this.proved = List.copyOf(proved);
     this.reason = reason;
+    this.traces = new Traces(TorchProof.of(first, proved.getFirst().device()));
     this.spare = new AtomicReference<>(first);
   }
 
@@ -69,7 +73,7 @@ public final class TorchDevices implements AutoCloseable {
 
   /** Whether what the GPUs hold takes main memory. */
   public boolean shareMemory() {
-    return of(0).sharesMemory();
+    return of(0).sharesMemory(Platform.current().memory().total().orElse(Long.MAX_VALUE));
   }
 
   /** Their names, as the key {@code device} takes them. */
@@ -91,13 +95,29 @@ public final class TorchDevices implements AutoCloseable {
     return started == null ? new TorchProcess(python) : started;
   }
 
-  /** The speed of the first device. Its process is kept for the run. */
+  /** The speed of the first device. */
   double tokensPerSecond(ProofModel model, int threads) {
+    return inFirstProcess(process -> TorchProof.tokensPerSecond(process, of(0), threads, model));
+  }
+
+  /** What a model takes on the first device. */
+  MemoryTrace trace(Map<String, Object> request) {
+    return traces.of(
+        request,
+        () ->
+            inFirstProcess(process -> {
+              process.use(of(0), 1);
+              return process.ask(request);
+            }));
+  }
+
+  /** The process is kept for the run. */
+  private <T> T inFirstProcess(Function<TorchProcess, T> work) {
     TorchProcess process = process(0);
     try {
-      double speed = TorchProof.tokensPerSecond(process, of(0), threads, model);
+      T result = work.apply(process);
       spare.set(process);
-      return speed;
+      return result;
     } catch (RuntimeException e) {
       process.close();
       throw e;

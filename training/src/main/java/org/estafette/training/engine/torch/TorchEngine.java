@@ -46,6 +46,7 @@ public final class TorchEngine implements Engine {
   private final boolean pairs;
   private final ConfiguredLoss loss;
   private final List<TorchSession> sessions;
+  private final Recipe recipe;
 
   /**
    * Starts nothing yet.
@@ -85,6 +86,7 @@ public final class TorchEngine implements Engine {
                     _ -> null,
                     List.of(),
                     preferences));
+    this.recipe = task.recipe();
     this.sessions = IntStream.range(0, devices.count()).mapToObj(i -> session(i, task)).toList();
     Replica none =
         new Replica(
@@ -114,12 +116,7 @@ public final class TorchEngine implements Engine {
 
   private TorchSession session(int index, TorchSession.Task task) {
     return new TorchSession(
-        devices,
-        index,
-        threads(),
-        task,
-        Passes.of(setup.size(), devices.of(index)),
-        setup.notices());
+        devices, index, threads(), task, Passes.of(setup, devices.of(index)), setup.notices());
   }
 
   /**
@@ -192,7 +189,7 @@ public final class TorchEngine implements Engine {
   public Memory memory() {
     TrainerOptions options = ConfiguredMethods.trainer(config, 1, null);
     Layout layout = setup.model().layout();
-    TorchMemory memory = new TorchMemory(setup, devices);
+    TorchMemory memory = new TorchMemory(setup, devices, recipe);
     if (ownOptimizer(options).isPresent()) {
       boolean overlaps = config.exchange().overlap() != ExchangeSection.Overlap.OFF;
       long base = overlaps ? Float.BYTES * layout.length() : 0;
@@ -206,6 +203,14 @@ public final class TorchEngine implements Engine {
         2,
         Footprint.of(
             "worker", "vectors of the optimizer", Footprint.Place.HOST, Float.BYTES * elements));
+  }
+
+  @Override
+  public void keepToPlan(long spareBytes, long gpuBytes) {
+    TorchMemory memory = new TorchMemory(setup, devices, recipe);
+    memory.notices().forEach(setup.notices());
+    boolean limited = devices.shareMemory() && spareBytes < devices.freeBytes() - gpuBytes;
+    sessions.forEach(each -> each.limit(limited ? gpuBytes + spareBytes : 0, memory.cacheLimit()));
   }
 
   @Override

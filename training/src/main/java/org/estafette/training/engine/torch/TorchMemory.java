@@ -1,36 +1,110 @@
 package org.estafette.training.engine.torch;
 
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
-import org.estafette.format.model.ModelArchitecture;
+import org.estafette.algorithm.data.ExampleDataset;
 import org.estafette.memory.Footprint;
 import org.estafette.memory.Footprint.Place;
-import org.estafette.memory.HiddenWeights;
-import org.estafette.memory.Layout;
 import org.estafette.memory.TensorSpec;
+import org.estafette.notice.Notice;
+import org.estafette.notice.Topic;
+import org.estafette.training.config.EvaluationSection;
 import org.estafette.training.engine.Engine;
 import org.estafette.training.model.ConfiguredModel;
-import org.estafette.training.model.ModelSpec;
-import org.estafette.training.model.RunSize;
 import org.estafette.training.plan.Objective;
 
-/**
- * Estimates what the engine holds. PyTorch allocates as it goes, so this is rougher than the plan
- * of the built-in engine; on a GPU, the engine saves more by itself if that turns out to be needed.
- */
-record TorchMemory(Engine.Setup setup, TorchDevices devices) {
+/** What the engine holds at one size of a run, according to a trace of its largest pass. */
+final class TorchMemory {
   private static final String ENGINE = "PyTorch";
-  private static final Pattern IN_LAYER = Pattern.compile("\\.\\d+\\.");
 
   /** The interpreter with its libraries, as measured on Linux. */
   private static final long RUNTIME = 800_000_000;
 
-  /** What a GPU's libraries add in main memory, and on the GPU for kernels, logits and gaps. */
+  /** What a GPU's libraries add in main memory, and on the GPU for kernels and workspace. */
   private static final long FOR_GPU = 700_000_000;
 
-  /** Numbers that autograd keeps, for each input and output of a hidden matrix. */
-  private static final double KEPT = 1.3;
+  /** Of a pass with more tokens only some rows are traced, since the others take as much. */
+  private static final int MOST_TRACED = 1 << 14;
+
+  /** The most bytes for the keys and values of answers that are written together. */
+  private static final long CACHE = 1 << 30;
+
+  private final Engine.Setup setup;
+  private final TorchDevices devices;
+  private final boolean pairs;
+  private final MemoryTrace trace;
+  private final long activations;
+
+  /** Takes seconds, unless the machine remembers the trace. */
+  TorchMemory(Engine.Setup setup, TorchDevices devices, Recipe recipe) {
+    this.setup = setup;
+    this.devices = devices;
+    this.pairs = setup.plan().objective() == Objective.PREFERENCES;
+    Passes passes = Passes.of(setup, devices.of(0));
+    int longest = setup.feed().longestExample(setup.size().context());
+    int rows = Math.max(pairs ? 2 : 1, passes.tokens() / longest);
+    boolean packs = setup.feed().dataset() instanceof ExampleDataset;
+    // Shorter examples can fill what the longest leave of a pass.
+    int length = packs ? Math.max(longest, passes.tokens() / rows) : longest;
+    int traced = Math.clamp(MOST_TRACED / length, 1, rows);
+    Map<String, Object> request = request(recipe, setup.model());
+    request.putAll(
+        Map.of(
+            "op",
+            "trace",
+            "sequences",
+            traced,
+            "sequence_length",
+            length,
+            "packs",
+            packs,
+            "recomputes",
+            passes.recompute(),
+            "answers",
+            !evaluation().judge().isEmpty()));
+    this.trace = devices.trace(request);
+    this.activations = withGaps(trace.activations() * rows / traced);
+  }
+
+  /**
+   * Adds the gaps that an allocator leaves between tensors. Those of a CPU's heap were measured on
+   * Linux. Those of a GPU are a guess: it frees its cache before it fails.
+   */
+  private long withGaps(long bytes) {
+    return bytes
+        + (devices.gpus() == 0 ? bytes / 2 + Math.min(bytes, 150_000_000) : bytes * 15 / 100);
+  }
+
+  private static Map<String, Object> request(Recipe recipe, ConfiguredModel model) {
+    List<TensorSpec> base =
+        model.spec().adapters().isEmpty() ? List.of() : model.spec().base().tensors();
+    Map<String, Object> stored = new HashMap<>();
+    for (TensorSpec tensor : base) {
+      stored.put(
+          tensor.name(),
+          Map.of("shape", tensor.shape(), "format", model.baseFormat(tensor.name()).toString()));
+    }
+    Map<String, Object> request = new HashMap<>(recipe.request(base));
+    request.put("stored", stored);
+    return request;
+  }
+
+  /** What the trace has shown that users should know. */
+  List<Notice> notices() {
+    List<Notice> notices = new ArrayList<>();
+    trace.slowPaths().forEach(path -> notices.add(Notice.note(path).about(Topic.SLOW_PATH)));
+    if (!trace.failure().isEmpty()) {
+      notices.add(
+          Notice.caution(
+              "the memory plan is too low, because this model cannot be traced without its weights"
+                  + " ("
+                  + trace.failure()
+                  + "); if memory runs out, use --set model.recompute=true"));
+    }
+    return notices;
+  }
 
   /**
    * @param workerVectors of the model's size that a worker keeps on the device
@@ -39,15 +113,22 @@ record TorchMemory(Engine.Setup setup, TorchDevices devices) {
   Engine.Memory of(int workerVectors, Footprint inJava) {
     long vector = Float.BYTES * setup.model().layout().length();
     long gpu = devices.gpus() == 0 ? 0 : FOR_GPU;
-    boolean pairs = setup.plan().objective() == Objective.PREFERENCES;
     // A JVM starts a process for each further device only if it has the workers for it.
-    long further = (RUNTIME + gpu) * (devices.count() - 1) / devices.count();
+    long further =
+        (RUNTIME + gpu + trace.tables() + trace.loading())
+            * (devices.count() - 1)
+            / devices.count();
+    // Loading, steps and answers take turns, so in the same memory only the largest counts.
+    long answers = Math.max(0, answerBytes() - activations);
+    boolean onePool = devices.gpus() == 0 || devices.shareMemory();
+    long loading = Math.max(0, trace.loading() - (onePool ? activations + answers : 0));
     Footprint shared =
         Footprint.of(ENGINE, "Python and its libraries", Place.HOST, RUNTIME + gpu)
             .plus(Footprint.of(ENGINE, "kernels and workspace", Place.DEVICE, gpu))
-            .plus(Footprint.of("base", "frozen weights", Place.DEVICE, baseBytes()))
-            .plus(Footprint.of(ENGINE, "expanded weights", Place.DEVICE, expandedBytes()))
-            .plus(Footprint.of(ENGINE, "activations", Place.DEVICE, activationBytes(pairs)))
+            .plus(Footprint.of("base", "frozen weights", Place.DEVICE, trace.weights()))
+            .plus(Footprint.of("base", "lookup tables", Place.HOST, trace.tables()))
+            .plus(Footprint.of("base", "more while it loads", Place.HOST, loading))
+            .plus(Footprint.of(ENGINE, "activations", Place.DEVICE, activations))
             .plus(
                 Footprint.of(
                     "loss", "the engine's reference model", Place.DEVICE, pairs ? vector : 0));
@@ -58,71 +139,28 @@ record TorchMemory(Engine.Setup setup, TorchDevices devices) {
         Footprint.of("worker", "vectors in the engine", Place.DEVICE, workerVectors * vector)
             .plus(Footprint.of(ENGINE, "Python for further devices", Place.HOST, further))
             .plus(inJava),
-        Footprint.of("validation", "parameters", Place.DEVICE, vector));
+        Footprint.of("validation", "parameters", Place.DEVICE, vector)
+            .plus(Footprint.of("validation", "more while it answers", Place.DEVICE, answers)));
   }
 
-  private long baseBytes() {
-    ConfiguredModel model = setup.model();
-    Layout base = model.spec().base();
-    if (model.spec().adapters().isEmpty()) {
-      return elementBytes() == Float.BYTES ? 0 : 2 * base.length(); // Autocast rounds a copy.
-    }
-    return base.tensors().stream()
-        .mapToLong(t -> Math.min(model.baseBytes(t.name()), elementBytes() * t.size()))
-        .sum();
+  /**
+   * The most bytes for the keys and values of a batch of answers. A CPU gets no error when memory
+   * runs out, so a run that has to recompute gives them only the room of its activations.
+   */
+  long cacheLimit() {
+    return devices.gpus() == 0 && setup.size().recompute() ? Math.min(CACHE, activations) : CACHE;
   }
 
-  /** A base that is smaller than its products need is expanded, at most one layer at a time. */
-  private long expandedBytes() {
-    List<TensorSpec> tensors = setup.model().spec().base().tensors();
-    long inLayers =
-        tensors.stream()
-            .filter(t -> IN_LAYER.matcher(t.name()).find())
-            .mapToLong(TensorSpec::size)
-            .sum();
-    boolean expands =
-        setup.model().spec().adapters().isPresent()
-            && baseBytes() < elementBytes() * setup.model().spec().base().parameters();
-    return expands ? elementBytes() * inLayers / layers() : 0;
+  /** A GPU halves a batch of answers until it fits, so it needs room for only one. */
+  private long answerBytes() {
+    long tokens =
+        (long) setup.feed().longestExample(setup.size().context()) + evaluation().answerTokens();
+    long one = trace.cachePerToken() * tokens;
+    int texts = devices.gpus() == 0 && trace.answersTogether() ? evaluation().questions() : 1;
+    return Math.max(one, Math.min(cacheLimit(), texts * one));
   }
 
-  /** What a token keeps in a layer's routed experts, which are not among the hidden matrices. */
-  private long numbersOfExperts() {
-    Map<String, Object> whole = setup.model().spec().transformersConfig();
-    Map<?, ?> text = whole.get("text_config") instanceof Map<?, ?> inner ? inner : whole;
-    long inner = size(text, "moe_intermediate_size", size(text, "intermediate_size", 0));
-    return size(text, "num_experts_per_tok", 0) * (3 * size(text, "hidden_size", 0) + 4 * inner);
-  }
-
-  private static long size(Map<?, ?> config, String key, long otherwise) {
-    return config.get(key) instanceof Number number ? number.longValue() : otherwise;
-  }
-
-  private int layers() {
-    ConfiguredModel model = setup.model();
-    return Math.max(1, model.form().map(ModelArchitecture::layers).orElse(model.spec().layers()));
-  }
-
-  private int elementBytes() {
-    return devices.of(0).precision().equals("float32") ? Float.BYTES : 2;
-  }
-
-  private long activationBytes(boolean pairs) {
-    RunSize size = setup.size();
-    ModelSpec spec = setup.model().spec();
-    List<HiddenWeights> hidden = spec.base().hidden();
-    int layers = layers();
-    double numbers =
-        KEPT * hidden.stream().mapToLong(h -> h.rows() + h.columns()).sum()
-            + layers * numbersOfExperts();
-    if (size.recompute()) {
-      // Each layer's input is about a twentieth of it, and the backward pass holds one layer twice.
-      numbers *= Math.min(1, 0.05 + 2.0 / layers);
-    }
-    // Short chats need more than their longest sequence explains, so it counts twice.
-    long length = Math.min(size.context(), 2L * setup.feed().filledLength(size.context()));
-    long tokens = Math.max(Passes.of(size, devices.of(0)).tokens(), (pairs ? 2 : 1) * length);
-    // Norms compute in float32 whatever the precision.
-    return (long) (tokens * numbers * Math.max(3, elementBytes()));
+  private EvaluationSection evaluation() {
+    return setup.plan().config().output().evaluation();
   }
 }

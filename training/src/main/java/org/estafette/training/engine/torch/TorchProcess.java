@@ -141,7 +141,7 @@ final class TorchProcess implements AutoCloseable {
    * @param base null if all weights are trained
    */
   Built build(Recipe recipe, @Nullable StoredWeights base, Passes passes) {
-    JsonNode built = ask(recipe.request(base));
+    JsonNode built = ask(recipe.request(base == null ? List.of() : base.layout().tensors()));
     int group = 0;
     for (JsonNode names : built.path("wanted")) {
       freeze(group++, Objects.requireNonNull(base), texts(names));

@@ -70,6 +70,7 @@ final class TorchSession implements AutoCloseable {
 
   private volatile @Nullable TorchProcess process;
   private volatile boolean closed;
+  private volatile @Nullable Map<String, ?> limits;
   private TorchDevice device;
   private Passes passes;
   private int roundings;
@@ -110,6 +111,16 @@ final class TorchSession implements AutoCloseable {
           (request, data, into) -> inOneTurn(() -> ask(own, trains, request, data, into)),
           () -> closedReplicas.add(id));
     });
+  }
+
+  /**
+   * Limits the models that it loads from now on.
+   *
+   * @param share the bytes that the GPU may take; 0 for all that it has
+   * @param cache the bytes for the keys and values of answers that are written together
+   */
+  void limit(long share, long cache) {
+    limits = Map.of("op", "limit", "share", share, "cache", cache);
   }
 
   /** Does work of many short requests, such as a text, without waiting for a step before each. */
@@ -167,6 +178,10 @@ final class TorchSession implements AutoCloseable {
         TorchProcess.Built built =
             Cancellation.call(() -> false, () -> in.build(task.recipe(), base, passes));
         built.slowPaths().forEach(path -> notices.accept(Notice.note(path).about(Topic.SLOW_PATH)));
+        Map<String, ?> planned = limits;
+        if (planned != null) {
+          var _ = Cancellation.call(() -> false, () -> in.ask(planned));
+        }
         List<String> unused = built.unused();
         if (!unused.isEmpty()) {
           notices.accept(

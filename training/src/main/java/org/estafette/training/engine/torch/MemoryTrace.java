@@ -1,0 +1,39 @@
+package org.estafette.training.engine.torch;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
+
+/**
+ * The bytes that a model took when the engine ran it on fake tensors; see {@code trace.py}.
+ *
+ * @param weights the frozen ones on the device
+ * @param tables the frozen ones that stay in main memory
+ * @param loading what loading adds in main memory at its peak
+ * @param activations what a pass with its gradient adds at its peak
+ * @param cachePerToken of the keys and values of a text that is continued; 0 unless it was asked
+ *     for
+ * @param answersTogether whether several texts are continued at once
+ * @param slowPaths a sentence for users about each fused kernel that the model lacks
+ * @param failure why the model needs real values for a pass; empty if it does not
+ */
+record MemoryTrace(
+    long weights,
+    long tables,
+    long loading,
+    long activations,
+    long cachePerToken,
+    boolean answersTogether,
+    List<String> slowPaths,
+    String failure) {
+  static MemoryTrace of(JsonNode answer) {
+    return new MemoryTrace(
+        answer.path("weights").asLong(),
+        answer.path("tables").asLong(),
+        answer.path("loading").asLong(),
+        answer.path("activations").asLong(),
+        answer.path("cache_per_token").asLong(),
+        answer.path("answers_together").asBoolean(),
+        TorchProcess.texts(answer.path("slow_paths")),
+        answer.path("failure").asText());
+  }
+}

@@ -1,0 +1,59 @@
+package org.estafette.training.engine.torch;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.estafette.cache.CacheFiles;
+import org.estafette.training.machine.DeviceProof;
+
+/** Remembers the traces of a device, beside its proof. Thread-safe. */
+final class Traces {
+  private static final JsonMapper SORTED =
+      JsonMapper.builder().enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS).build();
+
+  private final DeviceProof proof;
+  private final Map<Path, MemoryTrace> known = new HashMap<>();
+
+  Traces(DeviceProof proof) {
+    this.proof = proof;
+  }
+
+  /**
+   * @param engine answers the request, if that is new
+   */
+  synchronized MemoryTrace of(Map<String, Object> request, Supplier<JsonNode> engine) {
+    try {
+      return known.computeIfAbsent(
+          proof.noteOn(SORTED.writeValueAsString(request)),
+          note -> MemoryTrace.of(recall(note).orElseGet(() -> remember(note, engine.get()))));
+    } catch (JsonProcessingException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static Optional<JsonNode> recall(Path note) {
+    try {
+      return Optional.of(SORTED.readTree(note.toFile())).filter(answer -> answer.has("weights"));
+    } catch (IOException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static JsonNode remember(Path note, JsonNode answer) {
+    try {
+      CacheFiles.write(note, part -> Files.writeString(part, answer.toString()));
+    } catch (IOException e) {
+      // The next run traces the model again.
+    }
+    return answer;
+  }
+}
