@@ -19,6 +19,7 @@ _PLANNER = json.loads(Path(__file__).with_name("combinations.json").read_text())
 QUESTIONS: dict[str, str] = _PLANNER["choices"]
 LEFT_OUT = {
     "PyTorch engine": "each of its processes imports for seconds, so it has tests of its own",
+    "rewards": "the rows are judged by a falling loss, so rewards have tests of their own",
     "other losses": "they are for classifiers, and the table's models are language models",
     "partial pushes": "no setting asks for them; the rows with weak workers have them",
     "your own strategy": "it is a class of the user's, so a row would test only an example",

@@ -58,7 +58,7 @@ final class ExpectedTime {
     this.parts = parts;
     this.cost = cost;
     boolean recomputes = parts.machine().orElseThrow().size().recompute();
-    boolean reference = parts.plan().objective().needsReference();
+    boolean reference = parts.plan().needsReference();
     this.ofToken = cost.multiplyAdds((recomputes ? 1 : 0) + (reference ? 1 : 0));
   }
 

@@ -27,6 +27,7 @@ final class GroupedHelp {
       List.of(
           group("Search", "--range --trials --time --metric --real"),
           group("Fine-tuning", "--model --data --lora --rank --lr --batch --context --epochs"),
+          group("Rewards", "--reward --reward-weights --group --temperature"),
           group("The run", "--out --resume --tokens --seed --set --dry-run --explain"),
           group(
               "Data and loss",

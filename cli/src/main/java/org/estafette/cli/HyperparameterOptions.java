@@ -38,8 +38,8 @@ final class HyperparameterOptions {
       names = "--batch",
       paramLabel = "N",
       description =
-          "Sequences or rows in one step of one worker. Short chats are packed, several to a"
-              + " sequence. If memory is short, the step is computed in parts.")
+          "Sequences, rows or problems in one step of one worker. Short chats are packed, several"
+              + " to a sequence. If memory is short, the step is computed in parts.")
   @Nullable Integer batch;
 
   @Option(

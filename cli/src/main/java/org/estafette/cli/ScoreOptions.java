@@ -38,8 +38,8 @@ final class ScoreOptions {
           + " of TRL.";
 
   static final String ANSWER_TOKENS =
-      "Maximum tokens of an answer with --score. Default: twice those of the expected one, at least"
-          + " 128, and up to 2,048 more for reasoning.";
+      "Maximum tokens of an answer that is scored. Default: twice those of the expected one, at"
+          + " least 128, and up to 2,048 more for reasoning.";
 
   private static final int SHOWN = 3;
 

@@ -64,6 +64,8 @@ final class TrainingOptions {
 
   @Mixin HyperparameterOptions hyperparameters = new HyperparameterOptions();
 
+  @Mixin RewardOptions rewards = new RewardOptions();
+
   @Mixin BaseOption base = new BaseOption();
 
   @Option(
@@ -230,6 +232,7 @@ final class TrainingOptions {
     hyperparameters.check(pairs.keySet());
     return ConfigReader.set(pairs)
         .over(hyperparameters.settings())
+        .over(rewards.settings())
         .over(chats.settings())
         .over(table.settings())
         .over(ScoreOptions.settings(score, answerTokens))
@@ -287,7 +290,8 @@ final class TrainingOptions {
     }
     hyperparameters.checkRank(all);
     if (answerTokens != null && config.output().evaluation().judge().isEmpty()) {
-      throw new ConfigException("--answer-tokens without --score (expected both, or neither)");
+      throw new ConfigException(
+          "--answer-tokens without --score or --reward (expected one of them as well)");
     }
     if (pretrained == null) {
       return all.withFound(base.settings(config));

@@ -68,6 +68,12 @@ final class WorkerOptions {
   List<String> ignore = List.of();
 
   @Option(
+      names = "--reward",
+      paramLabel = "FILE.py:FUNCTION",
+      description = "A copy of one of the run's reward functions; may be repeated.")
+  @Nullable List<String> rewards;
+
+  @Option(
       names = "--base",
       paramLabel = "DIR",
       description =
@@ -111,6 +117,7 @@ final class WorkerOptions {
             "--engine",
             "engine",
             engine == null ? null : Processors.Engine.named(engine).toString())
+        .withOption("--reward", "rewards.functions", rewards)
         .withOption("--device", "device", device)
         .withOption("--memory", "compute.memory", memory)
         .withOption("--threads", "compute.threads", threads);

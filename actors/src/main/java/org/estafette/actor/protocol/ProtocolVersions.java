@@ -23,7 +23,10 @@ public record ProtocolVersions(String release, int newest, int oldest, int wire)
       Objects.requireNonNullElse(
           ProtocolVersions.class.getPackage().getImplementationVersion(), "0.1.0-SNAPSHOT");
 
-  private static final int NEWEST = 3;
+  private static final int NEWEST = 4;
+
+  // The first version whose nodes learn from rewards.
+  private static final int REWARDS = 4;
 
   // The first version whose nodes know regions.
   private static final int REGIONS = 3;
@@ -49,6 +52,13 @@ public record ProtocolVersions(String release, int newest, int oldest, int wire)
   /** These versions for a run with regions, in which an older node would have no server. */
   ProtocolVersions withRegions() {
     return new ProtocolVersions(release, newest, Math.max(oldest, REGIONS), wire);
+  }
+
+  /**
+   * These versions for a run with rewards, in which an older node would learn the expected answers.
+   */
+  ProtocolVersions withRewards() {
+    return new ProtocolVersions(release, newest, Math.max(oldest, REWARDS), wire);
   }
 
   /** Why this release cannot join a cluster of the other one; empty if it can. */

@@ -86,7 +86,8 @@ public record RunDescription(
       @Nullable String keys,
       ActorSystem<?> system) {
     RunConfig config = parts.config();
-    ProtocolVersions any = ProtocolVersions.own(UpdateCodec.VERSION);
+    ProtocolVersions all = ProtocolVersions.own(UpdateCodec.VERSION);
+    ProtocolVersions any = config.rewards().enabled() ? all.withRewards() : all;
     ProtocolVersions own =
         SharedModelKind.of(config) == SharedModelKind.MODULES
             ? any.withPaths()

@@ -16,6 +16,9 @@ public record EvaluationSection(
   /** Without a limit of the user's, so many tokens of reasoning do not count towards the limit. */
   public static final int REASONING_TOKENS = 2048;
 
+  /** The judge of a run that learns from rewards and has no other: their weighted sum. */
+  public static final String BY_REWARDS = "rewards";
+
   private static final Option<Double> EVERY =
       Option.number(
           "evaluation.every",
@@ -99,7 +102,9 @@ public record EvaluationSection(
         v.get(EVERY),
         v.get(BATCHES),
         v.get(SAMPLE),
-        score + reward,
+        (score + reward).isEmpty() && !v.get(RewardsSection.SCORES).isEmpty()
+            ? BY_REWARDS
+            : score + reward,
         v.get(QUESTIONS),
         v.get(ANSWER_TOKENS));
   }

@@ -20,6 +20,9 @@ final class RateRules {
   /** Above the limit, small models pretrained on similar text get worse before they get better. */
   private static final ByWidth ALL_WEIGHTS = new ByWidth(0.03, 1e-4);
 
+  /** The gradient of a few sampled answers is much noisier than that of examples. */
+  private static final double SHARE_OF_REWARDS = 0.25;
+
   /** Muon's rate for one worker, and a model up to {@link #MUON_WIDTH} wide. */
   private static final double MUON_RATE = 0.02;
 
@@ -86,6 +89,9 @@ final class RateRules {
   }
 
   private static double shareOfLoss(Draft run) {
+    if (RewardRules.hasRewards(run)) {
+      return SHARE_OF_REWARDS;
+    }
     if (!run.hasModel() || !run.hasData()) {
       return 1;
     }

@@ -18,6 +18,7 @@ final class Resolver {
   private static final List<Rule> RULES =
       Stream.of(
               MachineRules.ALL,
+              RewardRules.ALL,
               FineTuneRules.ALL,
               RateRules.DEFAULTS,
               TableRules.ALL,

@@ -37,6 +37,7 @@ public record RunConfig(
     ShardsSection shards,
     InnerSection inner,
     LossSection loss,
+    RewardsSection rewards,
     ScheduleSection schedule,
     ModelSection model,
     FeatureSections features,
@@ -94,6 +95,7 @@ public record RunConfig(
           .include(ShardsSection.KEYS)
           .include(InnerSection.KEYS)
           .include(LossSection.KEYS)
+          .include(RewardsSection.KEYS)
           .include(ScheduleSection.KEYS)
           .include(ModelSection.KEYS)
           .include(StagesSection.KEYS)
@@ -152,6 +154,7 @@ public record RunConfig(
         ShardsSection.read(v, strategy, Math.max(workers.count(), regions.names().size()), paths),
         InnerSection.read(v, strategy),
         LossSection.read(v, strategy),
+        RewardsSection.read(v),
         ScheduleSection.read(v, strategy),
         ModelSection.read(v, strategy),
         new FeatureSections(

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.estafette.algorithm.codec.PushEncoder;
+import org.estafette.algorithm.reward.RewardTask;
 import org.estafette.algorithm.train.LocalScorer;
 import org.estafette.algorithm.train.LocalTrainer;
 import org.estafette.memory.Footprint;
@@ -25,6 +26,7 @@ public interface Engine extends AutoCloseable {
   /**
    * What any engine is made from.
    *
+   * @param rewards empty unless the run learns from rewards
    * @param size with which this machine computes
    * @param streamsBase whether a validation reads the frozen weights from disk each time
    * @param notices receives lines for the user
@@ -32,6 +34,7 @@ public interface Engine extends AutoCloseable {
   record Setup(
       RunPlan plan,
       Feed feed,
+      Optional<RewardTask> rewards,
       ConfiguredModel model,
       RunSize size,
       boolean streamsBase,

@@ -204,7 +204,7 @@ public class JavaEngine implements Engine {
   @Override
   public final boolean isMappable() {
     // Another loss may need the parameters, as DPO does for its reference.
-    return setup.model().spec().decoder() && !setup.plan().objective().needsReference();
+    return setup.model().spec().decoder() && !setup.plan().needsReference();
   }
 
   /** Measures gradients at these parameters, on that many batches of validation data. */

@@ -209,7 +209,9 @@ public record SettledData(RunConfig config, Dataset dataset, @Nullable RunData r
     RunConfig config = plan.config();
     long size = Feed.size(config, data);
     boolean counts = allowsEpochs(plan) && Feed.countsEpochs(data);
-    Epochs epochs = config.epochs();
+    // A problem gets new answers each time, and each pass costs many times that over examples.
+    Epochs epochs =
+        config.rewards().enabled() && config.epochs().automatic() ? new Epochs(1) : config.epochs();
     if (epochs.off()
         && counts
         && data instanceof ExampleDataset
@@ -245,7 +247,12 @@ public record SettledData(RunConfig config, Dataset dataset, @Nullable RunData r
   private static Settings passes(RunConfig config, double epochs, long size) {
     if (config.epochs().automatic()) {
       return sized(size)
-          .withDerived("epochs", epochs, "small data gets more passes than large data");
+          .withDerived(
+              "epochs",
+              epochs,
+              config.rewards().enabled()
+                  ? "each problem is used once"
+                  : "small data gets more passes than large data");
     }
     return sized(size).withDerived("epochs", epochs, "the passes that were asked for");
   }

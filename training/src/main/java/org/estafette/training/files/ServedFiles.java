@@ -80,7 +80,7 @@ public final class ServedFiles implements FileSource, AutoCloseable {
             () -> parts.stages().flatMap(ConfiguredStages::base));
     return new ServedFiles(
         parts.config(),
-        parts.plan().objective().needsReference(),
+        parts.plan().needsReference(),
         RunData.of(parts.feed()),
         folder,
         stages,

@@ -9,11 +9,14 @@ public enum Capability {
   RUNS_BATCHES(Question.ENGINE, "an engine that trains on the run's batches"),
   WHOLE_PASSES(Question.ENGINE, "a worker that computes all layers and any loss itself"),
   PAIRS(Question.ENGINE, "an engine that computes the loss of preferences"),
+  SAMPLING(Question.ENGINE, "a worker that writes answers with the model that it trains"),
   FULL_MODEL_ONLY(Question.ENGINE, "a worker that computes the full model, and nothing else"),
   FURTHER_GRADIENTS(Question.ENGINE, "an engine whose optimizer can choose its gradients"),
   ONE_OPTIMIZER(Question.ENGINE, "one optimizer that takes all steps of a round"),
   PUSH_ON_DEVICE(Question.ENGINE, "the whole push on the device"),
   NEW_MOMENTS(Question.ENGINE, "an optimizer that starts anew when its worker changes its path"),
+
+  GIVEN_TARGETS(Question.OBJECTIVE, "a loss on the data's own targets"),
 
   OWN_SHARDS(Question.FEED, "data that is divided into shards"),
 

@@ -8,6 +8,7 @@ import static org.estafette.training.plan.Capability.ONE_OPTIMIZER;
 import static org.estafette.training.plan.Capability.PAIRS;
 import static org.estafette.training.plan.Capability.PUSH_ON_DEVICE;
 import static org.estafette.training.plan.Capability.RUNS_BATCHES;
+import static org.estafette.training.plan.Capability.SAMPLING;
 import static org.estafette.training.plan.Capability.SINGLE_SERVER;
 import static org.estafette.training.plan.Capability.WHOLE_PASSES;
 import static org.estafette.training.plan.Question.ENGINE;
@@ -27,6 +28,7 @@ public enum EngineKind implements Choice {
               RUNS_BATCHES,
               WHOLE_PASSES,
               PAIRS,
+              SAMPLING,
               FULL_MODEL_ONLY,
               FURTHER_GRADIENTS,
               ONE_OPTIMIZER,
@@ -49,7 +51,7 @@ public enum EngineKind implements Choice {
       Terms.of(ENGINE, "stages")
           .asked(config -> "--stages " + config.features().stages().inWords(), "no --stages")
           .offers(RUNS_BATCHES)
-          .lacks("a chain computes only the mean cross-entropy", WHOLE_PASSES, PAIRS)
+          .lacks("a chain computes only the mean cross-entropy", WHOLE_PASSES, PAIRS, SAMPLING)
           .lacks("no stage has the whole model", FULL_MODEL_ONLY, FURTHER_GRADIENTS, ONE_OPTIMIZER)
           .lacks("a chain's push is put together in main memory", PUSH_ON_DEVICE)
           .needs(FULL_MODEL_ONLY, "a chain divides the layers of the full model")
@@ -65,8 +67,10 @@ public enum EngineKind implements Choice {
                       ? "--engine torch"
                       : "the PyTorch engine",
               "--engine java and a model that it can compute")
-          .offers(RUNS_BATCHES, PAIRS, FULL_MODEL_ONLY, FURTHER_GRADIENTS, ONE_OPTIMIZER)
-          .lacks("PyTorch computes only the cross-entropy and DPO of whole batches", WHOLE_PASSES)
+          .offers(RUNS_BATCHES, PAIRS, SAMPLING, FULL_MODEL_ONLY, FURTHER_GRADIENTS, ONE_OPTIMIZER)
+          .lacks(
+              "PyTorch computes only the cross-entropy, DPO and GRPO of whole batches",
+              WHOLE_PASSES)
           .lacks("PyTorch hands its parameters over in main memory", PUSH_ON_DEVICE)
           .lacks("PyTorch has one set of moments for each worker", NEW_MOMENTS)
           .needs(FULL_MODEL_ONLY, "PyTorch computes the model as transformers defines it")
@@ -84,6 +88,7 @@ public enum EngineKind implements Choice {
               "only your program knows the layers of its model, and it computes its own loss",
               WHOLE_PASSES,
               PAIRS,
+              SAMPLING,
               FULL_MODEL_ONLY)
           .needs(
               NO_REGIONS, "your program gets the models that it evaluates from the main server"));
@@ -102,7 +107,11 @@ public enum EngineKind implements Choice {
   private static Terms core(String name) {
     return Terms.of(ENGINE, name)
         .asked(_ -> "a core", "no core.width and core.layers")
-        .lacks("a core is a second model, with steps of its own", FULL_MODEL_ONLY, ONE_OPTIMIZER)
+        .lacks(
+            "a core is a second model, with steps of its own",
+            SAMPLING,
+            FULL_MODEL_ONLY,
+            ONE_OPTIMIZER)
         .needs(WHOLE_PASSES, "a core is cut out of the model's layers")
         .limited(Limits::coreOfAdapters);
   }

@@ -126,6 +126,36 @@ final class Limits {
                 + " give such data, or leave out --loss");
   }
 
+  static Optional<String> ofRewards(RunPlan plan) {
+    RunConfig config = plan.config();
+    Facts.Data data = plan.facts().data();
+    Facts.Model model = plan.facts().model();
+    return when(
+            config.model().init().isEmpty(),
+            "--reward without --model (expected a model that sometimes answers rightly already)")
+        .or(() ->
+            when(
+                data != null && data.preferences(),
+                "--reward with preferences as data (expected problems)"))
+        .or(() ->
+            when(
+                !config.loss().automatic(),
+                "--reward with loss.kind = %s (expected no --loss: rewards have a loss of their"
+                    + " own)",
+                plan.loss().name()))
+        .or(() ->
+            when(
+                config.data().packTokens() != 1,
+                "--reward with data.pack-tokens = %d (expected 1; --batch sets the problems of a"
+                    + " step)",
+                config.data().packTokens()))
+        .or(() ->
+            when(
+                model != null && !model.decoder() && plan.engine() == EngineKind.JAVA,
+                "--reward with a model whose layers are not known (expected a built-in language"
+                    + " model)"));
+  }
+
   static Optional<String> shardsOfRegions(RunPlan plan) {
     RunConfig config = plan.config();
     return when(

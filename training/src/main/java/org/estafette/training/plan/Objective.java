@@ -1,12 +1,16 @@
 package org.estafette.training.plan;
 
+import static org.estafette.training.plan.Capability.GIVEN_TARGETS;
 import static org.estafette.training.plan.Capability.PAIRS;
+import static org.estafette.training.plan.Capability.SAMPLING;
+import static org.estafette.training.plan.Capability.SINGLE_MODEL;
 import static org.estafette.training.plan.Capability.WHOLE_PASSES;
 import static org.estafette.training.plan.Question.OBJECTIVE;
 
 import org.estafette.algorithm.loss.CrossEntropy;
 import org.estafette.training.config.MethodChoice;
 import org.estafette.training.config.MethodKind;
+import org.estafette.training.config.RunConfig;
 
 /** What is minimised. */
 @SuppressWarnings("ImmutableEnumChecker") // Terms are immutable.
@@ -19,6 +23,15 @@ public enum Objective implements Choice {
       loss("preferences")
           .asked(config -> "the loss " + config.loss().kind(true).name(), "chats or text as data")
           .needs(PAIRS, "the loss of preferences compares whole answers")),
+
+  /** GRPO's loss on answers that the model writes itself. */
+  REWARDS(
+      Terms.of(OBJECTIVE, "rewards")
+          .asked(_ -> "--reward", "no --reward")
+          .lacks("with rewards, the model writes new answers in every step", GIVEN_TARGETS)
+          .needs(SAMPLING, "a worker learns from rewards for its own answers")
+          .needs(SINGLE_MODEL, "one model answers all problems")
+          .limited(Limits::ofRewards)),
 
   /** Any other loss. */
   OTHER(
@@ -38,18 +51,17 @@ public enum Objective implements Choice {
   }
 
   private static Terms loss(String name) {
-    return Terms.of(OBJECTIVE, name).limited(Limits::formOfData);
+    return Terms.of(OBJECTIVE, name).offers(GIVEN_TARGETS).limited(Limits::formOfData);
   }
 
-  static Objective of(MethodChoice loss) {
+  static Objective of(RunConfig config, Facts facts) {
+    if (config.rewards().enabled()) {
+      return REWARDS;
+    }
+    MethodChoice loss = facts.loss(config);
     if (loss.name().equals(CrossEntropy.NAME)) {
       return CROSS_ENTROPY;
     }
     return MethodKind.LOSS.provider(loss).comparesPairs() ? PREFERENCES : OTHER;
-  }
-
-  /** Whether the loss may ask a worker for the model that the run began with. */
-  public boolean needsReference() {
-    return this != CROSS_ENTROPY;
   }
 }

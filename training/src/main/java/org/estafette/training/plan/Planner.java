@@ -53,7 +53,7 @@ public final class Planner {
     SharedModelKind shared = SharedModelKind.of(config);
     List<Choice> choices = new ArrayList<>(EngineKind.asked(config, facts));
     int feed = choices.size();
-    choices.addAll(List.of(Objective.of(facts.loss(config)), shared, ExchangeKind.of(config)));
+    choices.addAll(List.of(Objective.of(config, facts), shared, ExchangeKind.of(config)));
     if (facts.has(Circumstance.MEASURING)) {
       // So even a run that an earlier release should have refused can be measured.
       choices.addAll(List.of(Round.ONE_EXCHANGE, Privacy.NONE));

@@ -1,6 +1,7 @@
 package org.estafette.training.plan;
 
 import static org.estafette.training.plan.Capability.FURTHER_GRADIENTS;
+import static org.estafette.training.plan.Capability.GIVEN_TARGETS;
 import static org.estafette.training.plan.Capability.NO_REGIONS;
 import static org.estafette.training.plan.Capability.ONE_OPTIMIZER;
 import static org.estafette.training.plan.Capability.ONE_PUSH;
@@ -33,12 +34,14 @@ public enum Refinement implements Choice {
       (config, _) -> ConfiguredMethods.order(config) instanceof Curriculum,
       key("curriculum", "data.order", "shuffled")
           .needs(RUNS_BATCHES, "a curriculum chooses the samples")
-          .needs(WHOLE_PASSES, "a curriculum needs the loss of single samples")),
+          .needs(WHOLE_PASSES, "a curriculum needs the loss of single samples")
+          .needs(GIVEN_TARGETS, "a curriculum ranks the samples by their loss")),
 
   TRANSFORM(
       (config, _) -> !config.hasDefault("data.transform"),
       key("data transform", "data.transform", "none")
-          .needs(RUNS_BATCHES, "a transform changes the run's batches")),
+          .needs(RUNS_BATCHES, "a transform changes the run's batches")
+          .needs(GIVEN_TARGETS, "a transform changes the targets that are learned")),
 
   PARTITION(
       (config, _) -> !config.data().partition().name().equals("iid"),
@@ -71,12 +74,14 @@ public enum Refinement implements Choice {
       (config, _) -> ConfiguredMethods.optimizer(config) instanceof EstimatedGradients,
       key("estimated gradients", "inner.gradient.source", "backpropagation")
           .needs(
-              FURTHER_GRADIENTS, "inner.gradient.source estimates gradients from the whole model")),
+              FURTHER_GRADIENTS, "inner.gradient.source estimates gradients from the whole model")
+          .needs(GIVEN_TARGETS, "inner.gradient.source compares losses on the same targets")),
 
   CHOSEN_GRADIENTS(
       (config, _) -> choosesGradients(ConfiguredMethods.optimizer(config)),
       key("optimizer with further gradients", "inner.optimizer", "adamw")
-          .needs(FURTHER_GRADIENTS, "this optimizer takes further gradients of the whole model")),
+          .needs(FURTHER_GRADIENTS, "this optimizer takes further gradients of the whole model")
+          .needs(GIVEN_TARGETS, "this optimizer takes several gradients on the same targets")),
 
   NEWTON(
       (config, _) -> config.inner().optimizer().name().equals("newton"),

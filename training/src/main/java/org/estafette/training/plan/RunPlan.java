@@ -119,4 +119,13 @@ public final class RunPlan {
   public String toString() {
     return choices.stream().map(choice -> choice.terms().name()).collect(Collectors.joining(", "));
   }
+
+  /** Whether the loss may ask a worker for the model that the run began with. */
+  public boolean needsReference() {
+    return switch (objective()) {
+      case CROSS_ENTROPY -> false;
+      case REWARDS -> config.rewards().method().beta() > 0;
+      case PREFERENCES, OTHER -> true;
+    };
+  }
 }

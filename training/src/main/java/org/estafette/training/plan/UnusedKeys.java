@@ -62,6 +62,7 @@ public final class UnusedKeys {
               "model.lora.targets", "adapters, as with --lora", c -> c.model().lora().isPresent()),
           new Rule(
               "model.lora.tokens", "adapters, as with --lora", c -> c.model().lora().isPresent()),
+          new Rule("rewards.", "--reward", c -> c.rewards().enabled()),
           new Rule("model.context", "text or chats", c -> !hasRows(c)),
           new Rule(
               "data.path",

@@ -271,7 +271,8 @@ public final class MachinePlanner {
     RunSize size = RunSize.of(keys, 1).withBatch(1);
     RunSize least = keys.recompute().isEmpty() ? size.recomputed() : size;
     Engine.Setup setup =
-        new Engine.Setup(plan, inputs.feed(), model, least, false, inputs.devices(), _ -> {});
+        new Engine.Setup(
+            plan, inputs.feed(), inputs.rewards(), model, least, false, inputs.devices(), _ -> {});
     if (model.spec().whyNotBuiltIn().isPresent()) {
       return new WorkerNeed(0, 0, 0); // Each node's PyTorch has its own ways to save.
     }

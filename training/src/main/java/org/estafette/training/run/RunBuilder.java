@@ -125,7 +125,10 @@ public final class RunBuilder {
       boolean streams =
           plan.engine() == EngineKind.CHAIN || (machine != null && machine.streamsBase());
       Engine engine =
-          engine(new Engine.Setup(plan, feed, model, size, streams, devices, notices), inputs);
+          engine(
+              new Engine.Setup(
+                  plan, feed, inputs.rewards(), model, size, streams, devices, notices),
+              inputs);
       opened.push(engine::close);
       if (machine != null) {
         engine.keepToPlan(machine.memory().spareBytes(), machine.memory().need().gpu());

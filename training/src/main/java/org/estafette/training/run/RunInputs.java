@@ -1,10 +1,12 @@
 package org.estafette.training.run;
 
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.data.Routing;
+import org.estafette.algorithm.reward.RewardTask;
 import org.estafette.cache.UserCache;
 import org.estafette.format.data.UnreadableDataException;
 import org.estafette.notice.Notice;
@@ -175,6 +177,10 @@ public final class RunInputs implements AutoCloseable {
 
   Feed feed() {
     return feed;
+  }
+
+  Optional<RewardTask> rewards() {
+    return Optional.empty();
   }
 
   ConfiguredModel model() {

@@ -75,7 +75,10 @@ record Pairing(Verdict verdict, String why, @Nullable PlanRefusal refusal) {
               .orElse(refusals.getFirst());
       return closest.other() == null && closest.of() instanceof Objective
           ? new Pairing(
-              Verdict.REFUSED, "only a loss that compares answers can learn from preferences")
+              Verdict.REFUSED,
+              closest.of() == Objective.REWARDS
+                  ? "rewards have a loss of their own"
+                  : "only a loss that compares answers can learn from preferences")
           : new Pairing(Verdict.REFUSED, closest.why(), closest);
     }
     boolean weakened = both.contains(FeedKind.EPOCHS) && plan.feed() != FeedKind.EPOCHS;

@@ -1,0 +1,20 @@
+package org.estafette.algorithm.reward;
+
+import java.util.List;
+import java.util.Map;
+import org.estafette.algorithm.model.Sampler;
+
+/** Gives one worker the groups of its steps. */
+@FunctionalInterface
+public interface Rollouts {
+  /**
+   * @param figures for display, under the names of {@link RewardFigures}
+   */
+  record Step(List<Group> groups, Map<String, Double> figures) {}
+
+  /**
+   * Has the model answer the problems of a step, and rewards the answers. The same model gives the
+   * same answers in the same step.
+   */
+  Step collect(Sampler model, int shard, long step);
+}
