@@ -480,7 +480,8 @@ final class EvaluateCommand implements Callable<Integer> {
     if (!given.has("data.max-bytes") && !config.hasDefault("data.max-bytes")) {
       settings = settings.withDerived("data.max-bytes", "all", OTHER_DATA);
     }
-    return withChats(config.with(settings));
+    RunConfig read = config.with(settings);
+    return withChats(score.isGiven() ? read.with(ChatSettings.forScore(read)) : read);
   }
 
   private long limit(boolean allByDefault) {

@@ -39,6 +39,7 @@ record HeldOutData(Path folder, RunConfig run) {
           "data.chat-template",
           "data.chat-date",
           "data.skip-bad-records",
+          "data.problems",
           "data.pack-tokens");
 
   /** Null unless the values of {@code --data} are one run folder. */

@@ -131,6 +131,7 @@ final class ScoreOptions {
             parts.config(),
             parts.dataset(),
             Integer.MAX_VALUE,
+            parts.functions(),
             Notices.asLines(System.err::println));
     scoring.rehearse(notices);
     return scoring;

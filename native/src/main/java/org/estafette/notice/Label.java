@@ -54,6 +54,7 @@ public enum Label {
   REFUSED,
   REGION,
   REJOINED,
+  REWARD,
   ROUTE,
   SIZE,
   STAGE,

@@ -2,11 +2,16 @@ package org.estafette.algorithm.data;
 
 import java.util.Arrays;
 import java.util.BitSet;
+import org.jspecify.annotations.Nullable;
 
 /** A text that is trained on as a whole, such as a chat, and the tokens of it that are learned. */
 public final class Example {
+  /** What a reader knows about an example beside its tokens. */
+  public interface Origin {}
+
   private final int[] tokens;
   private final BitSet counted;
+  private final @Nullable Origin origin;
 
   /**
    * Takes over both arguments.
@@ -15,10 +20,21 @@ public final class Example {
    *     nothing, so it never counts
    */
   public Example(int[] tokens, BitSet counted) {
+    this(tokens, counted, null);
+  }
+
+  /** The same with an origin. */
+  public Example(int[] tokens, BitSet counted, @Nullable Origin origin) {
+    this.origin = origin;
     this.tokens = tokens;
     this.counted = counted;
     counted.clear(0);
     counted.clear(tokens.length, Math.max(tokens.length, counted.length()));
+  }
+
+  /** The example's origin; null unless its reader keeps one. */
+  public @Nullable Origin origin() {
+    return origin;
   }
 
   /** Number of tokens. */

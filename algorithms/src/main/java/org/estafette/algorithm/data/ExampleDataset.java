@@ -1,7 +1,9 @@
 package org.estafette.algorithm.data;
 
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.ToIntFunction;
@@ -170,6 +172,21 @@ public final class ExampleDataset implements CountedValidation, CountedEpochs, R
   /** The tokens of the longest example. */
   public int longest() {
     return longest;
+  }
+
+  /**
+   * A dataset with the same batches, in which each training example begins with its index in place
+   * of a token. It tells which examples a step has, even if some have the same tokens.
+   */
+  public ExampleDataset numbered() {
+    List<Example> numbered = new ArrayList<>();
+    for (Example example : examples.training()) {
+      int[] tokens = new int[example.length()];
+      tokens[0] = numbered.size();
+      numbered.add(new Example(tokens, new BitSet()));
+    }
+    return new ExampleDataset(
+        new Examples(numbered, List.of(), examples.paired()), tokenizer, request);
   }
 
   /** The most tokens that examples take of a sequence; the rest of it is always padding. */

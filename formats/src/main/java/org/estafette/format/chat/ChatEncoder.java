@@ -220,6 +220,15 @@ final class ChatEncoder {
     return turn.isAssistants() && (!turn.learned() || !turn.pieces().isEmpty());
   }
 
+  /** A text and its continuation, tokenized apart, so that the prompt does not depend on it. */
+  Encoding continued(String prompt, String answer) {
+    int[] before = document(prompt);
+    int[] whole =
+        IntStream.concat(IntStream.of(before), IntStream.of(tokenizer.encode(answer + end)))
+            .toArray();
+    return new Encoding(after(before, List.of(whole)), Set.of(), Set.of());
+  }
+
   private int[] document(String text) {
     int[] beginning = tokenizer.original().beginning();
     int[] tokens = tokenizer.encode(text);

@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -40,6 +41,7 @@ public final class ChatReader {
   private final SortedSet<String> leftOut = new TreeSet<>();
   private final SortedSet<String> restored = new TreeSet<>();
   private final SortedSet<String> ignoredMarks = new TreeSet<>();
+  private final SortedSet<String> answerFields = new TreeSet<>();
   private boolean templated;
   private boolean untemplated;
   private long emptyAnswers;
@@ -70,7 +72,7 @@ public final class ChatReader {
     this.tokenizer = tokenizer;
     this.encoder = new ChatEncoder(tokenizer, names.formerRules());
     this.names = names;
-    this.usualNames = new FieldNames("", names.formerRules());
+    this.usualNames = new FieldNames("", names.formerRules(), names.problems());
     this.context = context;
     this.skipsBad = skipsBad;
     this.bad = new BadRecords(skipsBad);
@@ -132,6 +134,11 @@ public final class ChatReader {
     bad.check();
   }
 
+  /** Whether a record can be read, and has an answer. */
+  public boolean isAnswered(RawRecord record) {
+    return read(record) instanceof Read read && examples(record, read).getFirst().answered();
+  }
+
   private Outcome read(RawRecord record) {
     if (!record.fault().isEmpty()) {
       return new Failed(VisibleText.of(record.fault()));
@@ -143,7 +150,7 @@ public final class ChatReader {
     if (shape == null) {
       return new Failed(unrecognised(fields));
     }
-    if (shape != ChatShape.PREFERENCE && isMarkedAsBad(fields)) {
+    if (shape != ChatShape.PREFERENCE && shape != ChatShape.PROBLEM && isMarkedAsBad(fields)) {
       return new MarkedAsBad();
     }
     try {
@@ -154,6 +161,9 @@ public final class ChatReader {
             "the record needs a chat template, and data.chat-template is none (expected only a"
                 + " prompt with a completion or preferences, as texts); leave out --chat-template"
                 + " none");
+      }
+      if (names.problems() && shape != ChatShape.PREFERENCE) {
+        return new Read(shape, fields, content, Question.problem(record, content, fields, encoder));
       }
       if (skipsBad && fields.listsAnswers()) {
         // Earlier releases left these out, and their runs must keep their examples.
@@ -190,7 +200,8 @@ public final class ChatReader {
       return List.of(new EncodedRecord(place, all, true, records, alike));
     }
     Chat chat = chat(read.content());
-    boolean answered = chat == null || chat.turns().stream().anyMatch(Chat.Turn::learned);
+    boolean answered =
+        chat == null || names.problems() || chat.turns().stream().anyMatch(Chat.Turn::learned);
     divided += all.size() > 1 ? 1 : 0;
     List<EncodedRecord> each = new ArrayList<>();
     for (Example example : all) {
@@ -206,11 +217,12 @@ public final class ChatReader {
     if (origin == ChatTokenizer.Origin.NONE) {
       return false;
     }
-    if (origin == ChatTokenizer.Origin.USER || shape != ChatShape.PREFERENCE || names.isGiven()) {
+    boolean asInTrl =
+        shape == ChatShape.PROBLEM || (shape == ChatShape.PREFERENCE && !names.isGiven());
+    if (origin == ChatTokenizer.Origin.USER || !asInTrl) {
       return true;
     }
-    // As in TRL, preferences stay text if the model is no chat model, or they are formatted
-    // already.
+    // They stay text if the model is no chat model, or they are formatted already.
     boolean formatted =
         fields.peek("prompt") instanceof String prompt
             && tokenizer.firstAddedToken(prompt).isPresent();
@@ -227,6 +239,12 @@ public final class ChatReader {
     List<String> missing = names.named().stream().filter(name -> !fields.has(name)).toList();
     String seen =
         fields.all().isEmpty() ? "no fields" : "the fields " + VisibleText.listed(fields.all());
+    if (missing.isEmpty() && names.problems()) {
+      return "the record has "
+          + seen
+          + " (expected a value in prompt, question, problem or messages); name another field with"
+          + " --fields prompt=FIELD";
+    }
     return missing.isEmpty()
         ? "the record has "
             + seen
@@ -270,6 +288,10 @@ public final class ChatReader {
     if (restored.size() < MAX_NAMES) {
       restored.addAll(read.encoding().restored());
     }
+    if (read.shape() == ChatShape.PROBLEM) {
+      Optional.ofNullable(read.fields().name("completion")).ifPresent(answerFields::add);
+      return; // Nothing in it is learned, and its columns may have any names.
+    }
     if (!isPaired() && Boolean.FALSE.equals(Marks.truth(read.fields().peek("label"), true))) {
       labelledZero++;
     }
@@ -312,7 +334,11 @@ public final class ChatReader {
   /** Lines about the records so far. */
   public List<Notice> notices() {
     List<Notice> lines = new ArrayList<>();
-    String read = shapes.stream().map(String::valueOf).collect(Collectors.joining(", "));
+    String read =
+        shapes.stream().map(String::valueOf).collect(Collectors.joining(", "))
+            + (answerFields.isEmpty()
+                ? ""
+                : " with expected answers in " + VisibleText.listed(answerFields));
     if (templated) {
       lines.add(
           Notice.of(
@@ -326,7 +352,7 @@ public final class ChatReader {
                   }));
     }
     if (untemplated) {
-      boolean chosen = tokenizer.origin() == ChatTokenizer.Origin.NONE;
+      boolean chosen = names.problems() || tokenizer.origin() == ChatTokenizer.Origin.NONE;
       lines.add(
           Notice.of(
               Label.CHATS,
@@ -346,7 +372,11 @@ public final class ChatReader {
         Notice.note("records that lack the fields of data.fields, and are read by the usual names"),
         lines);
     if (!unusedFields.isEmpty()) {
-      lines.add(Notice.of(Label.CHATS, "unused fields: " + VisibleText.listed(unusedFields)));
+      lines.add(
+          Notice.of(
+              Label.CHATS,
+              (names.problems() ? "fields that only a function gets: " : "unused fields: ")
+                  + VisibleText.listed(unusedFields)));
     }
     if (!restored.isEmpty()) {
       lines.add(
@@ -373,8 +403,9 @@ public final class ChatReader {
     count(
         listedAnswers,
         Notice.caution(
-            "records with a list of answers, of which the first is learned and a score"
-                + " accepts any"),
+            "records with a list of answers, of which "
+                + (names.problems() ? "" : "the first is learned and ")
+                + "a score accepts any"),
         lines);
     count(
         emptyAnswers,

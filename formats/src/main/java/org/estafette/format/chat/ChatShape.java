@@ -17,7 +17,9 @@ enum ChatShape {
   MESSAGES("messages", "messages"),
   SHARE_GPT("ShareGPT", "conversations"),
   COMPLETION("prompt and completion", "prompt", "completion"),
-  ALPACA("Alpaca", "instruction", "output");
+  ALPACA("Alpaca", "instruction", "output"),
+  /** A prompt with any columns, as TRL has it for GRPO. */
+  PROBLEM("problems", "prompt");
 
   /** Where the prompt of a preference may be, in this order. */
   private static final List<String> PROMPTS = List.of("prompt", "instruction", "conversations");
@@ -40,11 +42,27 @@ enum ChatShape {
     if (!named.stream().filter(ChatShape::isRequired).allMatch(record::has)) {
       return Optional.empty();
     }
-    List<ChatShape> fitting = Arrays.stream(values()).filter(s -> s.fits(record)).toList();
+    List<ChatShape> fitting =
+        Arrays.stream(values()).filter(s -> s != PROBLEM && s.fits(record)).toList();
+    if (record.names().problems() && isProblem(record, fitting)) {
+      return Optional.of(PROBLEM);
+    }
     return fitting.stream()
         .filter(shape -> named.containsAll(shape.required))
         .findFirst()
         .or(() -> fitting.stream().findFirst());
+  }
+
+  /** Beside a whole chat, a text without an answer only repeats the chat's first question. */
+  private static boolean isProblem(RecordFields record, List<ChatShape> fitting) {
+    List<String> named = record.names().named();
+    List<ChatShape> others = fitting.stream().filter(shape -> shape != COMPLETION).toList();
+    return PROBLEM.fits(record)
+        && others.stream().noneMatch(shape -> named.containsAll(shape.required))
+        && (others.isEmpty()
+            || named.contains("prompt")
+            || record.has("completion")
+            || record.peek("prompt") instanceof List);
   }
 
   private static boolean isRequired(String field) {
@@ -74,7 +92,35 @@ enum ChatShape {
             chat(record, TurnParser.parse(record, field, record.structure(field))));
       }
       case COMPLETION, ALPACA -> completion(record, templated || this == ALPACA);
+      case PROBLEM -> problem(record, templated);
     };
+  }
+
+  private static ChatRecord problem(RecordFields record, boolean templated) {
+    Object expected = record.expected();
+    // Other columns are the reward's, and might give the answer away.
+    boolean withInput =
+        "completion".equals(record.name("completion")) || record.names().named().contains("input");
+    List<Turn> turns = withInput ? history(record) : new ArrayList<>();
+    if (record.textOrMessages("prompt") instanceof String text
+        && turns.isEmpty()
+        && !(withInput && record.isFilled("input"))) {
+      if (isUntemplated(record, templated) && expected instanceof String answer) {
+        return new ChatRecord.Untemplated(text, List.of(answer));
+      }
+      turns.add(Turn.of("user", text));
+    } else {
+      turns.addAll(question(record, "prompt"));
+    }
+    turns.addAll(answer(record, "completion", expected));
+    return new ChatRecord.Single(chat(record, turns));
+  }
+
+  /** A chat that ends with its expected answer, which may be in a column or be missing. */
+  static Chat answered(Chat chat, RecordFields record) {
+    return chat.turns().isEmpty() || chat.turns().getLast().isAssistants()
+        ? chat
+        : chat.followedBy(answer(record, "completion", record.expected()));
   }
 
   private ChatRecord completion(RecordFields record, boolean templated) {

@@ -56,6 +56,6 @@ public record EncodedRecord(
     for (int i = 0; i < length; i++) {
       counted.set(i, whole.counts(i));
     }
-    return new Example(whole.tokens(0, length), counted);
+    return new Example(whole.tokens(0, length), counted, whole.origin());
   }
 }

@@ -43,6 +43,21 @@ public final class FieldNames {
           "tools", List.of("functions"),
           "label", List.of("kto_tag"));
 
+  /** What data sets of problems call a prompt and its expected answer. */
+  private static final Map<String, List<String>> IN_PROBLEMS =
+      Map.of(
+          "prompt", List.of("question", "problem", "query"),
+          "completion",
+              List.of(
+                  "answer",
+                  "final_answer",
+                  "ground_truth",
+                  "expected",
+                  "solution",
+                  "target",
+                  "output",
+                  "response"));
+
   /** Fields that are read only beside certain others, or only as marks. */
   private static final List<String> OCCASIONAL =
       Stream.concat(Stream.of("question", "query", "problem", "context"), Marks.NAMES.stream())
@@ -62,6 +77,7 @@ public final class FieldNames {
   private final Map<String, String> given = new LinkedHashMap<>();
   private final Map<String, List<String>> candidates = new HashMap<>();
   private final boolean formerRules;
+  private final boolean problems;
 
   /**
    * @param option such as "prompt=question,completion=answer"; empty for the usual names
@@ -69,6 +85,14 @@ public final class FieldNames {
    * @throws IllegalArgumentException if it has another form
    */
   public FieldNames(String option, boolean formerRules) {
+    this(option, formerRules, false);
+  }
+
+  /**
+   * @param problems whether each record is one problem, which needs no answer
+   */
+  public FieldNames(String option, boolean formerRules, boolean problems) {
+    this.problems = problems;
     this.formerRules = formerRules;
     for (String pair : option.isBlank() ? new String[0] : option.split(",", -1)) {
       String[] sides = pair.split("=", 2);
@@ -99,6 +123,11 @@ public final class FieldNames {
   /** Whether records are read as in runs that began with {@code data.chat-rules = 1}. */
   public boolean formerRules() {
     return formerRules;
+  }
+
+  /** Whether each record is one problem, which needs no answer. */
+  public boolean problems() {
+    return problems;
   }
 
   /** The fields that a reader must hand over. */
@@ -132,6 +161,9 @@ public final class FieldNames {
     }
     List<String> all = new ArrayList<>(List.of(usual));
     all.addAll(OTHER_NAMES.getOrDefault(usual, List.of()));
+    if (problems) {
+      all.addAll(IN_PROBLEMS.getOrDefault(usual, List.of()));
+    }
     for (String name : List.copyOf(all)) {
       all.add(Character.toUpperCase(name.charAt(0)) + name.substring(1));
       all.add(name.toUpperCase(Locale.ROOT));

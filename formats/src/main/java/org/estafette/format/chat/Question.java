@@ -1,8 +1,12 @@
 package org.estafette.format.chat;
 
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.IntStream;
 import org.estafette.algorithm.data.Example;
 import org.estafette.format.chat.Chat.Turn;
 
@@ -25,7 +29,8 @@ public record Question(
     List<String> calls,
     List<?> tools,
     List<String> alternatives,
-    Map<String, Object> columns) {
+    Map<String, Object> columns)
+    implements Example.Origin {
   /** Long enough for the whole answer to be marked. */
   private static final int ANY_CONTEXT = 1 << 24;
 
@@ -41,7 +46,7 @@ public record Question(
       ChatEncoder encoder,
       boolean onlyLast) {
     List<Question> questions = new ArrayList<>();
-    String text = fields.textOrMessages("prompt") instanceof String s ? s : null;
+
     if (content instanceof ChatRecord.Untemplated plain) {
       Example example = encoder.encode(plain, ANY_CONTEXT).examples().getFirst();
       add(record, example, plain.prompt(), List.of(), List.of(), fields.alternatives(), questions);
@@ -52,21 +57,74 @@ public record Question(
             ? onlyRead(pair.prompt()).followedBy(pair.chosen())
             : ((ChatRecord.Single) content).chat();
     for (int i = chat.turns().size() - 1; i >= 0 && (!onlyLast || questions.isEmpty()); i--) {
-      Turn turn = chat.turns().get(i);
-      if (turn.learned()) {
-        Chat before = onlyRead(chat.until(i));
-        Chat asked = before.followedBy(List.of(new Turn(turn.fields(), true, List.of())));
-        add(
-            record,
-            encoder.encode(new ChatRecord.Single(asked), ANY_CONTEXT).examples().getLast(),
-            text != null ? text : before.turns().stream().map(Turn::fields).toList(),
-            calls(turn),
-            chat.variables().get("tools") instanceof List<?> tools ? tools : List.of(),
-            fields.alternatives(),
-            questions);
+      if (chat.turns().get(i).learned()) {
+        ask(record, chat.until(i + 1), fields, encoder, questions);
       }
     }
     return questions.reversed();
+  }
+
+  /**
+   * A record as one problem: an example with only its last answer, whose origin is the question.
+   *
+   * @throws IllegalArgumentException if it asks nothing
+   */
+  static ChatEncoder.Encoding problem(
+      RawRecord record, ChatRecord content, RecordFields fields, ChatEncoder encoder) {
+    List<Question> found = new ArrayList<>();
+    ChatEncoder.Encoding encoding;
+    if (content instanceof ChatRecord.Untemplated(String prompt, List<String> answers)) {
+      encoding = encoder.continued(prompt, answers.getFirst());
+      add(
+          record,
+          encoding.examples().getFirst(),
+          prompt,
+          List.of(),
+          List.of(),
+          fields.alternatives(),
+          found);
+    } else {
+      Chat chat = ChatShape.answered(((ChatRecord.Single) content).chat(), fields);
+      if (chat.turns().size() < 2) {
+        throw new IllegalArgumentException("the prompt is empty (expected a text or messages)");
+      }
+      encoding = ask(record, chat, fields, encoder, found);
+    }
+    // Without a question nothing counts in the example, so it is left out and reported.
+    Example example = found.isEmpty() ? encoding.examples().getLast() : found.getFirst().example();
+    return new ChatEncoder.Encoding(List.of(example), encoding.leftOut(), Set.of());
+  }
+
+  /** The question of an example that was read as a problem. */
+  public static Question behind(Example problem) {
+    return (Question) Objects.requireNonNull(problem.origin());
+  }
+
+  private Example example() {
+    int[] tokens = IntStream.concat(IntStream.of(prompt), IntStream.of(answer)).toArray();
+    BitSet counted = new BitSet();
+    counted.set(prompt.length, tokens.length);
+    return new Example(tokens, counted, this);
+  }
+
+  /** Adds the question for a chat's last turn. */
+  private static ChatEncoder.Encoding ask(
+      RawRecord record, Chat chat, RecordFields fields, ChatEncoder encoder, List<Question> to) {
+    Turn turn = chat.turns().getLast();
+    Chat before = onlyRead(chat.until(chat.turns().size() - 1));
+    Chat asked = before.followedBy(List.of(new Turn(turn.fields(), true, List.of())));
+    ChatEncoder.Encoding encoding = encoder.encode(new ChatRecord.Single(asked), ANY_CONTEXT);
+    add(
+        record,
+        encoding.examples().getLast(),
+        fields.textOrMessages("prompt") instanceof String text
+            ? text
+            : before.turns().stream().map(Turn::fields).toList(),
+        calls(turn),
+        chat.variables().get("tools") instanceof List<?> tools ? tools : List.of(),
+        fields.alternatives(),
+        to);
+    return encoding;
   }
 
   private static Chat onlyRead(Chat chat) {

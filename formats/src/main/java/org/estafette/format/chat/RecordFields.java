@@ -107,6 +107,16 @@ final class RecordFields {
     return value;
   }
 
+  /** A problem's expected answer: messages or a text, which is empty if there is none. */
+  Object expected() {
+    Object value = Objects.requireNonNullElse(answer("completion"), "");
+    Object first = value instanceof List<?> list && !list.isEmpty() ? list.getFirst() : value;
+    boolean messages =
+        first instanceof Map<?, ?> map
+            && (Chat.ASSISTANT.equals(map.get(names.of("role"))) || "gpt".equals(map.get("from")));
+    return messages || value instanceof String ? value : JsonValues.dumped(value);
+  }
+
   /** A text may also spell a message in JSON. */
   private static boolean isPlainAnswer(@Nullable Object value) {
     return value instanceof Number

@@ -65,6 +65,13 @@ public final class ChatData implements AutoCloseable {
           "Leave out and count the records of chats that cannot be trained on, instead of"
               + " stopping.");
 
+  static final Option<Boolean> PROBLEMS =
+      Option.flag(
+          "problems",
+          false,
+          "Read each record as one problem with its columns, which needs no answer; --reward sets"
+              + " it.");
+
   /**
    * The rules that a new run on chats records; earlier runs lack the key, and keep their tokens.
    */
@@ -82,6 +89,9 @@ public final class ChatData implements AutoCloseable {
 
   /** Records whose lengths stand for those of all. */
   private static final int SAMPLE = 2000;
+
+  /** So many records with the most characters probably hold the one with the most tokens. */
+  private static final int LONGEST = 16;
 
   /** The sample is drawn from this many bytes of the files. */
   private static final long MAX_SAMPLED_BYTES = 1 << 27;
@@ -130,6 +140,9 @@ public final class ChatData implements AutoCloseable {
   /** Whether the files are to be read as chats. */
   static boolean isIn(CorpusStream corpus, DatasetRequest request, String textField) {
     FieldNames names = names(request);
+    if (names.problems()) {
+      return corpus.isMostlyRecords();
+    }
     if (names.isGiven()) {
       // A run that has named the fields of its chats can still be evaluated on plain text.
       return !request.measuring() || corpus.isMostlyRecords();
@@ -139,7 +152,8 @@ public final class ChatData implements AutoCloseable {
   }
 
   private static FieldNames names(DatasetRequest request) {
-    return new FieldNames(request.get(FIELDS), request.get(RULES) < NEWEST_RULES);
+    return new FieldNames(
+        request.get(FIELDS), request.get(RULES) < NEWEST_RULES, request.get(PROBLEMS));
   }
 
   private static LocalDate parsedDate(String given) {
@@ -287,10 +301,7 @@ public final class ChatData implements AutoCloseable {
             .toList();
     Set<String> fields = names.wanted();
     for (ChatFiles files : allFields ? all : List.<ChatFiles>of()) {
-      files.read(record -> {
-        fields.addAll(record.fields());
-        return true;
-      });
+      fields.addAll(files.allFields());
     }
     Map<Long, Integer> open = new HashMap<>();
     heldOut.forEach(example -> open.merge(HeldOutExamples.key(example, 0), 1, Integer::sum));
@@ -329,9 +340,11 @@ public final class ChatData implements AutoCloseable {
     List<RawRecord> batch = new ArrayList<>();
     long before = tally.tokens();
     long[] bytes = {0};
+    ChatFiles files = new ChatFiles(corpus, names);
     List<String> skipped =
-        new ChatFiles(corpus, names)
-            .read(record -> {
+        files.read(
+            names.problems() ? files.allFields() : names.wanted(),
+            record -> {
               batch.add(record);
               hidden.add(record);
               bytes[0] += byteLimit == Long.MAX_VALUE ? 0 : record.values().toString().length();
@@ -403,6 +416,31 @@ public final class ChatData implements AutoCloseable {
     if (request.measuring()) {
       return inspect(record -> {});
     }
+    encode(sample()).forEach(tally::add);
+    return tally;
+  }
+
+  /**
+   * The examples of the longest records in a sample, which are much quicker to find than all
+   * lengths.
+   */
+  public List<Example> longest() throws UnreadableDataException {
+    List<RawRecord> longest =
+        sample().stream()
+            .map(record -> Map.entry(-record.values().toString().length(), record))
+            .sorted(Map.Entry.comparingByKey())
+            .limit(LONGEST)
+            .map(Map.Entry::getValue)
+            .toList();
+    return encode(longest).stream().map(record -> record.sides().getFirst()).toList();
+  }
+
+  /** Whether any record of a sample is a chat with an answer. */
+  public boolean hasAnswers() throws UnreadableDataException {
+    return sample().stream().anyMatch(reader::isAnswered);
+  }
+
+  private List<RawRecord> sample() throws UnreadableDataException {
     List<RawRecord> sample = new ArrayList<>();
     long[] seen = {0};
     for (TextSources.Part part : parts) {
@@ -418,8 +456,7 @@ public final class ChatData implements AutoCloseable {
             return corpus.read() < Math.min(byteLimit, MAX_SAMPLED_BYTES) || sample.size() < SAMPLE;
           });
     }
-    encode(sample).forEach(tally::add);
-    return tally;
+    return sample;
   }
 
   @Override

@@ -109,6 +109,16 @@ final class ChatFiles {
     return skipped;
   }
 
+  /** The usual names, and those of all fields that any record has. */
+  Set<String> allFields() throws UnreadableDataException {
+    Set<String> fields = names.wanted();
+    read(record -> {
+      fields.addAll(record.fields());
+      return true;
+    });
+    return fields;
+  }
+
   private boolean isSettings(DocumentCandidate file) {
     if (corpus.files().size() == 1 || !DataFile.extension(file.name()).equals("json")) {
       return false;

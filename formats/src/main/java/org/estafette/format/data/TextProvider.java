@@ -124,7 +124,8 @@ public final class TextProvider implements DatasetProvider {
         ChatData.TEMPLATE,
         ChatData.DATE,
         ChatData.RULES,
-        ChatData.SKIP_BAD);
+        ChatData.SKIP_BAD,
+        ChatData.PROBLEMS);
   }
 
   @Override
@@ -312,7 +313,9 @@ public final class TextProvider implements DatasetProvider {
     }
     List<Path> paths = locations(request, _ -> {});
     Path heldOut = validationLocation(request, paths, _ -> {});
-    Set<String> wanted = new FieldNames(request.get(ChatData.FIELDS), false).wanted();
+    Set<String> wanted =
+        new FieldNames(request.get(ChatData.FIELDS), false, request.get(ChatData.PROBLEMS))
+            .wanted();
     wanted.add(request.get(FIELD));
     try (TextSources texts =
         TextSources.open(

@@ -30,6 +30,7 @@ final class RewardRules {
 
   private static final List<Rule> DEFAULTS =
       List.of(
+          choose("data.problems", true, _ -> true, "rewards are for answers to problems"),
           choose("data.pack-tokens", 1, _ -> true, "each problem is a sequence of its own"),
           choose("model.batch", 2, _ -> true, "two problems in a step need the fewest answers"));
 

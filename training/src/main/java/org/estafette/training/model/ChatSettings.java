@@ -61,9 +61,13 @@ public final class ChatSettings {
                       date.toString(),
                       "the chat template writes a date, which must not change during the run"))
               .orElse(rules);
-      int most = Math.min(MAX_CONTEXT, positions(config));
+      long asked = config.rewards().enabled() ? config.output().evaluation().answerTokens() : 0;
+      int most = (int) Math.min(MAX_CONTEXT + asked, positions(config));
       if (!config.settings().givenBy(CONTEXT).isUser() && most > config.model().context()) {
-        int needed = chats.lengths().length(measuring ? 1 : SHARE_THAT_FITS);
+        int needed =
+            config.rewards().enabled()
+                ? longestAnswered(config, chats)
+                : chats.lengths().length(measuring ? 1 : SHARE_THAT_FITS);
         if (needed > config.model().context()) {
           int rounded = Math.ceilDiv(needed, CONTEXT_STEP) * CONTEXT_STEP;
           settings =
@@ -78,12 +82,37 @@ public final class ChatSettings {
     return settings;
   }
 
+  /** The tokens of a long problem with the longest answer that it may get. */
+  private static int longestAnswered(RunConfig config, ChatData problems)
+      throws UnreadableDataException {
+    AnswerLimit limit = AnswerLimit.of(config, problems.tokenizer().original());
+    return problems.longest().stream()
+        .mapToInt(problem ->
+            problem.answerStart() + Math.min(positions(config), limit.tokens(problem.counted())))
+        .max()
+        .orElse(0);
+  }
+
+  /** Has data that is scored read as problems if it holds no chats with answers. */
+  public static Settings forScore(RunConfig config) throws IOException {
+    RunConfig newest =
+        config.with(Settings.NONE.withDerived(RULES, ChatData.NEWEST_RULES, "as for any new data"));
+    try (ChatData chats = open(newest, true, ReadProgress.NONE, _ -> {}).orElse(null)) {
+      return !hasText(config) || (chats != null && chats.hasAnswers())
+          ? Settings.NONE
+          : Settings.NONE.withDerived("data.problems", true, "the data has no chats with answers");
+    } catch (UnreadableDataException | IllegalArgumentException e) {
+      return Settings.NONE; // Reading the data for good will report it.
+    }
+  }
+
   /**
    * The context in which a model writes the answers that are scored. Reasoning needs more room than
    * the examples of a run have.
    */
   public static int answerContext(RunConfig config, int ofExamples) {
-    if (BaseSettings.architecture(config).isEmpty()) {
+    if (BaseSettings.architecture(config).isEmpty()
+        || config.output().evaluation().judge().equals(EvaluationSection.BY_REWARDS)) {
       return ofExamples;
     }
     int limit = config.output().evaluation().answerTokens();

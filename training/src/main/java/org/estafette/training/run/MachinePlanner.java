@@ -3,6 +3,7 @@ package org.estafette.training.run;
 import java.util.List;
 import java.util.Optional;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.algorithm.reward.RewardTask;
 import org.estafette.memory.Footprint;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
@@ -272,7 +273,14 @@ public final class MachinePlanner {
     RunSize least = keys.recompute().isEmpty() ? size.recomputed() : size;
     Engine.Setup setup =
         new Engine.Setup(
-            plan, inputs.feed(), inputs.rewards(), model, least, false, inputs.devices(), _ -> {});
+            plan,
+            inputs.feed(),
+            inputs.rewards().map(RewardTask.class::cast),
+            model,
+            least,
+            false,
+            inputs.devices(),
+            _ -> {});
     if (model.spec().whyNotBuiltIn().isPresent()) {
       return new WorkerNeed(0, 0, 0); // Each node's PyTorch has its own ways to save.
     }

@@ -7,6 +7,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.data.ReadProgress;
+import org.estafette.algorithm.reward.RewardTask;
 import org.estafette.algorithm.server.InitialParameters;
 import org.estafette.format.data.UnreadableDataException;
 import org.estafette.memory.Float32Vector;
@@ -127,7 +128,14 @@ public final class RunBuilder {
       Engine engine =
           engine(
               new Engine.Setup(
-                  plan, feed, inputs.rewards(), model, size, streams, devices, notices),
+                  plan,
+                  feed,
+                  inputs.rewards().map(RewardTask.class::cast),
+                  model,
+                  size,
+                  streams,
+                  devices,
+                  notices),
               inputs);
       opened.push(engine::close);
       if (machine != null) {
@@ -143,6 +151,8 @@ public final class RunBuilder {
           config,
           plan,
           feed,
+          inputs.rewards(),
+          inputs.functions(),
           model,
           engine,
           exchange,

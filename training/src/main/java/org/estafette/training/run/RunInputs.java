@@ -6,7 +6,6 @@ import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.data.Routing;
-import org.estafette.algorithm.reward.RewardTask;
 import org.estafette.cache.UserCache;
 import org.estafette.format.data.UnreadableDataException;
 import org.estafette.notice.Notice;
@@ -34,6 +33,8 @@ import org.estafette.training.plan.Planner;
 import org.estafette.training.plan.RunPlan;
 import org.estafette.training.plan.UnusedKeys;
 import org.estafette.training.process.Processes;
+import org.estafette.training.reward.RunRewards;
+import org.estafette.training.score.RewardProcess;
 import org.estafette.training.score.Scoring;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +45,8 @@ import org.jspecify.annotations.Nullable;
 public final class RunInputs implements AutoCloseable {
   private final RunPlan plan;
   private final Feed feed;
+  private final RewardProcess functions;
+  private final Optional<RunRewards> rewards;
   private final ConfiguredModel model;
   private final ChosenEngine engine;
   private final @Nullable Processes processes;
@@ -54,6 +57,8 @@ public final class RunInputs implements AutoCloseable {
   private RunInputs(
       SettledData data,
       Facts facts,
+      RewardProcess functions,
+      Optional<RunRewards> rewards,
       ChosenEngine engine,
       @Nullable Processes processes,
       Consumer<Notice> notices) {
@@ -63,6 +68,8 @@ public final class RunInputs implements AutoCloseable {
             config, config.model(), data.dataset(), engine.devices().of(0), notices);
     this.plan = Planner.plan(config, facts.with(model.spec().facts()));
     this.feed = new Feed(plan, data.dataset(), data.run());
+    this.functions = functions;
+    this.rewards = rewards;
     this.engine = engine;
     this.processes = processes;
     this.notices = notices;
@@ -103,6 +110,7 @@ public final class RunInputs implements AutoCloseable {
     UnusedKeys.report(config, once);
     ConfigAdvice.advise(config, once);
     UserCache.limit(config.network().files().cacheSize());
+    RewardProcess functions = new RewardProcess();
     try (ChosenEngine.Search search = new ChosenEngine.Search(first, once)) {
       facts = facts.with(Circumstance.TORCH, search.requiresTorch());
       Planner.plan(config, facts.with(Circumstance.OPEN_LENGTH, !settled));
@@ -113,12 +121,23 @@ public final class RunInputs implements AutoCloseable {
       Planner.plan(read.config(), facts);
       SettledData data = RoutedData.routed(use instanceof DataUse.New ? begun(read, once) : read);
       UnusedKeys.report(config, data.dataset(), once);
-      checkScore(data, use, once);
+      Optional<RunRewards> rewards =
+          config.rewards().enabled() && !(use instanceof DataUse.Measured)
+              ? Optional.of(
+                  new RunRewards(Planner.plan(data.config(), facts), data, functions, once))
+              : Optional.empty();
+      checkScore(data, use, functions, once);
       ChosenEngine engine = search.finish(!(use instanceof DataUse.Measured));
       try {
         RunInputs inputs =
             new RunInputs(
-                data, facts.with(Circumstance.TORCH, engine.isTorch()), engine, processes, once);
+                data,
+                facts.with(Circumstance.TORCH, engine.isTorch()),
+                functions,
+                rewards,
+                engine,
+                processes,
+                once);
         if (use instanceof DataUse.New) {
           RegionPlacement.cost(data.config(), inputs.feed.budget().steps()).ifPresent(once);
         }
@@ -127,8 +146,11 @@ public final class RunInputs implements AutoCloseable {
         engine.close();
         throw e;
       }
-    } catch (IllegalArgumentException e) {
-      throw new ConfigException(String.valueOf(e.getMessage()));
+    } catch (RuntimeException e) {
+      functions.close();
+      throw e instanceof IllegalArgumentException
+          ? new ConfigException(String.valueOf(e.getMessage()))
+          : e;
     }
   }
 
@@ -141,12 +163,13 @@ public final class RunInputs implements AutoCloseable {
   /**
    * A score that cannot work is refused before the first step, and not found out after the last.
    */
-  private static void checkScore(SettledData data, DataUse use, Consumer<Notice> notices) {
+  private static void checkScore(
+      SettledData data, DataUse use, RewardProcess functions, Consumer<Notice> notices) {
     RunConfig config = data.config();
     boolean typed = config.typed("evaluation.score") || config.typed("evaluation.reward");
     if (!config.output().evaluation().judge().isEmpty()
         && (use instanceof DataUse.New || (typed && !(use instanceof DataUse.Measured)))) {
-      Scoring.ofRun(config, data.dataset(), notices).rehearse(notices);
+      Scoring.ofRun(config, data.dataset(), functions, notices).rehearse(notices);
     }
   }
 
@@ -179,8 +202,12 @@ public final class RunInputs implements AutoCloseable {
     return feed;
   }
 
-  Optional<RewardTask> rewards() {
-    return Optional.empty();
+  Optional<RunRewards> rewards() {
+    return rewards;
+  }
+
+  RewardProcess functions() {
+    return functions;
   }
 
   ConfiguredModel model() {
@@ -225,6 +252,7 @@ public final class RunInputs implements AutoCloseable {
     if (processes != null) {
       processes.close();
     }
+    functions.close();
     model.close();
     engine.close();
     afterClose.run();

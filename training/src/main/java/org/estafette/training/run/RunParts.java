@@ -27,11 +27,15 @@ import org.estafette.training.memory.MemoryEstimate;
 import org.estafette.training.model.ConfiguredModel;
 import org.estafette.training.plan.EngineKind;
 import org.estafette.training.plan.RunPlan;
+import org.estafette.training.reward.RunRewards;
+import org.estafette.training.score.RewardProcess;
 
 /**
  * The parts that {@link RunBuilder} has built from a plan. All workers of a node share them.
  *
  * @param config the plan's, and the one to record; later also with the node's own address
+ * @param rewards empty unless the run learns from them here
+ * @param functions runs the functions among rewards and scores
  * @param privacy the budget of differential privacy, to which the server charges rounds
  * @param chains see {@link #stages}
  * @param machine how the run fits into this machine; empty if that was not asked
@@ -41,6 +45,8 @@ public record RunParts(
     RunConfig config,
     RunPlan plan,
     Feed feed,
+    Optional<RunRewards> rewards,
+    RewardProcess functions,
     ConfiguredModel model,
     Engine engine,
     Exchange exchange,
@@ -61,6 +67,8 @@ public record RunParts(
         withAddress,
         plan,
         feed,
+        rewards,
+        functions,
         model,
         engine,
         exchange,

@@ -5,11 +5,13 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.IntConsumer;
+import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
 import org.estafette.algorithm.model.TextGenerator;
 import org.estafette.algorithm.model.TextGenerator.Prompt;
 import org.estafette.format.answer.AnswerParser;
 import org.estafette.format.answer.ParsedAnswer;
+import org.estafette.format.chat.Question;
 import org.estafette.training.config.EvaluationSection;
 
 /**
@@ -17,9 +19,9 @@ import org.estafette.training.config.EvaluationSection;
  * continued in further passes, since the longest limit decides how many answers fit into a batch.
  *
  * @param context the most tokens that the model can read
- * @param limit on the tokens of an answer; 0 for one that follows the expected answer
+ * @param limits on the tokens of an answer; 0 for one that follows the expected answer
  */
-record AnswerWriter(AnswerParser parser, int context, int limit) {
+record AnswerWriter(AnswerParser parser, int context, ToIntFunction<Question> limits) {
   /** An answer may have twice the tokens of the expected one, and at least so many. */
   private static final int LEAST_TOKENS = 128;
 
@@ -54,6 +56,7 @@ record AnswerWriter(AnswerParser parser, int context, int limit) {
     private final Answer right;
     private final int[] prompt;
     private final int usual;
+    private final int limit;
     private int[] tokens = {};
     private int allowed;
     private boolean ended;
@@ -62,6 +65,7 @@ record AnswerWriter(AnswerParser parser, int context, int limit) {
       this.right = right;
       this.prompt = right.question().prompt();
       this.usual = Math.max(LEAST_TOKENS, 2 * right.tokens().length);
+      this.limit = limits.applyAsInt(right.question());
       this.allowed = limit > 0 ? limit : usual;
     }
 
@@ -104,9 +108,7 @@ record AnswerWriter(AnswerParser parser, int context, int limit) {
     }
 
     Answer answer() {
-      ParsedAnswer written =
-          ended ? parser.parseLike(right.tokens(), prompt, tokens) : parser.parse(prompt, tokens);
-      return new Answer(right.question(), right.expected(), written, tokens, ended);
+      return right.rewritten(tokens, ended, parser);
     }
   }
 

@@ -21,14 +21,16 @@ import org.jspecify.annotations.Nullable;
 record Comparison(
     Function<String, @Nullable Object> value,
     Function<String, @Nullable Object> ofExpected,
-    String lack)
+    String lack,
+    boolean needsExpected)
     implements Judge.Check {
+
   static Comparison exact() {
-    return new Comparison(text -> text, text -> text, "");
+    return new Comparison(text -> text, text -> text, "", true);
   }
 
   static Comparison json() {
-    return new Comparison(JsonText::whole, JsonText::whole, "no JSON");
+    return new Comparison(JsonText::whole, JsonText::whole, "no JSON", true);
   }
 
   /**
@@ -41,20 +43,21 @@ record Comparison(
       pattern = Pattern.compile(expression);
     } catch (PatternSyntaxException e) {
       throw new ConfigException(
-          "--score regex:"
-              + expression
-              + ": "
-              + e.getDescription()
-              + " (expected a regular expression)",
+          "regex:" + expression + ": " + e.getDescription() + " (expected a regular expression)",
           e);
     }
     if (pattern.matcher("").groupCount() == 0) {
-      return new Comparison(text -> pattern.matcher(text).find(), _ -> true, "");
+      return new Comparison(
+          text -> LimitedText.search(text, all -> pattern.matcher(all).find()),
+          _ -> true,
+          "",
+          false);
     }
     return new Comparison(
         text -> captured(pattern, text),
         text -> Objects.requireNonNullElse(captured(pattern, text), text),
-        "");
+        "",
+        true);
   }
 
   @Override
@@ -67,11 +70,14 @@ record Comparison(
 
   @Override
   public String lack(Answer expected) {
-    return expected.accepted().stream().map(ofExpected).allMatch(Objects::isNull) ? lack : "";
+    return lack.isEmpty() || expected.accepted().stream().map(ofExpected).allMatch(Objects::isNull)
+        ? lack
+        : "";
   }
 
   private static @Nullable MatchResult last(Pattern pattern, String text) {
-    return pattern.matcher(text).results().reduce((_, next) -> next).orElse(null);
+    return LimitedText.search(text, all -> pattern.matcher(all).results().reduce((_, next) -> next))
+        .orElse(null);
   }
 
   private static @Nullable List<String> groups(@Nullable MatchResult match) {

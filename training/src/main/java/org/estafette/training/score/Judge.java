@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 interface Judge {
   /**
    * @param output receives the lines that a user's function prints
-   * @throws org.estafette.actor.config.ConfigException if such a function fails
+   * @throws JudgeFailure if such a function fails
    */
   Marked mark(List<Answer> answers, Consumer<String> output);
 
@@ -15,6 +15,20 @@ interface Judge {
   default String lack(Answer expected) {
     return "";
   }
+
+  /** The same for a problem, which may have no expected answer at all. */
+  default String lackOfProblem(Answer expected) {
+    return needsExpected() && expected.isEmpty() && expected.question().calls().isEmpty()
+        ? "no text"
+        : lack(expected);
+  }
+
+  default boolean needsExpected() {
+    return true;
+  }
+
+  /** Prepares a user's function, so that a mistake in its file shows early. */
+  default void load(Consumer<String> output) {}
 
   /** A judge for which each answer is either right or wrong. */
   interface Check extends Judge {

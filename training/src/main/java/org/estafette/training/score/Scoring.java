@@ -2,6 +2,7 @@ package org.estafette.training.score;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -10,8 +11,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.IntConsumer;
-import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.data.Dataset;
@@ -19,16 +20,14 @@ import org.estafette.algorithm.data.ExampleDataset;
 import org.estafette.algorithm.data.Examples;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.model.TextGenerator;
-import org.estafette.algorithm.tokenizer.ChatTurns;
-import org.estafette.algorithm.tokenizer.Tokenizer;
 import org.estafette.format.answer.AnswerParser;
-import org.estafette.format.answer.ParsedAnswer;
 import org.estafette.format.chat.Question;
 import org.estafette.format.chat.VisibleText;
 import org.estafette.format.data.ChatData;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
 import org.estafette.training.config.EvaluationSection;
+import org.estafette.training.config.RewardsSection;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.model.ChatSettings;
 import org.estafette.training.plan.SharedModelKind;
@@ -36,13 +35,12 @@ import org.jspecify.annotations.Nullable;
 
 /** The held-out questions of a run's data, and the score by which answers to them are judged. */
 public final class Scoring {
-  private static final String TOOL_CALL = "tool-call";
-  private static final String REGEX = "regex:";
+  private static final Duration TIMEOUT = Duration.ofHours(1);
 
   private final String name;
   private final Judge judge;
-  private final Tokenizer tokenizer;
-  private final AnswerParser parser;
+  private final Problems problems;
+  private final int limit;
   private final AnswerWriter writer;
   private final int leftOut;
 
@@ -50,14 +48,20 @@ public final class Scoring {
   private final List<Answer> expected = new ArrayList<>();
 
   /**
-   * Reads the questions again from the files, since examples know neither turns nor columns.
+   * Reads the questions of chats again from the files, since their examples know neither turns nor
+   * columns.
    *
    * @param score as {@link EvaluationSection#judge} has it
    * @param most questions that are kept
    * @throws ConfigException if the score does not suit the data
    */
   public Scoring(
-      String score, RunConfig config, Dataset dataset, int most, Consumer<Notice> notices) {
+      String score,
+      RunConfig config,
+      Dataset dataset,
+      int most,
+      RewardProcess process,
+      Consumer<Notice> notices) {
     if (SharedModelKind.of(config) == SharedModelKind.MODULES) {
       throw new ConfigException(
           "--score with --paths (expected one model, such as a path that `checkpoint export --path"
@@ -66,27 +70,32 @@ public final class Scoring {
     if (!(dataset instanceof ExampleDataset examples)) {
       throw noChats();
     }
-    this.tokenizer = dataset.tokenizer();
-    this.parser = new AnswerParser(tokenizer);
+    AnswerParser parser = new AnswerParser(dataset.tokenizer());
+    boolean calls = score.equals(Judges.TOOL_CALL);
+    boolean byRewards = score.equals(EvaluationSection.BY_REWARDS);
+    List<List<Question>> records = read(config, examples, calls, EvaluationSection.isReward(score));
+    List<Question> questions = records.stream().flatMap(List::stream).toList();
+    List<String> rewards = config.rewards().scores();
+    this.name = byRewards ? String.join(" + ", rewards) : RewardsSection.nameOf(score);
+    this.problems = new Problems(config, questions, dataset.tokenizer(), parser);
+    this.limit = config.output().evaluation().answerTokens();
     this.writer =
         new AnswerWriter(
             parser,
             ChatSettings.answerContext(config, config.model().context()),
-            config.output().evaluation().answerTokens());
-    boolean calls = score.equals(TOOL_CALL);
-    boolean function = EvaluationSection.isReward(score);
-    List<List<Question>> records = read(config, examples, calls, function);
-    ToolCalls toolCalls = toolCalls(records);
-    RewardFunction reward = function ? new RewardFunction(score, toolCalls) : null;
+            byRewards || rewards.contains(name) ? problems::wantedTokens : _ -> limit);
+    Judges judges = new Judges(parser, questions.stream(), process);
+    this.judge =
+        byRewards ? new Rewards(config, problems, process) : judges.of(score, _ -> TIMEOUT);
+    ToolCalls toolCalls = judges.calls();
     List<Answer> all = new ArrayList<>();
     for (List<Question> record : records) {
-      List<Answer> own = record.stream().map(this::asExpected).toList();
+      List<Answer> own =
+          record.stream().map(question -> Answer.asExpected(question, parser)).toList();
       List<Answer> calling = own.stream().filter(a -> calls && toolCalls.isExpected(a)).toList();
       all.addAll(calling.isEmpty() ? List.of(own.getLast()) : calling);
     }
-    this.name = reward != null ? reward.name() : score;
-    this.judge = reward != null ? reward : calls ? toolCalls : comparison(score);
-    keepUsable(all, notices);
+    keepUsable(all, Problems.areIn(examples) ? judge::lackOfProblem : this::lackOfChat, notices);
     this.leftOut = all.size() - expected.size();
     if (calls && expected.stream().noneMatch(toolCalls::isExpected)) {
       throw new ConfigException(
@@ -119,19 +128,33 @@ public final class Scoring {
   }
 
   /** The scoring that a run's keys ask for. */
-  public static Scoring ofRun(RunConfig config, Dataset dataset, Consumer<Notice> notices) {
+  public static Scoring ofRun(
+      RunConfig config, Dataset dataset, RewardProcess process, Consumer<Notice> notices) {
     if (config.model().init().isEmpty()) {
       throw new ConfigException(
           "--score without --model (expected a fine-tune, whose model can answer before it is"
               + " trained); use `evaluate --score` after this run");
     }
     EvaluationSection keys = config.output().evaluation();
-    return new Scoring(keys.judge(), config, dataset, keys.questions(), notices);
+    return new Scoring(keys.judge(), config, dataset, keys.questions(), process, notices);
   }
 
   /** Has the score judge an expected answer, so that a faulty function fails before the work. */
   public void rehearse(Consumer<Notice> notices) {
-    mark(expected.subList(0, 1), line -> notices.accept(Notice.of(Label.FUNCTION, line)));
+    Consumer<String> output = line -> notices.accept(Notice.of(Label.FUNCTION, line));
+    try {
+      judge.load(output);
+      // A reward may fail for some answers, and any function for an empty one.
+      if (!(judge instanceof Rewards) && !expected.getFirst().isEmpty()) {
+        judge.mark(expected.subList(0, 1), output);
+      }
+    } catch (JudgeFailure e) {
+      throw failure(e);
+    }
+  }
+
+  private ConfigException failure(JudgeFailure cause) {
+    return new ConfigException("--score " + name + " " + cause.getMessage());
   }
 
   private static ConfigException noChats() {
@@ -142,6 +165,9 @@ public final class Scoring {
   private static List<List<Question>> read(
       RunConfig config, ExampleDataset dataset, boolean everyAnswer, boolean columns) {
     Examples examples = dataset.examples();
+    if (Problems.areIn(dataset)) {
+      return examples.validation().stream().map(each -> List.of(Question.behind(each))).toList();
+    }
     boolean allHeldOut = examples.training().isEmpty();
     try (ChatData chats =
         ChatSettings.open(config, allHeldOut, ReadProgress.NONE, _ -> {})
@@ -152,29 +178,16 @@ public final class Scoring {
     }
   }
 
-  private ToolCalls toolCalls(List<List<Question>> records) {
-    return new ToolCalls(
-        parser.calls(),
-        records.stream()
-            .flatMap(List::stream)
-            .flatMap(question -> question.calls().stream())
-            .collect(Collectors.toSet()));
+  private String lackOfChat(Answer right) {
+    boolean fits = right.question().prompt().length + right.tokens().length <= writer.context();
+    return fits ? judge.lack(right) : "no room in the context (model.context)";
   }
 
-  private static Judge comparison(String score) {
-    return switch (score) {
-      case "exact" -> Comparison.exact();
-      case "number" -> new SameNumber();
-      case "json" -> Comparison.json();
-      default -> Comparison.regex(score.substring(REGEX.length()));
-    };
-  }
-
-  private void keepUsable(List<Answer> all, Consumer<Notice> notices) {
+  private void keepUsable(
+      List<Answer> all, Function<Answer, String> lacks, Consumer<Notice> notices) {
     Map<String, List<Answer>> byLack = new LinkedHashMap<>();
     for (Answer each : all) {
-      boolean fits = each.question().prompt().length + each.tokens().length <= writer.context();
-      String lack = fits ? judge.lack(each) : "no room in the context (model.context)";
+      String lack = lacks.apply(each);
       (lack.isEmpty() ? expected : byLack.computeIfAbsent(lack, _ -> new ArrayList<>())).add(each);
     }
     byLack.forEach((lack, left) ->
@@ -190,12 +203,6 @@ public final class Scoring {
                     VisibleText.of(left.getFirst().question().place())))));
   }
 
-  private Answer asExpected(Question question) {
-    int[] tokens = parser.untilStop(question.answer());
-    ParsedAnswer parsed = parser.parseLike(tokens, question.prompt(), tokens);
-    return new Answer(question, parsed, parsed, tokens, true);
-  }
-
   /** The score's name, for users. */
   public String name() {
     return name;
@@ -208,7 +215,7 @@ public final class Scoring {
 
   /** Tells whether two starts of a run ask and judge the same. */
   public int checksum() {
-    int sum = Objects.hash(name, writer.limit(), writer.context());
+    int sum = Objects.hash(name, limit, writer.context());
     for (Answer each : expected) {
       sum = 31 * sum + Arrays.hashCode(each.question().prompt()) + each.accepted().hashCode();
     }
@@ -233,11 +240,15 @@ public final class Scoring {
    * @throws ConfigException if such a function fails
    */
   public Marked mark(List<Answer> answers, Consumer<String> output) {
-    return judge.mark(answers, output);
+    try {
+      return judge.mark(answers, output);
+    } catch (JudgeFailure e) {
+      throw failure(e);
+    }
   }
 
   /** A question as the user has written it. */
   public String text(Question question) {
-    return ChatTurns.withoutFrame(tokenizer, tokenizer.decode(question.prompt()));
+    return problems.text(question);
   }
 }

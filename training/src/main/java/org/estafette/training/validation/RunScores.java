@@ -116,7 +116,7 @@ final class RunScores {
     }
     try {
       if (scoring == null) {
-        scoring = Scoring.ofRun(parts.config(), parts.dataset(), _ -> {});
+        scoring = Scoring.ofRun(parts.config(), parts.dataset(), parts.functions(), _ -> {});
       }
       work.accept(scoring);
     } catch (CancellationException e) {

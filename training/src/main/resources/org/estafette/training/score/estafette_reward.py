@@ -1,19 +1,38 @@
-"""Calls a reward function as TRL does.
+"""Calls reward functions as TRL does, until its input ends.
 
-Usage: estafette_reward.py FILE NAME ANSWERS.json MARKS.json, of which the last is written.
+Each line of the input is a request in JSON. The replies stand between what the functions print.
 """
 
 import asyncio
+import faulthandler
 import importlib.util
 import inspect
 import io
 import json
 import math
+import os
+import queue
+import signal
 import sys
+import threading
+import time
 import traceback
 from collections.abc import Iterable
 from pathlib import Path
+from types import ModuleType, SimpleNamespace
 from typing import Any
+
+MARK = "estafette-reply:"
+# A pipe keeps a write of up to 512 bytes whole, whatever other threads print.
+PIECE = 480
+# The rest of transformers' TrainerState that functions read.
+STATE = {"is_world_process_zero": True, "is_local_process_zero": True, "log_history": ()}
+
+modules: dict[Path, ModuleType] = {}
+sources: dict[Path, bytes] = {}
+failed: set[Path] = set()
+# One for all calls, since a function's clients are bound to the loop of their first use.
+loop = asyncio.new_event_loop()
 
 
 class Logs:
@@ -37,13 +56,22 @@ class Logs:
         return {name: values for name, values in self.extras.items() if len(values) == rows}
 
 
+def imported(file: Path) -> ModuleType:
+    """Imports a file once, and again if it was corrected after a failure."""
+    if file not in modules or (file in failed and file.read_bytes() != sources[file]):
+        source = file.read_bytes()
+        sys.path.insert(0, str(file.resolve().parent))
+        spec = importlib.util.spec_from_file_location(f"user_rewards{len(modules) or ''}", file)
+        assert spec is not None and spec.loader is not None
+        module = sys.modules[spec.name] = importlib.util.module_from_spec(spec)
+        spec.loader.exec_module(module)
+        modules[file], sources[file] = module, source
+        failed.discard(file)
+    return modules[file]
+
+
 def load(file: Path, name: str) -> Any:
-    sys.dont_write_bytecode = True
-    sys.path.insert(0, str(file.resolve().parent))
-    spec = importlib.util.spec_from_file_location("user_rewards", file)
-    assert spec is not None and spec.loader is not None
-    module = sys.modules[spec.name] = importlib.util.module_from_spec(spec)
-    spec.loader.exec_module(module)
+    module = imported(file)
     if not callable(getattr(module, name, None)):
         found = [key for key, value in vars(module).items() if inspect.isfunction(value)]
         sys.exit(f"{file} has no function {name} (expected one of: {', '.join(found)})")
@@ -61,11 +89,11 @@ def completion(row: dict[str, Any]) -> Any:
     return [message]
 
 
-def arguments(rows: list[dict[str, Any]], logs: Logs) -> dict[str, Any]:
+def arguments(rows: list[dict[str, Any]], state: dict[str, Any], logs: Logs) -> dict[str, Any]:
     columns = {name for row in rows for name in row["columns"]}
     return {
         "expected": [row["expected"] for row in rows],
-        "trainer_state": None,
+        "trainer_state": SimpleNamespace(**STATE, **state) if state else None,
         "log_metric": logs.log_metric,
         "log_extra": logs.log_extra,
         **{name: [row["columns"].get(name) for row in rows] for name in columns},
@@ -75,20 +103,20 @@ def arguments(rows: list[dict[str, Any]], logs: Logs) -> dict[str, Any]:
     }
 
 
-def judge(function: Any, rows: list[dict[str, Any]]) -> dict[str, Any]:
+def judge(function: Any, rows: list[dict[str, Any]], state: dict[str, Any]) -> dict[str, Any]:
     logs = Logs()
-    given = arguments(rows, logs)
+    given = arguments(rows, state, logs)
     taken = inspect.signature(function).parameters
     if not any(each.kind is each.VAR_KEYWORD for each in taken.values()):
         given = {key: value for key, value in given.items() if key in taken}
     result = function(**given)
     if inspect.iscoroutine(result):
-        result = asyncio.run(result)
+        result = loop.run_until_complete(result)
     try:
         rewards = [math.nan if each is None else float(each) for each in result]
     except (TypeError, ValueError):
         rewards = []
-    if len(rewards) != len(rows):
+    if len(rewards) != len(rows) or isinstance(result, (str, bytes, dict)):
         sys.exit(f"it returned {result!r:.200} (expected a list of {len(rows)} numbers or None)")
     return {
         "marks": [math.nan if reward == math.inf else reward for reward in rewards],
@@ -103,23 +131,53 @@ def as_json(reply: dict[str, Any]) -> str:
     return json.dumps(json.loads(text, parse_constant=str))
 
 
-def main(file: str, name: str, answers: str, marks: str) -> None:
-    for stream in (sys.stdout, sys.stderr):
-        if isinstance(stream, io.TextIOWrapper):
-            stream.reconfigure(encoding="utf-8", errors="backslashreplace")
-    rows = json.loads(Path(answers).read_text(encoding="utf-8"))
+def reply_to(request: dict[str, Any]) -> str:
+    """A request without rows only loads its function."""
+    file, rows = Path(request["file"]), request["rows"]
     try:
-        reply = as_json(judge(load(Path(file), name), rows))
+        function = load(file, request["name"])
+        return as_json(judge(function, rows, request["state"]) if rows else {})
     except SystemExit as end:
+        failed.add(file)
         reason = end.code if isinstance(end.code, str) else f"it called exit({end.code})"
-        reply = as_json({"error": reason})
+        return as_json({"error": reason})
     except Exception as error:
+        failed.add(file)
         frames = error.__traceback__
         while frames and frames.tb_frame.f_globals is globals():
             frames = frames.tb_next
-        reply = as_json({"error": "".join(traceback.format_exception(type(error), error, frames))})
-    Path(marks).write_text(reply)
+        lines = traceback.format_exception(type(error), error, frames)
+        return as_json({"error": "".join(lines), "raised": bool(rows)})
+
+
+def listen(source: int, requests: "queue.Queue[bytes]") -> None:
+    """Ends the process when the run is gone, even if a function hangs."""
+    with os.fdopen(source, "rb") as lines:
+        for line in lines:
+            requests.put(line)
+    requests.put(b"")
+    time.sleep(2)
+    os._exit(1)
+
+
+def main() -> None:
+    sys.dont_write_bytecode = True
+    signal.signal(signal.SIGINT, signal.SIG_IGN)  # After Ctrl+C, the run finishes its step.
+    for stream in (sys.stdout, sys.stderr):
+        if isinstance(stream, io.TextIOWrapper):
+            stream.reconfigure(encoding="utf-8", errors="backslashreplace")
+    source, sink = os.dup(0), os.dup(1)
+    os.dup2(os.open(os.devnull, os.O_RDONLY), 0)
+    requests: queue.Queue[bytes] = queue.Queue()
+    threading.Thread(target=listen, args=(source, requests), daemon=True).start()
+    for line in iter(requests.get, b""):
+        request = json.loads(line)
+        faulthandler.dump_traceback_later(request["seconds"], file=sink)
+        reply = reply_to(request)
+        faulthandler.cancel_dump_traceback_later()
+        for start in [*range(0, len(reply), PIECE), len(reply)]:
+            os.write(sink, f"\n{MARK}{reply[start : start + PIECE]}\n".encode())
 
 
 if __name__ == "__main__":
-    main(*sys.argv[1:])
+    main()

@@ -88,6 +88,8 @@ public final class TinyRuns {
         parts.config(),
         parts.plan(),
         parts.feed(),
+        parts.rewards(),
+        parts.functions(),
         parts.model(),
         new CoordinatorEngine("a test says so"),
         parts.exchange(),

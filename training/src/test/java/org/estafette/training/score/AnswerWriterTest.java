@@ -29,7 +29,7 @@ final class AnswerWriterTest {
     Question question =
         new Question("", BYTES.encode("?"), right, "", List.of(), List.of(), List.of(), Map.of());
     ParsedAnswer expected = new ParsedAnswer("", false, "Lima", "Lima", "Lima", List.of("Lima"));
-    return new AnswerWriter(new AnswerParser(BYTES), context, limit)
+    return new AnswerWriter(new AnswerParser(BYTES), context, _ -> limit)
         .write(model, List.of(new Answer(question, expected, expected, right, true)), _ -> {})
         .getFirst();
   }

@@ -1,0 +1,65 @@
+package org.estafette.training.model;
+
+import java.util.List;
+import java.util.Set;
+import java.util.function.IntUnaryOperator;
+import org.estafette.algorithm.tokenizer.Tokenizer;
+import org.estafette.format.tokenizer.TokenizerFolder;
+import org.estafette.training.config.RunConfig;
+
+/** The most tokens of an answer that is rewarded. Each costs a pass, so the default is tight. */
+public final class AnswerLimit {
+  /** Tokens by which the vocabulary of a reasoning model is known. */
+  private static final List<String> REASONING = List.of("<think>", "[THINK]", "<|channel|>");
+
+  private final IntUnaryOperator tokens;
+  private final boolean sufficient;
+  private final String reason;
+
+  private AnswerLimit(IntUnaryOperator tokens, boolean sufficient, String reason) {
+    this.tokens = tokens;
+    this.sufficient = sufficient;
+    this.reason = reason;
+  }
+
+  /** The limit that the user has set, or else the one that suits the run's rewards. */
+  public static AnswerLimit of(RunConfig config, Tokenizer tokenizer) {
+    int given = config.output().evaluation().answerTokens();
+    List<String> scores = config.rewards().scores();
+    if (given > 0) {
+      return new AnswerLimit(_ -> given, false, "as asked");
+    }
+    if (REASONING.stream().anyMatch(TokenizerFolder.addedTokens(tokenizer)::containsKey)) {
+      return new AnswerLimit(
+          expected -> expected + 1024, false, "since this model may reason first");
+    }
+    if (Set.of("exact").containsAll(scores)) {
+      // The same text can be spelled with more tokens.
+      return new AnswerLimit(
+          expected -> expected + Math.max(3, expected / 4),
+          true,
+          "since a longer one cannot be exact");
+    }
+    if (Set.of("exact", "json", "tool-call").containsAll(scores)) {
+      return new AnswerLimit(
+          expected -> 2 * expected + 16, false, "which leaves room for another layout");
+    }
+    return new AnswerLimit(
+        expected -> Math.clamp(2L * expected, 256, 512), false, "which leaves room to reason");
+  }
+
+  /** The limit for an expected answer of so many tokens; both include the stop token. */
+  public int tokens(int expected) {
+    return tokens.applyAsInt(expected);
+  }
+
+  /** Whether an answer that is cut off would have been wrong anyway. */
+  public boolean isSufficient() {
+    return sufficient;
+  }
+
+  /** Why this is the limit, as the end of a sentence. */
+  public String reason() {
+    return reason;
+  }
+}

@@ -1,0 +1,204 @@
+package org.estafette.training.reward;
+
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.estafette.algorithm.reward.Group;
+import org.estafette.format.chat.VisibleText;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
+import org.estafette.training.record.PlainText;
+import org.estafette.training.score.Answer;
+import org.estafette.training.score.Rewards;
+
+/** Watches the answers of a node, and says once for each cause why they teach nothing. */
+final class Diagnosis {
+  /** The starting share is taken from so many answers, before the model has learned much. */
+  private static final int FIRST_ANSWERS = 32;
+
+  /**
+   * Groups that are looked at together. A task that can be learned seldom has so many equal ones.
+   */
+  private static final int WINDOW = 8;
+
+  private static final int SHOWN_CHARACTERS = 160;
+
+  private enum Finding {
+    START,
+    UNJUDGED,
+    COLLAPSED,
+    CUT_OFF,
+    SAME_REWARD,
+    EQUAL_GROUPS
+  }
+
+  private record Seen(Answer answer, double reward) {}
+
+  private final double full;
+  private final boolean limitSuffices;
+  private final Consumer<Notice> notices;
+  private final Set<Finding> told = EnumSet.noneOf(Finding.class);
+  private final Deque<List<Seen>> window = new ArrayDeque<>();
+  private long groups;
+  private boolean taught;
+
+  /**
+   * @param full the reward of an answer that is right by all scores
+   * @param limitSuffices whether an answer that is cut off would have been wrong anyway
+   */
+  Diagnosis(double full, boolean limitSuffices, Consumer<Notice> notices) {
+    this.full = full;
+    this.limitSuffices = limitSuffices;
+    this.notices = notices;
+  }
+
+  /**
+   * @param answers those of the group, as texts
+   */
+  synchronized void add(Group group, List<Answer> answers) {
+    groups++;
+    taught |= group.rewardsDiffer();
+    window.add(
+        IntStream.range(0, answers.size())
+            .mapToObj(i -> new Seen(answers.get(i), group.rewards()[i]))
+            .toList());
+    if (window.size() > WINDOW) {
+      window.removeFirst();
+    }
+    List<Seen> seen = window.stream().flatMap(List::stream).toList();
+    double[] rewards = seen.stream().mapToDouble(Seen::reward).filter(Double::isFinite).toArray();
+    if (Arrays.stream(group.rewards()).allMatch(Double::isNaN)) {
+      caution(
+          Finding.UNJUDGED,
+          () ->
+              "no reward applies to "
+                  + VisibleText.of(answers.getFirst().question().place())
+                  + ": its expected answer does not suit the score, or the function returns no"
+                  + " finite number; such problems teach nothing");
+    }
+    if (rewards.length > 0
+        && (seen.size() >= FIRST_ANSWERS || groups >= WINDOW)
+        && told.add(Finding.START)) {
+      notices.accept(Notice.of(Label.REWARD, start(rewards)));
+    }
+    if (groups >= WINDOW) {
+      List<Answer> all = seen.stream().map(Seen::answer).toList();
+      checkAnswers(all);
+      if (!taught && rewards.length > 0) {
+        checkRewards(all, rewards);
+      }
+    }
+  }
+
+  private String start(double[] rewards) {
+    double mean = Arrays.stream(rewards).sum() / rewards.length;
+    return Arrays.stream(rewards).allMatch(reward -> reward == 0 || reward == 1)
+        ? String.format(
+            Locale.ROOT,
+            "%.0f %% of the first %,d sampled answers are right",
+            100 * mean,
+            rewards.length)
+        : String.format(
+            Locale.ROOT,
+            "the first %,d sampled answers have a mean reward of %.3g",
+            rewards.length,
+            mean);
+  }
+
+  private void checkAnswers(List<Answer> all) {
+    long cutOff = all.stream().filter(answer -> !answer.ended()).count();
+    if (!limitSuffices && 2 * cutOff > all.size()) {
+      caution(
+          Finding.CUT_OFF,
+          () ->
+              String.format(
+                  Locale.ROOT,
+                  "most answers are cut off: %,d of the last %,d, after up to %,d tokens; if they"
+                      + " need to end, raise --answer-tokens, or ask for a short answer in the"
+                      + " prompt",
+                  cutOff,
+                  all.size(),
+                  all.stream().mapToInt(answer -> answer.tokens().length).max().orElse(0)));
+    }
+    String first = all.getFirst().written().shown();
+    if (all.stream().allMatch(answer -> answer.written().shown().equals(first))
+        && (first.isEmpty()
+            || !all.stream().allMatch(answer -> answer.expected().shown().equals(first)))) {
+      caution(
+          Finding.COLLAPSED,
+          () ->
+              "the model has collapsed to one answer, which it gave to each of the last "
+                  + WINDOW
+                  + " problems: "
+                  + quoted(first)
+                  + "\n"
+                  + "check whether the reward favours it; otherwise lower --lr, raise"
+                  + " --temperature, or set rewards.beta");
+    }
+  }
+
+  private void checkRewards(List<Answer> all, double[] rewards) {
+    double first = rewards[0];
+    if (Arrays.stream(rewards).allMatch(reward -> reward == first)) {
+      caution(
+          Finding.SAME_REWARD,
+          () ->
+              first == full
+                  ? "all "
+                      + rewards.length
+                      + " answers are right already, so there is nothing to learn; use harder"
+                      + " problems or a stricter reward"
+                  : unrewarded(all, first));
+    } else if (groups >= 2 * WINDOW) {
+      caution(
+          Finding.EQUAL_GROUPS,
+          () ->
+              "all answers to a problem get the same reward, so nothing is learned; raise"
+                  + " --temperature or --group, and check that the reward depends on the answer");
+    }
+  }
+
+  private static String unrewarded(List<Answer> all, double reward) {
+    Answer shown = all.stream().filter(Answer::ended).findFirst().orElse(all.getFirst());
+    String expected = shown.expected().shown();
+    return (reward == 0
+            ? "no answer has got a reward in " + all.size() + " tries"
+            : "all " + all.size() + " answers have got the reward " + reward)
+        + ", so nothing is learned. In "
+        + VisibleText.of(shown.question().place())
+        + ":"
+        + "\n  answer    "
+        + quoted(shown.written().shown())
+        + (shown.ended() ? "" : " (cut off)")
+        + (expected.isEmpty() ? "" : "\n  expected  " + quoted(expected))
+        + Rewards.moreLenient(all)
+            .map(score -> "\n--reward " + score + " finds some of them right")
+            .orElse("")
+        + "\n"
+        + "try a worked example in the prompt, a reward for partial success, a larger --group, or a"
+        + " fine-tune on examples first";
+  }
+
+  /** With both ends of a long text, since the result often comes last. */
+  private static String quoted(String text) {
+    int half = SHOWN_CHARACTERS / 2;
+    String ends =
+        text.length() <= SHOWN_CHARACTERS
+            ? text
+            : text.substring(0, half) + " ... " + text.substring(text.length() - half);
+    return '"' + PlainText.line(ends.replace("\n", "\\n"), 2 * SHOWN_CHARACTERS) + '"';
+  }
+
+  private void caution(Finding finding, Supplier<String> text) {
+    if (told.add(finding)) {
+      notices.accept(Notice.caution(text.get()).aligned());
+    }
+  }
+}

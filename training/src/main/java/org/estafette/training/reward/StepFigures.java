@@ -1,0 +1,42 @@
+package org.estafette.training.reward;
+
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.DoubleStream;
+import org.estafette.algorithm.model.Completion;
+import org.estafette.algorithm.reward.Group;
+import org.estafette.algorithm.reward.RewardFigures;
+import org.estafette.training.score.Grades;
+
+/** What a step reports on its answers. A figure without a value is left out. */
+final class StepFigures {
+  private StepFigures() {}
+
+  static Map<String, Double> of(List<Group> groups, Grades grades) {
+    List<Completion> answers = groups.stream().flatMap(group -> group.answers().stream()).toList();
+    Map<String, DoubleStream> values = new LinkedHashMap<>();
+    values.put(
+        RewardFigures.REWARD, groups.stream().map(Group::rewards).flatMapToDouble(Arrays::stream));
+    if (grades.parts().size() > 1) {
+      grades
+          .parts()
+          .forEach((name, marks) -> values.put(RewardFigures.PART + name, Arrays.stream(marks)));
+    }
+    values.put(
+        RewardFigures.LENGTH, answers.stream().mapToDouble(answer -> answer.tokens().length));
+    values.put(
+        RewardFigures.CUT_OFF, answers.stream().mapToDouble(answer -> answer.ended() ? 0 : 1));
+    values.put(
+        RewardFigures.EQUAL_GROUPS,
+        groups.stream().mapToDouble(group -> group.rewardsDiffer() ? 0 : 1));
+    values.put(
+        RewardFigures.FAILED,
+        DoubleStream.of((double) grades.failed().cardinality() / answers.size()));
+    Map<String, Double> means = new LinkedHashMap<>();
+    values.forEach((name, all) ->
+        all.filter(Double::isFinite).average().ifPresent(mean -> means.put(name, mean)));
+    return means;
+  }
+}

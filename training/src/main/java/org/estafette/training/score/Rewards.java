@@ -1,0 +1,232 @@
+package org.estafette.training.score;
+
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.format.chat.Question;
+import org.estafette.format.chat.VisibleText;
+import org.estafette.training.config.EvaluationSection;
+import org.estafette.training.config.PlainCause;
+import org.estafette.training.config.RewardsSection;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.record.PlainText;
+import org.estafette.training.score.JudgeFailure.Remedy;
+
+/** The weighted sum of a run's rewards. A failure costs only the answers that it concerns. */
+public final class Rewards implements Judge {
+  private record Part(String name, double weight, Judge judge) {}
+
+  private final List<Part> parts = new ArrayList<>();
+  private final Problems problems;
+
+  /**
+   * @throws ConfigException if this machine's user has not named one of the functions
+   */
+  public Rewards(RunConfig config, Problems problems, RewardProcess process) {
+    this.problems = problems;
+    RewardsSection keys = config.rewards();
+    Judges judges = new Judges(problems.parser(), problems.questions().stream(), process);
+    int ofStep = keys.group() * config.model().stepBatch();
+    for (String score : keys.scores()) {
+      String name = RewardsSection.nameOf(score);
+      Judge judge =
+          judges.of(
+              EvaluationSection.isReward(name) ? located(name, keys) : name,
+              answers -> keys.timeout().multipliedBy(Math.ceilDiv(answers, ofStep)));
+      parts.add(new Part(name, keys.weights().get(parts.size()), judge));
+    }
+  }
+
+  private static String located(String name, RewardsSection keys) {
+    List<String> found =
+        keys.functions().stream()
+            .filter(own -> RewardsSection.nameOf(own).equals(name))
+            .distinct()
+            .toList();
+    if (found.isEmpty()) {
+      String shown = PlainText.line(name, PlainText.NAME);
+      throw new ConfigException(
+          "the run rewards answers with "
+              + shown
+              + ", and a machine runs only the functions that its own user names (expected a copy"
+              + " of that file here); add --reward "
+              + shown);
+    }
+    if (found.size() > 1) {
+      throw new ConfigException(
+          "--reward names "
+              + name
+              + " in several folders (expected different names); rename one file");
+    }
+    return found.getFirst();
+  }
+
+  /**
+   * Loads the functions, and makes sure that each score suits some problem.
+   *
+   * @throws ConfigException otherwise
+   */
+  public void check(Consumer<String> output) {
+    for (Part part : parts) {
+      Function<Question, String> lack =
+          question -> part.judge().lackOfProblem(Answer.asExpected(question, problems.parser()));
+      if (problems.questions().stream().map(lack).noneMatch(String::isEmpty)) {
+        Question first = problems.questions().getFirst();
+        throw PlainCause.attach(
+            new ConfigException(
+                "--reward "
+                    + part.name()
+                    + " suits no problem: the expected answer in "
+                    + VisibleText.of(first.place())
+                    + " has "
+                    + lack.apply(first)
+                    + " (expected one to compare with); name its field with --fields"
+                    + " completion=FIELD, or use regex:PATTERN or FILE.py:FUNCTION, which need"
+                    + " none"),
+            "a reward suits none of its problems");
+      }
+    }
+    load(output);
+  }
+
+  @Override
+  public void load(Consumer<String> output) {
+    for (Part part : parts) {
+      try {
+        part.judge().load(output);
+      } catch (JudgeFailure e) {
+        throw fatal(described(part, e));
+      }
+    }
+  }
+
+  /** A failure that ends the work. It may quote data, so other machines do not get its text. */
+  public static ConfigException fatal(String message) {
+    return PlainCause.attach(new ConfigException(message), "a reward has failed");
+  }
+
+  private static String described(Part part, JudgeFailure failure) {
+    return "--reward " + part.name() + " " + failure.getMessage();
+  }
+
+  /** A built-in score that finds more of these answers right than {@code exact} does. */
+  public static Optional<String> moreLenient(List<Answer> answers) {
+    return Stream.of(
+            Map.<String, Check>entry("json", Comparison.json()),
+            Map.<String, Check>entry("number", new SameNumber()))
+        .filter(score ->
+            answers.stream()
+                .anyMatch(answer ->
+                    score.getValue().isRight(answer) && !Comparison.exact().isRight(answer)))
+        .map(Map.Entry::getKey)
+        .findFirst();
+  }
+
+  @Override
+  public boolean needsExpected() {
+    return false;
+  }
+
+  /** What an expected answer lacks, if no score can use it. */
+  @Override
+  public String lack(Answer expected) {
+    List<String> lacks = parts.stream().map(part -> part.judge().lackOfProblem(expected)).toList();
+    return lacks.contains("") ? "" : lacks.getFirst();
+  }
+
+  /**
+   * @param output receives the lines that functions print
+   */
+  public Grades grade(List<Answer> answers, Consumer<String> output) {
+    return new Grading(answers, output).run();
+  }
+
+  @Override
+  public Marked mark(List<Answer> answers, Consumer<String> output) {
+    Grading grading = new Grading(answers, output);
+    Grades grades = grading.run();
+    if (grades.allFailed()) {
+      throw fatal(grades.failure());
+    }
+    grades.failure().lines().forEach(output);
+    return new Marked(answers, grades.total(), grading.metrics, grading.extras);
+  }
+
+  private final class Grading {
+    private final List<Answer> answers;
+    private final Consumer<String> output;
+    private final Map<String, Double> metrics = new LinkedHashMap<>();
+    private final Map<String, List<Object>> extras = new LinkedHashMap<>();
+    private final BitSet failed = new BitSet();
+    private String failure = "";
+
+    Grading(List<Answer> answers, Consumer<String> output) {
+      this.answers = answers;
+      this.output = output;
+    }
+
+    Grades run() {
+      double[] total = Marked.notYet(answers).marks();
+      Map<String, double[]> byName = new LinkedHashMap<>();
+      for (Part part : parts) {
+        double[] marks = marks(part, true);
+        byName.put(part.name(), marks);
+        for (int i = 0; i < total.length; i++) {
+          if (!Double.isNaN(marks[i])
+              && !part.judge().lackOfProblem(answers.get(i).withExpectedText()).isEmpty()) {
+            marks[i] = Double.NaN;
+          }
+          double weighted = part.weight() * marks[i];
+          // As in TRL, a score that does not apply adds nothing.
+          if (weighted < Double.POSITIVE_INFINITY) {
+            total[i] = (Double.isNaN(total[i]) ? 0 : total[i]) + weighted;
+          }
+        }
+      }
+      failed.stream().forEach(i -> total[i] = Double.NaN);
+      return new Grades(total, byName, failed, failure);
+    }
+
+    private double[] marks(Part part, boolean mayRepeat) {
+      try {
+        Marked marked = part.judge().mark(answers, output);
+        metrics.putAll(marked.metrics());
+        extras.putAll(marked.extras());
+        return marked.marks();
+      } catch (JudgeFailure e) {
+        failure = described(part, e);
+        if (e.remedy() == Remedy.ONCE_MORE && mayRepeat) {
+          return marks(part, false);
+        }
+        if (e.remedy() == Remedy.EACH_ALONE) {
+          return eachAlone(part);
+        }
+        failed.set(0, answers.size());
+        return Marked.notYet(answers).marks();
+      }
+    }
+
+    private double[] eachAlone(Part part) {
+      double[] marks = Marked.notYet(answers).marks();
+      for (int i = 0; i < marks.length; i++) {
+        try {
+          marks[i] = part.judge().mark(List.of(answers.get(i)), output).marks()[0];
+        } catch (JudgeFailure e) {
+          if (e.remedy() != Remedy.EACH_ALONE) {
+            failed.set(i, marks.length);
+            break;
+          }
+          failed.set(i);
+        }
+      }
+      return marks;
+    }
+  }
+}
