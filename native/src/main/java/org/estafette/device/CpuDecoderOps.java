@@ -5,8 +5,10 @@ import static org.estafette.device.OperandChecks.need;
 
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import org.estafette.kernel.ComputeThreads;
 import org.estafette.kernel.DecoderKernels;
 import org.estafette.kernel.KernelCall;
+import org.estafette.kernel.OuterKernels;
 import org.estafette.kernel.ParallelDecoderKernels;
 import org.estafette.kernel.ParallelRowKernels;
 import org.estafette.kernel.Piece;
@@ -319,6 +321,88 @@ final class CpuDecoderOps implements DecoderOps {
       long keyHead = 4L * ((p.from() + h) / s.group()) * d;
       rows.causalSoftmax(scores, seen, 1, seen, seen, scale);
       rows.multiplyRow(out + 4L * h * d, scores, values + keyHead, s.keyWidth(), seen, d, false);
+    }
+  }
+
+  @Override
+  public void attendPaged(
+      DeviceVector out,
+      DeviceVector qkv,
+      DeviceVector keys,
+      DeviceVector values,
+      DeviceVector places,
+      int[] starts,
+      int[] lengths,
+      DeviceVector scratch,
+      AttentionShape s) {
+    int count = lengths.length;
+    long seen = 0;
+    for (int r = 0; r < count; r++) {
+      need("places", places, (long) starts[r] + lengths[r]);
+      seen += lengths[r];
+    }
+    // Whole rows read memory in order, but a few would leave threads idle. The results are the
+    // same.
+    int shares = count >= 4 * ComputeThreads.limit() ? 1 : s.keyHeads();
+    long items = (long) count * shares;
+    KernelCall.over(
+            items,
+            s.heads() / shares,
+            KernelCall.grain(1 + 2 * seen * s.width() / Math.max(1, items)))
+        .with(need("out", out, (long) count * s.width()))
+        .with(need("qkv", qkv, (long) count * s.inputWidth()))
+        .with(keys.address())
+        .with(values.address())
+        .with(places.address())
+        .withObject(starts)
+        .withObject(lengths)
+        .withObject(s)
+        .run(this, CpuDecoderOps::attendHeads);
+  }
+
+  /** An item is as many heads of one row as the piece is wide. */
+  private void attendHeads(Piece p) {
+    long out = p.address();
+    long qkv = p.address();
+    long keys = p.address();
+    long values = p.address();
+    long places = p.address();
+    int[] starts = p.object(int[].class);
+    int[] lengths = p.object(int[].class);
+    AttentionShape s = p.object(AttentionShape.class);
+    int d = s.headWidth();
+    int heads = p.width();
+    for (long item = p.from(); item < p.from() + p.size(); item++) {
+      int r = (int) (item * heads / s.heads());
+      int seen = Math.min(lengths[r], s.window());
+      if (seen == 0) {
+        continue;
+      }
+      long head = 4 * (item * heads % s.heads()) * d;
+      long keyHead = head / s.group();
+      long own = places + 4L * (starts[r] + lengths[r] - seen);
+      long scores = p.scratch((long) heads * seen);
+      long queries = qkv + 4L * r * s.inputWidth() + head;
+      for (int j = 0; j < seen; j += KEYS_AT_ONCE) {
+        int count = Math.min(KEYS_AT_ONCE, seen - j);
+        for (int h = 0; h < heads; h++) {
+          long key = keys + keyHead + 4L * (h / s.group()) * d;
+          long to = scores + 4L * h * seen + 4L * j;
+          serial.scoreKeys(to, queries + 4L * h * d, key, s.keyWidth(), own + 4L * j, count, d);
+        }
+      }
+      rows.causalSoftmax(scores, seen, heads, seen, seen, (float) (1 / Math.sqrt(d)));
+      long result = out + 4L * r * s.width() + head;
+      OuterKernels.best().fill(result, (long) heads * d, 0);
+      for (int j = 0; j < seen; j += KEYS_AT_ONCE) {
+        int count = Math.min(KEYS_AT_ONCE, seen - j);
+        for (int h = 0; h < heads; h++) {
+          long value = values + keyHead + 4L * (h / s.group()) * d;
+          long weights = scores + 4L * h * seen + 4L * j;
+          serial.addValues(
+              result + 4L * h * d, weights, value, s.keyWidth(), own + 4L * j, count, d);
+        }
+      }
     }
   }
 }

@@ -144,4 +144,41 @@ public interface DecoderOps {
       DeviceVector scratch,
       int tokens,
       AttentionShape shape);
+
+  /**
+   * {@link #attendLast} for several rows, whose sequences have their keys and values in any rows of
+   * a cache. Row r sees those that {@code lengths[r]} places name, from {@code starts[r]} on. A row
+   * that sees none is left as it is.
+   *
+   * @param out rows × width
+   * @param qkv rows × inputWidth, of which the queries are read
+   * @param places ints, which are not checked
+   * @param lengths one for each row
+   * @param scratch (2 × keyWidth + heads) × the largest length
+   */
+  default void attendPaged(
+      DeviceVector out,
+      DeviceVector qkv,
+      DeviceVector keys,
+      DeviceVector values,
+      DeviceVector places,
+      int[] starts,
+      int[] lengths,
+      DeviceVector scratch,
+      AttentionShape s) {
+    for (int r = 0; r < lengths.length; r++) {
+      int seen = lengths[r];
+      if (seen > 0) {
+        long size = (long) seen * s.keyWidth();
+        DeviceVector ownKeys = scratch.slice(0, size);
+        DeviceVector ownValues = scratch.slice(size, size);
+        lookup(ownKeys, places.slice(starts[r], seen), keys, seen, s.keyWidth());
+        lookup(ownValues, places.slice(starts[r], seen), values, seen, s.keyWidth());
+        DeviceVector result = out.slice((long) r * s.width(), s.width());
+        DeviceVector queries = qkv.slice((long) r * s.inputWidth(), s.width());
+        DeviceVector scores = scratch.slice(2 * size, (long) s.heads() * seen);
+        attendLast(result, queries, ownKeys, ownValues, scores, seen, s);
+      }
+    }
+  }
 }

@@ -81,4 +81,14 @@ public interface DecoderKernels {
    * the original x.
    */
   void swiGluBackward(long x, long dOut, int rows, int width);
+
+  /**
+   * scores[j] = query·keys[places[j]], for {@code count} places, which are ints.
+   *
+   * @param ld elements from one key to the next
+   */
+  void scoreKeys(long scores, long query, long keys, int ld, long places, int count, int width);
+
+  /** out += Σ weights[j]·values[places[j]]; see {@link #scoreKeys}. */
+  void addValues(long out, long weights, long values, int ld, long places, int count, int width);
 }

@@ -1,5 +1,7 @@
 package org.estafette.kernel;
 
+import java.lang.foreign.ValueLayout;
+
 /** {@link DecoderKernels} as scalar loops, with sums and functions in float64. */
 final class DecoderKernelsScalar implements DecoderKernels {
   private static float get(long base, long index) {
@@ -133,5 +135,33 @@ final class DecoderKernelsScalar implements DecoderKernels {
         set(x, gates + width + i, d * get(x, gates + width + i));
       }
     }
+  }
+
+  @Override
+  public void scoreKeys(
+      long scores, long query, long keys, int ld, long places, int count, int width) {
+    for (int j = 0; j < count; j++) {
+      long key = row(keys, ld, places, j);
+      double sum = 0;
+      for (int i = 0; i < width; i++) {
+        sum += get(query, i) * get(key, i);
+      }
+      set(scores, j, sum);
+    }
+  }
+
+  @Override
+  public void addValues(
+      long out, long weights, long values, int ld, long places, int count, int width) {
+    for (int j = 0; j < count; j++) {
+      long value = row(values, ld, places, j);
+      for (int i = 0; i < width; i++) {
+        set(out, i, get(out, i) + get(weights, j) * get(value, i));
+      }
+    }
+  }
+
+  private static long row(long matrix, int ld, long places, int j) {
+    return matrix + 4L * ld * RawMemory.ALL.get(ValueLayout.JAVA_INT, places + 4L * j);
   }
 }

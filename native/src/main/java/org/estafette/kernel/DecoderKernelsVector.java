@@ -309,4 +309,86 @@ final class DecoderKernelsVector implements DecoderKernels {
       Lanes.store(Lanes.load(x + at, tail).mul(Lanes.load(by + at, tail)), x + at, tail);
     }
   }
+
+  @Override
+  public void scoreKeys(
+      long scores, long query, long keys, int ld, long places, int count, int width) {
+    if (width % Lanes.L != 0) {
+      DecoderKernels.scalar().scoreKeys(scores, query, keys, ld, places, count, width);
+      return;
+    }
+    // Four keys at a time; the last one stands in for those that are missing.
+    for (int j = 0; j < count; j += 4) {
+      long j0 = 4L * j;
+      long j1 = 4L * Math.min(j + 1, count - 1);
+      long j2 = 4L * Math.min(j + 2, count - 1);
+      long j3 = 4L * Math.min(j + 3, count - 1);
+      long k0 = keys + 4L * ld * Lanes.getInt(places + j0);
+      long k1 = keys + 4L * ld * Lanes.getInt(places + j1);
+      long k2 = keys + 4L * ld * Lanes.getInt(places + j2);
+      long k3 = keys + 4L * ld * Lanes.getInt(places + j3);
+      FloatVector s0 = Lanes.zero();
+      FloatVector s1 = Lanes.zero();
+      FloatVector s2 = Lanes.zero();
+      FloatVector s3 = Lanes.zero();
+      for (int at = 0; at < 4 * width; at += Lanes.BYTES) {
+        FloatVector q = Lanes.load(query + at);
+        s0 = Lanes.load(k0 + at).fma(q, s0);
+        s1 = Lanes.load(k1 + at).fma(q, s1);
+        s2 = Lanes.load(k2 + at).fma(q, s2);
+        s3 = Lanes.load(k3 + at).fma(q, s3);
+      }
+      Lanes.set(scores + j0, Lanes.sum(s0));
+      Lanes.set(scores + j1, Lanes.sum(s1));
+      Lanes.set(scores + j2, Lanes.sum(s2));
+      Lanes.set(scores + j3, Lanes.sum(s3));
+    }
+  }
+
+  @Override
+  public void addValues(
+      long out, long weights, long values, int ld, long places, int count, int width) {
+    int i = 0;
+    for (; i + 4 * Lanes.L <= width; i += 4 * Lanes.L) {
+      addFourVectors(out + 4L * i, weights, values + 4L * i, ld, places, count);
+    }
+    for (; i + Lanes.L <= width; i += Lanes.L) {
+      addVector(out + 4L * i, weights, values + 4L * i, ld, places, count);
+    }
+    if (i < width) {
+      DecoderKernels.scalar()
+          .addValues(out + 4L * i, weights, values + 4L * i, ld, places, count, width - i);
+    }
+  }
+
+  private static void addFourVectors(
+      long out, long weights, long values, int ld, long places, int count) {
+    FloatVector s0 = Lanes.load(out);
+    FloatVector s1 = Lanes.load(out + Lanes.BYTES);
+    FloatVector s2 = Lanes.load(out + 2L * Lanes.BYTES);
+    FloatVector s3 = Lanes.load(out + 3L * Lanes.BYTES);
+    for (int j = 0; j < count; j++) {
+      long value = values + 4L * ld * Lanes.getInt(places + 4L * j);
+      FloatVector weight = Lanes.all(Lanes.get(weights + 4L * j));
+      s0 = Lanes.load(value).fma(weight, s0);
+      s1 = Lanes.load(value + Lanes.BYTES).fma(weight, s1);
+      s2 = Lanes.load(value + 2L * Lanes.BYTES).fma(weight, s2);
+      s3 = Lanes.load(value + 3L * Lanes.BYTES).fma(weight, s3);
+    }
+    Lanes.store(s0, out);
+    Lanes.store(s1, out + Lanes.BYTES);
+    Lanes.store(s2, out + 2L * Lanes.BYTES);
+    Lanes.store(s3, out + 3L * Lanes.BYTES);
+  }
+
+  private static void addVector(
+      long out, long weights, long values, int ld, long places, int count) {
+    FloatVector sum = Lanes.load(out);
+    for (int j = 0; j < count; j++) {
+      long value = values + 4L * ld * Lanes.getInt(places + 4L * j);
+      FloatVector weight = Lanes.all(Lanes.get(weights + 4L * j));
+      sum = Lanes.load(value).fma(weight, sum);
+    }
+    Lanes.store(sum, out);
+  }
 }

@@ -1,8 +1,8 @@
 package org.estafette.kernel;
 
 /**
- * {@link DecoderKernels} on the {@link ComputeThreads}. The rotation of one row stays on the
- * calling thread.
+ * {@link DecoderKernels} on the {@link ComputeThreads}. Those for one row stay on the calling
+ * thread.
  */
 public final class ParallelDecoderKernels implements DecoderKernels {
   private final DecoderKernels kernels;
@@ -133,5 +133,17 @@ public final class ParallelDecoderKernels implements DecoderKernels {
 
   private static KernelCall overGates(int rows, int width) {
     return KernelCall.over(rows, width, KernelCall.grain(2L * width));
+  }
+
+  @Override
+  public void scoreKeys(
+      long scores, long query, long keys, int ld, long places, int count, int width) {
+    kernels.scoreKeys(scores, query, keys, ld, places, count, width);
+  }
+
+  @Override
+  public void addValues(
+      long out, long weights, long values, int ld, long places, int count, int width) {
+    kernels.addValues(out, weights, values, ld, places, count, width);
   }
 }

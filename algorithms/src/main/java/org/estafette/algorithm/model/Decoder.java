@@ -2,7 +2,6 @@ package org.estafette.algorithm.model;
 
 import java.util.Locale;
 import org.estafette.algorithm.data.Batch;
-import org.estafette.device.AttentionShape;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceVector;
 import org.estafette.memory.Layout;
@@ -15,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * the cache; gradients accumulate over the passes, in the batch's order. A batch with marks is
  * processed in {@linkplain Pack packs} of as many rows.
  */
-public abstract class Decoder implements LanguageModel, HasCore {
+public abstract class Decoder implements LanguageModel, HasCore, Generator.Batching {
   private final Device device;
   private final DecoderConfig config;
   private final Layout architecture;
@@ -217,11 +216,18 @@ public abstract class Decoder implements LanguageModel, HasCore {
 
   @Override
   public final long cacheElements() {
-    return cacheElements(limits.length());
+    return cacheElements(KeyValueCache.Size.ofOneText(limits.length()));
   }
 
-  final long cacheElements(int tokens) {
-    return KeyValueCache.elements(config.attentionShape(0, 1, tokens), config.layers(), 1);
+  @Override
+  public final long cacheElements(int draws, int tokens) {
+    long batch =
+        cacheElements(BatchSampler.cacheSize(this, draws, Math.clamp(tokens, 1, steadyText())));
+    return tokens > steadyText() ? Math.max(batch, cacheElements()) : batch;
+  }
+
+  final long cacheElements(KeyValueCache.Size size) {
+    return KeyValueCache.elements(config, size);
   }
 
   /** The longest text whose keys and values stay the same while it grows. */
@@ -231,12 +237,11 @@ public abstract class Decoder implements LanguageModel, HasCore {
 
   @Override
   public final KeyValueCache newCache() {
-    return newCache(1, limits.length());
+    return newCache(KeyValueCache.Size.ofOneText(limits.length()));
   }
 
-  final KeyValueCache newCache(int texts, int tokens) {
-    AttentionShape shape = config.attentionShape(0, 1, tokens);
-    return new KeyValueCache(device, shape, config.layers(), config.shortTexts(), texts);
+  final KeyValueCache newCache(KeyValueCache.Size size) {
+    return new KeyValueCache(device, config, size);
   }
 
   @Override

@@ -8,8 +8,8 @@ import java.util.function.Supplier;
 import org.estafette.device.DeviceVector;
 import org.jspecify.annotations.Nullable;
 
-/** Continues a text with a language model, one token after another. */
-public final class Generator implements TextGenerator {
+/** Continues texts with a language model, one token after another. */
+public final class Generator implements TextGenerator, Sampler {
   /** Contexts up to this length slide by one token at a time once the text outgrows them. */
   private static final int SHORT = 64;
 
@@ -28,6 +28,12 @@ public final class Generator implements TextGenerator {
 
     @Override
     void close();
+  }
+
+  /** A model whose generator writes in batches where it can. */
+  public interface Batching {
+    /** See {@link Generator#cacheElements}. */
+    long cacheElements(int draws, int tokens);
   }
 
   private record CachedReader(LanguageModel model, DeviceVector parameters, KeyValueCache cache)
@@ -54,7 +60,8 @@ public final class Generator implements TextGenerator {
   }
 
   /**
-   * The most elements of device memory that {@link #complete} takes, unless one text needs more.
+   * The most elements of device memory that the keys and values of a batch take, unless one text
+   * needs more.
    */
   public static final long BATCH_ELEMENTS = 1 << 27;
 
@@ -91,6 +98,22 @@ public final class Generator implements TextGenerator {
   }
 
   /**
+   * The most elements of device memory that {@link #sample} and {@link #complete} take during a
+   * call. They keep none between calls.
+   *
+   * @param draws the most in one call
+   * @param tokens the most of a prompt and its answer together
+   * @return 0 if the model writes no text itself
+   */
+  public static long cacheElements(Model model, int draws, int tokens) {
+    return switch (model) {
+      case Batching batching -> batching.cacheElements(draws, tokens);
+      case LanguageModel language -> language.cacheElements();
+      default -> 0;
+    };
+  }
+
+  /**
    * Continues a text; see {@link #generate(int[], int, Sampling, Set, IntConsumer)}.
    *
    * @return the new tokens
@@ -113,7 +136,8 @@ public final class Generator implements TextGenerator {
       int known = 0;
       while (end < text.length) {
         known = read(text, end, reader, known);
-        int token = choice.of(logits, sampling, random.nextDouble());
+        choice.weigh(logits, sampling);
+        int token = choice.token(random.nextDouble());
         if (stops.contains(token)) {
           break;
         }
@@ -126,10 +150,40 @@ public final class Generator implements TextGenerator {
 
   @Override
   public List<int[]> complete(List<Prompt> prompts, Set<Integer> stops) {
+    List<Draw> draws = prompts.stream().map(p -> new Draw(p.tokens(), p.most(), 0)).toList();
+    return sample(draws, 0, stops).stream()
+        .map(c -> c.ended() ? Arrays.copyOf(c.tokens(), c.tokens().length - 1) : c.tokens())
+        .toList();
+  }
+
+  /** At a temperature of 0 it takes the likeliest tokens, each with a log-probability of 0. */
+  @Override
+  public List<Completion> sample(List<Draw> draws, double temperature, Set<Integer> stops) {
+    Sampling sampling = new Sampling(temperature, 0, 0);
+    List<Draft> drafts = draws.stream().map(draw -> new Draft(draw, stops)).toList();
     Batches in = batches;
-    return in != null && prompts.stream().allMatch(p -> p.reach() <= in.model().steadyText())
-        ? GreedyBatch.complete(in.model(), in.parameters(), prompts, stops)
-        : TextGenerator.super.complete(prompts, stops);
+    if (in != null) {
+      List<Draft> steady =
+          drafts.stream().filter(d -> d.reach() <= in.model().steadyText()).toList();
+      BatchSampler.write(in.model(), in.parameters(), steady, choice, sampling);
+    }
+    for (Draft draft : drafts) {
+      if (!draft.isFinished()) {
+        writeAlone(draft, sampling);
+      }
+    }
+    return drafts.stream().map(Draft::completion).toList();
+  }
+
+  private void writeAlone(Draft draft, Sampling sampling) {
+    try (Reader reader = readers.get()) {
+      int known = 0;
+      while (!draft.isFinished()) {
+        known = read(draft.text(), draft.length(), reader, known);
+        choice.weigh(logits, sampling);
+        draft.append(choice);
+      }
+    }
   }
 
   Reader newReader() {

@@ -193,7 +193,7 @@ class GptTest {
       for (int token :
           new Generator(gpt, arena.all()).generate(text, 37, Sampling.greedy(), t -> {})) {
         gpt.logits(text, 0, text.length, arena.all(), logits);
-        assertThat(token).isEqualTo(choice.of(logits, Sampling.greedy(), 0));
+        assertThat(token).isEqualTo(chosen(choice, logits, Sampling.greedy(), 0));
         text = Arrays.copyOf(text, text.length + 1);
         text[text.length - 1] = token;
       }
@@ -204,12 +204,17 @@ class GptTest {
   void samplingShouldChooseOnlyTheTopKTokens() {
     float[] logits = {0.1f, 2f, -1f, 1.5f};
     TokenChoice choice = new TokenChoice(4);
-    assertThat(choice.of(logits, Sampling.greedy(), 0.99)).isEqualTo(1);
+    assertThat(chosen(choice, logits, Sampling.greedy(), 0.99)).isEqualTo(1);
     for (double uniform = 0; uniform < 1; uniform += 0.01) {
-      assertThat(choice.of(logits, new Sampling(1, 2, 0), uniform)).isIn(1, 3);
-      assertThat(choice.of(logits, new Sampling(1e-3, 0, 0), uniform)).isEqualTo(1);
+      assertThat(chosen(choice, logits, new Sampling(1, 2, 0), uniform)).isIn(1, 3);
+      assertThat(chosen(choice, logits, new Sampling(1e-3, 0, 0), uniform)).isEqualTo(1);
     }
-    assertThat(choice.of(logits, new Sampling(100, 0, 0), 0)).isEqualTo(0);
-    assertThat(choice.of(logits, new Sampling(100, 0, 0), 0.999)).isEqualTo(3);
+    assertThat(chosen(choice, logits, new Sampling(100, 0, 0), 0)).isEqualTo(0);
+    assertThat(chosen(choice, logits, new Sampling(100, 0, 0), 0.999)).isEqualTo(3);
+  }
+
+  private static int chosen(TokenChoice choice, float[] logits, Sampling sampling, double uniform) {
+    choice.weigh(logits.clone(), sampling);
+    return choice.token(uniform);
   }
 }

@@ -11,14 +11,18 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.Example;
+import org.estafette.algorithm.model.Completion;
 import org.estafette.algorithm.model.Generator;
 import org.estafette.algorithm.model.KeyValueCache;
 import org.estafette.algorithm.model.LanguageModel;
 import org.estafette.algorithm.model.Model;
+import org.estafette.algorithm.model.Sampler.Draw;
 import org.estafette.algorithm.model.Sampling;
 import org.estafette.algorithm.model.TextLimits;
 import org.estafette.algorithm.model.lora.LoraConfig;
@@ -186,6 +190,40 @@ class FamiliesTest {
             .as("after %d tokens", end)
             .isCloseTo(expected.get((end - 1L) * VOCABULARY + v), within(2e-5));
       }
+    }
+  }
+
+  /** Answers that follow the recorded text have an oracle for their next token too. */
+  @ParameterizedTest
+  @MethodSource("families")
+  void drawsShouldHaveTheFrequenciesAndLogProbabilitiesOfTransformers(String family)
+      throws IOException {
+    LanguageModel model = open(folder(family).form().create(CPU, LIMITS));
+    Generator generator = new Generator(model, upload(CPU, folder(family).parameters()));
+    Float32Vector logits = expected(family, "logits", LENGTH, VOCABULARY);
+    int[] prompt = Arrays.copyOf(TEXT, 5);
+    double temperature = 1.5;
+    List<Draw> draws = IntStream.range(0, 600).mapToObj(seed -> new Draw(prompt, 2, seed)).toList();
+    List<Completion> answers = generator.sample(draws, temperature, Set.of());
+
+    for (int at : new int[] {0, 1}) {
+      long row = (prompt.length + at - 1L) * VOCABULARY;
+      double[] weights = new double[VOCABULARY];
+      Arrays.setAll(weights, v -> Math.exp(logits.get(row + v) / temperature));
+      double total = Arrays.stream(weights).sum();
+      double[] counts = new double[VOCABULARY];
+      assertThat(answers).isNotEmpty();
+      for (Completion answer : answers) {
+        int token = answer.tokens()[at];
+        counts[token]++;
+        assertThat((double) answer.logProbabilities()[at])
+            .isCloseTo(Math.log(weights[token] / total), within(2e-5));
+      }
+      for (int v = 0; v < VOCABULARY; v++) {
+        double mean = answers.size() * weights[v] / total;
+        assertThat(counts[v]).isCloseTo(mean, within(1 + 4 * Math.sqrt(mean)));
+      }
+      answers = answers.stream().filter(a -> a.tokens()[at] == TEXT[prompt.length + at]).toList();
     }
   }
 

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The built-in decoders compute just that, on weights that stay as they are stored. Any other
  * language model gets a copy of its weights in float32, to which the adapters are added.
  */
-public final class LoraModel implements Model {
+public final class LoraModel implements Model, Generator.Batching {
   private final LanguageModel base;
   private final Model adapted;
   private final Function<DeviceVector, Generator> generators;
@@ -71,6 +71,11 @@ public final class LoraModel implements Model {
   /** See {@link LanguageModel#cacheElements}. */
   public long cacheElements() {
     return base.cacheElements();
+  }
+
+  @Override
+  public long cacheElements(int draws, int tokens) {
+    return Generator.cacheElements(base, draws, tokens);
   }
 
   @Override

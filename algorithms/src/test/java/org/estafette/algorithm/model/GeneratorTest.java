@@ -1,6 +1,7 @@
 package org.estafette.algorithm.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -9,6 +10,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.estafette.algorithm.model.Sampler.Draw;
 import org.estafette.algorithm.model.TextGenerator.Prompt;
 import org.estafette.algorithm.train.DeviceValidator;
 import org.estafette.device.Device;
@@ -21,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Holds batches, and a model that grows, against one text at a time. */
-final class GreedyBatchTest {
+final class GeneratorTest {
   private static final Device DEVICE = Devices.open("cpu");
   private static final Set<Integer> STOPS = Set.of(4);
 
@@ -57,6 +59,35 @@ final class GreedyBatchTest {
 
       assertThat(expected.stream().map(Arrays::toString).distinct().count()).isGreaterThan(10);
       assertThat(generator.complete(prompts, STOPS)).containsExactlyElementsOf(expected);
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("org.estafette.algorithm.model.PackTest#models")
+  void groupsShouldDrawWhatEachSeedGetsAlone(Model model) {
+    Random random = new Random(2);
+    List<Draw> draws = new ArrayList<>();
+    // One group is larger than a batch.
+    for (int size : new int[] {5, 70, 1, 8}) {
+      IntStream own = random.ints(1 + random.nextInt(16), 0, 13);
+      int[] prompt = IntStream.concat(IntStream.of(1, 2, 3), own).toArray();
+      for (int i = 0; i < size; i++) {
+        draws.add(new Draw(prompt, 1 + random.nextInt(10), draws.size()));
+      }
+    }
+    try (model;
+        DeviceArena arena = DEVICE.allocate("parameters", model.layout().length())) {
+      Generator generator = generator(model, arena);
+      List<Completion> alone = new Generator(13, 64, generator::newReader).sample(draws, 2, STOPS);
+      List<Completion> together = generator.sample(draws, 2, STOPS);
+
+      assertThat(alone).extracting(Completion::ended).contains(true, false);
+      for (int i = 0; i < draws.size(); i++) {
+        assertThat(together.get(i).tokens()).isEqualTo(alone.get(i).tokens());
+        assertThat(together.get(i).logProbabilities())
+            .containsExactly(alone.get(i).logProbabilities(), within(2e-3f));
+      }
+      assertThat(generator.sample(draws, 2, STOPS)).usingRecursiveComparison().isEqualTo(together);
     }
   }
 

@@ -1,0 +1,70 @@
+package org.estafette.algorithm.model;
+
+import java.util.Arrays;
+import java.util.Set;
+import org.estafette.algorithm.model.Sampler.Draw;
+
+/** A {@link Completion} while it is being written. */
+final class Draft {
+  private final Draw draw;
+  private final Set<Integer> stops;
+  private final int[] text;
+  private final float[] logProbabilities;
+  private int written;
+  private boolean ended;
+
+  Draft(Draw draw, Set<Integer> stops) {
+    if (draw.prompt().length == 0 || draw.most() < 1) {
+      throw new IllegalArgumentException(
+          "a prompt of "
+              + draw.prompt().length
+              + " tokens with room for "
+              + draw.most()
+              + " more (expected at least 1 of each)");
+    }
+    this.draw = draw;
+    this.stops = stops;
+    this.text = Arrays.copyOf(draw.prompt(), draw.prompt().length + draw.most());
+    this.logProbabilities = new float[draw.most()];
+  }
+
+  int[] prompt() {
+    return draw.prompt();
+  }
+
+  /** The prompt and the answer so far, in the first {@link #length} elements. */
+  int[] text() {
+    return text;
+  }
+
+  int length() {
+    return draw.prompt().length + written;
+  }
+
+  /** The most tokens that the model reads. */
+  int reach() {
+    return text.length - 1;
+  }
+
+  /** The most tokens that the model reads after the present ones. */
+  int unread() {
+    return reach() - length();
+  }
+
+  /** Draws the next token from the logits that were weighed last. */
+  void append(TokenChoice choice) {
+    int token = choice.token(draw.uniform(written));
+    text[length()] = token;
+    logProbabilities[written++] = choice.logProbability(token);
+    ended = stops.contains(token);
+  }
+
+  boolean isFinished() {
+    return ended || written == draw.most();
+  }
+
+  Completion completion() {
+    int[] answer = Arrays.copyOfRange(text, draw.prompt().length, length());
+    return new Completion(answer, Arrays.copyOf(logProbabilities, written), ended);
+  }
+}
