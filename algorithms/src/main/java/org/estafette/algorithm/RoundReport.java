@@ -34,6 +34,11 @@ public record RoundReport(
     this(steps, tokens, seconds, meanLoss, shard, tokens);
   }
 
+  /** Whether the round read tokens, but had nothing to learn from: equal rewards, for example. */
+  public boolean withoutGradient() {
+    return counted == 0 && tokens > 0;
+  }
+
   /** Measured seconds per local step. */
   public double secondsPerStep() {
     return seconds / steps;

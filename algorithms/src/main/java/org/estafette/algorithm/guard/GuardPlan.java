@@ -18,6 +18,8 @@ import org.estafette.algorithm.method.Range;
  * @param within number of recent pushes in which they are counted, at most 64
  * @param probation consecutive good pushes after which it is released
  * @param outliers whether to mark workers whose pushes differ from the others'
+ * @param expectsGradients whether a loss with terms has a gradient, so that a push of zeros is
+ *     suspect
  */
 @API(status = API.Status.STABLE)
 public record GuardPlan(
@@ -28,7 +30,8 @@ public record GuardPlan(
     int refusals,
     int within,
     int probation,
-    boolean outliers) {
+    boolean outliers,
+    boolean expectsGradients) {
   private static final Option<Double> NORM_FACTOR =
       Option.number(
               "guard.norm-factor",
@@ -100,6 +103,19 @@ public record GuardPlan(
     }
   }
 
+  /** For a loss that is expected to have gradients. */
+  public GuardPlan(
+      double normFactor,
+      int window,
+      int warmup,
+      Clipping clip,
+      int refusals,
+      int within,
+      int probation,
+      boolean outliers) {
+    this(normFactor, window, warmup, clip, refusals, within, probation, outliers, true);
+  }
+
   /** The plan that a configuration describes, with its {@link Clipping}. */
   public static GuardPlan read(OptionReader values) {
     int window = values.get(WINDOW);
@@ -118,16 +134,32 @@ public record GuardPlan(
   /** This plan without the checks that judge a push by the others: its norm, and outliers. */
   public GuardPlan withoutComparing() {
     return new GuardPlan(
-        Double.POSITIVE_INFINITY, window, warmup, clip, refusals, within, probation, false);
+        Double.POSITIVE_INFINITY,
+        window,
+        warmup,
+        clip,
+        refusals,
+        within,
+        probation,
+        false,
+        expectsGradients);
   }
 
   /** This plan for pushes that are not meant to have the same direction. */
   public GuardPlan withoutOutliers() {
-    return new GuardPlan(normFactor, window, warmup, clip, refusals, within, probation, false);
+    return new GuardPlan(
+        normFactor, window, warmup, clip, refusals, within, probation, false, expectsGradients);
+  }
+
+  /** This plan for a loss whose gradient can be exactly zero on a healthy worker. */
+  public GuardPlan acceptingZeros() {
+    return new GuardPlan(
+        normFactor, window, warmup, clip, refusals, within, probation, outliers, false);
   }
 
   /** This plan with other clipping. */
   public GuardPlan with(Clipping other) {
-    return new GuardPlan(normFactor, window, warmup, other, refusals, within, probation, outliers);
+    return new GuardPlan(
+        normFactor, window, warmup, other, refusals, within, probation, outliers, expectsGradients);
   }
 }

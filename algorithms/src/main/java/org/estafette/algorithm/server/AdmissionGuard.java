@@ -72,7 +72,7 @@ final class AdmissionGuard {
             ? new NormHistory(plan, Math.sqrt(model.parameters().length()), peakRate(server))
             : new NormHistory(plan);
     // Otherwise a worker's own data may be fitted perfectly.
-    this.expectsMovement = comparesNorms() && (normalized || sharedData);
+    this.expectsMovement = plan.expectsGradients() && comparesNorms() && (normalized || sharedData);
     this.outliers =
         plan.outliers() ? new Outliers(model.parameters().length(), server.seed()) : null;
   }
@@ -277,11 +277,15 @@ final class AdmissionGuard {
    */
   double recordAndWeigh(PseudoGradient push, KnownWorker worker, Effects effects) {
     double factor = plan.clip().factor(size.norm(), history.typical(size.steps()));
-    double ratio = history.ratio(size);
-    history.accepted(size);
+
     worker.standing.accepted();
     accepted++;
     acceptedBeforeRefusals.merge(worker.id(), 1L, Long::sum);
+    if (push.report().withoutGradient()) {
+      return factor; // It holds at most what rounding has left, which is no norm to go by.
+    }
+    double ratio = history.ratio(size);
+    history.accepted(size);
     // Pushes of other parameters point elsewhere by design.
     if (outliers != null && push.report().coverage().isAll()) {
       Outliers.Finding found = outliers.accepted(worker.id().slot(), push.delta().vector(), ratio);

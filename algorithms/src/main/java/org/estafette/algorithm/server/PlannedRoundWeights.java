@@ -2,6 +2,7 @@ package org.estafette.algorithm.server;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.guard.Clipping;
 
@@ -31,9 +32,15 @@ record PlannedRoundWeights(
       norms[j] =
           AdmissionGuard.wholeNorm(pushes.get(j), pushes.get(j).delta().vector().squaredNorm());
     }
-    double[] sorted = norms.clone();
-    Arrays.sort(sorted);
-    double median = (sorted[(n - 1) / 2] + sorted[n / 2]) / 2;
+    // Rounds without a gradient would make it 0, and so wipe out the others.
+    double[] sorted =
+        IntStream.range(0, n)
+            .filter(j -> norms[j] > 0 && !pushes.get(j).report().withoutGradient())
+            .mapToDouble(j -> norms[j])
+            .sorted()
+            .toArray();
+    int moved = sorted.length;
+    double median = moved == 0 ? Double.NaN : (sorted[(moved - 1) / 2] + sorted[moved / 2]) / 2;
     for (int j = 0; j < n; j++) {
       factors[j] = clip.factor(norms[j], median);
     }

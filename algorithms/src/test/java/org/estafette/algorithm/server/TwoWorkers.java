@@ -3,8 +3,10 @@ package org.estafette.algorithm.server;
 import java.util.List;
 import org.estafette.algorithm.Assignment;
 import org.estafette.algorithm.Decision;
+import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.Pull;
 import org.estafette.algorithm.Refusal;
+import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.outer.LinearOuter;
 import org.estafette.algorithm.outer.Rules;
 import org.estafette.algorithm.outer.StalenessPolicy;
@@ -52,8 +54,20 @@ final class TwoWorkers implements AutoCloseable {
 
   /** Pushes a vector of that value, and returns why it was refused; null if it was not. */
   Refusal push(int slot, double value) {
+    return give(rig.push(slot, ++sequence[slot], value));
+  }
+
+  /** The same after a round in which nothing counted. */
+  Refusal pushWithoutGradient(int slot, double value) {
+    PseudoGradient push = rig.push(slot, ++sequence[slot], value);
+    return give(
+        new PseudoGradient(
+            push.header(), push.delta(), new RoundReport(1, 10, 1, Double.NaN, 0, 0)));
+  }
+
+  private Refusal give(PseudoGradient push) {
     int before = rig.effects.decisions(Decision.Refused.class).size();
-    rig.give(rig.push(slot, ++sequence[slot], value));
+    rig.give(push);
     List<Decision.Refused> refused = rig.effects.decisions(Decision.Refused.class);
     return refused.size() == before ? null : refused.getLast().reason();
   }

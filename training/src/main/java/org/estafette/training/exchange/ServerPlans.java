@@ -11,6 +11,7 @@ import org.estafette.training.config.StalenessSection;
 import org.estafette.training.method.ConfiguredMethods;
 import org.estafette.training.plan.ExchangeKind;
 import org.estafette.training.plan.FeedKind;
+import org.estafette.training.plan.Objective;
 import org.estafette.training.plan.Round;
 import org.estafette.training.plan.RunPlan;
 import org.estafette.training.plan.SharedModelKind;
@@ -69,7 +70,9 @@ public final class ServerPlans {
   }
 
   private static GuardPlan guard(RunPlan plan) {
-    GuardPlan given = plan.config().server().guard();
+    GuardPlan keys = plan.config().server().guard();
+    // A KL term counts all tokens, but has no gradient until the model has moved.
+    GuardPlan given = plan.objective() == Objective.REWARDS ? keys.acceptingZeros() : keys;
     GuardPlan guard =
         plan.sharedModel() == SharedModelKind.MODULES ? given.withoutOutliers() : given;
     // Vectors from different phases of a round have no common norm or direction. And with privacy,

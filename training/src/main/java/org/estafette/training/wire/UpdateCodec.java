@@ -212,9 +212,9 @@ public final class UpdateCodec {
     Encoding encoding = encoding(b);
     if (b.remaining() >= 2 * Long.BYTES) {
       long counted = b.getLong(b.position() + Long.BYTES); // After the codec's base.
-      if (counted < 0 || counted > r.tokens()) {
-        throw new UnreadableUpdateException(
-            "counted=" + counted + " (expected 0 … tokens=" + r.tokens() + ")");
+      // It may exceed the tokens of the data: with rewards, those of the answers count.
+      if (counted < 0) {
+        throw new UnreadableUpdateException("counted=" + counted + " (expected >= 0)");
       }
       b.position(b.position() + 2 * Long.BYTES);
       r =

@@ -27,6 +27,7 @@ import org.estafette.memory.Lease;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class UpdateCodecTest {
   private static final Lease PAYLOAD = Lease.unpooled(Float32Vector.allocate(4));
@@ -100,10 +101,12 @@ final class UpdateCodecTest {
         .isEqualTo(new UpdateCodec.Read(update, null));
   }
 
-  @Test
-  void aPushShouldSayHowManyOfItsTokensCounted() throws Exception {
+  @ParameterizedTest
+  @ValueSource(longs = {0, 217, 2170})
+  void aPushShouldSayHowManyTokensCounted(long counted) throws Exception {
     Header header = new Header(7, PeerId.worker(3), 2, 11, 5, 42, 9);
-    Update push = new PseudoGradient(header, PAYLOAD, new RoundReport(2, 900, 1.25, 3.5, 1, 217));
+    Update push =
+        new PseudoGradient(header, PAYLOAD, new RoundReport(2, 900, 1.25, -0.5, 1, counted));
     assertThat(UpdateCodec.read(ByteBuffer.wrap(UpdateCodec.write(push)), PAYLOAD))
         .isEqualTo(new UpdateCodec.Read(push, null));
   }
