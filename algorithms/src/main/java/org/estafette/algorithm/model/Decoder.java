@@ -160,7 +160,7 @@ public abstract class Decoder implements LanguageModel, HasCore, Generator.Batch
     return meanLoss(check(batch), parameters, true);
   }
 
-  private DecoderWeights forGradients() {
+  final DecoderWeights forGradients() {
     if (!limits.gradients()) {
       throw new IllegalStateException(
           config + " was made without gradients (expected limits for a model that is trained)");

@@ -46,7 +46,7 @@ public abstract class DecoderPasses {
   private final int width;
   private final int layers;
   private final int shortTexts;
-  private final Pack pack;
+  final Pack pack;
 
   /** R ints each. */
   private final DeviceVector targets;
@@ -64,6 +64,19 @@ public abstract class DecoderPasses {
 
   private final Chunk[] chunks;
   private final DeviceVector logits;
+
+  /** A loss that takes the place of the cross-entropy. */
+  @FunctionalInterface
+  interface RowLoss {
+    /**
+     * Reads the logits of a counted row. If the pass has a backward half, it replaces them by their
+     * gradient.
+     *
+     * @param index among the counted rows
+     * @param scratch one element
+     */
+    void apply(int index, DeviceVector logits, DeviceVector scratch);
+  }
 
   private record Chunk(DeviceVector norm, DeviceVector targets, DeviceVector dNorm) {}
 
@@ -219,6 +232,29 @@ public abstract class DecoderPasses {
     return loss;
   }
 
+  /** A pass over what the {@link #pack} holds. */
+  final void passOverPack(RowLoss loss, boolean withGradient) {
+    PassShape shape = loadPack();
+    DeviceVector scratch = targets.slice(0, 1);
+    training = withGradient;
+    forward(shape, null);
+    for (int first = 0; first < selected; first += chunkRows) {
+      Cancellation.check();
+      Chunk chunk = chunks[first / chunkRows];
+      int rows = Math.min(chunkRows, selected - first);
+      output().forward(chunk.norm, logits, rows);
+      for (int r = 0; r < rows; r++) {
+        loss.apply(first + r, logits.slice((long) r * vocabulary, vocabulary), scratch);
+      }
+      if (training) {
+        output().backward(chunk.norm, logits, chunk.dNorm, rows);
+      }
+    }
+    if (training) {
+      backward(shape);
+    }
+  }
+
   /** Makes all examples of a batch with marks the next pass, and returns its shape. */
   final PassShape loadExamples(Batch.Tokens tokens) {
     pack.read(tokens, 0);
@@ -328,7 +364,7 @@ public abstract class DecoderPasses {
   }
 
   /** Validates tokens and copies them to the device, which uses them as unchecked indices. */
-  private void upload(int[] tokens, int from, int count, DeviceVector to) {
+  final void upload(int[] tokens, int from, int count, DeviceVector to) {
     for (int i = from; i < from + count; i++) {
       if (tokens[i] < 0 || tokens[i] >= vocabulary) {
         throw new IllegalArgumentException(

@@ -66,9 +66,7 @@ final class Pack {
    * @return the index at which the next pack begins
    */
   int read(Batch.Tokens batch, int from) {
-    rows = 0;
-    counted = 0;
-    attention.clear();
+    clear();
     int start = from;
     while (start < batch.tokens()) {
       int end = endOfExample(batch, start);
@@ -77,12 +75,50 @@ final class Pack {
         needed--;
       }
       int tokens = end - start - (batch.targets()[end - 1] == Batch.Tokens.PADDING ? 1 : 0);
-      if (needed > start && !add(batch, start, needed, tokens > shortTexts ? shortTexts : 0)) {
+      if (needed > start && !add(batch, start, needed, firstPosition(tokens))) {
         break;
       }
       start = end;
     }
     return start;
+  }
+
+  void clear() {
+    rows = 0;
+    counted = 0;
+    attention.clear();
+  }
+
+  /**
+   * Adds the rows that predict a text's tokens, unless they do not fit. However short its beginning
+   * in common with the text before is, it shares it. No row is {@linkplain #count counted} yet.
+   */
+  boolean addText(int[] text) {
+    int length = text.length - 1;
+    int firstPosition = firstPosition(text.length);
+    int shared = shared(text, 0, length, firstPosition);
+    if (length - shared > room()) {
+      return false;
+    }
+    if (shared < length) {
+      append(text, 0, length, shared, firstPosition);
+    }
+    return true;
+  }
+
+  /** Asks for the logits of a row. */
+  void count(int row, int target) {
+    countedRows[counted] = row;
+    targets[counted++] = target;
+  }
+
+  /** The rows that are still free. */
+  int room() {
+    return inputs.length - rows;
+  }
+
+  private int firstPosition(int tokens) {
+    return tokens > shortTexts ? shortTexts : 0;
   }
 
   /** Puts on the device what a pass needs to know about the examples that were read. */
@@ -115,31 +151,35 @@ final class Pack {
 
   /** Adds an example, unless it does not fit. */
   private boolean add(Batch.Tokens batch, int from, int to, int firstPosition) {
-    int shared = shared(batch.inputs(), from, to, firstPosition);
+    int same = shared(batch.inputs(), from, to, firstPosition);
+    int shared = same < MIN_SHARED ? 0 : same;
     int own = 0;
     for (int i = from; i < to; i++) {
       own += batch.targets()[i] >= 0 ? 1 : 0;
     }
     if (to - from > attention.room()
-        || to - from - shared > inputs.length - rows
+        || to - from - shared > room()
         || own > targets.length - counted) {
       return false;
     }
-    attention.add(to - from, shared);
-    for (int i = from + shared; i < to; i++, rows++) {
-      inputs[rows] = batch.inputs()[i];
-      positions[rows] = firstPosition + i - from;
-    }
+    append(batch.inputs(), from, to, shared, firstPosition);
     for (int i = from; i < to; i++) {
       if (batch.targets()[i] >= 0) {
-        countedRows[counted] = attention.lastRow(i - from);
-        targets[counted++] = batch.targets()[i];
+        count(attention.lastRow(i - from), batch.targets()[i]);
       }
     }
     return true;
   }
 
-  /** The number of an example's first tokens for which it uses the rows of the example before. */
+  private void append(int[] tokens, int from, int to, int shared, int firstPosition) {
+    attention.add(to - from, shared);
+    for (int i = from + shared; i < to; i++, rows++) {
+      inputs[rows] = tokens[i];
+      positions[rows] = firstPosition + i - from;
+    }
+  }
+
+  /** The number of an example's first tokens that can use the rows of the example before. */
   private int shared(int[] tokens, int from, int to, int firstPosition) {
     int most = Math.min(to - from, attention.lastLength());
     int same = 0;
@@ -148,7 +188,7 @@ final class Pack {
         && positions[attention.lastRow(same)] == firstPosition + same) {
       same++;
     }
-    return same < MIN_SHARED ? 0 : same;
+    return same;
   }
 
   /** The attention within each example. */

@@ -8,7 +8,8 @@ import org.estafette.device.PackedExamples;
 
 /**
  * Attention within each example of a {@link Pack}. It needs an example's tokens side by side, so if
- * examples share rows, it works on copies with a row for each token.
+ * examples share rows, it works on copies with a row for each token. Examples whose copies do not
+ * fit together take turns.
  */
 final class PackAttention {
   private final Device device;
@@ -25,7 +26,15 @@ final class PackAttention {
 
   private final PackedExamples packed;
 
-  /** The row of each token, and the first token of each row. */
+  /** The row of each example's last token, and for each row that of the token before. */
+  private final int[] endRows;
+
+  private final int[] rowsBefore;
+
+  /** The rows of the example that was added last. */
+  private final int[] lastRows;
+
+  /** In the current turn: the row of each token, and the first token of each new row. */
   private final int[] rowOfToken;
 
   private final int[] tokenOfRow;
@@ -40,6 +49,14 @@ final class PackAttention {
   private int examples;
   private int tokens;
   private int rows;
+
+  /** The current turn: its examples, their tokens, and the rows that they are the first to use. */
+  private int turnStart;
+
+  private int turnEnd;
+  private int turnTokens;
+  private int turnFirstRow;
+  private int turnRows;
 
   /**
    * @param shapes of one sequence, by its length
@@ -59,6 +76,9 @@ final class PackAttention {
     this.lengths = new int[capacity];
     this.sharedTokens = new int[capacity];
     this.packed = new PackedExamples(capacity);
+    this.endRows = new int[capacity];
+    this.rowsBefore = new int[capacity];
+    this.lastRows = new int[capacity];
     this.rowOfToken = new int[capacity];
     this.tokenOfRow = new int[capacity];
     this.rowOfTokenOnDevice = allocator.next(capacity);
@@ -75,7 +95,7 @@ final class PackAttention {
     rows = 0;
   }
 
-  /** The tokens that still fit. */
+  /** The tokens that still fit into a single turn. */
   int room() {
     return rowOfToken.length - tokens;
   }
@@ -87,7 +107,7 @@ final class PackAttention {
 
   /** The row of a position in the example that was added last. */
   int lastRow(int position) {
-    return rowOfToken[tokens - lastLength() + position];
+    return lastRows[position];
   }
 
   /**
@@ -97,11 +117,11 @@ final class PackAttention {
    *     next rows
    */
   void add(int length, int shared) {
-    System.arraycopy(rowOfToken, tokens - lastLength(), rowOfToken, tokens, shared);
-    for (int token = tokens + shared; token < tokens + length; token++) {
-      rowOfToken[token] = rows;
-      tokenOfRow[rows++] = token;
+    for (int position = shared; position < length; position++) {
+      rowsBefore[rows] = position == 0 ? -1 : lastRows[position - 1];
+      lastRows[position] = rows++;
     }
+    endRows[examples] = lastRows[length - 1];
     tokens += length;
     sharedTokens[examples] = shared;
     lengths[examples++] = length;
@@ -109,10 +129,41 @@ final class PackAttention {
 
   /** Called after the last example. */
   void upload() {
-    if (rows < tokens) {
-      device.upload(rowOfToken, 0, tokens, rowOfTokenOnDevice);
-      device.upload(tokenOfRow, 0, rows, tokenOfRowOnDevice);
+    turnStart = -1;
+    beginTurn(0);
+  }
+
+  /** Takes as many examples as fit: from the first on, or after those of the current turn. */
+  private void beginTurn(int start) {
+    if (start == turnStart) {
+      return;
     }
+    turnFirstRow = start == 0 ? 0 : turnFirstRow + turnRows;
+    turnTokens = 0;
+    turnRows = 0;
+    int e = start;
+    for (; e < examples && turnTokens + lengths[e] <= rowOfToken.length; e++) {
+      for (int i = lengths[e] - 1, row = endRows[e]; i >= 0; i--, row = rowsBefore[row]) {
+        rowOfToken[turnTokens + i] = row;
+      }
+      for (int i = sharedTokens[e]; i < lengths[e]; i++) {
+        tokenOfRow[turnRows++] = turnTokens + i;
+      }
+      turnTokens += lengths[e];
+    }
+    turnStart = start;
+    turnEnd = e;
+    if (rows < tokens) {
+      device.upload(rowOfToken, 0, turnTokens, rowOfTokenOnDevice);
+      device.upload(tokenOfRow, 0, turnRows, tokenOfRowOnDevice);
+    }
+  }
+
+  /** The results, or their gradients, from the turn's first new row on. */
+  private DeviceVector ofTurn(DeviceVector all) {
+    return turnFirstRow == 0
+        ? all
+        : all.slice((long) turnFirstRow * width, (long) turnRows * width);
   }
 
   /** See {@link Device#attention}. */
@@ -121,14 +172,17 @@ final class PackAttention {
       device.attention(out, kept, qkv, examples(layer));
       return;
     }
-    ops.lookup(qkvCopy, rowOfTokenOnDevice, qkv, tokens, inputWidth);
-    device.attention(outCopy, kept, qkvCopy, examples(layer));
-    ops.lookup(out, tokenOfRowOnDevice, outCopy, rows, width);
+    for (int start = 0; start < examples; start = turnEnd) {
+      beginTurn(start);
+      ops.lookup(qkvCopy, rowOfTokenOnDevice, qkv, turnTokens, inputWidth);
+      device.attention(outCopy, kept, qkvCopy, examples(layer));
+      ops.lookup(ofTurn(out), tokenOfRowOnDevice, outCopy, turnRows, width);
+    }
   }
 
   private PackedExamples examples(int layer) {
     packed.clear();
-    for (int e = 0; e < examples; e++) {
+    for (int e = turnStart; e < turnEnd; e++) {
       packed.add(shapes.apply(lengths[e]).block(layer), sharedTokens[e]);
     }
     return packed;
@@ -147,13 +201,21 @@ final class PackAttention {
       device.attentionBackward(dQkv, dOut, out, kept, qkv, scratch, examples(layer));
       return;
     }
-    ops.lookup(qkvCopy, rowOfTokenOnDevice, qkv, tokens, inputWidth);
-    ops.lookup(outCopy, rowOfTokenOnDevice, out, tokens, width);
-    // Only the result of a row's first token was used, but the keys and values of all were.
-    device.fill(dOutCopy, 0);
-    ops.lookupBackward(dOutCopy, tokenOfRowOnDevice, dOut, rows, width);
-    device.attentionBackward(dQkvCopy, dOutCopy, outCopy, kept, qkvCopy, scratch, examples(layer));
     device.fill(dQkv, 0);
-    ops.lookupBackward(dQkv, rowOfTokenOnDevice, dQkvCopy, tokens, inputWidth);
+    for (int start = 0; start < examples; start = turnEnd) {
+      beginTurn(start);
+      ops.lookup(qkvCopy, rowOfTokenOnDevice, qkv, turnTokens, inputWidth);
+      if (turnTokens < tokens && kept.length() > 0) {
+        // Other turns have overwritten what was kept.
+        device.attention(outCopy, kept, qkvCopy, examples(layer));
+      }
+      ops.lookup(outCopy, rowOfTokenOnDevice, out, turnTokens, width);
+      // Only the result of a row's first token was used, but the keys and values of all were.
+      device.fill(dOutCopy, 0);
+      ops.lookupBackward(dOutCopy, tokenOfRowOnDevice, ofTurn(dOut), turnRows, width);
+      device.attentionBackward(
+          dQkvCopy, dOutCopy, outCopy, kept, qkvCopy, scratch, examples(layer));
+      ops.lookupBackward(dQkv, rowOfTokenOnDevice, dQkvCopy, turnTokens, inputWidth);
+    }
   }
 }

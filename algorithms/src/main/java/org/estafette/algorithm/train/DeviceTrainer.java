@@ -16,6 +16,7 @@ import org.estafette.algorithm.loss.LossModel;
 import org.estafette.algorithm.model.Model;
 import org.estafette.algorithm.model.Score;
 import org.estafette.algorithm.random.CounterRandom;
+import org.estafette.algorithm.reward.PolicyModel;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceVector;
 import org.estafette.device.PendingCopy;
@@ -271,8 +272,7 @@ public final class DeviceTrainer implements LocalTrainer {
     while (taken < to && !interrupted.getAsBoolean()) {
       losses.next(shardStep + taken);
       double loss = step.estimates() ? step.lossAndGradient(optimizerStep + 1) : losses.gradient();
-      int terms = model.terms(losses.evaluated());
-      figures.add(model, terms);
+      int terms = tallyBatch();
       last = terms > 0 ? loss : last;
       sum += weight(terms) * loss;
       tokens += model.readsExamples() ? batch.unpadded() : batch.tokens();
@@ -310,6 +310,17 @@ public final class DeviceTrainer implements LocalTrainer {
         counted,
         uncovered.coverage(),
         figures.means());
+  }
+
+  /** Adds the figures of the latest batch, and returns the terms of its loss. */
+  private int tallyBatch() {
+    if (model instanceof PolicyModel policy) {
+      figures.add(policy.figures()); // A step without a gradient has rewards too.
+      return policy.counted();
+    }
+    int terms = model.terms(losses.evaluated());
+    figures.add(model, terms);
+    return terms;
   }
 
   /** Follows the last step of a round with that mean loss. */

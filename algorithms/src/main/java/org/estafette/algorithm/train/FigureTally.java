@@ -7,7 +7,7 @@ import java.util.function.ObjDoubleConsumer;
 import org.estafette.algorithm.model.Model;
 
 /** The means of a model's figures over the batches of a round. A batch allocates nothing. */
-final class FigureTally implements ObjDoubleConsumer<String> {
+public final class FigureTally implements ObjDoubleConsumer<String> {
   private final String[] names = new String[Figures.MOST];
   private final double[] sums = new double[Figures.MOST];
   private final double[] weights = new double[Figures.MOST];
@@ -15,7 +15,7 @@ final class FigureTally implements ObjDoubleConsumer<String> {
   private int terms;
 
   /** Begins a round. */
-  void clear() {
+  public void clear() {
     Arrays.fill(sums, 0);
     Arrays.fill(weights, 0);
   }
@@ -24,6 +24,12 @@ final class FigureTally implements ObjDoubleConsumer<String> {
   void add(Model model, int ofBatch) {
     terms = ofBatch;
     model.reportFigures(this);
+  }
+
+  /** Adds the figures of a step, in a round whose steps all count the same. */
+  public void add(Map<String, Double> ofStep) {
+    terms = 1;
+    ofStep.forEach(this::accept);
   }
 
   @Override
@@ -43,7 +49,7 @@ final class FigureTally implements ObjDoubleConsumer<String> {
   }
 
   /** Those of the round so far. */
-  Map<String, Double> means() {
+  public Map<String, Double> means() {
     if (count == 0) {
       return Map.of();
     }

@@ -7,11 +7,18 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.estafette.algorithm.model.AnswerPasses;
+import org.estafette.algorithm.model.TextLimits;
+import org.estafette.algorithm.model.llama.Llama;
+import org.estafette.algorithm.model.llama.LlamaConfig;
+import org.estafette.algorithm.model.llama.Rotary;
 import org.estafette.device.CodecOps;
 import org.estafette.device.ComputePrecision;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceArena;
+import org.estafette.device.DeviceVector;
 import org.estafette.device.Devices;
+import org.estafette.memory.Float32Vector;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -132,5 +139,47 @@ abstract class GpuContract {
   @Tag("nightly")
   void shortTrainingRunsShouldFollowTheCpu(ComputePrecision precision) {
     assertAgreement(new Correctness(opened(precision), precision).curves());
+  }
+
+  /** The answers share their prompt, and their attention takes several turns. */
+  @ParameterizedTest
+  @EnumSource
+  void theGradientOfWeightedAnswersShouldAgreeWithTheCpu(ComputePrecision precision) {
+    Float32Vector expected = gradientOfAnswers(Devices.open("cpu"));
+    Float32Vector error = gradientOfAnswers(opened(precision));
+    error.axpy(-1, expected);
+    assertThat(Math.sqrt(error.squaredNorm() / expected.squaredNorm()))
+        .isLessThan(precision == ComputePrecision.FLOAT32 ? 1e-4 : 3e-2);
+  }
+
+  private static Float32Vector gradientOfAnswers(Device on) {
+    int[] prompt = {3, 1, 4, 1, 5, 9, 2};
+    List<AnswerPasses.Answer> answers =
+        IntStream.range(0, 5)
+            .mapToObj(i -> new AnswerPasses.Answer(prompt, new int[] {i % 3, i}))
+            .toList();
+    LlamaConfig config =
+        new LlamaConfig(
+            13,
+            16,
+            24,
+            new LlamaConfig.Attention(2, 1, 8, false, false, false),
+            List.of(LlamaConfig.ALL, LlamaConfig.ALL),
+            Rotary.standard(),
+            1e-5,
+            false,
+            true);
+    try (Llama model = new Llama(on, config, TextLimits.of(1, 16));
+        Side side = new Side(on)) {
+      Float32Vector values = Float32Vector.allocate(model.layout().length());
+      model.initialize(values, 1);
+      DeviceVector x = side.empty(values.length());
+      DeviceVector gradient = side.empty(values.length());
+      on.upload(values, x);
+      new AnswerPasses(on, model, answers, 0.7)
+          .gradient((answer, _, logP) -> (answer - 1.5) * logP, x, gradient);
+      on.download(gradient, values);
+      return values;
+    }
   }
 }

@@ -169,6 +169,9 @@ public final class Conformance {
     if (QuadraticReplays.isSweep(root)) {
       return QuadraticReplays.sweep(file, root, unknown);
     }
+    if (RewardsFile.fits(root)) {
+      return new RewardsFile(root).replay(file.getFileName().toString(), unknown);
+    }
     if (RelayGossipFile.fits(root)) {
       return new RelayGossipFile(root).replay(file.getFileName().toString(), unknown);
     }

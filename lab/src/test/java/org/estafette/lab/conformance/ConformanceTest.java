@@ -50,4 +50,14 @@ class ConformanceTest {
             line -> assertThat(line).isEqualTo("not known: new.json frontier_invariants.new"),
             line -> assertThat(line).isEqualTo("0 passed, 0 failed, 1 left out, 2 not known"));
   }
+
+  @Test
+  void shouldFollowTheStepsOfGrpoAndLeaveOutItsVariants() throws IOException {
+    List<String> skipped = new ArrayList<>();
+    assertThat(Conformance.replay(FOLDER.resolve("rewards.json"), skipped))
+        .hasSize(6)
+        .allSatisfy(c -> assertThat(c.ok()).as(c.line("")).isTrue());
+    assertThat(Conformance.summary(6, 0, skipped))
+        .endsWith("6 passed, 0 failed, 4 left out, 0 not known");
+  }
 }

@@ -47,6 +47,11 @@ final class LeftOut {
         "the PowerSGD package's rule misjudges convolutions; the codec power has its own, and sends"
             + " factors whenever they take fewer bytes",
         "powersgd_package_should_compress");
+    because(
+        "Estafette clips the ratio of a stale token, and has no gate on the difference of its"
+            + " probabilities",
+        "rule=gate");
+    because("Estafette has no on-policy distillation; advantages come from rewards", "rule=distil");
   }
 
   private LeftOut() {}

@@ -71,6 +71,9 @@ public final class ConfiguredLoss {
         new LossProvider.Request(dataset, config.seed(), () -> read(config, initial), options);
     this.loss =
         UserClasses.call(MethodKind.LOSS.key(), choice.name(), () -> provider.create(request));
+    if (plan.objective() == Objective.REWARDS && plan.needsReference()) {
+      read(config, initial);
+    }
   }
 
   /** With another loss, a node or a resumed run may not need these files, so say why it does. */
@@ -81,9 +84,9 @@ public final class ConfiguredLoss {
       references.add(reference);
       return reference;
     } catch (IOException e) {
-      throw withoutReference(e);
+      throw withoutReference(config, e);
     } catch (UncheckedIOException e) {
-      throw withoutReference(Objects.requireNonNull(e.getCause()));
+      throw withoutReference(config, Objects.requireNonNull(e.getCause()));
     }
   }
 
@@ -104,10 +107,9 @@ public final class ConfiguredLoss {
     }
   }
 
-  private ConfigException withoutReference(IOException cause) {
+  private ConfigException withoutReference(RunConfig config, IOException cause) {
     return new ConfigException(
-        "the loss "
-            + choice.name()
+        (config.rewards().enabled() ? "the KL term of rewards.beta" : "the loss " + choice.name())
             + " needs the model that the run began with: "
             + cause.getMessage(),
         cause);

@@ -144,22 +144,22 @@ public class JavaEngine implements Engine {
     Device device = devices.of(index);
     DeviceTrainer trainer;
     try {
-      trainer = newTrainer(of, device, encoder, asyncCopies);
+      trainer = newTrainer(of, device, index, encoder, asyncCopies);
     } catch (DeviceMemoryException e) {
       if (!of.beginRecomputing()) {
         throw e;
       }
-      trainer = newTrainer(of, device, encoder, asyncCopies);
+      trainer = newTrainer(of, device, index, encoder, asyncCopies);
     }
     trainer.trainOn(feed.batches(index), feed.transform(), config.seed());
     return trainer;
   }
 
   private DeviceTrainer newTrainer(
-      JavaModels of, Device device, @Nullable PushEncoder encoder, boolean asyncCopies) {
+      JavaModels of, Device device, int index, @Nullable PushEncoder encoder, boolean asyncCopies) {
     return new DeviceTrainer(
         device,
-        of.create(device),
+        of.createForWorker(device, index),
         feed.dataset(),
         config.model().stepBatch(),
         ConfiguredMethods.trainer(config, feed.budget().steps(), encoder),
@@ -248,7 +248,14 @@ public class JavaEngine implements Engine {
 
   /** What a worker holds, activations included. */
   protected Footprint workerFootprint() {
-    Footprint trainer = trainerFootprint(models, copiesDuringSteps(0));
+    Footprint trainer =
+        trainerFootprint(models, copiesDuringSteps(0))
+            .plus(
+                Footprint.of(
+                    WORKER,
+                    "keys and values of the answers",
+                    Place.DEVICE,
+                    Float.BYTES * models.cacheElements()));
     long vector = Float.BYTES * setup.model().layout().length();
     return feed.keepsLocalModel()
         ? trainer.plus(Footprint.of(WORKER, "local model of the curriculum", Place.DEVICE, vector))

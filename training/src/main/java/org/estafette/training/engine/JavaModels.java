@@ -3,8 +3,11 @@ package org.estafette.training.engine;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import org.estafette.algorithm.model.Generator;
 import org.estafette.algorithm.model.Model;
 import org.estafette.algorithm.model.TextLimits;
+import org.estafette.algorithm.reward.PolicyModel;
+import org.estafette.algorithm.reward.RewardTask;
 import org.estafette.device.Device;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Footprint;
@@ -65,7 +68,17 @@ public final class JavaModels implements AutoCloseable {
         recompute);
   }
 
-  /** A new model for one trainer. */
+  /**
+   * A new model for the trainer of that worker, which samples its answers if the run has rewards.
+   */
+  Model createForWorker(Device on, int worker) {
+    RewardTask task = setup.rewards().orElse(null);
+    return task == null
+        ? create(on)
+        : new PolicyModel(create(on), on, task.method(), task.rollouts(worker), loss::reference);
+  }
+
+  /** A new model for gradients on the data's own targets. */
   Model create(Device on) {
     return loss.applyTo(maker.create(on, limitsOfTraining(), Weights.LOADED), on);
   }
@@ -113,7 +126,38 @@ public final class JavaModels implements AutoCloseable {
   private TextLimits limitsOfTraining() {
     int context = setup.size().context();
     boolean ours = setup.model().form().isPresent() && loss.keepsExamples();
-    return limits(ours ? setup.feed().filledLength(context) : context, recompute.get());
+    int length = ours ? setup.feed().filledLength(context) : context;
+    return setup
+        .rewards()
+        .map(task -> limitsOfGroups(task.size(), length))
+        .orElseGet(() -> limits(length, recompute.get()));
+  }
+
+  /**
+   * A pass has rows for the groups that are computed at once, unless the device prefers fewer. It
+   * then has one sequence at least, which takes up to twice the longest text, so that a long prompt
+   * is not read again for each answer.
+   *
+   * @param examples tokens of the data's longest example
+   */
+  private TextLimits limitsOfGroups(RewardTask.Size size, int examples) {
+    long group = size.tokens() + (size.group() - 1L) * size.answerTokens();
+    long most = Math.min(2L * size.tokens(), setup.model().form().orElseThrow().positions());
+    int length = (int) Math.max(examples, Math.min(group, most));
+    int answers = size.problems() * size.group();
+    int atOnce = Math.clamp(Math.ceilDiv(setup.size().batch() * group, length), 1, answers);
+    return new TextLimits(answers, atOnce, length, recompute.get());
+  }
+
+  /** The elements of the keys and values with which a worker samples its answers. */
+  long cacheElements() {
+    if (setup.rewards().isEmpty()) {
+      return 0;
+    }
+    RewardTask.Size size = setup.rewards().get().size();
+    try (Model probe = inspect()) {
+      return Generator.cacheElements(probe, size.problems() * size.group(), size.tokens());
+    }
   }
 
   private TextLimits limits(int length, boolean recomputing) {

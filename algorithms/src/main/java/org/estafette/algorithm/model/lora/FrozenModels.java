@@ -25,9 +25,16 @@ public final class FrozenModels {
 
   /** How a model, with or without adapters, can be divided; empty unless it is a decoder. */
   public static Optional<DecoderStages> stages(Model model) {
+    return decoder(model).map(Decoder::stages);
+  }
+
+  /**
+   * The built-in decoder that computes a model, with or without adapters; empty if there is none.
+   */
+  public static Optional<Decoder> decoder(Model model) {
     return switch (model) {
-      case Decoder decoder -> Optional.of(decoder.stages());
-      case LoraModel adapted -> adapted.decoder().map(Decoder::stages);
+      case Decoder decoder -> Optional.of(decoder);
+      case LoraModel adapted -> adapted.decoder();
       default -> Optional.empty();
     };
   }

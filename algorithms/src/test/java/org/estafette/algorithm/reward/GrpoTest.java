@@ -1,0 +1,53 @@
+package org.estafette.algorithm.reward;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class GrpoTest {
+  private static final Grpo PLAIN = new Grpo(1, false, 0.2, 0.28, 0);
+  private static final Grpo SCALED = new Grpo(1, true, 0.2, 0.28, 0);
+  private static final Grpo WITH_KL = new Grpo(1, false, 0.2, 0.28, 0.1);
+
+  private static Group group(double... rewards) {
+    return new Group(new int[] {1}, List.of(), rewards);
+  }
+
+  @Test
+  void equalRewardsShouldTeachNothingHoweverTheirMeanIsRounded() {
+    Group equal = group(0.1, 0.1, Double.NaN, 0.1);
+    assertThat(SCALED.advantages(equal)).containsOnly(0);
+    assertThat(SCALED.learnsFrom(equal)).isFalse();
+    assertThat(SCALED.learnsFrom(group(Double.NaN, Double.NaN))).isFalse();
+    assertThat(WITH_KL.learnsFrom(equal)).isTrue();
+  }
+
+  @Test
+  void aConstantInTheRewardsShouldChangeNothing() {
+    assertThat(PLAIN.advantages(group(7, 8, 12))).containsExactly(-2, -1, 3);
+    assertThat(SCALED.advantages(group(7, 8, 12)))
+        .containsExactly(SCALED.advantages(group(0, 1, 5)));
+  }
+
+  @Test
+  void anAnswerWithoutARewardShouldBeLeftOutOfMeanAndDeviation() {
+    assertThat(SCALED.advantages(group(0, Double.NaN, 2, 4)))
+        .containsExactly(new double[] {-1, 0, 0, 1}, within(1e-4));
+  }
+
+  @ParameterizedTest
+  @ValueSource(doubles = {0.5, 0.9, 1, 1.25, 2})
+  void theWeightShouldBeTheSlopeOfTheLoss(double ratio) {
+    double logP = Math.log(ratio) - 3;
+    for (double advantage : new double[] {-0.7, 0, 1.5}) {
+      double fall =
+          WITH_KL.loss(advantage, logP - 1e-6, -3, -2)
+              - WITH_KL.loss(advantage, logP + 1e-6, -3, -2);
+      assertThat(WITH_KL.weight(advantage, logP, -3, -2)).isCloseTo(fall / 2e-6, within(1e-7));
+    }
+  }
+}
