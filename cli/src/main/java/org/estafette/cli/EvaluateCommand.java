@@ -148,10 +148,15 @@ final class EvaluateCommand implements Callable<Integer> {
 
   private int evaluate() throws Exception {
     TrainingOptions.atLeast(1, "--batches", limit(false));
-    score.validate(
+    String ofLoss =
         gradients
             ? "--gradients"
-            : diagnostics.choose() ? "--diagnostic" : batches != null ? "--batches" : "");
+            : diagnostics.choose() ? "--diagnostic" : batches != null ? "--batches" : "";
+    if (ofLoss.isEmpty() && !score.isGiven() && hasRewards()) {
+      score.byRewards();
+    } else {
+      score.validate(ofLoss);
+    }
     heldOut = HeldOutData.of(data);
     if (heldOut != null) {
       if (!StoredModel.isExternal(location)
@@ -228,6 +233,13 @@ final class EvaluateCommand implements Callable<Integer> {
       }
     }
     return ExitStatus.OK.code();
+  }
+
+  /** Whether the model is of a run with rewards, about which the loss says little. */
+  private boolean hasRewards() throws IOException {
+    return Files.exists(location)
+        && !StoredModel.isExternal(location)
+        && ConfigReader.recorded(configOf(CheckpointLocator.open(location))).rewards().enabled();
   }
 
   private void measureCore(

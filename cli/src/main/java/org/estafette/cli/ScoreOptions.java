@@ -69,9 +69,14 @@ final class ScoreOptions {
     return score != null;
   }
 
+  /** Takes the rewards of the model's run as the score. */
+  void byRewards() {
+    score = EvaluationSection.BY_REWARDS;
+  }
+
   /** The keys of these options, in place of those that the model's run had. */
   Settings settings() {
-    return score == null ? Settings.NONE : settings(score, tokens);
+    return settings(EvaluationSection.BY_REWARDS.equals(score) ? null : score, tokens);
   }
 
   /**

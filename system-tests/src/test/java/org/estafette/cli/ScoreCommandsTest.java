@@ -207,6 +207,13 @@ final class ScoreCommandsTest {
   }
 
   @Test
+  void promptsWithoutAnswersShouldBeScored() throws Exception {
+    Path data = Files.writeString(dir.resolve("bare.jsonl"), "{\"prompt\": \"Once upon a\"}");
+    assertThat(output("--tokens 2 --score regex:time", evaluate(data.toString())))
+        .contains("1 of 1 answers are right");
+  }
+
+  @Test
   void aPromptThatIsCutShouldGetACaution() throws Exception {
     String prompt = "Tom has a ball. ".repeat(120);
     assertThat(call("--tokens 1", "generate", MODEL, "--prompt", prompt).err())

@@ -57,11 +57,13 @@ final class LocalGrader implements Grader {
     failedAnswers += grades.failed().cardinality();
     failuresLeft = grades.allFailed() ? failuresLeft - 1 : MOST_FAILED_STEPS;
     if (failuresLeft <= 0) {
+      // Other machines see only the first line.
       throw Rewards.fatal(
-          grades.failure()
+          "a reward keeps failing for all answers\n"
+              + grades.failure()
               + "\n"
-              + "It keeps failing for all answers. Correct it, or raise rewards.timeout if it is"
-              + " only slow, and continue with --resume.");
+              + "Correct it, or raise rewards.timeout if it is only slow, and continue with"
+              + " --resume.");
     }
     if (!grades.failure().isEmpty()) {
       LOG.warn("step {}: {}", step, grades.failure());

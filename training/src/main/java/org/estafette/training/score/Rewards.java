@@ -88,8 +88,8 @@ public final class Rewards implements Judge {
                     + " has "
                     + lack.apply(first)
                     + " (expected one to compare with); name its field with --fields"
-                    + " completion=FIELD, or use regex:PATTERN or FILE.py:FUNCTION, which need"
-                    + " none"),
+                    + " completion=FIELD. Only FILE.py:FUNCTION and a regex:PATTERN without a"
+                    + " capturing group need none"),
             "a reward suits none of its problems");
       }
     }
