@@ -7,7 +7,7 @@ import json
 import re
 import sys
 from pathlib import Path
-from typing import Any
+from typing import Any, NamedTuple
 
 import numpy as np
 import torch
@@ -24,6 +24,14 @@ ADAMW = dict(beta1=0.9, beta2=0.99, epsilon=1e-8, decay=0.1, decaysAll=False, cl
 
 #: Tokens, and how many of the first are a prompt that does not count.
 Chat = tuple[list[int], int]
+
+
+class Group(NamedTuple):
+    prompt: list[int]
+    answers: list[list[int]]
+    #: The sampler's log-probabilities.
+    sampled: list[list[float]]
+    advantages: list[float]
 
 
 class EngineError(Exception):
@@ -141,6 +149,23 @@ class Node:
     def on(self, op: str, packs: np.ndarray, **fields: Any) -> dict[str, Any]:
         return self.ask(op, packs.tobytes(), rows=packs.shape[1], length=packs.shape[2], **fields)
 
+    def sample(
+        self, prompts: list[list[int]], uniforms: Any, temperature: float, stops: list[int]
+    ) -> dict[str, Any]:
+        data = b"".join(map(_words, prompts, uniforms))
+        return self.ask(
+            "sample", data, lengths=list(map(len, prompts)), limits=list(map(len, uniforms)),
+            temperature=temperature, stops=stops,
+            vocabulary=self.config.get("text_config", self.config)["vocab_size"])
+
+    def on_groups(self, op: str, groups: list[Group], **fields: Any) -> dict[str, Any]:
+        data = b"".join(
+            _words(g.prompt, []) + b"".join(map(_words, g.answers, g.sampled)) for g in groups)
+        described = [
+            dict(prompt=len(g.prompt), answers=list(map(len, g.answers)), advantages=g.advantages)
+            for g in groups]
+        return self.ask(op, data, groups=described, **fields)
+
     # What the engine takes for its link.
 
     def read(self, into: memoryview) -> None:
@@ -151,6 +176,10 @@ class Node:
 
     def write(self, data: memoryview) -> None:
         self._floats += data
+
+
+def _words(ints: Any, floats: Any) -> bytes:
+    return np.array(ints, np.int32).tobytes() + np.array(floats, np.float32).tobytes()
 
 
 def _is_adapted(name: str, tensor: torch.Tensor) -> bool:

@@ -22,6 +22,7 @@ from torch.utils._pytree import tree_leaves
 import tiny_models
 from engine_node import ADAMW, SCALE, Chat, EngineError, Node, batch
 from estafette_engine import devices, head, passes, proof, timing
+from estafette_engine.decoding import MaskedBatch
 from estafette_engine.frozen import Stored
 from estafette_engine.model import LanguageModel
 from estafette_engine.optimizer import FIRST_SCALE
@@ -83,22 +84,27 @@ def log_probability(model: Any, example: Chat) -> torch.Tensor:
 
 
 def reference(node: Node, folder: Path) -> tuple[float, torch.Tensor]:
-    """Loss and gradient of CHATS. That of the adapters follows from the merged matrices'."""
+    """Loss and gradient of CHATS."""
     model = merged(node, node.values, folder)
     counted = sum(len(tokens) - prompt for tokens, prompt in CHATS)
     loss = -sum(log_probability(model, example) for example in CHATS) / counted
+    return loss.item(), gradient_of(loss, model, node)
+
+
+def gradient_of(loss: torch.Tensor, model: Any, node: Node) -> torch.Tensor:
+    """That of the adapters follows from the merged matrices'."""
     loss.backward()
     gradients = {
         n: torch.zeros_like(p) if p.grad is None else p.grad for n, p in model.named_parameters()
     }
     stored = transformers.core_model_loading.revert_weight_conversion(model, gradients)
     if not node.matrices:
-        return loss.item(), node.flat(stored)
+        return node.flat(stored)
     own = {}
     for name in node.matrices:
         own[name + ":A"] = SCALE * node.values[name + ":B"].T @ stored[name]
         own[name + ":B"] = SCALE * stored[name] @ node.values[name + ":A"].T
-    return loss.item(), node.flat(own)
+    return node.flat(own)
 
 
 def error(seen: torch.Tensor, expected: torch.Tensor) -> float:
@@ -180,22 +186,18 @@ def test_a_batch_writes_what_each_text_gets_alone(models: Models, family: str, k
 
     def alone(text: list[int], most: int, stop: int) -> list[int]:
         written: list[int] = []
-        while len(written) < most:
+        while len(written) < most and stop not in written:
             tokens = np.array(text + written, np.int32)
             logits = node.ask("read", tokens.tobytes(), length=len(tokens), anew=True,
                               vocabulary=tiny_models.VOCABULARY)["vector"]
-            if int(logits.argmax()) == stop:
-                break
             written.append(int(logits.argmax()))
         return written
 
     stop = alone(texts[2], 2, -1)[1]
-    answer = node.ask(
-        "continue", np.concatenate(texts).astype(np.int32).tobytes(), stops=[stop], limits=limits,
-        lengths=[len(text) for text in texts], vocabulary=tiny_models.VOCABULARY)
+    answer = node.sample(texts, [np.zeros(most) for most in limits], 0, [stop])
     assert answer["texts"] == [alone(text, most, stop) for text, most in zip(texts, limits)]
     if node.server.model.packable:
-        assert node.server.writer._bytes > 0, "it has fallen back to one text at a time"
+        assert node.server.sampler.bytes_per_token(MaskedBatch), "it takes one prompt at a time"
 
 
 def test_steps_are_those_of_adamw_with_clipping(models: Models) -> None:

@@ -12,6 +12,7 @@ from torch.nn.attention import SDPBackend, sdpa_kernel
 import test_engine_steps
 from engine_node import ADAMW, Node, batch
 from estafette_engine import devices, frozen, kernels, passes, weights
+from estafette_engine.decoding import MaskedBatch
 from test_engine_steps import PACKS, Models, as_gpu, cases, chat
 
 models = test_engine_steps.models
@@ -44,7 +45,8 @@ def test_the_trace_has_the_peak_of_a_real_step(models: Models, family: str, kind
 def test_unfused_attention_is_named_and_keeps_packs_short(models: Models) -> None:
     def longest_pack(node: Node) -> int:
         node.on("score", PACKS)
-        units = passes.units(*batch([chat(i, 100 + i) for i in range(10)]), pairs=False)
+        [row] = passes.examples_by_row(*batch([chat(i, 100 + i) for i in range(10)]))
+        units = [(example,) for example in row]
         return max(each.inputs.size for each in node.server.model.divide(units))
 
     fused = Node(models("qwen3"), tokens=4096)
@@ -72,7 +74,8 @@ def test_linear_attention_without_its_kernels_is_named(models: Models) -> None:
 def test_the_trace_has_the_cache_of_a_token(models: Models) -> None:
     node = Node(models("qwen3"))
     node.on("score", PACKS)
-    assert node.trace(1, 8, answers=True)["cache_per_token"] == node.server.writer._bytes > 0
+    real = node.server.sampler.bytes_per_token(MaskedBatch)
+    assert node.trace(1, 8, answers=True)["cache_per_token"] == real > 0
 
 
 @pytest.mark.parametrize("family, base", cases(["bfloat16", "q8_0"], {"gemma4 q8_0"}))

@@ -178,7 +178,7 @@ class Device:
             return max(_mps_peak, torch.mps.driver_allocated_memory())
         return 0 if self.is_cpu else torch.accelerator.max_memory_reserved(self.place)
 
-    def upload(self, values: npt.NDArray[np.int64]) -> torch.Tensor:
+    def upload(self, values: npt.NDArray[np.int64 | np.float32]) -> torch.Tensor:
         """Copies without waiting for the work that the device has queued."""
         tensor = torch.from_numpy(values)
         if self.place.type in QUEUES_COPIES:

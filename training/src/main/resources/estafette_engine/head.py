@@ -46,6 +46,10 @@ class Head:
         same = seen.shape == given.shape and torch.allclose(head._finish(given), seen, rtol=1e-5)
         return head if same else None
 
+    def at(self, temperature: float) -> "Head":
+        cap = None if self.cap is None else self.cap / temperature
+        return Head(self.layer, self.scratch, self.scale / temperature, cap)
+
     def _finish(self, logits: Tensor) -> Tensor:
         if self.cap is not None:
             return torch.tanh(logits * (self.scale / self.cap)) * self.cap
@@ -66,7 +70,9 @@ class Head:
         ]
 
     def _logits(self, hidden: Tensor, first: int, weight: Tensor, bias: Tensor | None) -> Tensor:
-        logits = nn.functional.linear(hidden, weight, bias)
+        return self._corrected(nn.functional.linear(hidden, weight, bias), hidden, first, bias)
+
+    def _corrected(self, logits: Tensor, hidden: Tensor, first: int, bias: Tensor | None) -> Tensor:
         if rows := Rows.of(self.layer):
             logits = rows.replace(logits, hidden, first, bias)
         return self._finish(logits.float())
@@ -74,7 +80,7 @@ class Head:
     def logits(self, hidden: Tensor) -> Tensor:
         """All logits, without a gradient."""
         parts = [
-            self._logits(hidden, first, self.scratch.expand(weight), bias)
+            self._corrected(self.scratch.product(hidden, weight, bias), hidden, first, bias)
             for first, weight, bias in self._chunks(len(hidden))
         ]
         return torch.cat(parts, -1)

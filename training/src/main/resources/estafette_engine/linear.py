@@ -11,6 +11,7 @@ from torch import Tensor, nn
 from . import frozen
 from .devices import Device
 from .frozen import Stored
+from .prepacked import Prepacked
 
 
 def is_plain(layer: nn.Module) -> TypeGuard[nn.Linear]:
@@ -24,6 +25,16 @@ class Scratch:
     def __init__(self, device: Device) -> None:
         self.device = device
         self._room = torch.empty(0, dtype=device.dtype, device=device.place)
+        self._prepacked: Prepacked | None = None
+
+    def prepack(self, room: int) -> None:
+        """Lets a CPU that computes in float32 use so many bytes to speed up `product`."""
+        self._prepacked = Prepacked(room, self.expand)
+
+    def product(self, rows: Tensor, weight: Stored, bias: Tensor | None) -> Tensor:
+        """What a linear layer computes, without a gradient."""
+        quick = None if self._prepacked is None else self._prepacked.product(rows, weight, bias)
+        return nn.functional.linear(rows, self.expand(weight), bias) if quick is None else quick
 
     def expand(self, stored: Stored) -> Tensor:
         """The matrix in the device's precision. The next call overwrites it."""
@@ -65,7 +76,9 @@ class _Adapted:
 
     def __call__(self, inputs: Tensor) -> Tensor:
         dtype = self.scratch.device.dtype
-        rows, a, b = inputs.flatten(0, -2).to(dtype), self.a.to(dtype), self.b.to(dtype)
+        rows, a, b = inputs.flatten(0, -2), self.a, self.b
+        if not rows.dtype == a.dtype == dtype:  # For a single token, even idle calls add up.
+            rows, a, b = rows.to(dtype), a.to(dtype), b.to(dtype)
         if torch.is_grad_enabled():
             outputs: Tensor = _Product.apply(rows, a, b, self)
         else:
@@ -73,7 +86,7 @@ class _Adapted:
         return outputs.view(*inputs.shape[:-1], outputs.shape[1])
 
     def product(self, rows: Tensor, low: Tensor, b: Tensor) -> Tensor:
-        outputs = nn.functional.linear(rows, self.scratch.expand(self.weight), self.base.bias)
+        outputs = self.scratch.product(rows, self.weight, self.base.bias)
         return outputs.addmm_(low, b.T, alpha=self.scale)
 
 

@@ -1,47 +1,65 @@
 """What is minimised. A batch's loss is the mean of its terms, however it is divided into passes."""
 
-from typing import Protocol
+from abc import ABC, abstractmethod
+from collections.abc import Iterator
 
 import torch
 from torch import Tensor
 
+from . import passes
+from .link import Link, Message
 from .model import LanguageModel
-from .passes import Pass, Unit
+from .passes import Example, Pass, Unit
 
 # The answers whose log-probability under the reference model is remembered.
 MOST_ANSWERS = 1 << 17
 
 
-class Loss(Protocol):
-    pairs: bool
+class Loss(ABC):
+    fewest_examples = 1
+    """That a pass can have."""
 
+    @abstractmethod
+    def read(self, request: Message, link: Link) -> list[Unit]:
+        """The batch that comes with a request."""
+
+    @abstractmethod
     def terms(self, batch: list[Unit]) -> int: ...
+
+    def divide(self, model: LanguageModel, batch: list[Unit]) -> Iterator[Pass]:
+        return model.divide(batch)
 
     def prepare(self, model: LanguageModel, step: Pass) -> None:
         """Precedes `sums`, and may bind the model to other values."""
 
+    @abstractmethod
     def sums(self, model: LanguageModel, step: Pass) -> Tensor:
         """The sum of the pass's terms, and the number of those that the model has right."""
 
+    def for_validation(self) -> "Loss":
+        return self
 
-class CrossEntropy:
-    pairs = False
+
+def _rows(request: Message, link: Link) -> list[list[Example]]:
+    return passes.examples_by_row(*passes.read_ints(link, 2, request["rows"], request["length"]))
+
+
+class CrossEntropy(Loss):
+    def read(self, request: Message, link: Link) -> list[Unit]:
+        return [(each,) for row in _rows(request, link) for each in row if each.targets[-1] >= 0]
 
     def terms(self, batch: list[Unit]) -> int:
         return sum(int((example.targets >= 0).sum()) for [example] in batch)
-
-    def prepare(self, model: LanguageModel, step: Pass) -> None:
-        pass
 
     def sums(self, model: LanguageModel, step: Pass) -> Tensor:
         loss = -model.log_probabilities(step).sum()
         return torch.stack([loss, torch.full_like(loss, torch.nan)])
 
 
-class Dpo:
+class Dpo(Loss):
     """Direct preference optimization (Rafailov et al., 2023)."""
 
-    pairs = True
+    fewest_examples = 2
 
     def __init__(self, beta: float, reference: Tensor) -> None:
         self._beta = beta
@@ -49,6 +67,11 @@ class Dpo:
         # The values stay on the device: reading them would wait for it.
         self._known: dict[int, Tensor] = {}
         self._of_pass = reference.new_empty(0)
+
+    def read(self, request: Message, link: Link) -> list[Unit]:
+        """Even rows hold the chosen answers, and odd rows the rejected ones."""
+        rows = _rows(request, link)
+        return [pair for both in zip(rows[::2], rows[1::2]) for pair in zip(*both, strict=True)]
 
     def terms(self, batch: list[Unit]) -> int:
         return len(batch)

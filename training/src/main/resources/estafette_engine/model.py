@@ -69,18 +69,37 @@ class LanguageModel:
 
     def log_probabilities(self, step: Pass) -> Tensor:
         """For each example of the pass, the sum over its counted targets."""
-        head = self._head
         places, targets, owners = self.device.upload(step.counted)
-        with self.device.autocast():
-            if head is not None:
-                each = head.log_probabilities(self._hidden(step)[places], targets)
-            else:
-                with self._only(places), frozen.expanding_again():
-                    logits = self._model(**self.arguments(step)).logits.flatten(0, -2).float()
-                each = -nn.functional.cross_entropy(logits, targets, reduction="none")
+        each = self._of_targets(step, places, targets, 1)
         # A sum along a mask gives the same bits every time, which index_add does not.
         own = owners == torch.arange(len(step.examples), device=owners.device)[:, None]
         return each.where(own, 0).sum(1)
+
+    def token_log_probabilities(self, step: Pass, temperature: float) -> Tensor:
+        """Of each counted target. One that several examples share is computed once."""
+        distinct, which = np.unique(step.counted[:2], axis=1, return_inverse=True)
+        padding = self.device.padded(distinct.shape[1]) - distinct.shape[1]
+        places, targets = self.device.upload(np.pad(distinct, [(0, 0), (0, padding)]))
+        each = self._of_targets(step, places, targets, temperature)
+        return _take(each, self.device.upload(which.ravel()))
+
+    def _of_targets(
+        self, step: Pass, places: Tensor, targets: Tensor, temperature: float
+    ) -> Tensor:
+        head = self._head
+        with self.device.autocast():
+            if head is not None:
+                hidden = _take(self._hidden(step), places)
+                return head.at(temperature).log_probabilities(hidden, targets)
+            with self._only(places), frozen.expanding_again():
+                logits = self._model(**self.arguments(step)).logits.flatten(0, -2).float()
+            logits = logits if temperature == 1 else logits / temperature
+            return -nn.functional.cross_entropy(logits, targets, reduction="none")
+
+    def mask(self, hidden: Tensor) -> Tensor:
+        """What attention adds to its scores in order not to see these."""
+        mask = torch.zeros(hidden.shape, dtype=self.device.dtype, device=hidden.device)
+        return mask.masked_fill_(hidden, torch.finfo(mask.dtype).min)
 
     def arguments(self, step: Pass) -> dict[str, Any]:
         arguments: dict[str, Any] = {"input_ids": self.device.upload(step.inputs)}
@@ -88,9 +107,7 @@ class LanguageModel:
             last = self.device.upload(step.last_readers)
             index = torch.arange(len(last), device=last.device)
             hidden = (index > index[:, None]) | (index[:, None] > last)
-            mask = torch.zeros(hidden.shape, dtype=self.device.dtype, device=last.device)
-            mask.masked_fill_(hidden, torch.finfo(mask.dtype).min)
-            arguments["attention_mask"] = mask[None, None]
+            arguments["attention_mask"] = self.mask(hidden)[None, None]
             arguments["position_ids"] = self.device.upload(step.positions)
         return {**arguments, "use_cache": False}
 
@@ -110,7 +127,7 @@ class LanguageModel:
     def _only(self, places: Tensor | slice) -> contextlib.AbstractContextManager[Any]:
         """Has the model compute the logits of these tokens alone."""
         hook: contextlib.AbstractContextManager[Any] = self._output.register_forward_pre_hook(
-            lambda _, arguments: arguments[0].flatten(0, -2)[places][None]
+            lambda _, arguments: _take(arguments[0].flatten(0, -2), places)[None]
         )
         return hook
 
@@ -118,6 +135,7 @@ class LanguageModel:
         """The logits after these tokens, which follow those in the cache, and the new cache."""
         inputs = {"input_ids": self.device.upload(tokens[None])}
         logits, cache = self.logits(inputs, slice(-1, None), cache)
+        self.weights.check_range(logits.amax())  # Some models rule tokens out with minus infinity.
         return logits[0], cache
 
     def logits(
@@ -128,8 +146,6 @@ class LanguageModel:
         with torch.no_grad(), self.device.autocast(), self._only(places):
             with self._chunked_output():
                 result = self._model(**{**inputs, "use_cache": True, **earlier})
-        # Some models rule tokens out with minus infinity.
-        self.weights.check_range(result.logits.amax(-1))
         return result.logits.flatten(0, -2).float(), getattr(result, "cache", None)
 
     @contextlib.contextmanager
@@ -191,6 +207,13 @@ class LanguageModel:
         error = float((second.detach() - alone).norm() / alone.norm())
         tolerance = math.sqrt(torch.finfo(self.device.dtype).eps)
         return not influence[0, 1:4].any() and error < tolerance
+
+
+def _take(values: Tensor, rows: Tensor | slice) -> Tensor:
+    """The gradients of a repeated row add up in a fixed order, which a CPU's indexing lacks."""
+    if isinstance(rows, Tensor) and values.is_cpu:
+        return values.index_select(0, rows)
+    return values[rows]
 
 
 def _checkpointed(forward: Any, *arguments: Any, **named: Any) -> Any:

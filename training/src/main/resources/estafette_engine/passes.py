@@ -7,7 +7,10 @@ from dataclasses import dataclass
 import numpy as np
 import numpy.typing as npt
 
+from .link import Link
+
 Ints = npt.NDArray[np.int64]
+Floats = npt.NDArray[np.float32]
 
 # The marks among a batch's targets that end an example, as in the node's Batch.Tokens.
 END = -2
@@ -29,7 +32,7 @@ class Example:
 
 
 Unit = tuple[Example, ...]
-"""Examples that must share a pass: a single one, or a chosen and a rejected answer."""
+"""Examples that share a pass: a single one, a chosen and a rejected answer, or a group."""
 
 
 @dataclass(frozen=True)
@@ -46,12 +49,20 @@ class Pass:
     Padding belongs to an example after the last."""
 
 
-def units(inputs: Ints, targets: Ints, pairs: bool) -> list[Unit]:
-    """With `pairs`, even rows hold the chosen answers and odd rows the rejected ones."""
-    rows = [list(_examples(*row)) for row in zip(inputs, targets)]
-    if pairs:
-        return [pair for both in zip(rows[::2], rows[1::2]) for pair in zip(*both, strict=True)]
-    return [(example,) for row in rows for example in row if example.targets[-1] >= 0]
+def read_ints(link: Link, *shape: int) -> Ints:
+    values = np.empty(shape, np.int32)
+    link.read(values.data)
+    return values.astype(np.int64)
+
+
+def read_floats(link: Link, count: int) -> Floats:
+    values = np.empty(count, np.float32)
+    link.read(values.data)
+    return values
+
+
+def examples_by_row(inputs: Ints, targets: Ints) -> list[list[Example]]:
+    return [list(_examples(*row)) for row in zip(inputs, targets)]
 
 
 def _examples(inputs: Ints, targets: Ints) -> Iterator[Example]:
@@ -74,7 +85,7 @@ def divide(
 
     Examples of up to `packable` tokens are packed, and each other one gets a row of its own.
     """
-    if len({len(example) for unit in batch for example in unit}) == 1 and len(batch[0]) == 1:
+    if len({len(e) for unit in batch for e in unit}) == 1 and max(map(len, batch)) == 1:
         packable = 0  # Rows need no padding then, and attention is faster without a mask.
     short = [unit for unit in batch if _longest(unit) <= packable]
     # Sorting brings examples together that begin alike.
@@ -84,6 +95,13 @@ def divide(
     long = sorted((unit for unit in batch if _longest(unit) > packable), key=_longest, reverse=True)
     for examples in _filled(long, tokens, lambda rows: len(rows) * max(map(len, rows))):
         yield _rows(examples, padded)
+
+
+def split(group: Unit, tokens: int, packable: int) -> list[Unit]:
+    """Examples that begin alike, in as few units as fit into packs of so many tokens."""
+    singles: list[Unit] = [(each,) for each in sorted(group, key=lambda e: e.inputs.tobytes())]
+    packs = _filled([unit for unit in singles if _longest(unit) <= packable], tokens, _packed_size)
+    return [*map(tuple, packs), *(unit for unit in singles if _longest(unit) > packable)]
 
 
 def _longest(unit: Unit) -> int:

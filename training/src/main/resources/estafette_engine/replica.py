@@ -107,7 +107,7 @@ class Replica:
     def _save_memory(self, model: LanguageModel, loss: Loss, gradient: _Gradient | None) -> bool:
         """Whether there was something left to try on the pass that has failed."""
         failed = self._pass
-        if failed is not None and len(failed.examples) > (2 if loss.pairs else 1):
+        if failed is not None and len(failed.examples) > loss.fewest_examples:
             model.tokens = min(model.tokens, failed.inputs.size) // 2
             return True
         return gradient is not None and model.recompute()
@@ -120,7 +120,7 @@ class Replica:
         total = self.values.new_zeros(2)
         vector = None if gradient is None else gradient.vector.zero_()
         model.weights.bind(self.values, vector)  # Dividing may try the model.
-        for step in model.divide(batch):
+        for step in loss.divide(model, batch):
             self._pass = step
             loss.prepare(model, step)
             model.weights.bind(self.values, vector)

@@ -7,20 +7,20 @@ import platform
 import traceback
 from collections.abc import Iterator
 
-import numpy as np
 import peft
 import torch
 import transformers
 from torch import Tensor
 
 from . import devices, frozen, passes, proof, timing
-from .answers import Prompt, Writer
 from .devices import Device
+from .grpo import Grpo
 from .link import Link, Message
 from .losses import CrossEntropy, Dpo, Loss
 from .model import LanguageModel
 from .optimizer import Optimizer
 from .replica import Replica
+from .sampler import Choice, Draw, Sampler
 from .skeleton import Skeleton, Unsupported
 from .trace import trace
 from .weights import Weights
@@ -37,7 +37,7 @@ class Server:
     device: Device
     weights: Weights
     model: LanguageModel
-    writer: Writer
+    sampler: Sampler
 
     def __init__(self, link: Link) -> None:
         self._link = link
@@ -102,14 +102,13 @@ class Server:
         assert mapped is not None
         return mapped
 
-    def _ints(self, *shape: int) -> passes.Ints:
-        values = np.empty(shape, np.int32)
-        self._link.read(values.data)
-        return values.astype(np.int64)
-
     def _batch(self, request: Message) -> list[passes.Unit]:
-        inputs, targets = self._ints(2, request["rows"], request["length"])
-        return passes.units(inputs, targets, self._loss.pairs)
+        return self._loss.read(request, self._link)
+
+    def _reference(self, request: Message) -> Tensor:
+        reference = torch.empty(self.weights.length, device=self.device.place)
+        self._read(reference, request)
+        return reference
 
     def _replica(self, request: Message) -> Replica:
         if request["replica"] not in self._replicas:
@@ -130,7 +129,7 @@ class Server:
         return {"tokens": self.model.tokens, "recomputes": self.model.recomputes}
 
     def _drop_model(self) -> None:
-        for name in ("writer", "model", "weights"):
+        for name in ("sampler", "model", "weights"):
             self.__dict__.pop(name, None)
         gc.collect()
         if hasattr(self, "device"):
@@ -188,20 +187,24 @@ class Server:
     def do_complete(self, request: Message) -> Answer:
         self.weights.complete()
         self.model = LanguageModel(self.weights, request["tokens"], request["recomputes"])
-        self.writer = Writer(self.model)
+        self.sampler = Sampler(self.model)
         return {"slow_paths": self.weights.skeleton.kernels.slow_paths}, None
 
     def do_limit(self, request: Message) -> None:
         """Holds the model that was just completed to the node's memory plan."""
-        self.writer.cache_bytes = request["cache"]
+        self.sampler.cache_bytes = request["cache"]
+        if request.get("prepacked"):
+            self.weights.scratch.prepack(request["prepacked"])
         if request["share"]:
             self.device.limit(request["share"])
 
     def do_dpo(self, request: Message) -> None:
         """Has the loss compare pairs, with the given values as the reference."""
-        reference = torch.empty(self.weights.length, device=self.device.place)
-        self._read(reference, request)
-        self._loss = Dpo(request["beta"], reference)
+        self._loss = Dpo(request["beta"], self._reference(request))
+
+    def do_grpo(self, request: Message) -> None:
+        """Has steps learn from groups of answers. A KL term comes with its reference."""
+        self._loss = Grpo(request, self._reference(request) if request["beta"] else None)
 
     # The vectors of a replica.
 
@@ -275,8 +278,9 @@ class Server:
     # Measuring and writing.
 
     def do_score(self, request: Message) -> Answer:
-        replica = self._replica(request)
-        loss, accuracy = replica.score(self.model, self._loss, self._batch(request)).tolist()
+        replica, measured = self._replica(request), self._loss.for_validation()
+        batch = measured.read(request, self._link)
+        loss, accuracy = replica.score(self.model, measured, batch).tolist()
         return {"loss": _number(loss), "accuracy": _number(accuracy), **self._savings()}, None
 
     def do_gradient(self, request: Message) -> Answer:
@@ -289,18 +293,22 @@ class Server:
         replica = self._replica(request)
         if request["anew"]:
             replica.forget_text()
-        logits = replica.read(self.model, self._ints(request["length"]))
+        logits = replica.read(self.model, passes.read_ints(self._link, request["length"]))
         # Some models pad their output layer, and some cut it short.
         missing = request["vocabulary"] - len(logits)
         return {}, torch.nn.functional.pad(logits, (0, missing), value=-math.inf)
 
-    def do_continue(self, request: Message) -> Answer:
-        """Continues texts with their likeliest tokens."""
-        texts = [self._ints(length) for length in request["lengths"]]
-        prompts = list(map(Prompt, texts, request["limits"]))
+    def do_sample(self, request: Message) -> Answer:
+        """Continues texts, each of which comes with the numbers that choose its tokens."""
+        draws = [
+            Draw(passes.read_ints(self._link, length), passes.read_floats(self._link, most))
+            for length, most in zip(request["lengths"], request["limits"])
+        ]
+        choice = Choice(request["temperature"], set(request["stops"]), request["vocabulary"])
         self.weights.bind(self._replica(request).values)
-        written = self.writer.complete(prompts, set(request["stops"]), request["vocabulary"])
-        return {"texts": written}, None
+        self.sampler.sample(draws, choice)
+        logs = [list(map(_number, draw.log_probabilities)) for draw in draws]
+        return {"texts": [draw.tokens for draw in draws], "log_probabilities": logs}, None
 
 
 def _device(request: Message) -> Device:

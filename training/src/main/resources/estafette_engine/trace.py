@@ -104,7 +104,8 @@ def _compute(weights: Weights, request: Message, mode: FakeMode) -> Message:
 
     found = {"activations": mode.growth(step), "answers_together": model.packable > 0}
     if request["answers"]:
-        found["cache_per_token"] = _cache(model, 3, mode) - _cache(model, 2, mode)
+        two, three = _cache(model, 2, mode), _cache(model, 3, mode)
+        found |= {"cache_per_token": three - two, "cache_per_text": max(0, 3 * two - 2 * three)}
     return found
 
 

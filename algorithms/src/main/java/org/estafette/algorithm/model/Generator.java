@@ -150,10 +150,7 @@ public final class Generator implements TextGenerator, Sampler {
 
   @Override
   public List<int[]> complete(List<Prompt> prompts, Set<Integer> stops) {
-    List<Draw> draws = prompts.stream().map(p -> new Draw(p.tokens(), p.most(), 0)).toList();
-    return sample(draws, 0, stops).stream()
-        .map(c -> c.ended() ? Arrays.copyOf(c.tokens(), c.tokens().length - 1) : c.tokens())
-        .toList();
+    return likeliest(prompts, stops);
   }
 
   /** At a temperature of 0 it takes the likeliest tokens, each with a log-probability of 0. */

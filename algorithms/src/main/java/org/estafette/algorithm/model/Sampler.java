@@ -1,5 +1,6 @@
 package org.estafette.algorithm.model;
 
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import org.estafette.algorithm.random.CounterRandom;
@@ -29,4 +30,12 @@ public interface Sampler {
    * @param draws none of which reaches beyond the model's context
    */
   List<Completion> sample(List<Draw> draws, double temperature, Set<Integer> stops);
+
+  /** What {@link TextGenerator#complete} returns, drawn at a temperature of 0. */
+  default List<int[]> likeliest(List<TextGenerator.Prompt> prompts, Set<Integer> stops) {
+    List<Draw> draws = prompts.stream().map(p -> new Draw(p.tokens(), p.most(), 0)).toList();
+    return sample(draws, 0, stops).stream()
+        .map(c -> c.ended() ? Arrays.copyOf(c.tokens(), c.tokens().length - 1) : c.tokens())
+        .toList();
+  }
 }

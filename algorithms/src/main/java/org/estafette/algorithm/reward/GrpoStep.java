@@ -17,12 +17,10 @@ public final class GrpoStep {
   private final List<Learned> learned = new ArrayList<>();
   private final AnswerPasses passes;
   private final int answerTokens;
-  private final int counted;
 
   public GrpoStep(Device device, Decoder model, Grpo method, List<Group> groups) {
     this.method = method;
     this.answerTokens = groups.stream().mapToInt(Group::answerTokens).sum();
-    this.counted = groups.stream().filter(method::learnsFrom).mapToInt(Group::answerTokens).sum();
     for (Group group : groups) {
       double[] advantages = method.advantages(group);
       for (int i = 0; i < advantages.length; i++) {
@@ -36,11 +34,6 @@ public final class GrpoStep {
             .map(one -> new AnswerPasses.Answer(one.prompt, one.answer.tokens()))
             .toList();
     this.passes = new AnswerPasses(device, model, answers, method.temperature());
-  }
-
-  /** The tokens of the groups that have a gradient. */
-  int counted() {
-    return counted;
   }
 
   /** What {@link #lossAndGradient} needs of a reference model with these parameters. */

@@ -4,8 +4,6 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.loss.LossModel;
-import org.estafette.algorithm.model.Decoder;
-import org.estafette.algorithm.model.Generator;
 import org.estafette.algorithm.model.Model;
 import org.estafette.algorithm.model.lora.FrozenModels;
 import org.estafette.device.Device;
@@ -13,15 +11,13 @@ import org.estafette.device.DeviceVector;
 import org.estafette.memory.Float32Vector;
 
 /**
- * A built-in decoder that learns from the rewards of its own answers. A training batch only stands
- * for its step, whose problems the {@link Rollouts} know. Validation has the decoder's own loss.
+ * A model that learns from the rewards of its own answers. A training batch only stands for its
+ * step, whose problems the {@link Rollouts} know. Validation has the model's own loss.
  */
 public final class PolicyModel extends LossModel {
-  private final Device device;
-  private final Decoder decoder;
+  private final Policy policy;
   private final Grpo method;
   private final Rollouts rollouts;
-  private final Supplier<Float32Vector> reference;
   private int shard;
   private long step;
   private int counted;
@@ -37,12 +33,19 @@ public final class PolicyModel extends LossModel {
       Grpo method,
       Rollouts rollouts,
       Supplier<Float32Vector> reference) {
+    this(
+        model,
+        new DecoderPolicy(device, FrozenModels.decoder(model).orElseThrow(), method, reference),
+        method,
+        rollouts);
+  }
+
+  /** The same for a model that another engine computes. */
+  public PolicyModel(Model model, Policy policy, Grpo method, Rollouts rollouts) {
     super(model);
-    this.device = device;
-    this.decoder = FrozenModels.decoder(model).orElseThrow();
+    this.policy = policy;
     this.method = method;
     this.rollouts = rollouts;
-    this.reference = reference;
   }
 
   @Override
@@ -53,25 +56,11 @@ public final class PolicyModel extends LossModel {
 
   @Override
   public double lossAndGradient(Batch batch, DeviceVector parameters, DeviceVector gradient) {
-    Rollouts.Step collected = rollouts.collect(new Generator(decoder, parameters), shard, step);
-    GrpoStep loss = new GrpoStep(device, decoder, method, collected.groups());
-    counted = loss.counted();
+    Rollouts.Step collected = rollouts.collect(policy.sampler(parameters), shard, step);
+    counted =
+        collected.groups().stream().filter(method::learnsFrom).mapToInt(Group::answerTokens).sum();
     figures = collected.figures();
-    double[][] ofReference =
-        method.beta() > 0 ? ofReference(loss, parameters, gradient) : new double[0][];
-    return loss.lossAndGradient(ofReference, parameters, gradient);
-  }
-
-  /** The reference takes no memory on the device: the trained parameters wait in the gradient. */
-  private double[][] ofReference(GrpoStep loss, DeviceVector parameters, DeviceVector gradient) {
-    device.copy(parameters, gradient);
-    try {
-      device.upload(reference.get(), parameters);
-      return loss.logProbabilities(parameters);
-    } finally {
-      device.copy(gradient, parameters);
-      device.fill(gradient, 0); // No pass writes the padding between tensors.
-    }
+    return policy.lossAndGradient(collected.groups(), parameters, gradient);
   }
 
   @Override

@@ -12,7 +12,8 @@ import java.util.List;
  * @param activations what a pass with its gradient adds at its peak
  * @param cachePerToken of the keys and values of a text that is continued; 0 unless it was asked
  *     for
- * @param answersTogether whether several texts are continued at once
+ * @param cachePerText what such a text keeps whatever its length, as recurrent layers do
+ * @param answersTogether whether texts with different prompts are continued at once
  * @param slowPaths a sentence for users about each fused kernel that the model lacks
  * @param failure why the model needs real values for a pass; empty if it does not
  */
@@ -22,6 +23,7 @@ record MemoryTrace(
     long loading,
     long activations,
     long cachePerToken,
+    long cachePerText,
     boolean answersTogether,
     List<String> slowPaths,
     String failure) {
@@ -32,6 +34,7 @@ record MemoryTrace(
         answer.path("loading").asLong(),
         answer.path("activations").asLong(),
         answer.path("cache_per_token").asLong(),
+        answer.path("cache_per_text").asLong(),
         answer.path("answers_together").asBoolean(),
         TorchProcess.texts(answer.path("slow_paths")),
         answer.path("failure").asText());

@@ -4,15 +4,18 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.nio.ByteOrder;
+import java.nio.IntBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.estafette.algorithm.data.Batch;
+import org.estafette.algorithm.model.Completion;
 import org.estafette.algorithm.model.Generator;
+import org.estafette.algorithm.model.Sampler;
 import org.estafette.algorithm.model.Score;
-import org.estafette.algorithm.model.TextGenerator;
 import org.estafette.algorithm.train.AdamW;
 import org.estafette.memory.Float32Vector;
 import org.estafette.training.process.MappedVector;
@@ -136,10 +139,10 @@ final class Replica implements AutoCloseable {
    *
    * @return the round's latest loss; NaN if only the device knows it
    */
-  double step(Batch.Tokens batch, double rate) {
+  double step(StepInput input, double rate) {
     long began = System.nanoTime();
     queued = quick;
-    JsonNode answer = on("step", batch, Map.of("rate", rate, "queue", queued), MemorySegment.NULL);
+    JsonNode answer = on("step", input, Map.of("rate", rate, "queue", queued), MemorySegment.NULL);
     quick = System.nanoTime() - began < QUICK_NANOS;
     return number(answer.path("loss"));
   }
@@ -162,13 +165,13 @@ final class Replica implements AutoCloseable {
   }
 
   Score score(Batch.Tokens batch) {
-    JsonNode answer = on("score", batch, Map.of(), MemorySegment.NULL);
+    JsonNode answer = on("score", new StepInput.Examples(batch), Map.of(), MemorySegment.NULL);
     return new Score(number(answer.path("loss")), number(answer.path("accuracy")));
   }
 
   /** Writes the gradient, and returns the loss. */
-  double gradient(Batch.Tokens batch, Float32Vector into) {
-    return number(on("gradient", batch, Map.of(), into.segment()).path("loss"));
+  double gradient(StepInput input, Float32Vector into) {
+    return number(on("gradient", input, Map.of(), into.segment()).path("loss"));
   }
 
   /** Reads a new text with the parameters, which must not change meanwhile. */
@@ -200,31 +203,64 @@ final class Replica implements AutoCloseable {
     };
   }
 
-  /** See {@link TextGenerator#complete}. */
-  List<int[]> complete(List<TextGenerator.Prompt> prompts, Set<Integer> stops, int vocabulary) {
-    int[] all = prompts.stream().flatMapToInt(prompt -> IntStream.of(prompt.tokens())).toArray();
-    MemorySegment tokens = buffer((long) Integer.BYTES * all.length);
-    MemorySegment.copy(all, 0, tokens, ValueLayout.JAVA_INT, 0, all.length);
-    List<Integer> lengths = prompts.stream().map(prompt -> prompt.tokens().length).toList();
-    List<Integer> limits = prompts.stream().map(TextGenerator.Prompt::most).toList();
-    Map<String, ?> fields =
-        Map.of("lengths", lengths, "limits", limits, "stops", stops, "vocabulary", vocabulary);
-    return ask("continue", fields, tokens, MemorySegment.NULL)
-        .path("texts")
-        .valueStream()
-        .map(text -> text.valueStream().mapToInt(JsonNode::asInt).toArray())
-        .toList();
+  /** Draws with the current parameters; at a temperature of 0, the likeliest tokens. */
+  Sampler sampler(int vocabulary) {
+    return (draws, temperature, stops) -> {
+      List<Integer> lengths = draws.stream().map(draw -> draw.prompt().length).toList();
+      List<Integer> limits = draws.stream().map(Sampler.Draw::most).toList();
+      Map<String, ?> fields =
+          Map.of(
+              "lengths",
+              lengths,
+              "limits",
+              limits,
+              "temperature",
+              temperature,
+              "stops",
+              stops,
+              "vocabulary",
+              vocabulary);
+      JsonNode answer = ask("sample", fields, written(draws), MemorySegment.NULL);
+      return IntStream.range(0, draws.size()).mapToObj(i -> completion(answer, i, stops)).toList();
+    };
   }
 
-  private JsonNode on(String op, Batch.Tokens batch, Map<String, ?> more, MemorySegment into) {
-    long bytes = (long) Integer.BYTES * batch.tokens();
-    MemorySegment both = buffer(2 * bytes);
-    MemorySegment.copy(batch.inputs(), 0, both, ValueLayout.JAVA_INT, 0, batch.tokens());
-    MemorySegment.copy(batch.targets(), 0, both, ValueLayout.JAVA_INT, bytes, batch.tokens());
+  private MemorySegment written(List<Sampler.Draw> draws) {
+    MemorySegment data =
+        buffer(
+            Integer.BYTES
+                * draws.stream().mapToLong(d -> (long) d.prompt().length + d.most()).sum());
+    IntBuffer words = words(data);
+    for (Sampler.Draw draw : draws) {
+      words.put(draw.prompt());
+      for (int i = 0; i < draw.most(); i++) {
+        words.put(Float.floatToRawIntBits(Math.min((float) draw.uniform(i), Math.nextDown(1f))));
+      }
+    }
+    return data;
+  }
+
+  private static Completion completion(JsonNode answer, int index, Set<Integer> stops) {
+    int[] tokens =
+        answer.path("texts").path(index).valueStream().mapToInt(JsonNode::asInt).toArray();
+    JsonNode given = answer.path("log_probabilities").path(index);
+    float[] logs = new float[tokens.length];
+    for (int i = 0; i < logs.length; i++) {
+      logs[i] = (float) number(given.path(i));
+    }
+    return new Completion(tokens, logs, stops.contains(tokens[tokens.length - 1]));
+  }
+
+  private JsonNode on(String op, StepInput input, Map<String, ?> more, MemorySegment into) {
+    MemorySegment data = buffer((long) Integer.BYTES * input.words());
+    input.write(words(data));
     Map<String, Object> fields = new HashMap<>(more);
-    fields.put("rows", batch.size());
-    fields.put("length", batch.length());
-    return ask(op, fields, both, into);
+    fields.putAll(input.fields());
+    return ask(op, fields, data, into);
+  }
+
+  private static IntBuffer words(MemorySegment data) {
+    return data.asByteBuffer().order(ByteOrder.nativeOrder()).asIntBuffer();
   }
 
   private MemorySegment buffer(long bytes) {

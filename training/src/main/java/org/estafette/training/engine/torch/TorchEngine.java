@@ -9,7 +9,8 @@ import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.data.Batch;
-import org.estafette.algorithm.loss.Dpo;
+import org.estafette.algorithm.model.Model;
+import org.estafette.algorithm.model.Sampler;
 import org.estafette.algorithm.train.AdamW;
 import org.estafette.algorithm.train.DeviceTrainer;
 import org.estafette.algorithm.train.LocalScorer;
@@ -34,7 +35,6 @@ import org.estafette.training.method.ConfiguredMethods;
 import org.estafette.training.model.ConfiguredModel;
 import org.estafette.training.model.ModelSpec;
 import org.estafette.training.model.RunSize;
-import org.estafette.training.plan.Objective;
 import org.estafette.training.plan.Refinement;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +43,7 @@ public final class TorchEngine implements Engine {
   private final Setup setup;
   private final RunConfig config;
   private final TorchDevices devices;
-  private final boolean pairs;
+  private final TorchObjective objective;
   private final ConfiguredLoss loss;
   private final List<TorchSession> sessions;
   private final Recipe recipe;
@@ -57,7 +57,6 @@ public final class TorchEngine implements Engine {
     this.setup = setup;
     this.config = setup.plan().config();
     this.devices = devices;
-    this.pairs = setup.plan().objective() == Objective.PREFERENCES;
     ConfiguredModel model = setup.model();
     ModelSpec spec = model.spec();
     if (spec.transformersConfig().isEmpty()) {
@@ -68,10 +67,7 @@ public final class TorchEngine implements Engine {
     this.loss =
         new ConfiguredLoss(
             setup.plan(), setup.feed().dataset(), model::initialParameters, setup.notices());
-    TorchSession.Preferences preferences =
-        pairs
-            ? new TorchSession.Preferences(loss.option(Dpo.Provider.BETA), loss.reference())
-            : null;
+    this.objective = TorchObjective.of(setup, loss);
     TorchSession.Task task =
         spec.adapters()
             .map(adapters ->
@@ -79,13 +75,13 @@ public final class TorchEngine implements Engine {
                     Recipe.of(spec.transformersConfig(), adapters),
                     smaller -> smaller.map(model::openedBase).orElseGet(model::openedBase),
                     mayRound ? smallerFormats(setup.size()) : List.of(),
-                    preferences))
+                    objective))
             .orElseGet(() ->
                 new TorchSession.Task(
                     new Recipe(spec.transformersConfig(), spec.base(), List.of()),
                     _ -> null,
                     List.of(),
-                    preferences));
+                    objective));
     this.recipe = task.recipe();
     this.sessions = IntStream.range(0, devices.count()).mapToObj(i -> session(i, task)).toList();
     Replica none =
@@ -96,8 +92,8 @@ public final class TorchEngine implements Engine {
                   "a model that is only looked at was asked to compute");
             },
             () -> {});
-    setup.feed().checkTransform(() -> new TorchModel(none, model.layout(), pairs, true));
-    JavaEngine.checkGradients(config, () -> new TorchModel(none, model.layout(), pairs, true));
+    setup.feed().checkTransform(() -> new TorchModel(none, model.layout(), objective, true));
+    JavaEngine.checkGradients(config, () -> new TorchModel(none, model.layout(), objective, true));
   }
 
   private static List<WeightFormat> smallerFormats(RunSize size) {
@@ -146,18 +142,28 @@ public final class TorchEngine implements Engine {
     Device cpu = setup.devices().cpu();
     int step = config.model().stepBatch();
     Replica replica = session.newReplica(true);
+    Sampler sampler = replica.sampler(setup.model().spec().vocabulary());
     Optional<AdamW> adam = ownOptimizer(options);
     if (adam.isEmpty()) {
-      DeviceTrainer trainer =
-          new DeviceTrainer(
-              cpu, new TorchModel(replica, layout, pairs, true), feed.dataset(), step, options);
+      TorchModel plain = new TorchModel(replica, layout, objective, true);
+      Model model =
+          setup
+              .rewards()
+              .map(task -> plain.rewarded(sampler, task.rollouts(index), task.method()))
+              .orElse(plain);
+      DeviceTrainer trainer = new DeviceTrainer(cpu, model, feed.dataset(), step, options);
       trainer.trainOn(feed.batches(index), feed.transform(), config.seed());
       return trainer;
     }
     replica.optimize(adam.get(), options.clipNorm());
     Batch.Tokens batch = (Batch.Tokens) feed.dataset().newBatch(step);
-    TorchTrainer trainer =
-        new TorchTrainer(replica, layout.length(), batch, feed.batches(index), pairs, options, cpu);
+    StepSource data = StepSource.ofBatches(feed.batches(index), batch, objective);
+    StepSource steps =
+        setup
+            .rewards()
+            .map(task -> data.answered(sampler, task.rollouts(index), task.method()))
+            .orElse(data);
+    TorchTrainer trainer = new TorchTrainer(replica, layout.length(), steps, options, cpu);
     if (config.exchange().overlap() != ExchangeSection.Overlap.OFF) {
       trainer.expectOverlap();
     }
@@ -171,25 +177,25 @@ public final class TorchEngine implements Engine {
 
   @Override
   public LocalScorer newScorer() {
-    return new TorchScorer(sessions.getFirst(), setup, pairs, () -> {});
+    return new TorchScorer(sessions.getFirst(), setup, objective, () -> {});
   }
 
   @Override
   public boolean isMappable() {
-    return !pairs && setup.model().form().isPresent();
+    return objective.validatesTokens() && setup.model().form().isPresent();
   }
 
   @Override
   public LocalScorer newScorer(MappedModel weights) {
     TorchSession own = session(0, TorchText.task(weights));
-    return new TorchScorer(own, setup, false, own::close);
+    return new TorchScorer(own, setup, new TorchObjective.Tokens(), own::close);
   }
 
   @Override
   public Memory memory() {
     TrainerOptions options = ConfiguredMethods.trainer(config, 1, null);
     Layout layout = setup.model().layout();
-    TorchMemory memory = new TorchMemory(setup, devices, recipe);
+    TorchMemory memory = new TorchMemory(setup, devices, recipe, objective);
     if (ownOptimizer(options).isPresent()) {
       boolean overlaps = config.exchange().overlap() != ExchangeSection.Overlap.OFF;
       long base = overlaps ? Float.BYTES * layout.length() : 0;
@@ -207,10 +213,12 @@ public final class TorchEngine implements Engine {
 
   @Override
   public void keepToPlan(long spareBytes, long gpuBytes) {
-    TorchMemory memory = new TorchMemory(setup, devices, recipe);
+    TorchMemory memory = new TorchMemory(setup, devices, recipe, objective);
     memory.notices().forEach(setup.notices());
     boolean limited = devices.shareMemory() && spareBytes < devices.freeBytes() - gpuBytes;
-    sessions.forEach(each -> each.limit(limited ? gpuBytes + spareBytes : 0, memory.cacheLimit()));
+    sessions.forEach(each ->
+        each.limit(
+            limited ? gpuBytes + spareBytes : 0, memory.cacheLimit(), memory.prepackedBytes()));
   }
 
   @Override

@@ -4,7 +4,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import org.estafette.algorithm.data.ExampleDataset;
+import org.estafette.algorithm.reward.RewardTask;
+import org.estafette.kernel.WeightFormat;
 import org.estafette.memory.Footprint;
 import org.estafette.memory.Footprint.Place;
 import org.estafette.memory.TensorSpec;
@@ -13,7 +17,6 @@ import org.estafette.notice.Topic;
 import org.estafette.training.config.EvaluationSection;
 import org.estafette.training.engine.Engine;
 import org.estafette.training.model.ConfiguredModel;
-import org.estafette.training.plan.Objective;
 
 /** What the engine holds at one size of a run, according to a trace of its largest pass. */
 final class TorchMemory {
@@ -31,20 +34,32 @@ final class TorchMemory {
   /** The most bytes for the keys and values of answers that are written together. */
   private static final long CACHE = 1 << 30;
 
+  /**
+   * The most bytes for the copies of {@code prepacked.py}, which take seconds for each gigabyte.
+   */
+  private static final long PREPACKED = 3L << 29;
+
+  /** The most answers that {@code sampler.py} writes together. */
+  private static final int MOST_ROWS = 256;
+
+  /** While a token is drawn: the logits, the log-probabilities and their running sums. */
+  private static final int LOGIT_COPIES = 3;
+
   private final Engine.Setup setup;
   private final TorchDevices devices;
-  private final boolean pairs;
   private final MemoryTrace trace;
   private final long activations;
 
   /** Takes seconds, unless the machine remembers the trace. */
-  TorchMemory(Engine.Setup setup, TorchDevices devices, Recipe recipe) {
+  TorchMemory(Engine.Setup setup, TorchDevices devices, Recipe recipe, TorchObjective objective) {
     this.setup = setup;
     this.devices = devices;
-    this.pairs = setup.plan().objective() == Objective.PREFERENCES;
     Passes passes = Passes.of(setup, devices.of(0));
-    int longest = setup.feed().longestExample(setup.size().context());
-    int rows = Math.max(pairs ? 2 : 1, passes.tokens() / longest);
+    int longest =
+        Math.max(
+            setup.feed().longestExample(setup.size().context()),
+            rollouts().map(RewardTask.Size::tokens).orElse(0));
+    int rows = Math.max(objective.fewestExamples(), passes.tokens() / longest);
     boolean packs = setup.feed().dataset() instanceof ExampleDataset;
     // Shorter examples can fill what the longest leave of a pass.
     int length = packs ? Math.max(longest, passes.tokens() / rows) : longest;
@@ -63,7 +78,7 @@ final class TorchMemory {
             "recomputes",
             passes.recompute(),
             "answers",
-            !evaluation().judge().isEmpty()));
+            !evaluation().judge().isEmpty() || rollouts().isPresent()));
     this.trace = devices.trace(request);
     this.activations = withGaps(trace.activations() * rows / traced);
   }
@@ -78,8 +93,7 @@ final class TorchMemory {
   }
 
   private static Map<String, Object> request(Recipe recipe, ConfiguredModel model) {
-    List<TensorSpec> base =
-        model.spec().adapters().isEmpty() ? List.of() : model.spec().base().tensors();
+    List<TensorSpec> base = frozen(model);
     Map<String, Object> stored = new HashMap<>();
     for (TensorSpec tensor : base) {
       stored.put(
@@ -112,6 +126,7 @@ final class TorchMemory {
    */
   Engine.Memory of(int workerVectors, Footprint inJava) {
     long vector = Float.BYTES * setup.model().layout().length();
+    long reference = setup.plan().needsReference() ? vector : 0;
     long gpu = devices.gpus() == 0 ? 0 : FOR_GPU;
     // A JVM starts a process for each further device only if it has the workers for it.
     long further =
@@ -119,23 +134,26 @@ final class TorchMemory {
             * (devices.count() - 1)
             / devices.count();
     // Loading, steps and answers take turns, so in the same memory only the largest counts.
-    long answers = Math.max(0, answerBytes() - activations);
+    long sampling = rollouts().map(this::samplingBytes).orElse(0L);
+    long answers = Math.max(0, answerBytes() - activations - sampling);
     boolean onePool = devices.gpus() == 0 || devices.shareMemory();
-    long loading = Math.max(0, trace.loading() - (onePool ? activations + answers : 0));
+    long loading = Math.max(0, trace.loading() - (onePool ? activations + sampling + answers : 0));
     Footprint shared =
         Footprint.of(ENGINE, "Python and its libraries", Place.HOST, RUNTIME + gpu)
             .plus(Footprint.of(ENGINE, "kernels and workspace", Place.DEVICE, gpu))
             .plus(Footprint.of("base", "frozen weights", Place.DEVICE, trace.weights()))
             .plus(Footprint.of("base", "lookup tables", Place.HOST, trace.tables()))
+            .plus(
+                Footprint.of("base", "a copy for faster sampling", Place.DEVICE, prepackedBytes()))
             .plus(Footprint.of("base", "more while it loads", Place.HOST, loading))
             .plus(Footprint.of(ENGINE, "activations", Place.DEVICE, activations))
             .plus(
-                Footprint.of(
-                    "loss", "the engine's reference model", Place.DEVICE, pairs ? vector : 0));
+                Footprint.of(ENGINE, "keys and values of sampled answers", Place.DEVICE, sampling))
+            .plus(Footprint.of("loss", "the engine's reference model", Place.DEVICE, reference));
     return new Engine.Memory(
         shared,
         shared,
-        Footprint.of("loss", "the model that the run began with", Place.HOST, pairs ? vector : 0),
+        Footprint.of("loss", "the model that the run began with", Place.HOST, reference),
         Footprint.of("worker", "vectors in the engine", Place.DEVICE, workerVectors * vector)
             .plus(Footprint.of(ENGINE, "Python for further devices", Place.HOST, further))
             .plus(inJava),
@@ -145,10 +163,17 @@ final class TorchMemory {
 
   /**
    * The most bytes for the keys and values of a batch of answers. A CPU gets no error when memory
-   * runs out, so a run that has to recompute gives them only the room of its activations.
+   * runs out, so a run that has to recompute gives them only the room of its activations. A GPU
+   * tries all answers of a step at once.
    */
   long cacheLimit() {
-    return devices.gpus() == 0 && setup.size().recompute() ? Math.min(CACHE, activations) : CACHE;
+    long step =
+        rollouts().map(size -> trace.cachePerToken() * size.tokens() * rows(size)).orElse(0L);
+    return devices.gpus() == 0 ? plannedCache() : Math.max(CACHE, step);
+  }
+
+  private long plannedCache() {
+    return setup.size().recompute() ? Math.min(CACHE, activations) : CACHE;
   }
 
   /** A GPU halves a batch of answers until it fits, so it needs room for only one. */
@@ -158,6 +183,45 @@ final class TorchMemory {
     long one = trace.cachePerToken() * tokens;
     int texts = devices.gpus() == 0 && trace.answersTogether() ? evaluation().questions() : 1;
     return Math.max(one, Math.min(cacheLimit(), texts * one));
+  }
+
+  /** Counts beside the activations, since new prompts are read while other answers are written. */
+  private long samplingBytes(RewardTask.Size size) {
+    long cache = Math.max(1, trace.cachePerToken() * size.tokens());
+    long logits = (long) LOGIT_COPIES * Float.BYTES * setup.model().spec().vocabulary();
+    return Math.clamp(plannedCache() / cache, 1, rows(size))
+        * (cache + trace.cachePerText() + logits);
+  }
+
+  /** Sampling on a CPU would otherwise expand all weights of 16 bits for each token. */
+  long prepackedBytes() {
+    ConfiguredModel model = setup.model();
+    boolean suits =
+        devices.gpus() == 0
+            && devices.of(0).precision().equals(TorchDevice.FLOAT32)
+            && Set.of("amd64", "x86_64").contains(System.getProperty("os.arch"));
+    if (!suits || rollouts().isEmpty() || setup.size().recompute()) {
+      return 0;
+    }
+    Set<WeightFormat> halves = Set.of(WeightFormat.BFLOAT16, WeightFormat.FLOAT16);
+    long weights =
+        frozen(model).stream()
+            .filter(tensor -> halves.contains(model.baseFormat(tensor.name())))
+            .mapToLong(TensorSpec::size)
+            .sum();
+    return Math.min(PREPACKED, Short.BYTES * weights);
+  }
+
+  private static List<TensorSpec> frozen(ConfiguredModel model) {
+    return model.spec().adapters().isEmpty() ? List.of() : model.spec().base().tensors();
+  }
+
+  private int rows(RewardTask.Size size) {
+    return Math.min(MOST_ROWS, size.group() * (trace.answersTogether() ? size.problems() : 1));
+  }
+
+  private Optional<RewardTask.Size> rollouts() {
+    return setup.rewards().map(RewardTask::size);
   }
 
   private EvaluationSection evaluation() {

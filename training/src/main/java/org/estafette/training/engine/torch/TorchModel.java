@@ -1,10 +1,16 @@
 package org.estafette.training.engine.torch;
 
 import java.lang.foreign.MemorySegment;
+import java.util.List;
 import org.estafette.algorithm.data.Batch;
-import org.estafette.algorithm.loss.Dpo;
 import org.estafette.algorithm.model.Model;
+import org.estafette.algorithm.model.Sampler;
 import org.estafette.algorithm.model.Score;
+import org.estafette.algorithm.reward.Group;
+import org.estafette.algorithm.reward.Grpo;
+import org.estafette.algorithm.reward.Policy;
+import org.estafette.algorithm.reward.PolicyModel;
+import org.estafette.algorithm.reward.Rollouts;
 import org.estafette.device.DeviceVector;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
@@ -16,18 +22,17 @@ import org.estafette.memory.Layout;
 final class TorchModel implements Model {
   private final Replica replica;
   private final Layout layout;
-  private final boolean pairs;
+  private final TorchObjective objective;
   private final boolean sendsParameters;
 
   /**
    * @param replica closed with this
-   * @param pairs whether the loss is that of preferences
    * @param sendsParameters false if the replica already has those that every call names
    */
-  TorchModel(Replica replica, Layout layout, boolean pairs, boolean sendsParameters) {
+  TorchModel(Replica replica, Layout layout, TorchObjective objective, boolean sendsParameters) {
     this.replica = replica;
     this.layout = layout;
-    this.pairs = pairs;
+    this.objective = objective;
     this.sendsParameters = sendsParameters;
   }
 
@@ -43,7 +48,8 @@ final class TorchModel implements Model {
 
   @Override
   public double lossAndGradient(Batch batch, DeviceVector parameters, DeviceVector gradient) {
-    return with(parameters).gradient((Batch.Tokens) batch, onHost(gradient));
+    return with(parameters)
+        .gradient(new StepInput.Examples((Batch.Tokens) batch), onHost(gradient));
   }
 
   @Override
@@ -54,6 +60,25 @@ final class TorchModel implements Model {
   @Override
   public Score score(Batch batch, DeviceVector parameters) {
     return with(parameters).score((Batch.Tokens) batch);
+  }
+
+  /** This model for a worker that learns from rewards. */
+  Model rewarded(Sampler sampler, Rollouts rollouts, Grpo method) {
+    Policy policy =
+        new Policy() {
+          @Override
+          public Sampler sampler(DeviceVector parameters) {
+            replica.put(onHost(parameters));
+            return sampler;
+          }
+
+          @Override
+          public double lossAndGradient(
+              List<Group> groups, DeviceVector parameters, DeviceVector gradient) {
+            return replica.gradient(StepInput.Answers.of(method, groups), onHost(gradient));
+          }
+        };
+    return new PolicyModel(this, policy, method, rollouts);
   }
 
   private Replica with(DeviceVector parameters) {
@@ -81,11 +106,7 @@ final class TorchModel implements Model {
 
   @Override
   public int terms(Batch batch) {
-    return terms(batch, pairs);
-  }
-
-  static int terms(Batch batch, boolean pairs) {
-    return pairs ? Dpo.pairs(batch) : batch.counted();
+    return objective.terms(batch);
   }
 
   @Override

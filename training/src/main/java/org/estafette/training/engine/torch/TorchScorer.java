@@ -33,23 +33,21 @@ final class TorchScorer implements LocalScorer {
   private final Dataset data;
   private final Batch batch;
   private final int context;
-  private final boolean pairs;
+  private final TorchObjective objective;
   private final Runnable onClose;
   private @Nullable Float32Vector loaded;
 
   /** Has the loaded parameters; null until they are needed. */
   private @Nullable Replica replica;
 
-  /**
-   * @param pairs whether the loss is that of preferences
-   */
-  TorchScorer(TorchSession session, Engine.Setup setup, boolean pairs, Runnable onClose) {
+  TorchScorer(
+      TorchSession session, Engine.Setup setup, TorchObjective objective, Runnable onClose) {
     this.session = session;
     this.spec = setup.model().spec();
     this.data = setup.feed().dataset();
     this.batch = data.newBatch(setup.size().step());
     this.context = ChatSettings.answerContext(setup.plan().config(), setup.size().context());
-    this.pairs = pairs;
+    this.objective = objective;
     this.onClose = onClose;
   }
 
@@ -92,7 +90,7 @@ final class TorchScorer implements LocalScorer {
 
       @Override
       public List<int[]> complete(List<Prompt> prompts, Set<Integer> stops) {
-        return triedTwice(() -> replica().complete(prompts, stops, spec.vocabulary()));
+        return triedTwice(() -> replica().sampler(spec.vocabulary()).likeliest(prompts, stops));
       }
     };
   }
@@ -112,7 +110,7 @@ final class TorchScorer implements LocalScorer {
 
   private ValidationPass newPass() {
     return new ValidationPass(
-        new TorchModel(replica(), spec.trained(), pairs, false),
+        new TorchModel(replica(), spec.trained(), objective, false),
         data,
         batch,
         new DeviceVector(0, 0));

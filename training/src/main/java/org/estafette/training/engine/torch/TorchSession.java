@@ -18,7 +18,6 @@ import java.util.stream.Stream;
 import org.estafette.device.Cancellation;
 import org.estafette.device.DeviceMemoryException;
 import org.estafette.kernel.WeightFormat;
-import org.estafette.memory.Float32Vector;
 import org.estafette.memory.StoredWeights;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
@@ -42,17 +41,12 @@ final class TorchSession implements AutoCloseable {
     @Nullable StoredWeights open(Optional<WeightFormat> smaller);
   }
 
-  /** The loss of preferences. */
-  record Preferences(double beta, Float32Vector reference) {}
-
   /**
    * What it computes.
    *
    * @param smaller the formats to which the base may be rounded if memory runs out, in order
-   * @param preferences null for the cross-entropy
    */
-  record Task(
-      Recipe recipe, Base base, List<WeightFormat> smaller, @Nullable Preferences preferences) {}
+  record Task(Recipe recipe, Base base, List<WeightFormat> smaller, TorchObjective objective) {}
 
   private static final long POLL_MILLIS = 1000;
 
@@ -118,9 +112,10 @@ final class TorchSession implements AutoCloseable {
    *
    * @param share the bytes that the GPU may take; 0 for all that it has
    * @param cache the bytes for the keys and values of answers that are written together
+   * @param prepacked the bytes for second copies of frozen matrices
    */
-  void limit(long share, long cache) {
-    limits = Map.of("op", "limit", "share", share, "cache", cache);
+  void limit(long share, long cache, long prepacked) {
+    limits = Map.of("op", "limit", "share", share, "cache", cache, "prepacked", prepacked);
   }
 
   /** Does work of many short requests, such as a text, without waiting for a step before each. */
@@ -154,13 +149,7 @@ final class TorchSession implements AutoCloseable {
       }
       started.use(device, threads);
       build(started);
-      Preferences dpo = task.preferences();
-      if (dpo != null) {
-        started.ask(
-            Map.of("op", "dpo", "beta", dpo.beta()),
-            List.of(dpo.reference().segment()),
-            MemorySegment.NULL);
-      }
+      task.objective().select(started);
       return started;
     } catch (RuntimeException e) {
       process = null;

@@ -43,7 +43,8 @@ public final class TorchText implements AutoCloseable {
             .adapters()
             .map(adapters -> Recipe.of(config, adapters))
             .orElseGet(() -> new Recipe(config, Layout.builder().build(), List.of()));
-    return new TorchSession.Task(recipe, _ -> weights.stored(), List.of(), null);
+    return new TorchSession.Task(
+        recipe, _ -> weights.stored(), List.of(), new TorchObjective.Tokens());
   }
 
   public TextGenerator generator() {

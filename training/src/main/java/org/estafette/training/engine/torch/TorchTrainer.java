@@ -6,8 +6,7 @@ import java.util.concurrent.Executors;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
-import org.estafette.algorithm.data.Batch;
-import org.estafette.algorithm.data.BatchSource;
+import org.estafette.algorithm.train.FigureTally;
 import org.estafette.algorithm.train.LocalTrainer;
 import org.estafette.algorithm.train.RoundTally;
 import org.estafette.algorithm.train.TrainOrder;
@@ -32,12 +31,11 @@ import org.jspecify.annotations.Nullable;
 final class TorchTrainer implements LocalTrainer {
   private final Replica replica;
   private final long dimension;
-  private final Batch.Tokens batch;
-  private final BatchSource batches;
-  private final boolean pairs;
+  private final StepSource source;
   private final TrainerOptions options;
   private final Device cpu;
   private final RoundTally tally = new RoundTally();
+  private final FigureTally figures = new FigureTally();
 
   private final ExecutorService background =
       Executors.newSingleThreadExecutor(
@@ -64,21 +62,12 @@ final class TorchTrainer implements LocalTrainer {
 
   /**
    * @param replica has its optimizer, and is closed with this
-   * @param pairs whether the loss is that of preferences
    */
   TorchTrainer(
-      Replica replica,
-      long dimension,
-      Batch.Tokens batch,
-      BatchSource batches,
-      boolean pairs,
-      TrainerOptions options,
-      Device cpu) {
+      Replica replica, long dimension, StepSource source, TrainerOptions options, Device cpu) {
     this.replica = replica;
     this.dimension = dimension;
-    this.batch = batch;
-    this.batches = batches;
-    this.pairs = pairs;
+    this.source = source;
     this.options = options;
     this.cpu = cpu;
   }
@@ -139,6 +128,7 @@ final class TorchTrainer implements LocalTrainer {
     shardStep = order.shardStep();
     startIsCurrent = false;
     tally.set(0, 0, Double.NaN, Double.NaN);
+    figures.clear();
     IntStream.Builder termsOfSteps = IntStream.builder();
     int taken = 0;
     long tokens = 0;
@@ -147,14 +137,15 @@ final class TorchTrainer implements LocalTrainer {
     double rate = Double.NaN;
     double known = 0;
     for (; taken < order.steps() && !interrupted.getAsBoolean(); taken++) {
-      batches.fill(batch, shard, shardStep + taken);
+      StepSource.Step step = source.next(shard, shardStep + taken);
+      figures.add(step.figures());
       rate = options.learningRate().at(order, taken);
-      int terms = TorchModel.terms(batch, pairs);
+      int terms = step.terms();
       if (terms > 0) {
-        known += terms * replica.step(batch, rate);
+        known += terms * replica.step(step.input(), rate);
         termsOfSteps.add(terms);
       }
-      tokens += batch.unpadded();
+      tokens += step.tokens();
       counted += terms;
       rates += rate;
       tally.set(taken + 1, tokens, counted, known / counted, rate);
@@ -167,15 +158,16 @@ final class TorchTrainer implements LocalTrainer {
     double last = terms.length == 0 ? Double.NaN : steps.losses()[terms.length - 1];
     tally.set(taken, tokens, counted, mean, rate);
     return new TrainedRound(
-        taken,
-        tokens,
-        mean,
-        last,
-        rates,
-        rate,
-        steps.gradientNorm(),
-        taken > 0 && counted == 0,
-        counted);
+            taken,
+            tokens,
+            mean,
+            last,
+            rates,
+            rate,
+            steps.gradientNorm(),
+            taken > 0 && counted == 0,
+            counted)
+        .withFigures(figures.means());
   }
 
   @Override
@@ -185,7 +177,7 @@ final class TorchTrainer implements LocalTrainer {
 
   @Override
   public TrainedRound soFar() {
-    return tally.round(Double.NaN);
+    return tally.round(Double.NaN).withFigures(figures.means());
   }
 
   @Override

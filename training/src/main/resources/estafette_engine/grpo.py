@@ -1,0 +1,79 @@
+"""The loss for learning from rewards. The node's class Grpo has its formula."""
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+from typing import cast
+
+import numpy as np
+import torch
+from torch import Tensor
+
+from . import passes
+from .link import Link, Message
+from .losses import CrossEntropy, Loss
+from .model import LanguageModel
+from .passes import Example, Floats, Pass, Unit
+
+
+@dataclass(frozen=True)
+class Rollout(Example):
+    """A prompt with one of its answers."""
+
+    advantage: float
+    sampled: Floats
+    """The log-probability with which each token of the answer was drawn."""
+    step_tokens: int
+    """Of all answers of its step, with those that need no pass."""
+
+
+class Grpo(Loss):
+    """Its unit is a group."""
+
+    def __init__(self, settings: Message, reference: Tensor | None) -> None:
+        self._temperature: float = settings["temperature"]
+        self._bounds: tuple[float, float] = 1 - settings["epsilon"], 1 + settings["epsilon_high"]
+        self._beta: float = settings["beta"]
+        self._reference = reference
+        self._of_reference: Tensor | None = None
+
+    def read(self, request: Message, link: Link) -> list[Unit]:
+        return [tuple(_rollouts(group, request["terms"], link)) for group in request["groups"]]
+
+    def for_validation(self) -> Loss:
+        return CrossEntropy()
+
+    def terms(self, batch: list[Unit]) -> int:
+        return cast(Rollout, batch[0][0]).step_tokens if batch else 0
+
+    def divide(self, model: LanguageModel, batch: list[Unit]) -> Iterator[Pass]:
+        tokens = min(model.tokens, model.weights.skeleton.kernels.longest_pack)
+        return model.divide([u for g in batch for u in passes.split(g, tokens, model.packable)])
+
+    def prepare(self, model: LanguageModel, step: Pass) -> None:
+        if self._reference is not None:
+            model.weights.bind(self._reference)
+            with torch.no_grad():
+                self._of_reference = model.token_log_probabilities(step, self._temperature)
+
+    def sums(self, model: LanguageModel, step: Pass) -> Tensor:
+        rollouts = cast(list[Rollout], step.examples)
+        known = np.hstack([np.broadcast_arrays(r.sampled, r.advantage, 1) for r in rollouts])
+        known = np.pad(known, [(0, 0), (0, step.counted.shape[1] - known.shape[1])])
+        sampled, advantages, counts = model.device.upload(known.astype(np.float32))
+        own = model.token_log_probabilities(step, self._temperature)
+        ratios = (own - sampled).exp()
+        terms = -torch.minimum(ratios * advantages, ratios.clamp(*self._bounds) * advantages)
+        if self._of_reference is not None:
+            gaps = (self._of_reference - own).where(counts > 0, 0)
+            terms = terms + self._beta * ratios * (gaps.expm1() - gaps)
+        loss = terms.sum()
+        return torch.stack([loss, torch.full_like(loss, torch.nan)])
+
+
+def _rollouts(group: Message, step_tokens: int, link: Link) -> Iterator[Rollout]:
+    prompt = passes.read_ints(link, group["prompt"])
+    for length, advantage in zip(group["answers"], group["advantages"]):
+        answer, sampled = passes.read_ints(link, length), passes.read_floats(link, length)
+        inputs = np.concatenate([prompt, answer[:-1]])
+        targets = np.concatenate([np.full(len(prompt) - 1, -1), answer])
+        yield Rollout(inputs, targets, advantage, sampled, step_tokens)
