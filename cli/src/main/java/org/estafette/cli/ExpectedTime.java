@@ -20,7 +20,9 @@ import org.estafette.training.monitor.ValidationWork;
 import org.estafette.training.plan.EngineKind;
 import org.estafette.training.record.NumberFormats;
 import org.estafette.training.run.RunParts;
+import org.estafette.training.validation.AnswerCost;
 import org.estafette.training.validation.Validator;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,6 +44,9 @@ final class ExpectedTime {
   /** Cheaper steps give a measured figure about as soon as a trial would. */
   private static final double SLOW_STEP = 1e10;
 
+  /** The same with rewards, where a trial tells less, since it has to guess the answers. */
+  private static final double SLOW_STEP_OF_ANSWERS = 1e12;
+
   /** Minutes on a CPU, beside which the seconds of a trial are not felt. */
   private static final double LONG_RUN = 5e12;
 
@@ -54,12 +59,19 @@ final class ExpectedTime {
   private final TokenCost cost;
   private final double ofToken;
 
+  /** Null without rewards. */
+  private final @Nullable AnswerCost answers;
+
   private ExpectedTime(RunParts parts, TokenCost cost) {
     this.parts = parts;
     this.cost = cost;
     boolean recomputes = parts.machine().orElseThrow().size().recompute();
     boolean reference = parts.plan().needsReference();
-    this.ofToken = cost.multiplyAdds((recomputes ? 1 : 0) + (reference ? 1 : 0));
+    this.answers = parts.rewards().isPresent() ? AnswerCost.of(parts) : null;
+    // The run's tokens are those of its problems, and each brings its share of the answers.
+    double work =
+        answers == null ? 1 : answers.ofStep() * parts.budget().steps() / parts.config().tokens();
+    this.ofToken = work * cost.multiplyAdds((recomputes ? 1 : 0) + (reference ? 1 : 0));
   }
 
   /** The line of a dry run: the time, or why it is unknown. */
@@ -82,7 +94,8 @@ final class ExpectedTime {
     }
     ExpectedTime time = new ExpectedTime(parts, cost(parts));
     boolean worth =
-        time.ofToken * parts.budget().tokensPerStep() >= SLOW_STEP
+        time.ofToken * parts.budget().tokensPerStep()
+                >= (time.answers == null ? SLOW_STEP : SLOW_STEP_OF_ANSWERS)
             && time.ofToken * parts.config().tokens() >= LONG_RUN;
     return worth
         ? Optional.of(time.tried(RUN_SECONDS)).filter(Estimate::known).map(Estimate::notice)
@@ -135,6 +148,11 @@ final class ExpectedTime {
       length = all.stream().mapToInt(Example::length).average().orElse(1);
       counted = all.stream().mapToInt(Example::counted).average().orElse(1) / length;
     }
+    if (parts.rewards().isPresent()) {
+      AnswerCost each = AnswerCost.of(parts);
+      length = each.prompt() + each.answer();
+      counted = each.answer() / (each.answer() + each.prompt() / each.group());
+    }
     return new TokenCost(
         width(parts),
         width(parts) / Math.max(1, size(parts, "num_attention_heads", "n_head")),
@@ -180,7 +198,10 @@ final class ExpectedTime {
         true,
         "about "
             + NumberFormats.roughDuration(START_SECONDS + ofToken * tokens() / speed / together)
-            + " for the whole run on this machine, by a short trial; "
+            + " for the whole run on this machine, by a short trial"
+            + (answers == null
+                ? "; "
+                : ", if answers have " + Math.round(answers.answer()) + " tokens; ")
             + (gpus > 0 ? "on a GPU that is only a rough guess" : "it may be half or twice that"));
   }
 

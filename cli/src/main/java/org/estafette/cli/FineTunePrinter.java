@@ -1,15 +1,19 @@
 package org.estafette.cli;
 
 import java.io.PrintStream;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.estafette.actor.record.FineTuneResult;
 import org.estafette.actor.record.HeldOutQuestion;
 import org.estafette.actor.record.TaskScore;
 import org.estafette.actor.record.TaskScores;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
+import org.estafette.training.record.RewardText;
+import org.estafette.training.record.RewardedAnswer;
 import org.jspecify.annotations.Nullable;
 
 /** Prints what a fine-tune has achieved: answers and losses before and after, and any warning. */
@@ -26,7 +30,9 @@ final class FineTunePrinter {
     HeldOutQuestion question = result.question();
     if (question != null && result.answer() != null) {
       text(out, "question", question.prompt(), true);
-      text(out, "expected", question.expected(), false);
+      if (result.rewards() == null || !question.expected().isEmpty()) {
+        text(out, "expected", question.expected(), false);
+      }
       text(out, "before", question.before(), false);
       text(out, "now", result.answer(), false);
     }
@@ -75,9 +81,31 @@ final class FineTunePrinter {
    * @param end whether to keep the end of a long text, and not its beginning
    */
   static void text(PrintStream out, String label, @Nullable String text, boolean end) {
-    if (text == null) {
-      return;
+    if (text != null) {
+      out.println(line(label, text, end));
     }
+  }
+
+  /** The lines for the first problem of these answers, with its best and its worst answer. */
+  static List<String> answers(List<RewardedAnswer> all) {
+    if (all.isEmpty()) {
+      return List.of();
+    }
+    String problem = all.getFirst().question();
+    List<RewardedAnswer> ranked =
+        all.stream()
+            .filter(a -> a.question().equals(problem))
+            .sorted(Comparator.comparingDouble(a -> -a.reward()))
+            .toList();
+    return Stream.concat(
+            Stream.of(line("problem", problem, true)),
+            Stream.of(ranked.getFirst(), ranked.getLast())
+                .distinct()
+                .map(a -> line("answer", "[" + RewardText.mark(a) + "] " + a.answer(), false)))
+        .toList();
+  }
+
+  private static String line(String label, String text, boolean end) {
     String line = NOT_TEXT.matcher(text).replaceAll(" ").strip();
     int excess = line.codePointCount(0, line.length()) - SHOWN_CHARACTERS;
     if (excess > 0) {
@@ -86,6 +114,6 @@ final class FineTunePrinter {
               ? "… " + line.substring(line.offsetByCodePoints(0, excess))
               : line.substring(0, line.offsetByCodePoints(0, SHOWN_CHARACTERS)) + " …";
     }
-    out.printf(Locale.ROOT, "  %-9s %s%n", label, line.isEmpty() ? "(nothing)" : line);
+    return String.format(Locale.ROOT, "  %-9s %s", label, line.isEmpty() ? "(nothing)" : line);
   }
 }

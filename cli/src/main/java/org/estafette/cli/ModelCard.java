@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.record.FineTuneResult;
 import org.estafette.actor.record.Summary;
+import org.estafette.actor.record.TaskScore;
 import org.estafette.actor.record.TaskScores;
 import org.estafette.actor.session.StoredModel;
 import org.estafette.format.data.DataSetName;
@@ -126,6 +127,10 @@ final class ModelCard {
   private void describe(Summary summary, Path run) {
     FineTuneResult result = summary.fineTune();
     FineTuneResult.Best best = result == null ? null : result.best();
+    if (result != null && result.rewards() != null) {
+      describeRewards(summary, result, result.rewards(), run);
+      return;
+    }
     Double loss = null;
     if (isCheckpoint(run, summary.checkpoint())) {
       add(training, "Length: %,d tokens", summary.tokens());
@@ -150,12 +155,29 @@ final class ModelCard {
     }
     TaskScores scores = result == null ? null : result.score();
     if (scores != null && isCheckpoint(run, summary.checkpoint())) {
-      // A function's name has a path, and a pattern may quote the data.
-      String name = scores.name().matches("[a-z-]+") ? scores.name() : "a score of its own";
-      TaskScores shown = new TaskScores(name, scores.before(), scores.after());
-      add(results, "Score: %s", shown);
-      shown.warnings().forEach(warning -> add(results, "%s", warning));
+      describeScore(scores, scores.after());
     }
+  }
+
+  private void describeRewards(
+      Summary summary, FineTuneResult result, FineTuneResult.Rewards rewards, Path run) {
+    add(training, "Learned from rewards with GRPO, in a run of %,d answers", rewards.answers());
+    add(training, "Workers: %d", summary.workers());
+    TaskScores scores = result.score();
+    FineTuneResult.Best best = result.best();
+    if (scores != null && isCheckpoint(run, summary.checkpoint())) {
+      describeScore(scores, scores.after());
+    } else if (scores != null && best != null && isCheckpoint(run, best.checkpoint())) {
+      describeScore(scores, best.score());
+    }
+  }
+
+  private void describeScore(TaskScores scores, @Nullable TaskScore after) {
+    // A function's name has a path, and a pattern may quote the data.
+    String name = scores.name().matches("[a-z-]+") ? scores.name() : "a score of its own";
+    TaskScores shown = new TaskScores(name, scores.before(), after);
+    add(results, "Score: %s", shown);
+    shown.warnings().forEach(warning -> add(results, "%s", warning));
   }
 
   private boolean isCheckpoint(Path run, @Nullable String checkpoint) {

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.OptionalDouble;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -32,13 +31,17 @@ final class ProgressPrinter {
 
   private ProgressPrinter() {}
 
-  /** Prints the events that a simulated run shows too: faults, long validations and stages. */
+  /** Prints the events that a simulated run shows too: faults, validations and stages. */
   static void showSimulated(ProgressDisplay display, Metric metric) {
     if (metric instanceof Metric.FaultRecord f) {
       display.message(
           String.format(Locale.ROOT, "  fault %d %s: %s", f.id(), f.phase(), f.reason()));
     } else if (metric instanceof Metric.RunEvent e && e.kind() == Metric.RunKind.NOTE) {
       EventTopic.of(e).ifPresent(topic -> display.show(topic.notice(e)));
+    } else if (metric instanceof Metric.ProgressPoint p
+        && p.rewards() != null
+        && p.hasValidation()) {
+      FineTunePrinter.answers(p.rewards().samples()).forEach(display::message);
     }
   }
 
@@ -161,11 +164,11 @@ final class ProgressPrinter {
 
   /** Remembers the validation shown last, so that a progress line contains only new ones. */
   static final class LastShownValidation {
-    private @Nullable Double validation;
+    private RunMonitor.Snapshot.@Nullable Validated validation;
 
     Metric.ProgressPoint next(RunMonitor.Snapshot now, double at) {
-      boolean isNew = !Objects.equals(validation, now.validated().validationLoss());
-      validation = now.validated().validationLoss();
+      boolean isNew = !now.validated().equals(validation);
+      validation = now.validated();
       return now.point(at, isNew);
     }
   }

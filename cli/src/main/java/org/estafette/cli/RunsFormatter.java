@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 import org.estafette.cli.client.TextTable;
 import org.estafette.training.record.FolderOverview;
 import org.estafette.training.record.NumberFormats;
+import org.estafette.training.record.RewardText;
 
 /** Formats a list of runs as text: a table, followed by what could not be read. */
 final class RunsFormatter {
@@ -53,7 +54,9 @@ final class RunsFormatter {
               classifiers,
               sanitize(run.name()),
               state(run),
-              NumberFormats.loss(run.validationLoss()),
+              run.score() == null
+                  ? NumberFormats.loss(run.validationLoss())
+                  : "score " + RewardText.score(run.score()),
               NumberFormats.percent(run.validationAccuracy()),
               NumberFormats.loss(run.trainLoss()),
               NumberFormats.count(run.tokens()),

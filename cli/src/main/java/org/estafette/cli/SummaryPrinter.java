@@ -23,6 +23,7 @@ import org.estafette.training.plan.EngineKind;
 import org.estafette.training.plan.Privacy;
 import org.estafette.training.plan.SharedModelKind;
 import org.estafette.training.record.NumberFormats;
+import org.estafette.training.record.RewardText;
 import org.estafette.training.record.RunFolder;
 import org.jspecify.annotations.Nullable;
 
@@ -43,17 +44,7 @@ final class SummaryPrinter {
       @Nullable Path checkpoint,
       boolean finished) {
     out.println();
-    out.printf(
-        Locale.ROOT,
-        "  %s: %,d tokens in %.0f s (%,.0f tokens/s), loss %s, validation %s%n",
-        s.strategy(),
-        s.tokens(),
-        s.seconds(),
-        s.tokensPerSecond(),
-        Double.isNaN(s.finalLoss())
-            ? "not measured"
-            : String.format(Locale.ROOT, "%.3f", s.finalLoss()),
-        validation(s.validationLoss(), s.validationAccuracy()));
+    headline(out, s);
     if (s.coreLoss() != null) {
       out.println("  core      validation " + validation(s.coreLoss(), s.coreAccuracy()));
     }
@@ -96,7 +87,14 @@ final class SummaryPrinter {
     }
     out.println("  model     " + checkpoint);
     FineTuneResult.Best best = fineTune == null ? null : fineTune.best();
-    if (best != null) {
+    if (best != null && best.score() != null) {
+      out.printf(
+          Locale.ROOT,
+          "  best      %s (held-out score %s, after %.0f %% of the training)%n",
+          folder.best(),
+          RewardText.score(best.score()),
+          100.0 * best.tokens() / Math.max(1, s.tokens()));
+    } else if (best != null) {
       out.printf(
           Locale.ROOT,
           "  best      %s (validation loss %.3f, after %,d tokens)%n",
@@ -108,6 +106,31 @@ final class SummaryPrinter {
       Path model = fineTune != null && fineTune.worsened() ? folder.best() : checkpoint;
       nextCommands(out, config, model, fineTune != null && fineTune.chat());
     }
+  }
+
+  private static void headline(PrintStream out, Summary s) {
+    FineTuneResult.Rewards rewards = s.fineTune() == null ? null : s.fineTune().rewards();
+    if (rewards != null) {
+      out.printf(
+          Locale.ROOT,
+          "  %s: %,d answers in %.0f s; in the last steps %s%n",
+          s.strategy(),
+          rewards.answers(),
+          s.seconds(),
+          RewardText.line(rewards.figures(), ", "));
+      return;
+    }
+    out.printf(
+        Locale.ROOT,
+        "  %s: %,d tokens in %.0f s (%,.0f tokens/s), loss %s, validation %s%n",
+        s.strategy(),
+        s.tokens(),
+        s.seconds(),
+        s.tokensPerSecond(),
+        Double.isNaN(s.finalLoss())
+            ? "not measured"
+            : String.format(Locale.ROOT, "%.3f", s.finalLoss()),
+        validation(s.validationLoss(), s.validationAccuracy()));
   }
 
   /** Says if the run has not kept its length. Rounding to whole steps is not worth a line. */
@@ -274,7 +297,7 @@ final class SummaryPrinter {
         s.staleness().max(),
         s.gain());
     BytesPerToken bytes = s.pushes().bytesPerToken();
-    if (bytes != null) {
+    if (bytes != null && (s.fineTune() == null || s.fineTune().rewards() == null)) {
       out.printf(
           Locale.ROOT,
           "  link      %s bytes per token from workers to server, %s back%n",

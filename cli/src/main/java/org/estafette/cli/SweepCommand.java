@@ -20,9 +20,10 @@ import org.estafette.training.config.ConfigWriter;
 import org.estafette.training.config.Request;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.Settings;
+import org.estafette.training.plan.Measure;
+import org.estafette.training.plan.Objective;
 import org.estafette.training.plan.Privacy;
 import org.estafette.training.sweep.Budget;
-import org.estafette.training.sweep.Goal;
 import org.estafette.training.sweep.KeyRange;
 import org.estafette.training.sweep.SearchSpace;
 import org.estafette.training.sweep.SweepFolder;
@@ -102,8 +103,10 @@ final class SweepCommand implements Callable<Integer>, TrainingProgram.Owner {
   @Option(
       names = "--metric",
       paramLabel = "M",
-      description = "Rank the trials by their validation loss (the default) or accuracy.")
-  @Nullable Goal metric;
+      description =
+          "Rank the trials by their validation loss, accuracy or score. Default: score with"
+              + " --reward, else loss.")
+  @Nullable Measure metric;
 
   @Override
   public TrainingProgram program() {
@@ -182,7 +185,7 @@ final class SweepCommand implements Callable<Integer>, TrainingProgram.Owner {
             ranges,
             config.seed(),
             real,
-            metric == null ? Goal.LOSS : metric,
+            metric == null ? Objective.measure(config) : metric,
             budget == null ? Budget.DEFAULT : budget);
     check(request, plan.space());
     if (Privacy.of(config).contains(Privacy.NOISE)) {

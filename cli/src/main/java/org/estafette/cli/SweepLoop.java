@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.Set;
 import org.estafette.notice.Notice;
 import org.estafette.training.record.LongWait;
-import org.estafette.training.sweep.Goal;
 import org.estafette.training.sweep.SearchSpace;
 import org.estafette.training.sweep.Standings;
 import org.estafette.training.sweep.SweepFolder;
@@ -149,14 +148,14 @@ final class SweepLoop {
 
   private void checkScore(Trial trial) throws TrialRunner.Obstacle {
     if (trial.state() == Trial.State.FINISHED
-        && plan.metric().score(trial) == null
+        && trial.result(plan.metric()) == null
         && standings().best().isEmpty()) {
       throw new TrialRunner.Obstacle(
           ExitStatus.USAGE.code(),
           "this run measures no "
               + plan.metric().label()
-              + (plan.metric() == Goal.ACCURACY
-                  ? " (expected --metric loss)"
+              + (trial.validationLoss() != null || trial.score() != null
+                  ? " (expected --metric " + (trial.validationLoss() != null ? "loss)" : "score)")
                   : " (expected one with validation data, by which trials are ranked)"));
     }
   }

@@ -36,7 +36,7 @@ record SweepPrinter(SweepFolder folder, SweepPlan plan, PrintStream out) {
   void ended(Trial trial, boolean best) {
     String result =
         trial.state() == Trial.State.FINISHED
-            ? plan.metric() + " " + Standings.number(plan.metric().score(trial))
+            ? plan.metric() + " " + Standings.number(trial.result(plan.metric()))
             : trial.state().toString();
     String note =
         trial.note().isEmpty() ? NumberFormats.duration(trial.realSeconds()) : trial.note();

@@ -59,6 +59,7 @@ public enum Label {
   SIZE,
   STAGE,
   STAGES,
+  START,
   TIME,
   TOKENS,
   UV,

@@ -7,8 +7,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.estafette.training.plan.Measure;
 import org.estafette.training.sweep.Budget;
-import org.estafette.training.sweep.Goal;
 import org.estafette.training.sweep.SweepFolder;
 import org.estafette.training.sweep.SweepPlan;
 import org.junit.jupiter.api.Tag;
@@ -22,7 +22,8 @@ final class TrialRunnerTest {
       throws Exception {
     String missing = dir.resolve("missing").toString();
     SweepPlan plan =
-        new SweepPlan(missing, List.of(), List.of("seed=1,2"), 1, false, Goal.LOSS, Budget.DEFAULT);
+        new SweepPlan(
+            missing, List.of(), List.of("seed=1,2"), 1, false, Measure.LOSS, Budget.DEFAULT);
     try (SweepFolder folder = SweepFolder.create(dir.resolve("sweep"), plan, null)) {
       TrialRunner runner = new TrialRunner(folder, plan);
       assertThatThrownBy(() -> runner.run(1, Map.of(), () -> {})).isInstanceOf(IOException.class);

@@ -27,6 +27,7 @@ import org.estafette.training.record.MetricsLog;
 import org.estafette.training.record.Report;
 import org.estafette.training.record.RunFolder;
 import org.estafette.training.record.tensorboard.TensorBoard;
+import org.estafette.training.reward.RunRewards;
 import org.estafette.training.run.RunParts;
 import org.estafette.training.run.StateCheckpoints;
 import org.jspecify.annotations.Nullable;
@@ -75,6 +76,7 @@ public final class RecordedRun implements AutoCloseable {
                       folder.checkpoints(), checkpoints::claimedGeneration, System::nanoTime, sink)
                   : sink);
       monitor.activity().showWaitsOn(notices);
+      parts.rewards().ifPresent(this::report);
       checkpoints.spare(monitor.doubts()::goodVersions);
       if (parts.budget().estimated()) {
         monitor.budgetIsEstimated();
@@ -169,6 +171,15 @@ public final class RecordedRun implements AutoCloseable {
             ? new Origin(folder.name(), SoftwareVersions.own(), folder::writeConfig)
             : resumed.origin(folder);
     return origin.at(folder.path());
+  }
+
+  private void report(RunRewards rewards) {
+    // Without samples, no text of the data is to reach the run's files or its dashboard.
+    boolean shown =
+        !checkpoints.ofPrivateRun() && parts.config().output().evaluation().sample() > 0;
+    monitor.reportRewards(
+        parts.config().model().stepBatch() * rewards.size().group(),
+        shown ? rewards::latest : List::of);
   }
 
   /**

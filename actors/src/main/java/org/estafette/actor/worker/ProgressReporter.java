@@ -1,5 +1,7 @@
 package org.estafette.actor.worker;
 
+import java.util.Map;
+import java.util.TreeMap;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.worker.WorkerListener.Phase;
 import org.estafette.algorithm.PeerId;
@@ -97,10 +99,18 @@ final class ProgressReporter implements AutoCloseable {
       steps = 0;
       tokens = 0;
     }
+    setup.parts().rewards().ifPresent(rewards -> listener.rewarded(rewards.recentFigures()));
     listener.trained(soFar.steps() - steps, soFar.tokens() - tokens, soFar.meanLoss(), over);
     round = over ? -1 : number;
     steps = soFar.steps();
     tokens = soFar.tokens();
+  }
+
+  /** A round's figures for display. The mean of a long round would lag behind a rising reward. */
+  Map<String, Double> figures(TrainedRound soFar) {
+    Map<String, Double> figures = new TreeMap<>(soFar.figures());
+    setup.parts().rewards().ifPresent(rewards -> figures.putAll(rewards.recentFigures()));
+    return figures;
   }
 
   void pinged(long stamp, @Nullable String whyUnused) {

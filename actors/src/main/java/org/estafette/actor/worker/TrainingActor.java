@@ -282,7 +282,7 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
               used.processors(),
               used.gpus(),
               open,
-              round.figures()));
+              progress.figures(round)));
     }
   }
 

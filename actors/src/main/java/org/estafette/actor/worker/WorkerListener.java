@@ -1,5 +1,6 @@
 package org.estafette.actor.worker;
 
+import java.util.Map;
 import org.estafette.algorithm.Outcome;
 import org.estafette.algorithm.PeerId;
 
@@ -53,6 +54,9 @@ public interface WorkerListener {
    * @param roundOver whether they end a round
    */
   default void trained(int steps, long tokens, double loss, boolean roundOver) {}
+
+  /** The figures of the node's latest answers, in a run with rewards. */
+  default void rewarded(Map<String, Double> figures) {}
 
   /** The server has answered a worker's push. */
   default void answered(PeerId worker, Outcome outcome) {}

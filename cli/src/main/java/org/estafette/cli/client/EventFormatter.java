@@ -2,9 +2,11 @@ package org.estafette.cli.client;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.estafette.training.record.Metric;
 import org.estafette.training.record.NumberFormats;
+import org.estafette.training.record.RewardText;
 import org.estafette.training.text.Json;
 
 /** Formats a stream of events as text, or extracts its JSON. */
@@ -41,6 +43,12 @@ public final class EventFormatter implements Consumer<String> {
     }
     String what =
         switch (metric) {
+          case Metric.ProgressPoint p when p.rewards() != null ->
+              "progress  "
+                  + NumberFormats.count(Objects.requireNonNull(p.rewards()).answers())
+                  + " answers, "
+                  + RewardText.line(p.figures(), ", ")
+                  + (p.hasValidation() ? ", held-out " + RewardText.score(p.heldOut()) : "");
           case Metric.ProgressPoint p ->
               String.format(
                   Locale.ROOT,

@@ -10,6 +10,8 @@ import org.estafette.algorithm.model.LayerRange;
 import org.estafette.training.monitor.RunStatus;
 import org.estafette.training.monitor.StageStatus;
 import org.estafette.training.record.NumberFormats;
+import org.estafette.training.record.RewardProgress;
+import org.estafette.training.record.RewardText;
 import org.estafette.training.record.Telemetry;
 import org.jspecify.annotations.Nullable;
 
@@ -30,16 +32,26 @@ public final class StatusFormatter {
             + s.reason());
     fact(lines, "strategy", s.identity().strategy());
     fact(lines, "tokens", tokens(s));
-    fact(
-        lines,
-        "loss",
-        NumberFormats.loss(s.scores().trainLoss())
-            + " training, "
-            + NumberFormats.loss(s.scores().validationLoss())
-            + " validation"
-            + (s.scores().validationAccuracy() == null
-                ? ""
-                : ", accuracy " + NumberFormats.percent(s.scores().validationAccuracy())));
+    RewardProgress rewards = s.scores().rewards();
+    if (rewards != null) {
+      fact(
+          lines,
+          "answers",
+          NumberFormats.count(rewards.answers())
+              + ", held-out score "
+              + RewardText.score(rewards.heldOut()));
+    } else {
+      fact(
+          lines,
+          "loss",
+          NumberFormats.loss(s.scores().trainLoss())
+              + " training, "
+              + NumberFormats.loss(s.scores().validationLoss())
+              + " validation"
+              + (s.scores().validationAccuracy() == null
+                  ? ""
+                  : ", accuracy " + NumberFormats.percent(s.scores().validationAccuracy())));
+    }
     Telemetry t = s.telemetry();
     if (t != null) {
       fact(

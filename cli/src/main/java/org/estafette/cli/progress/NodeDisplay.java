@@ -159,6 +159,11 @@ public final class NodeDisplay implements WorkerListener, AutoCloseable {
   }
 
   @Override
+  public synchronized void rewarded(Map<String, Double> figures) {
+    totals.rewarded(figures);
+  }
+
+  @Override
   public synchronized void answered(PeerId worker, Outcome outcome) {
     if (outcome instanceof Outcome.Applied && refused.remove(worker)) {
       message("  accepted  the server takes the pushes of " + worker + " again");

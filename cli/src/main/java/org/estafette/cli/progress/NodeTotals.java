@@ -3,8 +3,10 @@ package org.estafette.cli.progress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import org.estafette.cli.progress.ProgressLine.Piece;
 import org.estafette.training.record.NumberFormats;
+import org.estafette.training.record.RewardText;
 
 /** What all workers of a node have done in one run, and how that is worded. */
 final class NodeTotals {
@@ -18,6 +20,9 @@ final class NodeTotals {
   private double seconds;
   private double tokensPerSecond;
 
+  /** Empty unless the run learns from rewards. */
+  private Map<String, Double> rewards = Map.of();
+
   /** Adds time in which the node took part in rounds. */
   void elapsed(double more) {
     seconds += more;
@@ -29,6 +34,10 @@ final class NodeTotals {
     tokens += moreTokens;
     loss = moreSteps > 0 ? meanLoss : loss;
     tokensPerSecond = seconds > 0 ? tokens / seconds : 0;
+  }
+
+  void rewarded(Map<String, Double> figures) {
+    rewards = figures;
   }
 
   /** The server has refused a round for its content. */
@@ -55,8 +64,12 @@ final class NodeTotals {
     if (steps > 0) {
       pieces.add(new Piece(counted(rounds, "round"), 4, ""));
       pieces.add(new Piece(counted(steps, "step"), 5, ""));
-      pieces.add(new Piece("loss " + NumberFormats.loss(loss), 6, "1"));
-      pieces.add(new Piece(NumberFormats.count(tokensPerSecond) + " tok/s", 3, ""));
+      if (rewards.isEmpty()) {
+        pieces.add(new Piece("loss " + NumberFormats.loss(loss), 6, "1"));
+        pieces.add(new Piece(NumberFormats.count(tokensPerSecond) + " tok/s", 3, ""));
+      } else {
+        pieces.addAll(ProgressLine.ofRewards(rewards));
+      }
       pieces.add(new Piece(bytes(), 2, ""));
     }
     if (refused > 0) {
@@ -73,12 +86,16 @@ final class NodeTotals {
   String plain(String waiting) {
     return String.format(
         Locale.ROOT,
-        "%9s  rounds %,d  steps %,d  loss %s  tokens/s %s  sent %s  received %s%s%s",
+        "%9s  rounds %,d  steps %,d  %s  sent %s  received %s%s%s",
         NumberFormats.duration(seconds),
         rounds,
         steps,
-        NumberFormats.loss(loss),
-        NumberFormats.count(tokensPerSecond),
+        rewards.isEmpty()
+            ? "loss "
+                + NumberFormats.loss(loss)
+                + "  tokens/s "
+                + NumberFormats.count(tokensPerSecond)
+            : RewardText.line(rewards, "  "),
         NumberFormats.bytes(sent),
         NumberFormats.bytes(received),
         refused == 0 ? "" : "  refused " + refused,
@@ -90,9 +107,8 @@ final class NodeTotals {
         + counted(rounds, "round")
         + ", "
         + counted(steps, "step")
-        + " and "
-        + NumberFormats.count(tokens)
-        + " tokens in "
+        + (rewards.isEmpty() ? " and " + NumberFormats.count(tokens) + " tokens" : "")
+        + " in "
         + NumberFormats.duration(seconds)
         + "; sent "
         + NumberFormats.bytes(sent)

@@ -33,12 +33,12 @@ final class PlainProgress implements ProgressDisplay {
     if (point.version() == 0 && point.localSteps() == 0) {
       return; // There is no progress to log yet, but the untrained model's loss is kept.
     }
-    if (point.validationLoss() == null && !isNew(point)) {
+    if (!point.hasValidation() && !isNew(point)) {
       return;
     }
     pending = view;
     long now = nanos.getAsLong();
-    if (printed == null || now - printedAt >= EVERY_NANOS || point.validationLoss() != null) {
+    if (printed == null || now - printedAt >= EVERY_NANOS || point.hasValidation()) {
       print(view, now);
     }
   }

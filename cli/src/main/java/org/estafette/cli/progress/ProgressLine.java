@@ -5,12 +5,15 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.stream.Collectors;
 import org.estafette.actor.record.BytesPerToken;
 import org.estafette.actor.record.Exchanges;
 import org.estafette.actor.record.Pushes;
+import org.estafette.algorithm.reward.RewardFigures;
 import org.estafette.training.record.Metric;
 import org.estafette.training.record.NumberFormats;
+import org.estafette.training.record.RewardText;
 
 /**
  * Formats a run's progress line, as pure functions. In a terminal the line fits the width: the
@@ -83,16 +86,14 @@ final class ProgressLine {
       line.append(String.format(Locale.ROOT, "  %5.1f %%", 100 * view.fraction()));
     }
     line.append("  steps ").append(steps(point));
-    line.append("  tokens ").append(NumberFormats.count(point.tokens()));
-    line.append("  loss ").append(NumberFormats.loss(point.trainLoss()));
-    line.append("  validation ").append(NumberFormats.loss(view.validationLoss()));
-    if (view.validationAccuracy() != null) {
-      line.append("  accuracy ").append(NumberFormats.percent(view.validationAccuracy()));
+    if (point.rewards() == null) {
+      appendLosses(line, view);
+    } else {
+      line.append("  answers ").append(NumberFormats.count(point.rewards().answers()));
+      line.append(GAP).append(RewardText.line(point.figures(), GAP));
+      line.append("  held-out ").append(RewardText.score(view.heldOut()));
+      line.append(String.format(Locale.ROOT, "  answers/s %.1f", point.throughput()));
     }
-    if (view.coreLoss() != null) {
-      line.append("  core ").append(NumberFormats.loss(view.coreLoss()));
-    }
-    line.append("  tokens/s ").append(NumberFormats.count(point.tokensPerSecond()));
     line.append("  workers ").append(point.workers());
     Exchanges exchanges = point.exchanges();
     if (exchanges != null) {
@@ -113,7 +114,7 @@ final class ProgressLine {
               point.staleness().mean(),
               point.staleness().max()));
       BytesPerToken bytes = point.pushes().bytesPerToken();
-      if (bytes != null) {
+      if (bytes != null && point.rewards() == null) {
         line.append("  bytes/token ").append(NumberFormats.count(bytes.pushes())).append(" up, ");
         line.append(NumberFormats.count(bytes.answers())).append(" down");
       }
@@ -134,6 +135,62 @@ final class ProgressLine {
       pieces.add(new Piece(String.format(Locale.ROOT, "%3.0f %%", 100 * view.fraction()), 7, ""));
     }
     pieces.add(new Piece("step " + steps(point), 5, ""));
+    if (point.rewards() == null) {
+      addLosses(pieces, view);
+    } else {
+      pieces.add(new Piece(NumberFormats.count(point.rewards().answers()) + " answers", 4, ""));
+      pieces.addAll(ofRewards(point.figures()));
+      if (view.heldOut() != null) {
+        pieces.add(new Piece("held-out " + RewardText.score(view.heldOut()), 8, "1"));
+      }
+    }
+    Exchanges exchanges = point.exchanges();
+    if (exchanges != null) {
+      pieces.add(new Piece("consensus " + distance(exchanges), 6, ""));
+      pieces.add(new Piece(NumberFormats.count(point.pushes().accepted()) + " rounds", 2, ""));
+      if (exchanges.held() > 0) {
+        pieces.add(new Piece(NumberFormats.count(exchanges.held()) + " held", 2, ""));
+      }
+    } else {
+      pieces.add(new Piece(pushes(point.pushes()), point.rewards() == null ? 4 : 3, ""));
+      pieces.add(
+          new Piece(
+              String.format(
+                  Locale.ROOT, "stale %.1f/%d", point.staleness().mean(), point.staleness().max()),
+              2,
+              ""));
+      BytesPerToken bytes = point.pushes().bytesPerToken();
+      if (bytes != null && point.rewards() == null) {
+        String both = NumberFormats.count(bytes.pushes() + bytes.answers());
+        pieces.add(new Piece(both + " B/token", 2, ""));
+      }
+    }
+    if (point.epsilon() != null) {
+      pieces.add(new Piece(String.format(Locale.ROOT, "ε %.2f", point.epsilon()), 6, ""));
+    }
+    pieces.add(new Piece(point.workers() + (point.workers() == 1 ? " worker" : " workers"), 1, ""));
+    if (!Double.isNaN(view.etaSeconds())) {
+      pieces.add(new Piece("ETA " + clock(view.etaSeconds()), 6, "36"));
+    }
+    return pieces;
+  }
+
+  private static void appendLosses(StringBuilder line, ProgressView view) {
+    var point = view.point();
+    line.append("  tokens ").append(NumberFormats.count(point.tokens()));
+    line.append("  loss ").append(NumberFormats.loss(point.trainLoss()));
+    line.append("  validation ").append(NumberFormats.loss(view.validationLoss()));
+    if (view.validationAccuracy() != null) {
+      line.append("  accuracy ").append(NumberFormats.percent(view.validationAccuracy()));
+    }
+    if (view.coreLoss() != null) {
+      line.append("  core ").append(NumberFormats.loss(view.coreLoss()));
+    }
+    line.append("  tokens/s ").append(NumberFormats.count(point.tokensPerSecond()));
+  }
+
+  private static void addLosses(List<Piece> pieces, ProgressView view) {
+    var point = view.point();
     String of = view.targetTokens() > 0 ? "/" + NumberFormats.count(view.targetTokens()) : "";
     pieces.add(new Piece(NumberFormats.count(point.tokens()) + of + " tokens", 3, ""));
     pieces.add(new Piece("loss " + NumberFormats.loss(point.trainLoss()), 9, "1"));
@@ -147,35 +204,18 @@ final class ProgressLine {
       pieces.add(new Piece("core " + NumberFormats.loss(view.coreLoss()), 8, "1"));
     }
     pieces.add(new Piece(NumberFormats.count(point.tokensPerSecond()) + " tok/s", 5, ""));
-    Exchanges exchanges = point.exchanges();
-    if (exchanges != null) {
-      pieces.add(new Piece("consensus " + distance(exchanges), 6, ""));
-      pieces.add(new Piece(NumberFormats.count(point.pushes().accepted()) + " rounds", 2, ""));
-      if (exchanges.held() > 0) {
-        pieces.add(new Piece(NumberFormats.count(exchanges.held()) + " held", 2, ""));
-      }
-    } else {
-      pieces.add(new Piece(pushes(point.pushes()), 4, ""));
-      pieces.add(
-          new Piece(
-              String.format(
-                  Locale.ROOT, "stale %.1f/%d", point.staleness().mean(), point.staleness().max()),
-              2,
-              ""));
-      BytesPerToken bytes = point.pushes().bytesPerToken();
-      if (bytes != null) {
-        String both = NumberFormats.count(bytes.pushes() + bytes.answers());
-        pieces.add(new Piece(both + " B/token", 2, ""));
-      }
-    }
-    if (point.epsilon() != null) {
-      pieces.add(new Piece(String.format(Locale.ROOT, "ε %.2f", point.epsilon()), 6, ""));
-    }
-    pieces.add(new Piece(point.workers() + (point.workers() == 1 ? " worker" : " workers"), 1, ""));
-    if (!Double.isNaN(view.etaSeconds())) {
-      pieces.add(new Piece("ETA " + clock(view.etaSeconds()), 6, "36"));
-    }
-    return pieces;
+  }
+
+  /** The pieces for the figures of a run with rewards. */
+  static List<Piece> ofRewards(Map<String, Double> figures) {
+    return RewardText.of(figures).stream()
+        .map(figure ->
+            switch (figure.name()) {
+              case RewardFigures.REWARD -> new Piece(figure.toString(), 9, "1");
+              case RewardFigures.FAILED -> new Piece(figure.toString(), 7, "33");
+              default -> new Piece(figure.toString(), 5, "");
+            })
+        .toList();
   }
 
   /** Not rounded, so that each step shows. */

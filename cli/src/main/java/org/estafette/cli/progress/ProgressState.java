@@ -1,5 +1,6 @@
 package org.estafette.cli.progress;
 
+import org.estafette.actor.record.TaskScore;
 import org.estafette.training.record.Metric;
 import org.jspecify.annotations.Nullable;
 
@@ -9,6 +10,7 @@ final class ProgressState {
   private @Nullable Double validationLoss;
   private @Nullable Double validationAccuracy;
   private @Nullable Double coreLoss;
+  private @Nullable TaskScore heldOut;
   private double eta = Double.NaN;
 
   ProgressState(long targetTokens) {
@@ -29,6 +31,8 @@ final class ProgressState {
       validationAccuracy = point.validationAccuracy();
       coreLoss = point.coreLoss();
     }
-    return new ProgressView(point, validationLoss, validationAccuracy, coreLoss, targetTokens, eta);
+    heldOut = point.heldOut() == null ? heldOut : point.heldOut();
+    return new ProgressView(
+        point, validationLoss, validationAccuracy, coreLoss, heldOut, targetTokens, eta);
   }
 }

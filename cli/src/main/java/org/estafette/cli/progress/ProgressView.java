@@ -1,5 +1,6 @@
 package org.estafette.cli.progress;
 
+import org.estafette.actor.record.TaskScore;
 import org.estafette.training.record.Metric;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param validationAccuracy the last one measured, 0 … 1; null before the first, and if the model
  *     is not a classifier
  * @param coreLoss the last one measured of the model's core; null if there is none
+ * @param heldOut the last score of a run with rewards; null if there is none
  * @param targetTokens tokens at which the run ends; 0 if it has no end
  * @param etaSeconds estimated remaining time; NaN if unknown
  */
@@ -19,6 +21,7 @@ record ProgressView(
     @Nullable Double validationLoss,
     @Nullable Double validationAccuracy,
     @Nullable Double coreLoss,
+    @Nullable TaskScore heldOut,
     long targetTokens,
     double etaSeconds) {
 

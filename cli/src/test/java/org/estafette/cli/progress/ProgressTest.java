@@ -83,6 +83,7 @@ class ProgressTest {
             1.98,
             null,
             null,
+            null,
             6_000_000,
             34);
     assertThat(ProgressLine.terminal(view, 200, ASCII))
@@ -126,7 +127,8 @@ class ProgressTest {
 
   @Test
   void shouldShowNoBarForARunWithoutAnEnd() {
-    ProgressView view = new ProgressView(point(2_700_000, null), null, null, null, 0, Double.NaN);
+    ProgressView view =
+        new ProgressView(point(2_700_000, null), null, null, null, null, 0, Double.NaN);
     assertThat(ProgressLine.terminal(view, 120, ASCII))
         .isEqualTo(
             "step 1,350  2.70 M tokens  loss 1.9312  97,100 tok/s  126 pushes (2 refused)  stale"
@@ -136,7 +138,8 @@ class ProgressTest {
 
   @Test
   void shouldShowTheAccuracyOfAModelThatClassifies() {
-    ProgressView view = new ProgressView(point(2_700_000, null), 1.25, 0.5409, null, 6_000_000, 34);
+    ProgressView view =
+        new ProgressView(point(2_700_000, null), 1.25, 0.5409, null, null, 6_000_000, 34);
     assertThat(ProgressLine.terminal(view, 160, ASCII)).contains("val 1.2500  acc 54.1 %");
     assertThat(ProgressLine.plain(view)).contains("validation 1.2500  accuracy 54.1 %  tokens/s");
   }
@@ -260,7 +263,7 @@ class ProgressTest {
   }
 
   private static ProgressView view(long tokens, Double validation) {
-    return new ProgressView(point(tokens, null), validation, null, null, 6_000_000, 34);
+    return new ProgressView(point(tokens, null), validation, null, null, null, 6_000_000, 34);
   }
 
   private static Metric.ProgressPoint point(long tokens, Double validation) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.apiguardian.api.API;
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param doubted a worker whose doubtful pushes are in the model; null if there is none
  * @param score of the model's answers; null if the run has none
  * @param endless whether the final model does not end its answer to the question
+ * @param rewards null unless the run learns from rewards, in which case it has no losses
  */
 @API(status = API.Status.STABLE)
 public record FineTuneResult(
@@ -40,7 +42,8 @@ public record FineTuneResult(
     @Nullable ValidationTime time,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String doubted,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable TaskScores score,
-    boolean endless) {
+    boolean endless,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Rewards rewards) {
   /** Losses that differ by a smaller factor count as equal. */
   public static final double NOTICEABLE = 1.02;
 
@@ -48,12 +51,63 @@ public record FineTuneResult(
   private static final double TINY = 0.001;
 
   /**
-   * The checkpoint with the lowest validation loss.
+   * The checkpoint with the lowest validation loss or, with rewards, the highest score.
    *
+   * @param loss NaN with rewards
    * @param tokens that it was trained on
    * @param checkpoint relative to the run folder
+   * @param score null without rewards
    */
-  public record Best(double loss, long tokens, String checkpoint) {}
+  public record Best(
+      double loss,
+      long tokens,
+      String checkpoint,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable TaskScore score) {
+    /** For a run without rewards. */
+    public Best(double loss, long tokens, String checkpoint) {
+      this(loss, tokens, checkpoint, null);
+    }
+  }
+
+  /**
+   * The answers from which a run has learned.
+   *
+   * @param answers of all steps
+   * @param figures of the last steps, by name, such as "reward"
+   */
+  public record Rewards(long answers, Map<String, Double> figures) {}
+
+  /** For a run without rewards. */
+  public FineTuneResult(
+      @Nullable Double before,
+      @Nullable Double after,
+      @Nullable Double accuracy,
+      @Nullable Best best,
+      String measuredOn,
+      boolean complete,
+      boolean chat,
+      @Nullable HeldOutQuestion question,
+      @Nullable String answer,
+      @Nullable ValidationTime time,
+      @Nullable String doubted,
+      @Nullable TaskScores score,
+      boolean endless) {
+    this(
+        before,
+        after,
+        accuracy,
+        best,
+        measuredOn,
+        complete,
+        chat,
+        question,
+        answer,
+        time,
+        doubted,
+        score,
+        endless,
+        null);
+  }
 
   /** For a run without a score, whose model ends its answer. */
   public FineTuneResult(
@@ -101,6 +155,15 @@ public record FineTuneResult(
 
   /** The same for a run that doubts that worker. */
   public FineTuneResult doubting(String worker) {
+    return with(worker, rewards);
+  }
+
+  /** The same for a run that has learned from these answers. */
+  public FineTuneResult rewarded(Rewards answers) {
+    return with(doubted, answers);
+  }
+
+  private FineTuneResult with(@Nullable String worker, @Nullable Rewards answers) {
     return new FineTuneResult(
         before,
         after,
@@ -114,31 +177,39 @@ public record FineTuneResult(
         time,
         worker,
         score,
-        endless);
+        endless,
+        answers);
   }
 
   /** The best checkpoint if it has learned something; otherwise null. */
   public @Nullable Best usefulBest() {
+    if (best != null && best.score() != null && score != null && score.before() != null) {
+      return best.score().value() > score.before().value() ? best : null;
+    }
     return best != null && (before == null || lower(best.loss(), before)) ? best : null;
   }
 
   /** Whether the final model is worse than an earlier one that had learned something. */
   public boolean worsened() {
     Best useful = usefulBest();
+    if (useful != null && useful.score() != null && score != null && score.after() != null) {
+      // The highest of many scores on few problems is partly luck.
+      return score.after().value() < useful.score().low();
+    }
     return complete && after != null && useful != null && lower(useful.loss(), after);
   }
 
-  /** Whether it has {@link #worsened}, and no worker is to blame. */
+  /** Whether its loss has {@link #worsened}, and no worker is to blame. */
   @JsonProperty(access = JsonProperty.Access.READ_ONLY)
   public boolean overfitted() {
-    return worsened() && doubted == null;
+    return worsened() && doubted == null && rewards == null;
   }
 
   private static boolean lower(double loss, double than) {
     return Double.isNaN(than) || loss * NOTICEABLE + TINY < than;
   }
 
-  /** The {@link #warning} about the loss, and those about the answers. */
+  /** The {@link #warning} about the result, and those about the answers. */
   public List<String> warnings() {
     String unended =
         "The model does not end its held-out answer, so it will write on when it is served. Train"
@@ -162,6 +233,9 @@ public record FineTuneResult(
   /** What went wrong and what to do about it; null if the model has improved to the end. */
   @JsonProperty(access = JsonProperty.Access.READ_ONLY)
   public @Nullable String warning() {
+    if (rewards != null) {
+      return warningOfScore();
+    }
     if (overfitted() && best != null) {
       return String.format(
           Locale.ROOT,
@@ -193,5 +267,34 @@ public record FineTuneResult(
             + " fewer epochs, and check that the validation data resembles the training data."
         : "The model got no better: its validation loss has hardly changed. Train for more epochs"
             + " or raise --lr, unless the model knew the task already.";
+  }
+
+  private @Nullable String warningOfScore() {
+    TaskScore first = score == null ? null : score.before();
+    TaskScore last = score == null ? null : score.after();
+    String cause = doubted == null ? "" : ", perhaps because of " + doubted;
+    if (worsened() && best != null) {
+      return "The model has become worse"
+          + cause
+          + ": its held-out score was "
+          + best.score()
+          + " and then fell to "
+          + last
+          + ". Use the best checkpoint instead of the last. Next time, lower --lr or raise"
+          + " --batch.";
+    }
+    if (first == null
+        || last == null
+        || last.value() > first.value()
+        || (last.share() && last.value() == 1)) {
+      return null;
+    }
+    return "The model got no better on "
+        + measuredOn
+        + cause
+        + (last.value() < first.low()
+            ? ": its score has fallen. Lower --lr or raise --batch."
+            : ". If the reward has risen, train for longer. If not, see in the report whether good"
+                + " answers get more than bad ones.");
   }
 }

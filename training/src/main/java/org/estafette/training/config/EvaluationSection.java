@@ -53,7 +53,10 @@ public record EvaluationSection(
           .in(Scope.MACHINE);
   private static final Option<Integer> QUESTIONS =
       Option.integer(
-          "evaluation.questions", 200, Range.atLeast(1), "The most answers that a run scores.");
+          "evaluation.questions",
+          200,
+          Range.atLeast(1),
+          "The most answers that a run scores. A short run with rewards lowers the default.");
 
   private static final Option<Integer> ANSWER_TOKENS =
       Option.integer(
@@ -89,6 +92,11 @@ public record EvaluationSection(
   /** The same for {@link #sample}. */
   public boolean setsSample() {
     return sample != SAMPLE.defaultValue();
+  }
+
+  /** The same for {@link #questions}. */
+  public boolean setsQuestions() {
+    return questions != QUESTIONS.defaultValue();
   }
 
   static EvaluationSection read(SectionReader v) {

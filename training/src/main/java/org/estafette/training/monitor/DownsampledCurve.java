@@ -52,6 +52,6 @@ final class DownsampledCurve {
 
   /** The later point; it keeps the earlier one's validation if it has none itself. */
   private static ProgressPoint join(ProgressPoint a, ProgressPoint b) {
-    return b.validationLoss() != null || a.validationLoss() == null ? b : b.validatedAs(a);
+    return b.hasValidation() || !a.hasValidation() ? b : b.validatedAs(a);
   }
 }

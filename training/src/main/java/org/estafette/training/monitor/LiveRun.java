@@ -320,7 +320,8 @@ public final class LiveRun implements RunView, Consumer<Metric> {
         new RunStatus.Scores(
             Double.isNaN(latest.trainLoss()) ? null : (Double) latest.trainLoss(),
             s.validated().validationLoss(),
-            s.validated().validationAccuracy()),
+            s.validated().validationAccuracy(),
+            latest.rewards()),
         s.version(),
         new RunStatus.Crew(s.workers(), identity.workers(), s.restarts()),
         identity.gain(),

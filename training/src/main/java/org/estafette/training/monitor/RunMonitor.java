@@ -1,5 +1,6 @@
 package org.estafette.training.monitor;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -9,12 +10,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
+import java.util.function.Supplier;
 import org.estafette.actor.record.BytesPerToken;
 import org.estafette.actor.record.DiscardedWork;
 import org.estafette.actor.record.Exchanges;
 import org.estafette.actor.record.FineTuneResult;
 import org.estafette.actor.record.Pushes;
 import org.estafette.actor.record.Staleness;
+import org.estafette.actor.record.TaskScore;
 import org.estafette.actor.record.TaskScores;
 import org.estafette.actor.record.WorkerLosses;
 import org.estafette.algorithm.Decision;
@@ -28,6 +31,8 @@ import org.estafette.fault.FaultEvent;
 import org.estafette.fault.FaultKind;
 import org.estafette.training.record.EventTopic;
 import org.estafette.training.record.Metric;
+import org.estafette.training.record.RewardProgress;
+import org.estafette.training.record.RewardedAnswer;
 import org.estafette.training.record.Telemetry;
 import org.estafette.training.record.WorkerMachine;
 import org.jspecify.annotations.Nullable;
@@ -93,6 +98,11 @@ public final class RunMonitor {
   private long tokensBefore;
   private boolean awaitsUntrained;
   private boolean leftOutFigures;
+  private @Nullable RewardTracker rewards;
+
+  /** Points that wait for that of the untrained model. */
+  private final List<Metric.ProgressPoint> heldBack = new ArrayList<>();
+
   private volatile @Nullable FineTuneResult fineTune;
   private final Activity activity = new Activity();
   private volatile Snapshot snapshot;
@@ -141,11 +151,28 @@ public final class RunMonitor {
      * @param validationAccuracy the newest; null before the first, and if the model is not a
      *     classifier
      * @param core the newest score of the model's core; null if there is none
+     * @param rewarded null unless the run learns from rewards
      */
     public record Validated(
         @Nullable Double validationLoss,
         @Nullable Double validationAccuracy,
-        @Nullable Score core) {}
+        @Nullable Score core,
+        @Nullable Rewarded rewarded) {}
+
+    /**
+     * Of a run with rewards.
+     *
+     * @param heldOut the newest score; null before the first
+     */
+    public record Rewarded(int answersPerStep, @Nullable TaskScore heldOut) {}
+
+    /** The answers so far, with the newest score; null without rewards. */
+    public @Nullable RewardProgress rewards() {
+      Rewarded r = validated.rewarded();
+      return r == null
+          ? null
+          : new RewardProgress(localSteps * r.answersPerStep(), r.heldOut(), List.of());
+    }
 
     /**
      * What became of the workers' rounds.
@@ -169,8 +196,10 @@ public final class RunMonitor {
               tokens + unpushed.tokens(),
               budgetTokens,
               localSteps + unpushed.steps(),
-              LossAverage.afterRound(
-                  trainLoss, unpushed.meanLoss(), unpushed.tokens(), budgetTokens),
+              validated.rewarded() != null
+                  ? Double.NaN
+                  : LossAverage.afterRound(
+                      trainLoss, unpushed.meanLoss(), unpushed.tokens(), budgetTokens),
               validated,
               version,
               workers,
@@ -209,11 +238,21 @@ public final class RunMonitor {
      * @param isNew whether the validation is new
      */
     public Metric.ProgressPoint point(double at, boolean isNew) {
-      return point(at, isNew, tokensPerSecond(), null);
+      RewardProgress rewards = rewards();
+      return point(
+          at,
+          isNew,
+          tokensPerSecond(),
+          null,
+          isNew || rewards == null ? rewards : rewards.with(null));
     }
 
     private Metric.ProgressPoint point(
-        double at, boolean isNew, double rate, @Nullable Validation result) {
+        double at,
+        boolean isNew,
+        double rate,
+        @Nullable Validation result,
+        @Nullable RewardProgress rewards) {
       FineTuneResult fineTune = result == null ? null : result.fineTune();
       return new Metric.ProgressPoint(
           at,
@@ -233,7 +272,8 @@ public final class RunMonitor {
           epsilon,
           result == null ? null : result.question(),
           isNew ? loss(validated.core()) : null,
-          fineTune == null ? null : fineTune.score());
+          fineTune == null ? null : fineTune.score(),
+          rewards);
     }
   }
 
@@ -257,7 +297,19 @@ public final class RunMonitor {
     subscribers.add(subscriber);
   }
 
-  private void write(Metric metric) {
+  /**
+   * Reports answers and scores in place of losses, since GRPO's loss is near 0 for any model.
+   *
+   * @param latest some answers of this process's latest step
+   */
+  public void reportRewards(int answersPerStep, Supplier<List<RewardedAnswer>> latest) {
+    rewards = new RewardTracker(answersPerStep, latest);
+    snapshot = takeSnapshot(snapshot.seconds());
+  }
+
+  private void write(Metric given) {
+    Metric metric =
+        rewards != null && given instanceof Metric.PushRecord push ? push.withoutLoss() : given;
     log.accept(metric);
     for (Consumer<Metric> subscriber : subscribers) {
       subscriber.accept(metric);
@@ -500,6 +552,9 @@ public final class RunMonitor {
   }
 
   private void recordLoss(Decision decision) {
+    if (rewards != null) {
+      return;
+    }
     switch (decision) {
       case Decision.Applied a when a.header().sender().isRegion() -> {
         // Its workers have reported these losses, except perhaps in a message that is still under
@@ -604,6 +659,10 @@ public final class RunMonitor {
     openRounds.reported(worker, round, steps, budgetTokens);
     forecast.trained(steps.at(), worker, 0, openRounds.tokens(worker));
     snapshot = takeSnapshot(snapshot.seconds());
+    // Much of a run's learning from rewards may happen within one round.
+    if (rewards != null && snapshot.withUnpushed().tokens() >= nextPoint) {
+      point(steps.at());
+    }
   }
 
   /**
@@ -622,6 +681,9 @@ public final class RunMonitor {
   public void validated(double at, Validation result) {
     validation = result.score();
     ofCore = result.core();
+    if (rewards != null) {
+      rewards.validated(result);
+    }
     fineTune = result.fineTune();
     point(at, result);
     snapshot = takeSnapshot(at);
@@ -643,9 +705,14 @@ public final class RunMonitor {
   public void untrained(double at, @Nullable Validation result) {
     boolean first = awaitsUntrained;
     awaitsUntrained = false;
-    if (result == null) {
-      return;
+    if (result != null) {
+      untrained(at, result, first);
     }
+    heldBack.forEach(this::write);
+    heldBack.clear();
+  }
+
+  private void untrained(double at, Validation result, boolean first) {
     fineTune = result.fineTune();
     TaskScores scores = fineTune == null ? null : fineTune.score();
     if (scores != null && scores.failure() != null) {
@@ -655,10 +722,18 @@ public final class RunMonitor {
     }
     if (first) {
       validation = result.score();
+      if (rewards != null && fineTune != null && result.heldOut() != null) {
+        rewards.validated(result);
+        event(
+            at,
+            Metric.RunKind.NOTE,
+            EventTopic.START.text(
+                "the untrained model scores " + result.heldOut() + " on " + fineTune.measuredOn()));
+      }
       snapshot = takeSnapshot(at);
       write(
           new Metric.ProgressPoint(
-              at,
+              heldBack.isEmpty() ? at : startsAt,
               0,
               0,
               Double.NaN,
@@ -675,13 +750,18 @@ public final class RunMonitor {
               null,
               result.question(),
               null,
-              null));
+              rewards == null ? null : scores,
+              rewards == null ? null : rewards.point(0, result)));
     }
   }
 
   /** What a fine-tune has achieved so far; null for other runs, and before a validation. */
   public @Nullable FineTuneResult fineTune() {
-    return fineTune;
+    FineTuneResult result = fineTune;
+    Metric.ProgressPoint now = snapshot.point(0, false);
+    return result == null || now.rewards() == null
+        ? result
+        : result.rewarded(new FineTuneResult.Rewards(now.rewards().answers(), now.figures()));
   }
 
   /** The workers' machines and links. */
@@ -721,17 +801,23 @@ public final class RunMonitor {
   }
 
   private void point(double at) {
-    if (!awaitsUntrained) {
+    if (!awaitsUntrained || rewards != null) {
       point(at, null);
     }
   }
 
   /** Writes a progress line, with a validation if there is a new one. */
   private void point(double at, @Nullable Validation result) {
-    double rate = throughput.point(at, tokens);
-    nextPoint = tokens + Math.max(1, budgetTokens / POINTS);
-    Snapshot now = takeSnapshot(at);
-    write(now.point(at, result != null, rate, result));
+    Snapshot now = rewards == null ? takeSnapshot(at) : takeSnapshot(at).withUnpushed();
+    double rate = throughput.point(at, now.tokens());
+    nextPoint = now.tokens() + Math.max(1, budgetTokens / POINTS);
+    RewardProgress answers = rewards == null ? null : rewards.point(now.localSteps(), result);
+    Metric.ProgressPoint point = now.point(at, result != null, rate, result, answers);
+    if (awaitsUntrained && result == null) {
+      heldBack.add(point);
+    } else {
+      write(point);
+    }
   }
 
   private static @Nullable Double loss(@Nullable Score score) {
@@ -750,7 +836,8 @@ public final class RunMonitor {
         budgetTokens,
         localSteps,
         Double.isNaN(loss) ? lossBeforeResume : loss,
-        new Snapshot.Validated(loss(validation), accuracy(validation), ofCore),
+        new Snapshot.Validated(
+            loss(validation), accuracy(validation), ofCore, rewards == null ? null : rewards.now()),
         version,
         participants.live(),
         participants.restarts(),

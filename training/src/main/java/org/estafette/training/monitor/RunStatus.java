@@ -6,6 +6,7 @@ import java.util.List;
 import org.estafette.actor.record.Exchanges;
 import org.estafette.actor.record.Pushes;
 import org.estafette.actor.record.Staleness;
+import org.estafette.training.record.RewardProgress;
 import org.estafette.training.record.Telemetry;
 import org.jspecify.annotations.Nullable;
 
@@ -82,12 +83,14 @@ public record RunStatus(
    * @param trainLoss moving average of the training loss, nats; null before the first round
    * @param validationLoss newest; null before the first
    * @param validationAccuracy newest, 0 … 1; null if the model is not a classifier
+   * @param rewards with the newest score; null unless the run learns from rewards
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   public record Scores(
       @Nullable Double trainLoss,
       @Nullable Double validationLoss,
-      @Nullable Double validationAccuracy) {}
+      @Nullable Double validationAccuracy,
+      @Nullable RewardProgress rewards) {}
 
   /**
    * Who trains.

@@ -1,37 +1,44 @@
 package org.estafette.training.monitor;
 
+import java.util.List;
 import org.estafette.actor.record.FineTuneResult;
 import org.estafette.actor.record.HeldOutQuestion;
+import org.estafette.actor.record.TaskScore;
 import org.estafette.algorithm.model.Score;
+import org.estafette.training.record.RewardedAnswer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The result of a validation.
  *
- * @param score a point of the run's curve
+ * @param score a point of the run's curve; null if the run measures no loss
  * @param sample generated text; null if there is none
  * @param question that the sample answers; null if it answers none
  * @param fineTune the result so far; null if the run is not a fine-tune
  * @param core the score of the model's core; null if it has none
+ * @param heldOut the point of such a run; null for others, and if its score has failed
+ * @param answers some of those that were scored for it
  */
 public record Validation(
-    Score score,
+    @Nullable Score score,
     @Nullable String sample,
     @Nullable HeldOutQuestion question,
     @Nullable FineTuneResult fineTune,
-    @Nullable Score core) {
+    @Nullable Score core,
+    @Nullable TaskScore heldOut,
+    List<RewardedAnswer> answers) {
   /** Of a model without a core. */
   public Validation(
       Score score,
       @Nullable String sample,
       @Nullable HeldOutQuestion question,
       @Nullable FineTuneResult fineTune) {
-    this(score, sample, question, fineTune, null);
+    this(score, sample, question, fineTune, null, null, List.of());
   }
 
   /** The same with the core's score. */
   public Validation withCore(@Nullable Score ofCore) {
-    return new Validation(score, sample, question, fineTune, ofCore);
+    return new Validation(score, sample, question, fineTune, ofCore, heldOut, answers);
   }
 
   /** Without a question, for a run that is not a fine-tune. */

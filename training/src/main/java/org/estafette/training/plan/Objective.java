@@ -64,4 +64,10 @@ public enum Objective implements Choice {
     }
     return MethodKind.LOSS.provider(loss).comparesPairs() ? PREFERENCES : OTHER;
   }
+
+  /** What ranks the models of a run, which is known before its data is read. */
+  public static Measure measure(RunConfig config) {
+    // GRPO's loss is near 0 for any model, and problems need not have expected answers.
+    return config.rewards().enabled() ? Measure.SCORE : Measure.LOSS;
+  }
 }

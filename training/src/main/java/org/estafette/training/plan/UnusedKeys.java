@@ -63,6 +63,10 @@ public final class UnusedKeys {
           new Rule(
               "model.lora.tokens", "adapters, as with --lora", c -> c.model().lora().isPresent()),
           new Rule("rewards.", "--reward", c -> c.rewards().enabled()),
+          new Rule(
+              "evaluation.batches",
+              "a validation loss, which --reward has not",
+              c -> !c.rewards().enabled()),
           new Rule("model.context", "text or chats", c -> !hasRows(c)),
           new Rule(
               "data.path",

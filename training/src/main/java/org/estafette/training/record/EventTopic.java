@@ -22,6 +22,8 @@ public enum EventTopic {
   /** A long validation. */
   VALIDATING("validating ", Label.NONE),
 
+  /** The score that a run with rewards starts from. */
+  START("start: ", Label.START),
   /** What a run does after Ctrl+C. */
   INTERRUPTED("interrupted: ", Label.NONE),
 

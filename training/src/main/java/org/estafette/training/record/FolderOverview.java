@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.record.FineTuneResult;
 import org.estafette.actor.record.Summary;
+import org.estafette.actor.record.TaskScore;
 import org.estafette.training.config.ChangedSetting;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.WholeNumber;
@@ -36,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  * @param trainLoss in nats; null if there is none
  * @param validationLoss the last one, in nats; null if there is none
  * @param validationAccuracy 0 … 1; null if the model is not a classifier
+ * @param score the last held-out one of a run with rewards; null for others
  * @param checkpoint the last one, an absolute path; null if the run has not ended
  * @param settings that the user has changed, as text
  * @param problem what cannot be read or is misleading; null if there is nothing
@@ -54,6 +56,7 @@ public record FolderOverview(
     @Nullable Double trainLoss,
     @Nullable Double validationLoss,
     @Nullable Double validationAccuracy,
+    @Nullable TaskScore score,
     @Nullable String checkpoint,
     Map<String, String> settings,
     @Nullable String problem) {
@@ -147,6 +150,7 @@ public record FolderOverview(
         finiteOrNull(figures.training()),
         finiteOrNull(figures.validation()),
         finiteOrNull(figures.accuracy()),
+        figures.heldOut(),
         summary == null || summary.checkpoint() == null
             ? null
             : folder.path().resolve(summary.checkpoint()).toString(),

@@ -5,10 +5,12 @@ import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Locale;
+import java.util.Map;
 import org.estafette.actor.record.Exchanges;
 import org.estafette.actor.record.HeldOutQuestion;
 import org.estafette.actor.record.Pushes;
 import org.estafette.actor.record.Staleness;
+import org.estafette.actor.record.TaskScore;
 import org.estafette.actor.record.TaskScores;
 import org.jspecify.annotations.Nullable;
 
@@ -52,6 +54,7 @@ public sealed interface Metric {
    * @param question that the sample answers; null if it answers none
    * @param coreLoss the validation loss of the model's core; null if it was not measured
    * @param score of a fine-tune's answers, as far as it is known at a validation; otherwise null
+   * @param rewards null unless the run learns from rewards, in which case it has no losses
    */
   record ProgressPoint(
       double seconds,
@@ -71,7 +74,8 @@ public sealed interface Metric {
       @Nullable Double epsilon,
       @Nullable HeldOutQuestion question,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Double coreLoss,
-      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable TaskScores score)
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable TaskScores score,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable RewardProgress rewards)
       implements Metric {
     /** Earlier releases wrote an ε for runs without a server, which were not private. */
     public ProgressPoint {
@@ -111,6 +115,7 @@ public sealed interface Metric {
           telemetry,
           sample,
           epsilon,
+          null,
           null,
           null,
           null);
@@ -167,7 +172,30 @@ public sealed interface Metric {
           epsilon,
           other.question,
           other.coreLoss,
-          other.score);
+          other.score,
+          rewards == null ? null : rewards.with(other.heldOut()));
+    }
+
+    /** Whether the model was validated at this point. */
+    public boolean hasValidation() {
+      return validationLoss != null || heldOut() != null;
+    }
+
+    /** The score of a run with rewards; null if it was not measured at this point. */
+    public @Nullable TaskScore heldOut() {
+      return rewards == null ? null : rewards.heldOut();
+    }
+
+    /** The named figures. */
+    public Map<String, Double> figures() {
+      return telemetry == null ? Map.of() : telemetry.figures();
+    }
+
+    /** Answers per second in a run with rewards, and otherwise tokens. */
+    public double throughput() {
+      return rewards == null
+          ? tokensPerSecond
+          : tokensPerSecond * rewards.answers() / Math.max(1, tokens);
     }
   }
 
@@ -227,6 +255,23 @@ public sealed interface Metric {
           outcome,
           reason,
           null);
+    }
+
+    /** A copy for a run whose loss says nothing about its model. */
+    public PushRecord withoutLoss() {
+      return new PushRecord(
+          seconds,
+          worker,
+          round,
+          roundSeconds,
+          steps,
+          tokens,
+          Double.NaN,
+          staleness,
+          weight,
+          outcome,
+          reason,
+          mix);
     }
   }
 

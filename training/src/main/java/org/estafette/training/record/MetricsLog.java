@@ -172,7 +172,7 @@ public final class MetricsLog implements AutoCloseable {
       long begin = Math.max(0, Files.size(file) - length);
       for (Metric.ProgressPoint point : progress(file, begin)) {
         last = point;
-        validated = point.validationLoss() == null ? validated : point;
+        validated = point.hasValidation() ? point : validated;
       }
       if (last != null && validated != null) {
         return List.of(last.validatedAs(validated));

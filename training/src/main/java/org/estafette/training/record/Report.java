@@ -17,6 +17,7 @@ import org.estafette.actor.record.MachineInfo;
 import org.estafette.actor.record.Pushes;
 import org.estafette.actor.record.Summary;
 import org.estafette.actor.record.WorkerDoubt;
+import org.estafette.algorithm.reward.RewardFigures;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -195,7 +196,16 @@ public final class Report {
       ReportFineTune.write(page, runs.getFirst());
     }
     boolean measured = runs.stream().anyMatch(run -> run.progress().findAny().isPresent());
-    if (measured) {
+    if (hasRewards()) {
+      chart(
+          page,
+          "reward-answers",
+          "Reward by answers",
+          "Sampled answers in training, and the likeliest ones to held-out problems.",
+          false);
+      chart(page, "reward-seconds", "Reward by time", "Progress over time.", false);
+    }
+    if (runs.stream().flatMap(FolderContents::progress).anyMatch(p -> p.rewards() == null)) {
       String baseline =
           previous.progress().isEmpty() ? "" : " Dashed: the last run, " + previous.name() + ".";
       chart(page, "loss-tokens", "Loss by tokens", "Data efficiency." + baseline, true);
@@ -203,13 +213,21 @@ public final class Report {
     }
     if (runs.size() == 1) {
       ReportSamples.write(page, runs.getFirst());
+      ReportAnswers.write(page, runs.getFirst());
     }
     boolean one = runs.size() == 1;
     FolderContents first = runs.getFirst();
     boolean pushed = one && first.pushes().findAny().isPresent();
     page.raw("<div class='curves wide'>");
     if (measured) {
-      chart(page, "rate", "Throughput", "Tokens per second, all workers.", false);
+      chart(
+          page,
+          "rate",
+          "Throughput",
+          hasRewards()
+              ? "Answers per second of a run with rewards, all workers."
+              : "Tokens per second, all workers.",
+          false);
     }
     telemetry(page);
     if (one && new ReportTiles(first).exchanges() != null) {
@@ -233,6 +251,10 @@ public final class Report {
     }
   }
 
+  private boolean hasRewards() {
+    return runs.stream().flatMap(FolderContents::progress).anyMatch(p -> p.rewards() != null);
+  }
+
   private void telemetry(Html page) {
     telemetryChart(
         page, "learning-rate", "Learning rate", "Mean over the workers.", Telemetry::learningRate);
@@ -243,7 +265,12 @@ public final class Report {
         "Before clipping, in the last step of a round.",
         Telemetry::gradientNorm);
     for (String name : ReportData.figureNames(runs.stream().flatMap(FolderContents::progress))) {
-      chart(page, "figure:" + name, name, "Mean over the workers.", false);
+      if (!hasRewards()) {
+        chart(page, "figure:" + name, name, "Mean over the workers.", false);
+      } else if (!name.equals(RewardFigures.REWARD)) {
+        RewardText.Figure figure = RewardText.figure(name, Double.NaN);
+        chart(page, "figure:" + name, figure.title(), "The " + figure.meaning() + ".", false);
+      }
     }
     telemetryChart(
         page, "memory", "Memory", "GiB of main memory, all processes.", Telemetry::memoryBytes);

@@ -15,6 +15,7 @@ import java.util.stream.DoubleStream;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import org.estafette.actor.record.Exchanges;
+import org.estafette.actor.record.TaskScore;
 import org.estafette.algorithm.train.Figures;
 import org.estafette.training.text.Json;
 import org.estafette.training.text.NaturalOrder;
@@ -60,7 +61,7 @@ record ReportData(
    * @param seconds x
    * @param train training loss
    * @param validation validation loss
-   * @param rate tokens per second
+   * @param rate tokens or answers per second
    * @param consensus Ξ as last measured, in runs without a server
    * @param learningRate mean over the workers
    * @param gradientNorm before clipping, mean over the workers
@@ -69,6 +70,8 @@ record ReportData(
    * @param gpuMemory in GiB, in use on all GPUs
    * @param gpuBusy GPU utilization in percent
    * @param figures a column for each named figure
+   * @param answers x of a run with rewards; empty for others
+   * @param heldOut its score
    */
   record Curves(
       String name,
@@ -84,7 +87,9 @@ record ReportData(
       List<@Nullable Double> processors,
       List<@Nullable Double> gpuMemory,
       List<@Nullable Double> gpuBusy,
-      @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, List<@Nullable Double>> figures) {}
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, List<@Nullable Double>> figures,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Long> answers,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) List<@Nullable Double> heldOut) {}
 
   /**
    * Number of pushes with a staleness of {@code from} to {@code to}.
@@ -152,13 +157,18 @@ record ReportData(
     for (String figure : figureNames(points.stream())) {
       figures.put(figure, column(groups, g -> mean(g, t -> t.figures().get(figure))));
     }
+    List<Long> answers =
+        groups.stream()
+            .flatMap(g -> Stream.ofNullable(g.getLast().rewards()))
+            .map(RewardProgress::answers)
+            .toList();
     return new Curves(
         name,
         groups.stream().map(g -> g.getLast().tokens()).toList(),
         groups.stream().map(g -> Math.round(g.getLast().seconds() * 1e3) / 1e3).toList(),
         column(groups, g -> mean(g.stream().mapToDouble(Metric.ProgressPoint::trainLoss))),
         column(groups, ReportData::lastValidation),
-        column(groups, g -> mean(g.stream().mapToDouble(Metric.ProgressPoint::tokensPerSecond))),
+        column(groups, g -> mean(g.stream().mapToDouble(Metric.ProgressPoint::throughput))),
         column(groups, g -> consensus(g.getLast().exchanges())),
         column(groups, g -> mean(g, Telemetry::learningRate)),
         column(groups, g -> mean(g, Telemetry::gradientNorm)),
@@ -166,7 +176,9 @@ record ReportData(
         column(groups, g -> mean(g, Telemetry::processors)),
         column(groups, g -> scaled(mean(g, Telemetry::gpuMemoryBytes), 1.0 / (1L << 30))),
         column(groups, g -> scaled(mean(g, Telemetry::gpuBusy), 100)),
-        figures);
+        figures,
+        answers,
+        answers.isEmpty() ? List.of() : column(groups, ReportData::heldOut));
   }
 
   /** The names of the figures that these points have; a resumed run may have had more than fit. */
@@ -196,6 +208,11 @@ record ReportData(
       }
     }
     return null;
+  }
+
+  private static @Nullable Double heldOut(List<Metric.ProgressPoint> points) {
+    return mean(
+        points.stream().flatMap(p -> Stream.ofNullable(p.heldOut())).mapToDouble(TaskScore::value));
   }
 
   private static @Nullable Double consensus(@Nullable Exchanges e) {

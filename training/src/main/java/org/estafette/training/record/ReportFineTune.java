@@ -3,30 +3,38 @@ package org.estafette.training.record;
 import org.estafette.actor.record.FineTuneResult;
 import org.estafette.actor.record.Summary;
 
-/** The report's verdict on a fine-tune: the loss before and after, and the best checkpoint. */
+/** The report's verdict on a fine-tune: the result before and after, and the best checkpoint. */
 final class ReportFineTune {
   private ReportFineTune() {}
 
   static void write(Html page, FolderContents run) {
     Summary summary = run.summary();
     FineTuneResult result = summary == null ? null : summary.fineTune();
-    if (result == null || result.after() == null) {
+    if (result == null || (result.after() == null && result.rewards() == null)) {
       return;
     }
-    page.raw("<section class='card wide'><h2>Before and after</h2><p>The validation loss on ")
-        .text(result.measuredOn())
-        .raw(" went from ")
-        .text(NumberFormats.loss(result.before()))
-        .raw(" to ")
-        .text(NumberFormats.loss(result.after()))
-        .raw(result.complete() ? "." : " so far.");
+    page.raw("<section class='card wide'><h2>Before and after</h2><p>");
+    if (result.after() != null) {
+      page.raw("The validation loss on ")
+          .text(result.measuredOn())
+          .raw(" went from ")
+          .text(NumberFormats.loss(result.before()))
+          .raw(" to ")
+          .text(NumberFormats.loss(result.after()))
+          .raw(result.complete() ? "." : " so far.");
+    }
     FineTuneResult.Best best = result.best();
     if (best != null) {
-      page.raw(" It was lowest, at ")
-          .text(NumberFormats.loss(best.loss()))
-          .raw(", after ")
-          .text(NumberFormats.count(best.tokens()))
-          .raw(" tokens. That model is in <code>")
+      page.text(
+              best.score() != null
+                  ? "The highest held-out score of a trained model was "
+                      + RewardText.score(best.score())
+                  : " It was lowest, at "
+                      + NumberFormats.loss(best.loss())
+                      + ", after "
+                      + NumberFormats.count(best.tokens())
+                      + " tokens")
+          .raw(". That model is in <code>")
           .text(best.checkpoint())
           .raw("</code>, and commands take it as <code>")
           .text(run.name())

@@ -2,13 +2,17 @@ package org.estafette.training.record;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.OptionalDouble;
+import java.util.stream.Stream;
 import org.estafette.actor.record.Exchanges;
 import org.estafette.actor.record.FineTuneResult;
 import org.estafette.actor.record.PrivacySpent;
 import org.estafette.actor.record.Pushes;
 import org.estafette.actor.record.Staleness;
 import org.estafette.actor.record.Summary;
+import org.estafette.actor.record.TaskScore;
+import org.estafette.actor.record.TaskScores;
 import org.jspecify.annotations.Nullable;
 
 /** The headline figures of a run, from its summary or, if it has not ended, from its last point. */
@@ -25,19 +29,11 @@ final class ReportTiles {
 
   void write(Html page) {
     page.raw("<section class=tiles>");
-    OptionalDouble best = bestValidation();
-    tile(
-        page,
-        "'tile main'",
-        "Validation loss",
-        NumberFormats.loss(validation()),
-        best.isPresent() ? "best " + NumberFormats.loss(best.getAsDouble()) : "not measured");
-    if (accuracy() != null) {
-      tile(page, "Validation accuracy", NumberFormats.percent(accuracy()), "classified correctly");
+    if (rewards() == null) {
+      losses(page);
+    } else {
+      answers(page, rewards());
     }
-    tile(page, "Training loss", NumberFormats.loss(training()), "mean of the last rounds");
-    tile(page, "Tokens", NumberFormats.count(tokens()), "in " + NumberFormats.duration(seconds()));
-    tile(page, "Tokens/s", NumberFormats.count(rate()), "all workers");
     Exchanges exchanges = exchanges();
     if (exchanges == null) {
       server(page);
@@ -58,6 +54,59 @@ final class ReportTiles {
       tile(page, "Privacy", "none", FalsePrivacy.REASON);
     }
     page.raw("</section>");
+  }
+
+  private void losses(Html page) {
+    OptionalDouble best = bestValidation();
+    tile(
+        page,
+        "'tile main'",
+        "Validation loss",
+        NumberFormats.loss(validation()),
+        best.isPresent() ? "best " + NumberFormats.loss(best.getAsDouble()) : "not measured");
+    if (accuracy() != null) {
+      tile(page, "Validation accuracy", NumberFormats.percent(accuracy()), "classified correctly");
+    }
+    tile(page, "Training loss", NumberFormats.loss(training()), "mean of the last rounds");
+    tile(page, "Tokens", NumberFormats.count(tokens()), "in " + NumberFormats.duration(seconds()));
+    tile(page, "Tokens/s", NumberFormats.count(rate()), "all workers");
+  }
+
+  private void answers(Html page, FineTuneResult.Rewards rewards) {
+    TaskScore score = heldOut();
+    tile(
+        page,
+        "'tile main'",
+        "Held-out score",
+        RewardText.score(score),
+        score == null ? "not measured" : "on " + score.answers() + " problems");
+    RewardText.of(rewards.figures()).forEach(f -> tile(page, f.title(), f.value(), f.meaning()));
+    tile(
+        page,
+        "Answers",
+        NumberFormats.count(rewards.answers()),
+        "in " + NumberFormats.duration(seconds()));
+  }
+
+  /** Null unless the run learns from rewards. */
+  FineTuneResult.@Nullable Rewards rewards() {
+    if (summary != null && summary.fineTune() != null) {
+      return summary.fineTune().rewards();
+    }
+    return last == null || last.rewards() == null
+        ? null
+        : new FineTuneResult.Rewards(last.rewards().answers(), last.figures());
+  }
+
+  /** The last score of such a run; null if there is none. */
+  @Nullable TaskScore heldOut() {
+    return Optional.ofNullable(summary)
+        .map(Summary::fineTune)
+        .filter(result -> result.rewards() != null)
+        .map(FineTuneResult::score)
+        .map(TaskScores::after)
+        .or(() -> run.progress().flatMap(p -> Stream.ofNullable(p.heldOut())).reduce((a, b) -> b))
+        .orElse(null);
   }
 
   private void server(Html page) {
@@ -117,7 +166,7 @@ final class ReportTiles {
         "#workers",
         "#H",
         "#validation loss",
-        "#accuracy",
+        "#accuracy or score",
         "#training loss",
         "#tokens",
         "#time",
@@ -138,7 +187,7 @@ final class ReportTiles {
             : last != null ? NumberFormats.count(last.workers()) : "–",
         summary == null ? "–" : NumberFormats.count(summary.localSteps()),
         NumberFormats.loss(validation()),
-        NumberFormats.percent(accuracy()),
+        rewards() == null ? NumberFormats.percent(accuracy()) : RewardText.score(heldOut()),
         NumberFormats.loss(training()),
         NumberFormats.count(tokens()),
         NumberFormats.duration(seconds()),

@@ -53,6 +53,7 @@ public final class RunRewards implements RewardTask {
   private final Size size;
   private final Grader grader;
   private final Diagnosis diagnosis;
+  private final RecentFigures recent;
   private volatile Supplier<List<RewardedAnswer>> latest = List::of;
 
   /**
@@ -77,6 +78,7 @@ public final class RunRewards implements RewardTask {
             most(question -> question.prompt().length + problems.answerTokens(question)));
     long steps = numbers.budget().steps();
     double epochs = (double) steps * size.problems() / problems.questions().size();
+    this.recent = new RecentFigures(steps);
     this.grader =
         new LocalGrader(
             problems,
@@ -136,6 +138,11 @@ public final class RunRewards implements RewardTask {
   /** Some answers of this process's latest step: the best and the worst of its first groups. */
   public List<RewardedAnswer> latest() {
     return latest.get();
+  }
+
+  /** The figures of this process's latest steps, for display. */
+  public Map<String, Double> recentFigures() {
+    return recent.means();
   }
 
   @Override
@@ -206,7 +213,9 @@ public final class RunRewards implements RewardTask {
                 .flatMap(i -> shown(chosen[i], groups.get(i)))
                 .distinct()
                 .toList();
-    return new Rollouts.Step(groups, StepFigures.of(groups, grades));
+    Map<String, Double> figures = StepFigures.of(groups, grades);
+    recent.add(figures);
+    return new Rollouts.Step(groups, figures);
   }
 
   /** A reward of −∞ becomes 1 less than the lowest other one, since an advantage must be finite. */

@@ -7,11 +7,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.Example;
 import org.estafette.algorithm.data.ExampleDataset;
 import org.estafette.algorithm.model.lora.LoraConfig;
+import org.estafette.algorithm.reward.RewardTask;
+import org.estafette.training.config.RewardsSection;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.Setting;
 import org.estafette.training.config.Tuning;
@@ -99,7 +102,10 @@ public final class TrainingOverview {
           facts.put("memory", memory.describe());
         });
     if (isFineTune()) {
-      facts.put("step", step());
+      facts.put("step", parts.rewards().map(rewards -> step(rewards.size())).orElseGet(this::step));
+    }
+    if (config.rewards().enabled()) {
+      facts.put("reward", reward());
     }
     facts.put(
         "training",
@@ -178,6 +184,31 @@ public final class TrainingOverview {
         each);
   }
 
+  private String step(RewardTask.Size size) {
+    return String.format(
+        Locale.ROOT,
+        "%,d %s × %,d answers of at most %,d tokens, at temperature %s",
+        size.problems(),
+        size.problems() == 1 ? "problem" : "problems",
+        size.group(),
+        size.answerTokens(),
+        plain(BigDecimal.valueOf(config.rewards().method().temperature())));
+  }
+
+  private String reward() {
+    RewardsSection keys = config.rewards();
+    double beta = keys.method().beta();
+    return IntStream.range(0, keys.scores().size())
+            .mapToObj(i -> times(keys.weights().get(i)) + keys.scores().get(i))
+            .collect(Collectors.joining(" + "))
+        + ", learned with GRPO"
+        + (beta > 0 ? " and a KL term of weight " + plain(BigDecimal.valueOf(beta)) : "");
+  }
+
+  private static String times(double weight) {
+    return weight == 1 ? "" : plain(BigDecimal.valueOf(weight)) + " × ";
+  }
+
   private static String plain(BigDecimal number) {
     return number.stripTrailingZeros().toPlainString();
   }
@@ -186,13 +217,25 @@ public final class TrainingOverview {
     BigDecimal passes = BigDecimal.valueOf((double) config.tokens() / size);
     String count =
         plain(passes.round(new MathContext(Math.max(2, passes.precision() - passes.scale() + 1))));
+    long problems = budget.steps() * config.model().stepBatch();
+    String amount =
+        config.rewards().enabled()
+            ? String.format(
+                Locale.ROOT,
+                "%,d answers to %,d problems",
+                problems * config.rewards().group(),
+                problems)
+            : String.format(
+                Locale.ROOT,
+                "%,d %s",
+                config.tokens(),
+                dataset.newBatch(1) instanceof Batch.Tokens ? "tokens" : "rows");
     return String.format(
         Locale.ROOT,
-        "%s %s over the data: %,d %s in %,d steps%s",
+        "%s %s over the data: %s in %,d steps%s",
         count,
         count.equals("1") ? "pass" : "passes",
-        config.tokens(),
-        dataset.newBatch(1) instanceof Batch.Tokens ? "tokens" : "rows",
+        amount,
         budget.steps(),
         wholeRounds());
   }

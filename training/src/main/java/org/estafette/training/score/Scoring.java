@@ -136,7 +136,9 @@ public final class Scoring {
               + " trained); use `evaluate --score` after this run");
     }
     EvaluationSection keys = config.output().evaluation();
-    return new Scoring(keys.judge(), config, dataset, keys.questions(), process, notices);
+    // A run with rewards chooses how many it asks, and says so with its first score.
+    int most = config.rewards().enabled() ? Integer.MAX_VALUE : keys.questions();
+    return new Scoring(keys.judge(), config, dataset, most, process, notices);
   }
 
   /** Has the score judge an expected answer, so that a faulty function fails before the work. */

@@ -6,12 +6,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.estafette.algorithm.search.Tunability;
+import org.estafette.training.plan.Measure;
 import org.estafette.training.record.NumberFormats;
 import org.jspecify.annotations.Nullable;
 
 /** The trials of a sweep so far, ranked. */
-public record Standings(SearchSpace space, Goal goal, List<Trial> trials) {
+public record Standings(SearchSpace space, Measure goal, List<Trial> trials) {
   /**
    * The {@link Tunability}, in the unit of the score.
    *
@@ -36,7 +38,7 @@ public record Standings(SearchSpace space, Goal goal, List<Trial> trials) {
 
   /** Empty while no trial has a result. */
   public Optional<Trial> best() {
-    return ranked().stream().findFirst().filter(trial -> goal.score(trial) != null);
+    return ranked().stream().findFirst().filter(trial -> trial.result(goal) != null);
   }
 
   /** Empty while no trial has a result. */
@@ -56,23 +58,24 @@ public record Standings(SearchSpace space, Goal goal, List<Trial> trials) {
   }
 
   private double error(Trial trial) {
-    Double score = goal.score(trial);
+    Double score = trial.result(goal);
     return score == null ? Double.POSITIVE_INFINITY : goal.signed(score);
   }
 
   /** The heads, and a row for each trial, the best first. */
   public List<List<String>> table() {
-    boolean accuracy = trials.stream().anyMatch(trial -> trial.validationAccuracy() != null);
+    List<Measure> measures =
+        Stream.of(Measure.values())
+            .filter(m -> m == goal || trials.stream().anyMatch(trial -> trial.result(m) != null))
+            .toList();
     List<String> heads = new ArrayList<>(List.of("trial", "state"));
     space.ranges().forEach(range -> heads.add(range.key()));
-    heads.addAll(accuracy ? List.of("loss", "accuracy", "time") : List.of("loss", "time"));
+    measures.forEach(measure -> heads.add(measure.toString()));
+    heads.add("time");
     List<List<String>> rows = new ArrayList<>(List.of(heads));
     for (Trial trial : ranked()) {
       List<String> row = start(trial);
-      row.add(number(trial.validationLoss()));
-      if (accuracy) {
-        row.add(number(trial.validationAccuracy()));
-      }
+      measures.forEach(measure -> row.add(number(trial.result(measure))));
       row.add(trial.seconds() == null ? "–" : NumberFormats.duration(trial.seconds()));
       rows.add(row);
     }

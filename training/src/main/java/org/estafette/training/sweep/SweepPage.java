@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
+import org.estafette.training.plan.Measure;
 import org.estafette.training.record.Chart;
 import org.estafette.training.record.ChartPage;
 import org.jspecify.annotations.Nullable;
@@ -50,7 +51,7 @@ final class SweepPage {
     return page.html();
   }
 
-  private static void tunability(ChartPage page, Goal goal, Standings.Figures figures) {
+  private static void tunability(ChartPage page, Measure goal, Standings.Figures figures) {
     page.table(
         "Tunability",
         "Weighted means of the expected best " + goal.label() + " over the budget k.",
@@ -63,12 +64,12 @@ final class SweepPage {
   }
 
   private static Chart expectedBest(Standings standings, Standings.Figures figures) {
-    Goal goal = standings.goal();
+    Measure goal = standings.goal();
     List<@Nullable Double> found = new ArrayList<>();
     Double best = null;
     for (Trial trial : standings.trials()) {
-      Double score = goal.score(trial);
-      if (score != null && (best == null || goal.signed(score) < goal.signed(best))) {
+      Double score = trial.result(goal);
+      if (score != null && (best == null || goal.isBetter(score, best))) {
         best = score;
       }
       found.add(best);
@@ -84,7 +85,7 @@ final class SweepPage {
 
   /** Trials without a result are drawn at the worst score, to show where they lie. */
   private static Chart scores(Standings standings, KeyRange range, Trial best) {
-    Goal goal = standings.goal();
+    Measure goal = standings.goal();
     Comparator<Trial> byValue = Comparator.comparingDouble(trial -> position(range, trial));
     List<Trial> trials = standings.trials().stream().sorted(byValue).toList();
     double worst = results(standings).getLast();
@@ -92,7 +93,7 @@ final class SweepPage {
     List<@Nullable Double> top = new ArrayList<>();
     List<@Nullable Double> lost = new ArrayList<>();
     for (Trial trial : trials) {
-      Double score = goal.score(trial);
+      Double score = trial.result(goal);
       scores.add(score);
       top.add(trial.number() == best.number() ? score : null);
       lost.add(score == null ? worst : null);
@@ -137,7 +138,7 @@ final class SweepPage {
   /** The scores, the best first. */
   private static List<Double> results(Standings standings) {
     return standings.ranked().stream()
-        .map(standings.goal()::score)
+        .map(trial -> trial.result(standings.goal()))
         .filter(Objects::nonNull)
         .toList();
   }

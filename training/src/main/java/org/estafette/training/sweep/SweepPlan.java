@@ -1,6 +1,7 @@
 package org.estafette.training.sweep;
 
 import java.util.List;
+import org.estafette.training.plan.Measure;
 
 /**
  * All that decides the trials of a sweep: {@code sweep.json}.
@@ -17,7 +18,7 @@ public record SweepPlan(
     List<String> ranges,
     long seed,
     boolean real,
-    Goal metric,
+    Measure metric,
     Budget budget) {
   /** The same with another budget. */
   public SweepPlan with(Budget other) {

@@ -63,7 +63,7 @@ public record SweepReport(SweepFolder folder, SweepPlan plan, Standings standing
         + " of a sweep, with a "
         + plan.metric().label()
         + " of "
-        + Standings.number(plan.metric().score(best))
+        + Standings.number(best.result(plan.metric()))
         + ". `estafette train` takes this file.\n"
         + best.values().entrySet().stream()
             .flatMap(value -> (value.getKey() + " = " + value.getValue()).lines())
@@ -77,6 +77,10 @@ public record SweepReport(SweepFolder folder, SweepPlan plan, Standings standing
     standings.space().ranges().forEach(range -> heads.add(range.key()));
     heads.addAll(
         List.of("validation_loss", "validation_accuracy", "seconds", "real_seconds", "note"));
+    boolean scored = standings.trials().stream().anyMatch(trial -> trial.score() != null);
+    if (scored) {
+      heads.add("score");
+    }
     StringBuilder csv = new StringBuilder(line(heads));
     for (Trial trial : standings.trials()) {
       List<String> row = standings.start(trial);
@@ -87,6 +91,9 @@ public record SweepReport(SweepFolder folder, SweepPlan plan, Standings standing
               trial.realSeconds())
           .forEach(number -> row.add(Objects.toString(number, "")));
       row.add(trial.note());
+      if (scored) {
+        row.add(Objects.toString(trial.score(), ""));
+      }
       csv.append(line(row));
     }
     return csv.toString();

@@ -1,9 +1,15 @@
 package org.estafette.training.sweep;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import org.estafette.actor.record.FineTuneResult;
 import org.estafette.actor.record.Summary;
+import org.estafette.actor.record.TaskScore;
+import org.estafette.actor.record.TaskScores;
+import org.estafette.training.plan.Measure;
 import org.estafette.training.record.PlainText;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param values of the keys that have a range
  * @param validationLoss null unless it has finished
  * @param validationAccuracy null also if the model has none
+ * @param score of its held-out answers; null also if the run has none
  * @param seconds of the run, on its own clock; null unless it has finished
  * @param realSeconds of its process
  * @param note why it has not finished, or which trial it repeats
@@ -24,6 +31,7 @@ public record Trial(
     State state,
     @Nullable Double validationLoss,
     @Nullable Double validationAccuracy,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Double score,
     @Nullable Double seconds,
     double realSeconds,
     String note) {
@@ -57,6 +65,7 @@ public record Trial(
         State.FINISHED,
         loss,
         run.validationAccuracy(),
+        scoreOf(run),
         run.seconds(),
         realSeconds,
         "");
@@ -72,6 +81,7 @@ public record Trial(
         null,
         null,
         null,
+        null,
         realSeconds,
         PlainText.line(why, PlainText.REASON));
   }
@@ -79,6 +89,32 @@ public record Trial(
   /** A later trial with the same values, which need not run. */
   public Trial repeatedAs(int later) {
     return new Trial(
-        later, values, state, validationLoss, validationAccuracy, seconds, 0, "as trial " + number);
+        later,
+        values,
+        state,
+        validationLoss,
+        validationAccuracy,
+        score,
+        seconds,
+        0,
+        "as trial " + number);
+  }
+
+  private static @Nullable Double scoreOf(Summary run) {
+    return Optional.ofNullable(run.fineTune())
+        .map(FineTuneResult::score)
+        .map(TaskScores::after)
+        .map(TaskScore::value)
+        .filter(Double::isFinite)
+        .orElse(null);
+  }
+
+  /** The trial's result by that measure; null if it has none. */
+  public @Nullable Double result(Measure measure) {
+    return switch (measure) {
+      case LOSS -> validationLoss;
+      case ACCURACY -> validationAccuracy;
+      case SCORE -> score;
+    };
   }
 }

@@ -4,8 +4,11 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import org.estafette.actor.record.FineTuneResult;
 import org.estafette.algorithm.path.Modules;
 import org.estafette.training.checkpoint.StoredCheckpoint;
+import org.estafette.training.record.RunFolder;
 import org.estafette.training.run.RunParts;
 import org.estafette.training.run.StateCheckpoints;
 import org.estafette.training.text.Json;
@@ -14,8 +17,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The best checkpoint of a fine-tune. It holds its own scores, so the two cannot disagree after a
  * crash.
+ *
+ * @param task the score of its answers; null unless that has chosen it
  */
-record BestModel(StoredCheckpoint checkpoint, List<BatchScore> scores) {
+record BestModel(
+    StoredCheckpoint checkpoint, List<BatchScore> scores, RunScores.@Nullable Saved task) {
+  private static final String TASK = "task-score.json";
   private static final String SCORES = "scores.json";
 
   /** Null if there is none that is intact. */
@@ -23,22 +30,47 @@ record BestModel(StoredCheckpoint checkpoint, List<BatchScore> scores) {
     StoredCheckpoint best = checkpoints.best();
     return best == null
         ? null
-        : new BestModel(best, List.of(Json.LINES.readValue(best.file(SCORES), BatchScore[].class)));
+        : new BestModel(
+            best,
+            List.of(Json.LINES.readValue(best.file(SCORES), BatchScore[].class)),
+            best.files().contains(TASK)
+                ? Json.LINES.readValue(best.file(TASK), RunScores.Saved.class)
+                : null);
   }
 
   /** Replaces the best checkpoint. */
-  static BestModel write(StateCheckpoints checkpoints, ModelAt model, List<BatchScore> scores)
+  static BestModel write(
+      StateCheckpoints checkpoints,
+      ModelAt model,
+      List<BatchScore> scores,
+      RunScores.@Nullable Saved task)
       throws IOException {
-    Map<String, byte[]> files = Map.of(SCORES, Json.LINES.writeValueAsBytes(scores));
+    Map<String, byte[]> files = new TreeMap<>(Map.of(SCORES, Json.LINES.writeValueAsBytes(scores)));
+    if (task != null) {
+      files.put(TASK, Json.LINES.writeValueAsBytes(task));
+    }
     return new BestModel(
         model.modules() == null
             ? checkpoints.writeBest(model.dense(), model.version(), model.tokens(), files)
             : checkpoints.writeBest(model.modules(), model.version(), model.tokens(), files),
-        scores);
+        scores,
+        task);
   }
 
   BestModel with(List<BatchScore> others) {
-    return new BestModel(checkpoint, others);
+    return new BestModel(checkpoint, others, task);
+  }
+
+  BestModel with(RunScores.Saved other) {
+    return new BestModel(checkpoint, scores, other);
+  }
+
+  FineTuneResult.Best describe(double loss) {
+    return new FineTuneResult.Best(
+        loss,
+        tokens(),
+        RunFolder.BEST + "/" + checkpoint.folder().getFileName(),
+        task == null ? null : task.score());
   }
 
   /** The tokens that it was trained on. */

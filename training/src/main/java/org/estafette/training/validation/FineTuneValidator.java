@@ -16,7 +16,6 @@ import org.estafette.training.config.RunConfig;
 import org.estafette.training.monitor.Validation;
 import org.estafette.training.monitor.ValidationWork;
 import org.estafette.training.record.EventTopic;
-import org.estafette.training.record.RunFolder;
 import org.estafette.training.run.RunParts;
 import org.estafette.training.run.StateCheckpoints;
 import org.jspecify.annotations.Nullable;
@@ -64,7 +63,13 @@ final class FineTuneValidator implements Validator {
     this.timed = timed;
     this.file = checkpoints.folder().resolveSibling(ValidationFile.NAME);
     ValidationFile saved = ValidationFile.read(file);
-    this.task = new RunScores(parts, scorer, checkpoints, saved.task());
+    this.task =
+        new RunScores(
+            parts,
+            scorer,
+            checkpoints,
+            parts.config().output().evaluation().questions(),
+            saved.task());
     this.untrained = batches.stillValid(saved.scores());
     if (Objects.equals(saved.question(), samples.question(null))) {
       this.firstSample = saved.sample();
@@ -164,8 +169,8 @@ final class FineTuneValidator implements Validator {
               keepIfBest(now, own, plan.curve());
               completeUntrained(count);
               ofCore = scorer.scoreOfCore(now, count);
-              if (last) {
-                task.measureFinal(now);
+              if (last && task.isWanted()) {
+                task.measure(now.dense(), true);
               }
               return own;
             });
@@ -222,7 +227,7 @@ final class FineTuneValidator implements Validator {
   private void keepIfBest(ModelAt now, List<BatchScore> scores, int curve) {
     try {
       if (Double.isFinite(loss(scores, scores.size())) && beatsBest(scores, curve)) {
-        best = BestModel.write(checkpoints, now, scores);
+        best = BestModel.write(checkpoints, now, scores, null);
       }
     } catch (IOException | UncheckedIOException e) {
       LOG.error("the best checkpoint is not updated, training continues: {}", e.getMessage());
@@ -277,10 +282,7 @@ final class FineTuneValidator implements Validator {
         after == null || !after.classifies() ? null : after.accuracy(),
         lowest == null || lowest.scores().size() < count
             ? null
-            : new FineTuneResult.Best(
-                loss(lowest.scores(), count),
-                lowest.tokens(),
-                RunFolder.BEST + "/" + lowest.checkpoint().folder().getFileName()),
+            : lowest.describe(loss(lowest.scores(), count)),
         batches.describe(count),
         last,
         samples.ofChats(),

@@ -6,14 +6,18 @@ import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
-import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.estafette.actor.record.TaskScore;
 import org.estafette.actor.record.TaskScores;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Pages;
+import org.estafette.training.config.RunConfig;
 import org.estafette.training.record.PlainText;
+import org.estafette.training.record.RewardedAnswer;
 import org.estafette.training.run.RunParts;
 import org.estafette.training.run.StateCheckpoints;
 import org.estafette.training.score.Answer;
@@ -24,18 +28,21 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Scores the answers of a fine-tune's untrained and final model, if its keys ask for that. */
+/** Scores the answers of a fine-tune's models, if its keys ask for that. */
 final class RunScores {
   private static final Logger LOG = LoggerFactory.getLogger(RunScores.class);
 
   /**
-   * The untrained model's score, as it is kept for a resume.
+   * A model's score, as it is kept for a resume.
    *
    * @param checksum see {@link Scoring#checksum}
    */
   record Saved(int checksum, TaskScore score) {}
 
+  private static final int SAMPLES = 3;
+
   private final RunParts parts;
+  private final int most;
   private final BatchScorer scorer;
   private final Path folder;
 
@@ -49,9 +56,18 @@ final class RunScores {
   private @Nullable Scoring scoring;
   private @Nullable Saved before;
   private @Nullable TaskScore after;
+  private List<RewardedAnswer> samples = List.of();
 
+  /**
+   * @param most questions that are asked
+   */
   RunScores(
-      RunParts parts, BatchScorer scorer, StateCheckpoints checkpoints, @Nullable Saved before) {
+      RunParts parts,
+      BatchScorer scorer,
+      StateCheckpoints checkpoints,
+      int most,
+      @Nullable Saved before) {
+    this.most = most;
     this.folder = checkpoints.folder().resolveSibling("answers");
     this.secret = checkpoints.ofPrivateRun();
     this.keepsAnswers = !secret && parts.config().output().evaluation().sample() > 0;
@@ -67,30 +83,62 @@ final class RunScores {
   /** Does nothing if an earlier start of the run has done it. */
   void measureUntrained() {
     attempt(questions -> {
-      Saved known = before;
-      if (known == null || known.checksum() != questions.checksum()) {
+      if (!isCurrent(before)) {
         before = null;
         FlatVector parameters = parts.model().initialParameters();
         try {
-          before = new Saved(questions.checksum(), measure(questions, parameters, "before.jsonl"));
+          before = measure(questions, parameters, "before.jsonl");
         } finally {
           Pages.release(parameters);
         }
       }
+      return before;
     });
   }
 
-  void measureFinal(ModelAt model) {
-    attempt(questions -> after = measure(questions, model.dense(), "after.jsonl"));
+  /** Whether a score was measured on the questions that are asked now. */
+  boolean isCurrent(@Nullable Saved score) {
+    return score != null && scoring != null && score.checksum() == scoring.checksum();
   }
 
-  private TaskScore measure(Scoring questions, FlatVector parameters, String file) {
+  /**
+   * The score of a trained model; empty if it has failed.
+   *
+   * @param last whether it is the final model
+   */
+  Optional<Saved> measure(FlatVector parameters, boolean last) {
+    Optional<Saved> measured =
+        attempt(
+            questions -> measure(questions, parameters, last ? "after.jsonl" : "between.jsonl"));
+    after = last ? measured.map(Saved::score).orElse(null) : null;
+    return measured;
+  }
+
+  private Saved measure(Scoring questions, FlatVector parameters, String file) {
     List<Answer> answers =
         scorer.with(parameters, loaded -> questions.answers(loaded.generator(), _ -> {}));
     keep(Marked.notYet(answers), file);
     Marked marked = questions.mark(answers, line -> output.add(told(line)));
     keep(marked, file);
-    return marked.score(questions.leftOut());
+    samples =
+        IntStream.range(0, keepsAnswers ? Math.min(SAMPLES, answers.size()) : 0)
+            .mapToObj(i -> shown(questions, answers.get(i), marked.marks()[i]))
+            .toList();
+    return new Saved(questions.checksum(), marked.score(questions.leftOut()));
+  }
+
+  private static RewardedAnswer shown(Scoring questions, Answer answer, double mark) {
+    return new RewardedAnswer(
+        questions.text(answer.question()),
+        answer.expected().shown(),
+        answer.written().shown(),
+        mark,
+        !answer.ended());
+  }
+
+  /** The first answers of the latest measurement, if they may be shown. */
+  List<RewardedAnswer> samples() {
+    return samples;
   }
 
   private void keep(Marked answers, String file) {
@@ -110,21 +158,28 @@ final class RunScores {
   }
 
   /** A score that fails must not cost the run its validation. */
-  private void attempt(Consumer<Scoring> work) {
-    if (!isWanted()) {
-      return;
-    }
+  private Optional<Saved> attempt(Function<Scoring, @Nullable Saved> work) {
+    samples = List.of();
     try {
       if (scoring == null) {
-        scoring = Scoring.ofRun(parts.config(), parts.dataset(), parts.functions(), _ -> {});
+        RunConfig config = parts.config();
+        scoring =
+            new Scoring(
+                config.output().evaluation().judge(),
+                config,
+                parts.dataset(),
+                most,
+                parts.functions(),
+                _ -> {});
       }
-      work.accept(scoring);
+      return Optional.ofNullable(work.apply(scoring));
     } catch (CancellationException e) {
       throw e;
     } catch (RuntimeException e) {
       failure =
           "A score is missing: "
               + told(PlainText.lines(Objects.toString(e.getMessage(), e.toString())));
+      return Optional.empty();
     }
   }
 

@@ -6,6 +6,8 @@ import org.estafette.algorithm.train.Scorer;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.monitor.Validation;
 import org.estafette.training.monitor.ValidationWork;
+import org.estafette.training.plan.Measure;
+import org.estafette.training.plan.Objective;
 import org.estafette.training.run.RunParts;
 import org.estafette.training.run.StateCheckpoints;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +49,9 @@ public interface Validator extends AutoCloseable {
     int samplePath = parts.paths().map(paths -> paths.router().route(samples.prompt())).orElse(0);
     BatchScorer scorer =
         new BatchScorer(parts.engine(), scorers, parts.dataset(), batches, samplePath);
+    if (checkpoints != null && Objective.measure(config) == Measure.SCORE) {
+      return new ScoreValidator(parts, checkpoints, scorer, time, timed);
+    }
     return checkpoints == null || config.model().init().isEmpty()
         ? new ScratchValidator(parts, scorer, samples, time)
         : new FineTuneValidator(parts, checkpoints, batches, scorer, samples, time, timed);
@@ -55,6 +60,9 @@ public interface Validator extends AutoCloseable {
   /** The {@link #work} of a new run, without making a validator. */
   static ValidationWork workOf(RunParts parts) {
     RunConfig config = parts.config();
+    if (Objective.measure(config) == Measure.SCORE) {
+      return ScorePlan.of(parts, config).work(parts, true);
+    }
     HeldOutBatches batches = new HeldOutBatches(parts.dataset(), config.model().stepBatch());
     return config.model().init().isEmpty()
         ? ValidationPlan.fromScratch(config, batches.count()).work(parts, false)

@@ -101,6 +101,19 @@
     }, behind ? uPlot.join([past, joined(kind, ['train', 'validation'])]) : joined(kind, ['train', 'validation']));
   };
 
+  const rewardChart = (host, kind) => {
+    const series = [{ label: kind === 'seconds' ? 'time' : kind, value: (u, v) => (kind === 'seconds' ? clock : count)(v ?? u.data[0].at(-1)) }];
+    const many = data.runs.length > 1;
+    const tables = [];
+    data.runs.forEach((run, i) => {
+      if (!run.answers) return;
+      series.push(line(many ? run.name + ', reward' : 'reward', colour(i) + '8c', loss, { width: 1.5 }));
+      series.push(line(many ? run.name : 'held-out score', colour(many ? i : 1), loss, { width: 2.25, points: { show: true, size: 5 } }));
+      tables.push([run[kind], run.figures?.reward ?? run.answers.map(() => null), run.held_out]);
+    });
+    make(host, 300, { series, axes: [xAxis(kind), yAxis(tick)], scales: { x: { time: false } } }, tables.length === 1 ? tables[0] : uPlot.join(tables));
+  };
+
   // Averages neighbouring points, leaving about 200 distinct values.
   const smooth = (values) => {
     const half = Math.floor(values.length / 400);
@@ -115,7 +128,7 @@
   const rateChart = (host) => {
     const many = data.runs.length > 1;
     const series = [{ label: 'time', value: (u, v) => clock(v ?? u.data[0].at(-1)) }];
-    data.runs.forEach((run, i) => series.push(line(many ? run.name : 'tokens/s', colour(many ? i : 0), count, many ? {} : { width: 1.75, fill: colour(0) + '14' })));
+    data.runs.forEach((run, i) => series.push(line(many ? run.name : run.answers ? 'answers/s' : 'tokens/s', colour(many ? i : 0), count, many ? {} : { width: 1.75, fill: colour(0) + '14' })));
     make(host, 180, {
       series, axes: [xAxis('seconds'), yAxis(count)],
       scales: { x: { time: false }, y: { range: (u, lo, hi) => [0, hi > 0 ? hi * 1.08 : 1] } },
@@ -270,6 +283,8 @@
   const kinds = {
     'loss-tokens': (host, log) => lossChart(host, 'tokens', log),
     'loss-seconds': (host, log) => lossChart(host, 'seconds', log),
+    'reward-answers': (host) => rewardChart(host, 'answers'),
+    'reward-seconds': (host) => rewardChart(host, 'seconds'),
     rate: rateChart, consensus: curve('consensus', 'Ξ'), staleness: stalenessChart, timeline,
     'learning-rate': curve('learning_rate', 'learning rate'), 'gradient-norm': curve('gradient_norm', 'norm'),
     memory: curve('memory', 'GiB'), processors: curve('processors', 'busy'),
@@ -279,7 +294,7 @@
   for (const name of new Set(data.runs.flatMap((run) => Object.keys(run.figures ?? {})))) {
     const kind = 'figure:' + name;
     data.runs.forEach((run) => { run[kind] = Object.hasOwn(run.figures ?? {}, name) ? run.figures[name] : run.seconds.map(() => null); });
-    kinds[kind] = curve(kind, 'value', {});
+    kinds[kind] = curve(kind, 'value', ['cut_off', 'equal_groups', 'reward_failed'].includes(name) ? { range: [0, 1] } : {});
   }
   const logs = {};
   const draw = () => {

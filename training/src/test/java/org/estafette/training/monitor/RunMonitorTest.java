@@ -8,7 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.estafette.actor.record.DiscardedWork;
+import org.estafette.actor.record.TaskScore;
 import org.estafette.actor.record.WorkerDoubt;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Header;
@@ -18,6 +20,8 @@ import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.model.Score;
 import org.estafette.device.DeviceUse;
 import org.estafette.training.record.Metric;
+import org.estafette.training.record.RewardProgress;
+import org.estafette.training.record.RewardedAnswer;
 import org.estafette.training.record.Telemetry;
 import org.estafette.training.record.WorkerMachine;
 import org.junit.jupiter.api.Test;
@@ -210,5 +214,35 @@ final class RunMonitorTest {
     push(monitor, 1, 1, 2);
     push(monitor, 2, 1, 1);
     assertThat(monitor.now().trainLoss()).isCloseTo(1.9, within(1e-12));
+  }
+
+  @Test
+  void rewardsShouldHavePointsWithinARoundAndNoLoss() {
+    List<Metric> log = new ArrayList<>();
+    RunMonitor monitor = new RunMonitor(1000, log::add);
+    monitor.reportRewards(
+        16, () -> List.of(new RewardedAnswer("q", "", "x".repeat(5000) + "42", 1, false)));
+    TaskScore start = new TaskScore(0.25, 0.1, 0.5, true, 16, 0);
+    monitor.awaitUntrained();
+    monitor.stepped(PeerId.worker(0), 9, new UnpushedSteps(1, 10, -0.01, 1));
+    monitor.untrained(2, new Validation(null, null, null, null, null, start, List.of()));
+    monitor.stepped(PeerId.worker(0), 9, new UnpushedSteps(2, 20, -0.01, 3));
+    push(monitor, 9, 3, -0.01);
+
+    List<Metric.ProgressPoint> points =
+        log.stream()
+            .filter(Metric.ProgressPoint.class::isInstance)
+            .map(Metric.ProgressPoint.class::cast)
+            .toList();
+    List<RewardProgress> rewards =
+        points.stream().flatMap(p -> Stream.ofNullable(p.rewards())).toList();
+    assertThat(rewards).extracting(RewardProgress::answers).containsExactly(0L, 16L, 32L, 48L);
+    assertThat(points.stream().map(Metric::seconds)).isSorted();
+    assertThat(points).allMatch(p -> Double.isNaN(p.trainLoss()));
+    assertThat(points.getFirst().heldOut()).isEqualTo(start);
+    assertThat(rewards.getLast().samples().getFirst().answer())
+        .hasSizeLessThan(1100)
+        .endsWith("42");
+    assertThat(monitor.workerLosses()).isNull();
   }
 }

@@ -1,8 +1,8 @@
 // Curves and the histogram, drawn by uPlot.
 
 import { $, el } from './dom.js';
-import { clock, count, duration, labels, loss, number, small, tick } from './format.js';
-import { FIGURE } from './store.js';
+import { clock, count, duration, labels, loss, number, percent, small, tick } from './format.js';
+import { FIGURE, REWARD_FIGURES } from './store.js';
 
 const { uPlot } = window;
 
@@ -106,11 +106,11 @@ const shared = (store, view) => {
   return {
     axis: time ? timeAxis() : tokenAxis(),
     // Without a pointer on the chart, the legend shows the newest values.
-    series: { label: time ? 'time' : 'tokens', value: (u, v) => format(v ?? store.points.at(-1)?.[view.curveX]) },
+    series: { label: time ? 'time' : store.words.unit, value: (u, v) => format(v ?? store.points.at(-1)?.[view.curveX]) },
   };
 };
 
-/** Loss, with the previous run as a baseline. */
+/** Loss or reward, with the previous run as a baseline. */
 export function lossChart(store, view) {
   const before = () => (view.before ? store.lossBefore(view.curveX) : []);
   const form = () => {
@@ -120,8 +120,8 @@ export function lossChart(store, view) {
       series: [
         x.series,
         ...(before().length > 1 ? [line('last run', css('--past'), loss, { width: 2, dash: [5, 4] })] : []),
-        line('training', css('--s1'), loss, { width: 1.5 }),
-        line('validation', css('--s2'), loss, { width: 2.25, points: { show: measured <= 60, size: 6, fill: css('--s2') } }),
+        line(store.words.train, css('--s1'), loss, { width: 1.5 }),
+        line(store.words.validation, css('--s2'), loss, { width: 2.25, points: { show: measured <= 60, size: 6, fill: css('--s2') } }),
       ],
       axes: [x.axis, { ...valueAxis(tick), ...(view.lossLog ? { splits: logTicks, filter: (u, vs) => vs } : {}) }],
       scales: { x: { time: false }, y: view.lossLog ? { distr: 3, range: (u, lo, hi) => [lo * 0.97, hi * 1.03] } : {} },
@@ -136,9 +136,9 @@ export function lossChart(store, view) {
   const words = () => {
     const first = store.points.find((p) => p.train != null);
     const last = store.points.at(-1);
-    return 'Training loss from ' + loss(first?.train) + ' to ' + loss(upTo(store.column('train'), store.points.length - 1))
-      + ', validation ' + loss(upTo(store.column('validation'), store.points.length - 1))
-      + ', after ' + count(last.tokens) + ' tokens and ' + duration(last.seconds) + '.';
+    return (store.rewards ? 'Reward from ' : 'Training loss from ') + loss(first?.train) + ' to ' + loss(upTo(store.column('train'), store.points.length - 1))
+      + ', ' + store.words.validation + ' ' + loss(upTo(store.column('validation'), store.points.length - 1))
+      + ', after ' + count(last.tokens) + ' ' + store.words.unit + ' and ' + duration(last.seconds) + '.';
   };
   return new Chart('chart-loss', form, data, words, WAITING);
 }
@@ -170,7 +170,7 @@ const curve = (store, view, name, label, format, ticks = tick, id = chartId(name
 export const curves = (store, view) => [
   curve(store, view, 'learningRate', 'learning rate', small, small),
   curve(store, view, 'gradientNorm', 'norm', number),
-  curve(store, view, 'rate', 'tokens/s', count),
+  curve(store, view, 'rate', 'per second', (v) => (v < 100 ? number(v) : count(v))),
   curve(store, view, 'memory', 'GiB', number),
   curve(store, view, 'processors', 'busy', number),
   curve(store, view, 'gpuMemory', 'GiB', number),
@@ -181,9 +181,11 @@ export const curves = (store, view) => [
 /** Adds the card of a named figure, which may be negative, and returns its chart. */
 export function figureChart(store, view, key) {
   const name = key.slice(FIGURE.length);
-  $('card-rate').before(el('section', { class: 'card', 'aria-labelledby': 'h-' + key },
-    el('h2', { id: 'h-' + key }, name), el('p', { class: 'sub' }, 'Mean over the workers.'),
+  const known = store.rewards ? REWARD_FIGURES.get(name) : null;
+  $(store.rewards ? 'card-learning-rate' : 'card-rate').before(el('section', { class: 'card', 'aria-labelledby': 'h-' + key },
+    el('h2', { id: 'h-' + key }, known?.title ?? name), el('p', { class: 'sub' }, known ? 'The ' + known.meaning + '.' : 'Mean over the workers.'),
     el('div', { class: 'chart', id: 'chart-' + key, role: 'img', 'aria-label': name })));
+  if (known?.share) return curve(store, view, key, 'share', percent, (v) => percent(v, 0), 'chart-' + key, { range: [0, 1] });
   return curve(store, view, key, name, small, small, 'chart-' + key, {});
 }
 

@@ -2,6 +2,7 @@
 
 import { $, el, say } from './dom.js';
 import { count, duration, loss, number, percent, small } from './format.js';
+import { REWARD_FIGURES, answersPerSecond } from './store.js';
 
 const WORDS = { waiting: 'waiting', training: 'training', paused: 'paused', stopping: 'stopping', ended: 'ended' };
 
@@ -42,7 +43,8 @@ export function showHeader(store) {
   const share = status.budget_tokens > 0 ? Math.min(1, store.tokens / status.budget_tokens) : 0;
   $('progress').value = share;
   say($('share'), percent(share, share < 0.1 ? 1 : 0));
-  say($('of'), count(store.tokens) + ' of ' + count(status.budget_tokens) + ' tokens in ' + duration(status.seconds));
+  const done = store.rewards ? count(status.rewards.answers) : count(store.tokens) + ' of ' + count(status.budget_tokens);
+  say($('of'), done + ' ' + store.words.unit + ' in ' + duration(status.seconds));
   const remaining = status.state === 'training' && status.eta_seconds > 0;
   say($('eta'), remaining ? duration(status.eta_seconds) + ' to go' : '');
   document.title = percent(share, 0) + ' · ' + (status.train_loss != null ? 'loss ' + status.train_loss.toFixed(3) + ' · ' : '') + status.name + ' · Estafette';
@@ -51,18 +53,35 @@ export function showHeader(store) {
   warnings(status.warnings ?? []);
 }
 
+function showRewards({ rewards, telemetry }) {
+  const score = rewards.held_out;
+  const figures = telemetry?.figures ?? {};
+  tile('Held-out score', score?.share ? percent(score.value) : number(score?.value), score ? 'on ' + count(score.answers) + ' problems' : 'not measured yet', true);
+  tile('Reward', number(figures.reward), 'latest steps');
+  REWARD_FIGURES.forEach(({ title, meaning, share }, name) => tile(title, share ? percent(figures[name], 0) : number(figures[name]), meaning));
+}
+
 function showTiles(status, store) {
+  // The page may have moved on to a run of the other kind.
+  if (tiles.has('Reward') !== store.rewards) {
+    tiles.clear();
+    $('tiles').replaceChildren();
+  }
   const refused = Object.values(status.pushes.refused ?? {}).reduce((a, b) => a + b, 0);
   const applied = status.pushes.accepted + status.pushes.merged;
-  tile('Validation loss', loss(status.validation_loss), status.validation_accuracy != null ? percent(status.validation_accuracy) + ' right' : 'nats', true);
-  tile('Training loss', loss(status.train_loss), 'latest rounds');
+  if (store.rewards) {
+    showRewards(status);
+  } else {
+    tile('Validation loss', loss(status.validation_loss), status.validation_accuracy != null ? percent(status.validation_accuracy) + ' right' : 'nats', true);
+    tile('Training loss', loss(status.train_loss), 'latest rounds');
+  }
   const t = status.telemetry ?? {};
   tile('Learning rate', small(t.learning_rate), 'mean of the workers');
   tile('Gradient norm', number(t.gradient_norm), 'before clipping');
   const e = status.exchanges;
   if (store.withoutServer) tile('Rounds', count(applied), count(e.held) + ' of ' + count(e.fresh + e.held) + ' messages late');
   else tile('Version', count(status.version), count(applied) + ' applied, ' + count(refused) + ' refused');
-  tile('Throughput', count(status.tokens_per_second), 'tokens per second');
+  tile('Throughput', store.rewards ? number(answersPerSecond(status)) : count(status.tokens_per_second), store.words.unit + ' per second');
   tile('Workers', status.workers + (status.workers < status.workers_expected ? ' of ' + status.workers_expected : ''), status.restarts === 1 ? '1 restart' : count(status.restarts) + ' restarts');
   tile('Memory', t.memory_bytes == null ? '–' : number(t.memory_bytes / 2 ** 30) + ' GiB', number(t.processors) + ' processors busy');
   if (t.gpu_memory_bytes != null) tile('GPU memory', number(t.gpu_memory_bytes / 2 ** 30) + ' GiB', t.gpu_busy == null ? 'in use' : percent(t.gpu_busy, 0) + ' busy');

@@ -36,8 +36,9 @@ const fresh = (name, ...values) => {
 function drawCurves() {
   const theme = document.documentElement.dataset.theme;
   const measured = store.points.filter((p) => p.validation != null).length <= 60;
-  loss.draw([theme, view.curveX, view.lossLog, view.before && store.lossBefore(view.curveX).length > 1, measured].join());
-  const key = [theme, view.curveX].join();
+  view.lossLog &&= !store.rewards;
+  loss.draw([theme, store.rewards, view.curveX, view.lossLog, view.before && store.lossBefore(view.curveX).length > 1, measured].join());
+  const key = [theme, store.rewards, view.curveX].join();
   for (const name of store.figures) {
     if (!figures.has(name)) figures.set(name, figureChart(store, view, name));
   }
@@ -64,12 +65,18 @@ function hideWhatIsUnknown() {
   $('card-gpu-busy').hidden = store.points.every((p) => p.gpuBusy == null);
 }
 
-function showBefore() {
+function showCaptions() {
   const { before } = store;
   $('loss-before').hidden = !before;
+  const unit = store.rewards ? 'Answers' : 'Tokens';
+  say($('h-loss'), store.words.curve);
+  say($('curve-unit'), unit);
+  say($('rate-text'), unit + ' per second, all workers.');
+  $('loss-log').hidden = store.rewards;
+  const measure = store.rewards ? 'Sampled answers in training, and the likeliest ones to held-out problems.' : 'Nats.';
   say($('loss-text'), before
-    ? 'Nats. Dashed: the last run on this data, ' + before.name + ', which ended at ' + lossText(before.points.at(-1).loss) + '.'
-    : 'Nats; training is the running mean of rounds.');
+    ? measure + ' Dashed: the last run on this data, ' + before.name + ', which ended at ' + lossText(before.points.at(-1).loss) + '.'
+    : store.rewards ? measure : 'Nats; training is the running mean of rounds.');
 }
 
 function draw() {
@@ -101,7 +108,7 @@ function draw() {
     // Optional, and unavailable once the run has ended.
     api.previous().then((run) => { store.takeBefore(run); changed(); }, () => {});
   }
-  if (fresh('before-text', store.before)) showBefore();
+  if (fresh('before-text', store.before, store.rewards)) showCaptions();
   const changes = store.events.filter((e) => e.kind === 'changed').length;
   if (fresh('config', store.run, changes)) {
     loadSettings().then((values) => {

@@ -1,7 +1,7 @@
 // Text that the model wrote at each validation, the newest unless an earlier one is chosen.
 
-import { $, say } from './dom.js';
-import { count, loss, percent } from './format.js';
+import { $, el, say } from './dom.js';
+import { count, loss, number, percent } from './format.js';
 
 let samples = [];
 let chosen = null; // Token count of the pinned sample; null follows the newest.
@@ -20,16 +20,34 @@ function showQuestion(question, answer, latest) {
   say($('question-now'), answer || '(nothing)');
 }
 
+let listed = null;
+
+/** Answers with their rewards, each below its problem. */
+function showAnswers(answers) {
+  say($('h-sample'), 'Answers and their rewards');
+  $('question').hidden = $('sample').hidden = true;
+  if (answers === listed) return;
+  listed = answers;
+  const entry = (label, text) => (text ? [el('dt', {}, label), el('dd', {}, text)] : []);
+  $('answers').replaceChildren(...answers.flatMap((a, i) => [
+    ...(a.question === answers[i - 1]?.question ? [] : [...entry('Problem', a.question), ...entry('Expected', a.expected)]),
+    ...entry('Reward ' + number(a.reward) + (a.cut_off ? ', cut off' : ''), a.answer || '(nothing)'),
+  ]));
+}
+
 function show() {
   const at = chosen == null ? samples.length - 1 : Math.max(0, samples.findIndex((s) => s.tokens >= chosen));
-  const { tokens, validation, sample, question } = samples[at];
-  showQuestion(question, sample, at === samples.length - 1);
-  say($('sample'), sample);
-  say($('sample-text'), 'After ' + count(tokens) + ' tokens, at a validation loss of ' + loss(validation) + '.');
+  const { tokens, validation, sample, question, answers } = samples[at];
+  const done = count(tokens) + (answers ? ' answers' : ' tokens');
+  $('answers').hidden = !answers;
+  if (answers) showAnswers(answers);
+  else showQuestion(question, sample, at === samples.length - 1);
+  say($('sample'), sample ?? '');
+  say($('sample-text'), 'After ' + done + (answers ? '' : ', at a validation loss of ' + loss(validation)) + '.');
   const range = $('sample-at');
   range.max = samples.length - 1;
   range.value = at;
-  range.setAttribute('aria-valuetext', 'after ' + count(tokens) + ' tokens');
+  range.setAttribute('aria-valuetext', 'after ' + done);
 }
 
 function estimate(score) {
@@ -50,7 +68,7 @@ function showScore(scores) {
 
 export function showSample(store) {
   showScore(store.points.findLast((p) => p.score)?.score);
-  samples = store.points.filter((p) => p.sample || p.question);
+  samples = store.points.filter((p) => p.sample || p.question || p.answers);
   $('card-sample').hidden = samples.length === 0;
   $('card-loss').classList.toggle('alone', samples.length === 0);
   $('sample-earlier').hidden = samples.length < 2;

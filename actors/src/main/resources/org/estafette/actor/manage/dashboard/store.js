@@ -10,6 +10,12 @@ const mean = (a, b) => (a == null ? b : b == null ? a : (a + b) / 2);
 
 // A named figure is a column like any other, under a prefix that keeps it from replacing one.
 export const FIGURE = 'figure:';
+export const REWARD_FIGURES = new Map([
+  ['answer_tokens', { title: 'Length', meaning: 'tokens in an answer' }],
+  ['cut_off', { title: 'Cut off', meaning: 'answers that did not end', share: true }],
+  ['equal_groups', { title: 'Equal groups', meaning: 'groups that teach nothing', share: true }],
+  ['reward_failed', { title: 'Failed', meaning: 'answers whose reward failed', share: true }],
+]);
 const figuresOf = (p) => Object.keys(p).filter((key) => key.startsWith(FIGURE));
 
 /** Merges two adjacent points: the later position, mean values, the newest measurement. */
@@ -21,6 +27,7 @@ const together = (a, b) => ({
   sample: b.sample ?? a.sample,
   question: b.question ?? a.question,
   score: b.score ?? a.score,
+  answers: b.answers ?? a.answers,
   rate: mean(a.rate, b.rate),
   learningRate: mean(a.learningRate, b.learningRate),
   gradientNorm: mean(a.gradientNorm, b.gradientNorm),
@@ -33,6 +40,18 @@ const together = (a, b) => ({
 });
 
 const gib = (bytes) => (bytes == null ? null : bytes / 2 ** 30);
+
+/** Of a progress line or the status of a run with rewards. */
+export const answersPerSecond = (p) => (p.tokens_per_second * p.rewards.answers) / Math.max(1, p.tokens);
+
+/** A run with rewards has answers, a reward and a score where others have tokens and two losses. */
+const rewarded = (p) => ({
+  tokens: p.rewards.answers,
+  train: p.telemetry?.figures?.reward ?? null,
+  validation: p.rewards.held_out?.value ?? null,
+  rate: answersPerSecond(p),
+  answers: p.rewards.samples,
+});
 
 const point = (p) => ({
   seconds: p.seconds,
@@ -51,6 +70,7 @@ const point = (p) => ({
   gpuBusy: p.telemetry?.gpu_busy == null ? null : 100 * p.telemetry.gpu_busy,
   consensus: p.exchanges?.consensus ?? null,
   ...Object.fromEntries(Object.entries(p.telemetry?.figures ?? {}).map(([name, value]) => [FIGURE + name, value])),
+  ...(p.rewards ? rewarded(p) : {}),
 });
 
 export class Store {
@@ -77,7 +97,7 @@ export class Store {
 
   /** Stores the previous run. */
   takeBefore({ name, progress }) {
-    const points = progress.map(point);
+    const points = progress.filter((p) => Boolean(p.rewards) === this.rewards).map(point);
     const measured = points.filter((p) => p.validation != null);
     const [curve, value] = measured.length > 1 ? [measured, 'validation'] : [points, 'train'];
     const at = curve.filter((p) => p[value] != null).map((p) => ({ tokens: p.tokens, seconds: p.seconds, loss: p[value] }));
@@ -149,6 +169,7 @@ export class Store {
 
   /** Progress lines are far apart in a long run; between them the curve is extended from pushes. */
   trained(push) {
+    if (this.rewards) return;
     const { ahead } = this;
     ahead.tokens += push.tokens;
     if (typeof push.loss === 'number') {
@@ -167,6 +188,7 @@ export class Store {
     for (const key of ['seconds', 'tokens', 'local_steps', 'train_loss', 'tokens_per_second', 'version', 'workers', 'pushes', 'staleness', 'exchanges', 'telemetry', 'validation_loss', 'validation_accuracy']) {
       if (p[key] != null) status[key] = p[key];
     }
+    if (p.rewards) status.rewards = { ...status.rewards, ...p.rewards };
   }
 
   addPoint(p) {
@@ -176,6 +198,7 @@ export class Store {
     }
     this.points.push(p);
     figuresOf(p).forEach((key) => this.figures.add(key));
+    if (this.rewards) this.figures.delete(FIGURE + 'reward'); // It is the main curve.
     if (this.points.length > MOST_POINTS) {
       const half = [];
       for (let i = 0; i < this.points.length; i += 2) {
@@ -191,7 +214,18 @@ export class Store {
 
   /** The latest token count, from events or polling. */
   get tokens() {
-    return Math.max(this.status.tokens, this.ahead.tokens);
+    return this.rewards ? this.status.tokens : Math.max(this.status.tokens, this.ahead.tokens);
+  }
+
+  /** Whether the run learns from rewards. */
+  get rewards() {
+    return this.status?.rewards != null;
+  }
+
+  get words() {
+    return this.rewards
+      ? { curve: 'Reward', unit: 'answers', train: 'reward', validation: 'held-out score' }
+      : { curve: 'Loss', unit: 'tokens', train: 'training', validation: 'validation' };
   }
 
   get withoutServer() {

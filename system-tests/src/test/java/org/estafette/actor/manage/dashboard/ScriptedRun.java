@@ -370,7 +370,7 @@ public final class ScriptedRun implements RunView {
         state,
         reason,
         new RunStatus.Progress(now, tokens, BUDGET, (BUDGET - tokens) / 145_000.0, rate(), steps),
-        new RunStatus.Scores(loss(0.02), loss(0.004) + 0.03, null),
+        new RunStatus.Scores(loss(0.02), loss(0.004) + 0.03, null, null),
         version,
         new RunStatus.Crew(live(), workers.length, restarts),
         7,

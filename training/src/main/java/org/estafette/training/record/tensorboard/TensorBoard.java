@@ -13,6 +13,7 @@ import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
 import java.util.stream.Collectors;
 import org.estafette.training.record.Metric;
+import org.estafette.training.record.RewardText;
 import org.estafette.training.record.RunFolder;
 import org.estafette.training.record.Telemetry;
 import org.jspecify.annotations.Nullable;
@@ -88,6 +89,15 @@ public final class TensorBoard implements AutoCloseable {
           EventMessage.text(
               beganAt + point.seconds(), point.tokens(), "sample", verbatim(point.sample())));
     }
+    if (point.rewards() != null && !point.rewards().samples().isEmpty()) {
+      String answers =
+          point.rewards().samples().stream()
+              .map(a -> a.question() + "\n[reward " + RewardText.mark(a) + "] " + a.answer())
+              .collect(Collectors.joining("\n\n"));
+      write(
+          EventMessage.text(
+              beganAt + point.seconds(), point.tokens(), "answers", verbatim(answers)));
+    }
   }
 
   /** TensorBoard renders text as Markdown; indenting keeps it verbatim. */
@@ -101,6 +111,10 @@ public final class TensorBoard implements AutoCloseable {
     put(values, "loss/validation", p.validationLoss());
     put(values, "loss/validation_core", p.coreLoss());
     put(values, "accuracy/validation", p.validationAccuracy());
+    if (p.rewards() != null) {
+      put(values, "score/held_out", p.heldOut() == null ? Double.NaN : p.heldOut().value());
+      put(values, "run/answers", (double) p.rewards().answers());
+    }
     Telemetry t = p.telemetry();
     if (t != null) {
       put(values, "train/learning_rate", t.learningRate());

@@ -1,0 +1,189 @@
+package org.estafette.training.validation;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.estafette.actor.record.FineTuneResult;
+import org.estafette.actor.record.HeldOutQuestion;
+import org.estafette.actor.record.TaskScore;
+import org.estafette.actor.record.ValidationTime;
+import org.estafette.algorithm.tokenizer.ChatTurns;
+import org.estafette.memory.FlatVector;
+import org.estafette.memory.Pages;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.monitor.Validation;
+import org.estafette.training.monitor.ValidationWork;
+import org.estafette.training.plan.Measure;
+import org.estafette.training.record.EventTopic;
+import org.estafette.training.record.NumberFormats;
+import org.estafette.training.record.RewardedAnswer;
+import org.estafette.training.run.RunParts;
+import org.estafette.training.run.StateCheckpoints;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Validates a fine-tune by the score of its held-out answers alone, which chooses the best model.
+ */
+final class ScoreValidator implements Validator {
+  private static final Logger LOG = LoggerFactory.getLogger(ScoreValidator.class);
+
+  private final RunParts parts;
+  private final StateCheckpoints checkpoints;
+  private final BatchScorer scorer;
+  private final TimeAccount time;
+  private final boolean timed;
+  private final Path file;
+  private final RunScores task;
+  private final boolean resumed;
+
+  /** The first held-out problem, with the untrained model's answer. */
+  private @Nullable HeldOutQuestion question;
+
+  private @Nullable BestModel best;
+
+  ScoreValidator(
+      RunParts parts,
+      StateCheckpoints checkpoints,
+      BatchScorer scorer,
+      TimeAccount time,
+      boolean timed) {
+    this.parts = parts;
+    this.checkpoints = checkpoints;
+    this.scorer = scorer;
+    this.time = time;
+    this.timed = timed;
+    this.file = checkpoints.folder().resolveSibling(ValidationFile.NAME);
+    ValidationFile saved = ValidationFile.read(file);
+    int questions = ScorePlan.of(parts, parts.config()).questions();
+    this.task = new RunScores(parts, scorer, checkpoints, questions, saved.task());
+    this.resumed = saved.task() != null;
+    this.question = saved.question();
+    if (saved.time() != null) {
+      time.add(saved.time());
+    }
+  }
+
+  @Override
+  public long interval(RunConfig config) {
+    return ScorePlan.of(parts, config).interval();
+  }
+
+  @Override
+  public ValidationWork work(RunConfig config) {
+    return ScorePlan.of(parts, config).work(parts, !resumed);
+  }
+
+  @Override
+  public boolean fineTunes() {
+    return true;
+  }
+
+  @Override
+  public String announcement(RunConfig config, boolean last) {
+    return resumed && !last
+        ? ""
+        : EventTopic.VALIDATING.text(
+            "the " + (last ? "final" : "untrained") + " model on held-out problems");
+  }
+
+  @Override
+  public boolean hasTimeForSample() {
+    return false;
+  }
+
+  @Override
+  public synchronized Validation validateUntrained(RunConfig config, Consumer<Validation> early) {
+    List<RewardedAnswer> answers =
+        time.validation(
+            false,
+            () -> {
+              task.measureUntrained();
+              List<RewardedAnswer> untrained = task.samples();
+              readBest();
+              return untrained;
+            });
+    if (!answers.isEmpty()) {
+      RewardedAnswer first = answers.getFirst();
+      question = new HeldOutQuestion(first.question(), first.expected(), first.answer());
+    }
+    return result(task.saved(), answers, false);
+  }
+
+  @Override
+  public synchronized Validation validate(
+      ModelAt now, RunConfig config, boolean sample, boolean last) {
+    Optional<RunScores.Saved> score = time.validation(last, () -> task.measure(now.dense(), last));
+    score.ifPresent(measured -> keepIfBest(now, measured));
+    return result(score.orElse(null), task.samples(), last);
+  }
+
+  /** A run that was resumed with another length asks other problems, also of its best model. */
+  private void readBest() {
+    try {
+      BestModel saved = BestModel.read(checkpoints);
+      best = saved;
+      if (saved != null && !task.isCurrent(saved.task())) {
+        FlatVector parameters = saved.read(parts).dense();
+        try {
+          best = task.measure(parameters, false).map(saved::with).orElse(saved);
+        } finally {
+          Pages.release(parameters);
+        }
+      }
+    } catch (IOException | UncheckedIOException e) {
+      best = null;
+      LOG.warn("the best checkpoint cannot be read, and will be replaced: {}", e.getMessage());
+    }
+  }
+
+  /** Of two models with the same score, the later one has learned more. */
+  private void keepIfBest(ModelAt now, RunScores.Saved measured) {
+    RunScores.Saved rival = best == null ? null : best.task();
+    if (rival != null && Measure.SCORE.isBetter(rival.score().value(), measured.score().value())) {
+      return;
+    }
+    try {
+      best = BestModel.write(checkpoints, now, List.of(), measured);
+    } catch (IOException | UncheckedIOException e) {
+      LOG.error("the best checkpoint is not updated, training continues: {}", e.getMessage());
+    }
+  }
+
+  /** Also saves what a resume needs. */
+  private Validation result(
+      RunScores.@Nullable Saved measured, List<RewardedAnswer> answers, boolean last) {
+    ValidationTime spent = timed ? time.sum() : null;
+    new ValidationFile(List.of(), null, question, spent, task.saved()).write(file);
+    TaskScore score = measured == null ? null : measured.score();
+    int asked = score == null ? 0 : score.answers();
+    FineTuneResult result =
+        new FineTuneResult(
+            null,
+            null,
+            null,
+            best == null ? null : best.describe(Double.NaN),
+            NumberFormats.count(asked) + " held-out problem" + (asked == 1 ? "" : "s"),
+            last,
+            ChatTurns.hasTemplate(parts.dataset().tokenizer()),
+            question,
+            last && !answers.isEmpty() ? answers.getFirst().answer() : null,
+            spent,
+            null,
+            task.result(),
+            false);
+    return new Validation(null, null, null, result, null, score, answers);
+  }
+
+  @Override
+  public void close() {
+    scorer.cancel();
+    synchronized (this) {
+      scorer.close();
+    }
+  }
+}
