@@ -21,6 +21,7 @@ import org.estafette.algorithm.ModelState;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
+import org.estafette.training.exchange.OptimizerSnapshot;
 import org.estafette.training.fault.CrashInjection;
 import org.estafette.training.monitor.RunControl.Reply;
 import org.estafette.training.monitor.RunMonitor;
@@ -162,6 +163,7 @@ final class CheckpointScheduler {
     ServerState state = live.with(held).holdingModel();
     ModelState model = state.model();
     SavedCounters counters = monitor.counters();
+    checkpoints.optimizerSnapshot().ifPresent(snapshot -> snapshot.reserve(state.localSteps()));
     CompletableFuture<Path> written =
         CompletableFuture.supplyAsync(
             () -> {
@@ -170,6 +172,7 @@ final class CheckpointScheduler {
               } catch (IOException e) {
                 throw new UncheckedIOException(e);
               } finally {
+                checkpoints.optimizerSnapshot().ifPresent(OptimizerSnapshot::release);
                 leases.forEach(Lease::close);
                 if (model != null) {
                   model.close();

@@ -352,6 +352,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
   /** After each message: starts any work that has become due. */
   private void runDueWork() {
     model.advance();
+    setup.checkpoints().optimizerSnapshot().ifPresent(s -> s.serve(monitor.now().localSteps()));
     if (ending == null) {
       setup.faults().version(monitor.now().version());
       if (model.finished() || tokensUsedUp() || scripts.completed()) {

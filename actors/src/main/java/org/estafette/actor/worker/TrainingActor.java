@@ -98,6 +98,7 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
     this.thread =
         new TrainingThread(
             "estafette-" + key, () -> setup.newTrainer(encoder), port::lease, faults, inbox::add);
+    setup.parts().exchange().optimizerSnapshot().ifPresent(thread::shareState);
     setup.threads().start(thread);
     this.server = new ServerRegistration(context, timers, setup);
     this.slot = new WorkerSlot(setup, thread, faults, context.getSelf()::tell);

@@ -1,6 +1,7 @@
 package org.estafette.actor.worker;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.locks.LockSupport;
@@ -14,6 +15,7 @@ import org.estafette.algorithm.train.TrainedRound;
 import org.estafette.algorithm.train.TrainerState;
 import org.estafette.device.Cancellation;
 import org.estafette.memory.Lease;
+import org.estafette.training.exchange.OptimizerSnapshot;
 import org.estafette.training.process.ExternalTrainer;
 import org.jspecify.annotations.Nullable;
 
@@ -91,6 +93,7 @@ final class TrainingThread extends Thread {
   private volatile @Nullable Lease finalModel;
   private boolean ended;
   private long stepsTaken;
+  private Optional<OptimizerSnapshot> snapshot = Optional.empty();
 
   /** A task that arrived during an overlapped round, to be done next. */
   private @Nullable Task upcoming;
@@ -113,6 +116,11 @@ final class TrainingThread extends Thread {
     this.leases = leases;
     this.faults = faults;
     this.tell = tell;
+  }
+
+  /** Shares the inner optimizer's state with checkpoints. Call it before the thread starts. */
+  void shareState(OptimizerSnapshot with) {
+    snapshot = Optional.of(with);
   }
 
   /**
@@ -263,6 +271,9 @@ final class TrainingThread extends Thread {
           task.close(); // It was for an overlapped round that is already over.
         }
       }
+      if (snapshot.isPresent()) {
+        snapshot.get().finish(t);
+      }
       Lease last = finalModel;
       if (last != null && t instanceof ExternalTrainer script) {
         script.finish(last.vector());
@@ -275,6 +286,7 @@ final class TrainingThread extends Thread {
       }
     } finally {
       ending = true;
+      snapshot.ifPresent(OptimizerSnapshot::abandon);
       if (upcoming != null) {
         upcoming.close();
       }
@@ -331,6 +343,9 @@ final class TrainingThread extends Thread {
         return;
       }
       t.loadShared(task.start());
+      if (snapshot.isPresent()) {
+        snapshot.get().beginRound(t, task.order());
+      }
       if (!task.moments().isEmpty()) {
         t.restore(
             new TrainerState(stepsTaken, task.moments().stream().map(Lease::vector).toList()));
@@ -367,6 +382,9 @@ final class TrainingThread extends Thread {
     }
     if (over(task.registration())) {
       return; // The run or this registration is over.
+    }
+    if (snapshot.isPresent()) {
+      snapshot.get().endRound(order, result.steps());
     }
     tell.accept(done.message(t.finishRound(leases), false));
   }

@@ -558,6 +558,14 @@ public final class DeviceTrainer implements LocalTrainer {
   }
 
   @Override
+  public TrainerState stateReusing(TrainerState former) {
+    for (int i = 0; i < moments.length; i++) {
+      device.download(moments[i], (Float32Vector) former.moments().get(i));
+    }
+    return TrainerState.of(optimizerStep, former.moments(), step);
+  }
+
+  @Override
   public TrainerState liveState() {
     return memory.onHost()
         ? TrainerState.of(

@@ -127,6 +127,13 @@ public interface LocalTrainer extends AutoCloseable {
     return state();
   }
 
+  /**
+   * Like {@link #state}, but may overwrite the float32 vectors of an earlier one to save memory.
+   */
+  default TrainerState stateReusing(TrainerState former) {
+    return state();
+  }
+
   /** Restores a saved state. */
   void restore(TrainerState state);
 

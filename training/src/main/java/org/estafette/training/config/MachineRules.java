@@ -80,7 +80,7 @@ final class MachineRules {
   }
 
   private static boolean isAlone(Draft run) {
-    return run.machine().sharing() == Known.Sharing.ALONE;
+    return run.machine().sharing() == Known.Sharing.ALONE && !RepeatableRules.applies(run);
   }
 
   /** Folders of earlier releases do not say who chose a value, so the three values must tell. */

@@ -20,6 +20,7 @@ final class Resolver {
               MachineRules.ALL,
               RewardRules.ALL,
               FineTuneRules.ALL,
+              RepeatableRules.ALL,
               RateRules.DEFAULTS,
               TableRules.ALL,
               ScriptRules.ALL,

@@ -147,7 +147,12 @@ public non-sealed class CentralExchange extends Exchange {
     RunPlan plan = setup().plan();
     // Even a worker that joins later may train only some of the parameters.
     boolean partial = setup().model().modular() || plan.engine().hasCore();
-    return node.ofServer(node.outerVectors(), partial);
+    Footprint server = node.ofServer(node.outerVectors(), partial);
+    if (optimizerSnapshot().isEmpty() || node.local() == 0) {
+      return server;
+    }
+    int moments = ConfiguredMethods.optimizer(config).moments();
+    return server.plus(node.vectors("checkpoint", "copy of the inner optimizer", moments));
   }
 
   @Override

@@ -1,6 +1,7 @@
 package org.estafette.training.exchange;
 
 import java.util.Map;
+import java.util.Optional;
 import org.estafette.algorithm.codec.PersistentMemory;
 import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.channel.ChannelConfig;
@@ -36,15 +37,25 @@ public abstract sealed class Exchange permits CentralExchange, DecentralizedExch
   }
 
   private final Setup setup;
+  private final Optional<OptimizerSnapshot> snapshot;
 
   Exchange(Setup setup) {
     this.setup = setup;
+    this.snapshot =
+        OptimizerSnapshot.suits(setup.plan())
+            ? Optional.of(new OptimizerSnapshot())
+            : Optional.empty();
     setup.codecs().pushMemory(false); // Wrong options are reported before anything is started.
   }
 
   /** What it was made from. */
   public final Setup setup() {
     return setup;
+  }
+
+  /** The worker's part of a checkpoint; empty unless the run can resume exactly. */
+  public final Optional<OptimizerSnapshot> optimizerSnapshot() {
+    return snapshot;
   }
 
   /** Unpacks the payloads of this run's updates. */

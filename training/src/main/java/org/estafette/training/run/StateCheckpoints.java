@@ -38,10 +38,12 @@ import org.estafette.training.checkpoint.StoredCheckpoint;
 import org.estafette.training.checkpoint.VectorDigests;
 import org.estafette.training.checkpoint.Verification;
 import org.estafette.training.checkpoint.WriteGuard;
+import org.estafette.training.exchange.OptimizerSnapshot;
 import org.estafette.training.fault.CrashInjection;
 import org.estafette.training.feature.paths.ConfiguredPaths;
 import org.estafette.training.feature.privacy.PrivacyBudget;
 import org.estafette.training.feature.privacy.SavedPrivacy;
+import org.estafette.training.method.ConfiguredMethods;
 import org.estafette.training.model.ConfiguredModel;
 import org.estafette.training.model.SavedModel;
 import org.estafette.training.model.ScriptFiles;
@@ -69,6 +71,7 @@ public final class StateCheckpoints {
   private final String run;
   private final PrivacyBudget privacy;
   private final ScriptFiles scriptFiles;
+  private final Optional<SavedOptimizer> inner;
   private volatile WriteGuard extraGuard = WriteGuard.NONE;
 
   /** Modules have no digests, but are those of this checkpoint while they have its version. */
@@ -106,6 +109,17 @@ public final class StateCheckpoints {
     this.run = run;
     this.privacy = parts.privacy();
     this.scriptFiles = ScriptFiles.beside(folder);
+    this.inner =
+        parts
+            .exchange()
+            .optimizerSnapshot()
+            .map(s ->
+                new SavedOptimizer(s, ConfiguredMethods.optimizerName(parts.config()), layout));
+  }
+
+  /** The worker's part of a checkpoint, which is written if it has been reserved. */
+  public Optional<OptimizerSnapshot> optimizerSnapshot() {
+    return inner.map(SavedOptimizer::snapshot);
   }
 
   /** The folder that holds them. */
@@ -150,6 +164,9 @@ public final class StateCheckpoints {
     Checkpoint.Builder b = builder(state).file(COUNTERS, JSON.writeValueAsBytes(counters));
     if (!counters.otherDataSteps().isEmpty()) {
       b.attribute(OTHER_DATA, counters.otherDataSteps());
+    }
+    if (inner.isPresent()) {
+      inner.get().addTo(b, state.localSteps());
     }
     return store.write(b.build());
   }
@@ -407,7 +424,10 @@ public final class StateCheckpoints {
     return search.corrupt().stream().map(Verification::toString).map(Notice::plain).toList();
   }
 
-  /** The state in a checkpoint, in newly allocated vectors. */
+  /**
+   * The state in a checkpoint, in newly allocated vectors. Also fills the {@link
+   * #optimizerSnapshot}.
+   */
   public ServerState read(StoredCheckpoint checkpoint) throws IOException {
     Scalars s = JSON.readValue(checkpoint.file(STATE), Scalars.class);
     SequencedMap<String, FlatVector> vectors = new LinkedHashMap<>();
@@ -427,6 +447,9 @@ public final class StateCheckpoints {
     if (saved != null && !saved.equals(seen)) {
       throw new CheckpointException(
           checkpoint.folder() + ": vectors are " + seen + " (expected " + saved + ")");
+    }
+    if (inner.isPresent()) {
+      inner.get().read(checkpoint, s.localSteps());
     }
     return new ServerState(
         s.schema(),

@@ -296,8 +296,15 @@ final class TorchTrainer implements LocalTrainer {
 
   @Override
   public TrainerState state() {
-    Float32Vector first = Float32Vector.allocate(dimension);
-    Float32Vector second = Float32Vector.allocate(dimension);
+    return stateIn(Float32Vector.allocate(dimension), Float32Vector.allocate(dimension));
+  }
+
+  @Override
+  public TrainerState stateReusing(TrainerState former) {
+    return stateIn(inFloat32(former.moments().get(0)), inFloat32(former.moments().get(1)));
+  }
+
+  private TrainerState stateIn(Float32Vector first, Float32Vector second) {
     replica.getMoment(0, first);
     return new TrainerState(replica.getMoment(1, second), List.of(first, second));
   }
