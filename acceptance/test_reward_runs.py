@@ -1,0 +1,91 @@
+"""Whole runs that learn from a reward: a small story teller learns to stay with its subject."""
+
+from __future__ import annotations
+
+import itertools
+import json
+import signal
+from pathlib import Path
+
+import pytest
+
+from joining import join_line, until_pushed
+from launcher import ROOT, Estafette, settings
+from machines import Network
+from pythons import with_python
+from runs import RunFolder
+
+nightly = pytest.mark.nightly
+
+USAGE, INTERRUPTED = 2, 130
+NAMES = "Lily Tom Ben Sue Tim Mia Sam Anna".split()
+THINGS = "ball dog cat bird box car tree fish hat toy cake frog boat book duck kite".split()
+REWARD = """
+def stays(completions, name, thing, **_):
+    return [((n in text) + (t in text)) / 2 for text, n, t in zip(completions, name, thing)]
+"""
+
+
+def task(folder: Path) -> list[object]:
+    """Writes problems without expected answers, and returns the options that train on them."""
+    rows = [
+        {"prompt": f"One day, {name} saw a {thing}.", "name": name, "thing": thing}
+        for name, thing in itertools.product(NAMES, THINGS)
+    ]
+    (folder / "problems.jsonl").write_text("".join(json.dumps(row) + "\n" for row in rows))
+    (folder / "my.py").write_text(REWARD)
+    return [
+        "--model", ROOT / "docs/data/stories260K", "--data", "problems.jsonl", "--validation", 0.2,
+        "--chat-template", "none", "--reward", "my.py:stays", "--answer-tokens", 16, "--workers", 1,
+        *settings({"management.port": 0}),
+    ]
+
+
+@pytest.mark.parametrize("options", [
+    "--lora",
+    pytest.param("--lr 2e-4 --set rewards.beta=0.02", marks=nightly),
+    pytest.param("--lora --base-format q8_0 --temperature 0.8", marks=nightly),
+    pytest.param("--lora --base-format q8_0 --engine torch --set rewards.beta=0.02", marks=nightly),
+    pytest.param("--lr 2e-4 --engine torch", marks=nightly),
+])
+def test_the_held_out_reward_rises_and_evaluate_agrees(tmp_path: Path, options: str) -> None:
+    estafette = Estafette(tmp_path, with_python(tmp_path))
+    train = estafette.run("train", *task(tmp_path), *options.split(), "--out", "run", "--json")
+    score = train.json()["fine_tune"]["score"]
+    assert score["after"]["value"] > score["before"]["value"] + 0.1
+    assert train.json()["pushes"]["refused"] == 0
+    measured = estafette.run(
+        "evaluate", "run", "--score", "my.py:stays", "--answer-tokens", 16, "--json")
+    assert measured.json()["score"] == pytest.approx(score["after"]["value"], abs=0.02)
+    assert (tmp_path / "run/best").exists()
+
+
+@nightly
+@pytest.mark.parametrize("engine", ["java", "torch"])
+def test_an_interrupted_run_ends_with_the_same_adapter(tmp_path: Path, engine: str) -> None:
+    estafette = Estafette(tmp_path, with_python(tmp_path))
+    train = ["train", *task(tmp_path), "--lora", "--engine", engine, "--epochs", 2]
+    estafette.run(*train, "--out", "whole")
+    first = estafette.start(*train, "--out", "parts")
+    first.until(RunFolder(tmp_path / "parts").pushes, "a push")
+    first.signal(signal.SIGINT)
+    first.wait(INTERRUPTED)
+    estafette.run("train", "--resume", "--out", "parts")
+    whole, parts = (
+        (RunFolder(tmp_path / run).model() / "adapter_model.safetensors").read_bytes()
+        for run in ("whole", "parts"))
+    assert whole == parts
+
+
+@nightly
+def test_a_second_machine_needs_its_own_copy_of_the_function(network: Network) -> None:
+    desktop, laptop = network.add("desktop"), network.add("laptop")
+    train = desktop.start(
+        "train", *task(desktop.folder), "--lora", "--epochs", 200, "--invite", "--out", "run",
+        *settings({"local-steps.use-all": "true"}))
+    join = join_line(train)
+    (laptop.folder / "my.py").write_text(REWARD)
+    assert "--reward my.py:stays" in laptop.run(*join, status=USAGE).screen
+    node = laptop.start(*join, "--reward", "my.py:stays", "--workers", 1)
+    pushes = until_pushed(node, RunFolder(desktop.folder / "run"), 3)
+    assert all(0 < push["figures"]["reward"] <= 1 for push in pushes)
