@@ -9,9 +9,11 @@ import numpy as np
 import pytest
 import torch
 
+import reward_oracle
 from engine_node import ADAMW, Group, Node
 from estafette_engine import devices
 from estafette_engine.decoding import GroupBatch, MaskedBatch
+from launcher import ROOT
 from test_engine_steps import (  # noqa: F401
     PACKS, Models, as_gpu, cases, chat, error, gradient_of, merged, models, small_chunks)
 
@@ -155,6 +157,11 @@ def test_stale_groups_give_the_loss_and_gradient_of_the_formula(
         monkeypatch.setattr(devices.Device, "padded", staticmethod(devices.few_lengths))
 
 
+def test_recorded_steps_are_reproduced() -> None:
+    worst = dict(reward_oracle.differences(ROOT / "lab/src/test/resources/oracles/rewards.json"))
+    assert worst and all(each <= reward_oracle.TOLERANCE for each in worst.values()), worst
+
+
 def test_prepacked_matrices_change_no_result_and_keep_to_their_room(models: Models) -> None:
     plain, quick, room = Node(models("qwen3")), Node(models("qwen3")), 100_000
     quick.ask("limit", cache=1 << 30, share=0, prepacked=room)
@@ -174,7 +181,7 @@ def test_training_reads_once_what_answers_share(models: Models) -> None:
     assert shapes == [(1, len(PROMPTS[1]) + len([20, 21, 23]))]
 
 
-@pytest.mark.parametrize("family", ["qwen3", "qwen3_5"])
+@pytest.mark.parametrize("family", ["qwen3", pytest.param("qwen3_5", marks=pytest.mark.nightly)])
 def test_a_device_is_awaited_once_for_each_token_and_not_for_a_step(
     models: Models, monkeypatch: pytest.MonkeyPatch, family: str
 ) -> None:
