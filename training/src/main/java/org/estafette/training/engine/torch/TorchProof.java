@@ -33,7 +33,7 @@ final class TorchProof {
         (model, gradient) -> {
           Replica replica = load(process, device, 1, model);
           process.ask(Map.of("op", "check"));
-          return replica.gradient(model.batch(), gradient);
+          return replica.gradient(new StepInput.Examples(model.batch()), gradient);
         });
   }
 
@@ -42,7 +42,8 @@ final class TorchProof {
       TorchProcess process, TorchDevice device, int threads, ProofModel model) {
     Replica replica = load(process, device, threads, model);
     Float32Vector gradient = Float32Vector.allocate(model.parameters().length());
-    return model.tokensPerSecond(() -> replica.gradient(model.batch(), gradient));
+    return model.tokensPerSecond(
+        () -> replica.gradient(new StepInput.Examples(model.batch()), gradient));
   }
 
   /** Gives the process that model on that device, with its parameters. */
