@@ -18,8 +18,8 @@ import org.estafette.algorithm.method.Range;
  * @param within number of recent pushes in which they are counted, at most 64
  * @param probation consecutive good pushes after which it is released
  * @param outliers whether to mark workers whose pushes differ from the others'
- * @param expectsGradients whether a loss with terms has a gradient, so that a push of zeros is
- *     suspect
+ * @param intermittent whether a healthy worker may have little or no gradient for many rounds. Then
+ *     zeros pass, and only the learning rate limits a norm
  */
 @API(status = API.Status.STABLE)
 public record GuardPlan(
@@ -31,7 +31,7 @@ public record GuardPlan(
     int within,
     int probation,
     boolean outliers,
-    boolean expectsGradients) {
+    boolean intermittent) {
   private static final Option<Double> NORM_FACTOR =
       Option.number(
               "guard.norm-factor",
@@ -103,7 +103,7 @@ public record GuardPlan(
     }
   }
 
-  /** For a loss that is expected to have gradients. */
+  /** For a loss whose gradients are steady. */
   public GuardPlan(
       double normFactor,
       int window,
@@ -113,7 +113,7 @@ public record GuardPlan(
       int within,
       int probation,
       boolean outliers) {
-    this(normFactor, window, warmup, clip, refusals, within, probation, outliers, true);
+    this(normFactor, window, warmup, clip, refusals, within, probation, outliers, false);
   }
 
   /** The plan that a configuration describes, with its {@link Clipping}. */
@@ -142,24 +142,24 @@ public record GuardPlan(
         within,
         probation,
         false,
-        expectsGradients);
+        intermittent);
   }
 
   /** This plan for pushes that are not meant to have the same direction. */
   public GuardPlan withoutOutliers() {
     return new GuardPlan(
-        normFactor, window, warmup, clip, refusals, within, probation, false, expectsGradients);
+        normFactor, window, warmup, clip, refusals, within, probation, false, intermittent);
   }
 
-  /** This plan for a loss whose gradient can be exactly zero on a healthy worker. */
-  public GuardPlan acceptingZeros() {
+  /** This plan for a loss whose gradients come and go. */
+  public GuardPlan forIntermittentGradients() {
     return new GuardPlan(
-        normFactor, window, warmup, clip, refusals, within, probation, outliers, false);
+        normFactor, window, warmup, clip, refusals, within, probation, outliers, true);
   }
 
   /** This plan with other clipping. */
   public GuardPlan with(Clipping other) {
     return new GuardPlan(
-        normFactor, window, warmup, other, refusals, within, probation, outliers, expectsGradients);
+        normFactor, window, warmup, other, refusals, within, probation, outliers, intermittent);
   }
 }

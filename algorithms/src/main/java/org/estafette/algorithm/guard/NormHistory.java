@@ -128,7 +128,7 @@ public final class NormHistory {
    */
   public void refused(PushSize push, boolean counts, Voters voters) {
     inARow += counts ? 1 : 0;
-    if (window.size() < plan.warmup()) {
+    if (limitsByRate()) {
       return; // That limit is not an estimate, and so cannot be out of date.
     }
     double limit = limit(push);
@@ -190,7 +190,7 @@ public final class NormHistory {
 
   /** The push's norm as a multiple of the other workers'; NaN if that cannot be said. */
   public double ratio(PushSize push) {
-    if (!(push.norm() > 0 && push.scale() > 0)) {
+    if (plan.intermittent() || !(push.norm() > 0 && push.scale() > 0)) {
       return Double.NaN;
     }
     double ratio = push.norm() / (byWorker.full() ? median(push) : byWorker.ofOthers(push));
@@ -213,10 +213,17 @@ public final class NormHistory {
     return isOrdinary(push) || !(push.norm() > Outliers.LONG * limit(push) / plan.normFactor());
   }
 
+  /**
+   * Whether earlier pushes say too little: they are few, or most may have had hardly any gradient.
+   */
+  private boolean limitsByRate() {
+    return window.size() < plan.warmup() || plan.intermittent();
+  }
+
   /** The limit before it is raised; NaN if there is nothing to go by. */
   private double limit(PushSize push) {
     return plan.normFactor()
-        * (window.size() < plan.warmup()
+        * (limitsByRate()
             ? push.steps() * Math.max(push.rate(), lowestRate) * unitNorm
             : median(push));
   }
@@ -253,7 +260,7 @@ public final class NormHistory {
     if (Double.isNaN(limit(push))) {
       return " while there is no norm history";
     }
-    return window.size() < plan.warmup()
+    return limitsByRate()
         ? String.format(Locale.ROOT, " at the run's learning rate of %.3g", push.rate())
         : String.format(
             Locale.ROOT, "; the median of the last %d pushes is %.4g", window.size(), median(push));

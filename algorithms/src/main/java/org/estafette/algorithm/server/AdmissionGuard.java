@@ -72,7 +72,7 @@ final class AdmissionGuard {
             ? new NormHistory(plan, Math.sqrt(model.parameters().length()), peakRate(server))
             : new NormHistory(plan);
     // Otherwise a worker's own data may be fitted perfectly.
-    this.expectsMovement = plan.expectsGradients() && comparesNorms() && (normalized || sharedData);
+    this.expectsMovement = !plan.intermittent() && comparesNorms() && (normalized || sharedData);
     this.outliers =
         plan.outliers() ? new Outliers(model.parameters().length(), server.seed()) : null;
   }

@@ -3,6 +3,7 @@ package org.estafette.algorithm.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.estafette.algorithm.Decision;
+import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.guard.Clipping;
 import org.estafette.algorithm.guard.GuardPlan;
 import org.estafette.algorithm.train.LearningRate;
@@ -38,10 +39,19 @@ class RoundsWithoutGradientTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void zerosShouldPassIfTheLossMayHaveNoGradient(boolean synchronous) {
-    try (TwoWorkers run = run(GuardPlan.STANDARD.acceptingZeros(), synchronous)) {
-      run.train(2);
-      assertThat(run.push(0, 0)).isNull();
+  void onlyTheRateShouldLimitIntermittentGradients(boolean synchronous) {
+    ServerPlan plan =
+        TwoWorkers.plan(1000, true)
+            .with(GuardPlan.STANDARD.forIntermittentGradients())
+            .with(LearningRate.constant(1), StepScale.NORMALIZED);
+    try (TwoWorkers run = new TwoWorkers(plan, synchronous)) {
+      for (int i = 0; i < 30; i++) {
+        assertThat(run.push(0, i % 2 * 1e-5)).isNull();
+        // After tiny gradients, Adam's step is several times its rate.
+        assertThat(run.push(1, i < 20 ? 1e-5 : 4)).isNull();
+      }
+      assertThat(run.rig.effects.decisions(Decision.Outlier.class)).isEmpty();
+      assertThat(run.push(0, 100)).isEqualTo(Refusal.NORM_TOO_LARGE);
     }
   }
 

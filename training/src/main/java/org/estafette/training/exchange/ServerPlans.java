@@ -71,8 +71,9 @@ public final class ServerPlans {
 
   private static GuardPlan guard(RunPlan plan) {
     GuardPlan keys = plan.config().server().guard();
-    // A KL term counts all tokens, but has no gradient until the model has moved.
-    GuardPlan given = plan.objective() == Objective.REWARDS ? keys.acceptingZeros() : keys;
+    // A KL term counts all tokens, but has little or no gradient while rewards are equal.
+    GuardPlan given =
+        plan.objective() == Objective.REWARDS ? keys.forIntermittentGradients() : keys;
     GuardPlan guard =
         plan.sharedModel() == SharedModelKind.MODULES ? given.withoutOutliers() : given;
     // Vectors from different phases of a round have no common norm or direction. And with privacy,
