@@ -17,7 +17,7 @@ import org.estafette.kernel.RowKernels;
 /** Operations of decoders on the CPU. */
 final class CpuDecoderOps implements DecoderOps {
   /** Keys that stay in the first cache until all heads have scored them. */
-  private static final int KEYS_AT_ONCE = 8;
+  private static final int KEYS_AT_ONCE = 16;
 
   private static final MemorySegment ALL = MemorySegment.NULL.reinterpret(Long.MAX_VALUE);
 

@@ -331,7 +331,7 @@ final class DecoderKernelsVector implements DecoderKernels {
       FloatVector s1 = Lanes.zero();
       FloatVector s2 = Lanes.zero();
       FloatVector s3 = Lanes.zero();
-      for (int at = 0; at < 4 * width; at += Lanes.BYTES) {
+      for (long at = 0; at != 4L * width; at += Lanes.BYTES) {
         FloatVector q = Lanes.load(query + at);
         s0 = Lanes.load(k0 + at).fma(q, s0);
         s1 = Lanes.load(k1 + at).fma(q, s1);
@@ -367,9 +367,9 @@ final class DecoderKernelsVector implements DecoderKernels {
     FloatVector s1 = Lanes.load(out + Lanes.BYTES);
     FloatVector s2 = Lanes.load(out + 2L * Lanes.BYTES);
     FloatVector s3 = Lanes.load(out + 3L * Lanes.BYTES);
-    for (int j = 0; j < count; j++) {
-      long value = values + 4L * ld * Lanes.getInt(places + 4L * j);
-      FloatVector weight = Lanes.all(Lanes.get(weights + 4L * j));
+    for (long at = 0; at != 4L * count; at += 4) {
+      long value = values + 4L * ld * Lanes.getInt(places + at);
+      FloatVector weight = Lanes.all(Lanes.get(weights + at));
       s0 = Lanes.load(value).fma(weight, s0);
       s1 = Lanes.load(value + Lanes.BYTES).fma(weight, s1);
       s2 = Lanes.load(value + 2L * Lanes.BYTES).fma(weight, s2);
@@ -384,9 +384,9 @@ final class DecoderKernelsVector implements DecoderKernels {
   private static void addVector(
       long out, long weights, long values, int ld, long places, int count) {
     FloatVector sum = Lanes.load(out);
-    for (int j = 0; j < count; j++) {
-      long value = values + 4L * ld * Lanes.getInt(places + 4L * j);
-      FloatVector weight = Lanes.all(Lanes.get(weights + 4L * j));
+    for (long at = 0; at != 4L * count; at += 4) {
+      long value = values + 4L * ld * Lanes.getInt(places + at);
+      FloatVector weight = Lanes.all(Lanes.get(weights + at));
       sum = Lanes.load(value).fma(weight, sum);
     }
     Lanes.store(sum, out);

@@ -80,6 +80,10 @@ public final class KernelWarmUp implements AutoCloseable {
     OuterKernels.best().scale(out, N, 1);
     OuterKernels.best().fill(out, N, 0);
     WeightKernels.widen(format, out, out + 2 * N, N / 2);
+    if (WeightKernels.VECTORIZED) {
+      WeightKernelsVector.dotPair(y, WIDTH, out, 0, out + 2 * N);
+      WeightKernelsVector.sumLanes(out + 2 * N, 2, 4, out, 4);
+    }
   }
 
   static void step(long x, long y, long out) {

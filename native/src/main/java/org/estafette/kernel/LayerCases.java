@@ -107,6 +107,14 @@ final class LayerCases {
         close(
             "rotate",
             (k, o) -> k.rotate(o.floats(2 * N), o.floats(2 * WIDTH), ROWS, 2 * WIDTH, false)),
+        close(
+            "scoreKeys",
+            (k, o) ->
+                k.scoreKeys(o.floats(7), o.floats(48), o.floats(500), 100, o.indices(7, 5), 7, 48)),
+        close(
+            "addValues",
+            (k, o) ->
+                k.addValues(o.floats(87), o.floats(7), o.floats(500), 100, o.indices(7, 5), 7, 87)),
         close("swiGlu", (k, o) -> k.swiGlu(all(o), o.floats(2 * N), ROWS, WIDTH)),
         close("geGlu", (k, o) -> k.geGlu(all(o), o.floats(2 * N), ROWS, WIDTH)),
         close("swiGluBackward", (k, o) -> k.swiGluBackward(o.floats(2 * N), all(o), ROWS, WIDTH)));

@@ -2,17 +2,23 @@ package org.estafette.kernel;
 
 /**
  * The product of a few rows with a matrix, as in generation. It is bound by reading the matrix,
- * which is therefore used as it is stored, without a converted copy. For one calling thread.
+ * which is therefore used as it is stored, or converted four rows at a time. For one calling
+ * thread.
  */
 final class RowProduct implements ComputeThreads.Work {
   /** With more rows, converting the matrix pays. */
   private static final int MAX_ROWS = 4;
+
+  /** The same if rows are taken in pairs. */
+  private static final int MAX_PAIRED_ROWS = 6;
 
   /** Weights in a thread's piece: few enough to stay in the cache for all rows. */
   private static final int GRAIN = 1 << 16;
 
   /** A narrower piece of a matrix's columns would be read in too short runs. */
   private static final int MIN_COLUMNS = 256;
+
+  private static final ThreadLocal<Scratch> WIDENED = ThreadLocal.withInitial(Scratch::new);
 
   private final Scratch room = new Scratch();
 
@@ -21,6 +27,7 @@ final class RowProduct implements ComputeThreads.Work {
 
   private WeightRows b = new WeightRows(0);
   private boolean transB;
+  private boolean paired;
   private int m;
   private int k;
   private long a;
@@ -33,7 +40,12 @@ final class RowProduct implements ComputeThreads.Work {
     boolean dense = b.stride(0) == b.format(0).bytes(transB ? k : 0);
     // The library is as quick with a small matrix that it can read.
     boolean pays = !b.isPlain() || (long) n * k > GRAIN;
-    return m <= MAX_ROWS && pays && (transB ? dense : b.parts() == 1);
+    int most = isPaired(transB, m, k) ? MAX_PAIRED_ROWS : MAX_ROWS;
+    return m <= most && pays && (transB ? dense : b.parts() == 1);
+  }
+
+  private static boolean isPaired(boolean transB, int m, int k) {
+    return WeightKernels.VECTORIZED && transB && m > 1 && k % WeightQuantizer.BLOCK == 0;
   }
 
   /** C = A·op(B). */
@@ -47,7 +59,8 @@ final class RowProduct implements ComputeThreads.Work {
     this.b = b;
     this.c = c;
     this.ldc = ldc;
-    if (transB) {
+    paired = isPaired(transB, m, k);
+    if (transB && !paired) {
       arrange();
     }
     int unit = transB ? Tiles.UNIT : MIN_COLUMNS;
@@ -72,6 +85,10 @@ final class RowProduct implements ComputeThreads.Work {
 
   @Override
   public void run(long from, long to) {
+    if (paired) {
+      dotPairs((int) from, (int) to);
+      return;
+    }
     for (int r = 0; r < m; r++) {
       long out = c + 4L * r * ldc;
       if (transB) {
@@ -85,6 +102,22 @@ final class RowProduct implements ComputeThreads.Work {
             (int) (to - from),
             a + 4L * r * lda,
             out + 4 * from);
+      }
+    }
+  }
+
+  /** Converts each weight once for all rows. */
+  private void dotPairs(int from, int to) {
+    long four = WIDENED.get().reserve(16L * k + 8L * Lanes.BYTES);
+    long sums = four + 16L * k;
+    for (int row = from, count; row < to; row += count) {
+      int part = b.partOf(row);
+      count = Math.min(4, Math.min(to, b.end(part)) - row);
+      WeightKernels.widen(b.format(part), b.address(part, row, 0), four, count * k);
+      for (int r = 0; r < m; r += 2) {
+        int rows = Math.min(2, m - r);
+        WeightKernelsVector.dotPair(four, k, a + 4L * r * lda, 4L * (rows - 1) * lda, sums);
+        WeightKernelsVector.sumLanes(sums, rows, count, c + 4L * r * ldc + 4L * row, ldc);
       }
     }
   }

@@ -29,6 +29,7 @@ public final class TiledProduct {
   private final Tiles tiles = new Tiles();
   private final WeightRows floats = new WeightRows(1);
   private final RowProduct byRows = new RowProduct();
+  private final BatchProduct byBatch = new BatchProduct();
   private final WeightRows rounded = new WeightRows(1);
   private final RoundedCopy slab = new RoundedCopy();
   private final RoundedCopy wholeB = new RoundedCopy();
@@ -124,6 +125,10 @@ public final class TiledProduct {
       return;
     }
     TileGemm chosen = Math.min(m, Math.min(n, k)) < MIN_ROUNDED ? preferred.exact() : preferred;
+    if (!transA && transB && !accumulate && BatchProduct.suits(chosen, m, n, k)) {
+      byBatch.multiply(chosen, m, n, k, a, lda, b, c, ldc);
+      return;
+    }
     this.gemm = chosen;
     this.b = b;
     this.transA = transA;

@@ -307,4 +307,57 @@ final class WeightKernelsVector {
     }
     return Lanes.get(at);
   }
+
+  /**
+   * Multiplies two rows x with four dense rows of n floats, and leaves 2 × 4 vectors for {@link
+   * #sumLanes}.
+   *
+   * @param apart bytes from the first x to the second
+   */
+  static void dotPair(long weights, int n, long x, long apart, long sums) {
+    long row = 4L * n;
+    FloatVector s00 = Lanes.zero();
+    FloatVector s01 = Lanes.zero();
+    FloatVector s02 = Lanes.zero();
+    FloatVector s03 = Lanes.zero();
+    FloatVector s10 = Lanes.zero();
+    FloatVector s11 = Lanes.zero();
+    FloatVector s12 = Lanes.zero();
+    FloatVector s13 = Lanes.zero();
+    // The JIT would unroll a loop that it can count, and run out of registers: that halves the
+    // speed.
+    for (long w = weights, at = x; w != weights + row; w += Lanes.BYTES, at += Lanes.BYTES) {
+      FloatVector x0 = load(at);
+      FloatVector x1 = load(at + apart);
+      FloatVector w0 = load(w);
+      s00 = x0.fma(w0, s00);
+      s10 = x1.fma(w0, s10);
+      FloatVector w1 = load(w + row);
+      s01 = x0.fma(w1, s01);
+      s11 = x1.fma(w1, s11);
+      FloatVector w2 = load(w + 2 * row);
+      s02 = x0.fma(w2, s02);
+      s12 = x1.fma(w2, s12);
+      FloatVector w3 = load(w + 3 * row);
+      s03 = x0.fma(w3, s03);
+      s13 = x1.fma(w3, s13);
+    }
+    store(s00, sums);
+    store(s01, sums + Lanes.BYTES);
+    store(s02, sums + 2L * Lanes.BYTES);
+    store(s03, sums + 3L * Lanes.BYTES);
+    store(s10, sums + 4L * Lanes.BYTES);
+    store(s11, sums + 5L * Lanes.BYTES);
+    store(s12, sums + 6L * Lanes.BYTES);
+    store(s13, sums + 7L * Lanes.BYTES);
+  }
+
+  /** Writes the first rows and columns of the product that {@link #dotPair} has left. */
+  static void sumLanes(long sums, int rows, int columns, long out, int ld) {
+    for (int i = 0; i < rows; i++) {
+      for (int j = 0; j < columns; j++) {
+        Lanes.set(out + 4L * i * ld + 4L * j, Lanes.sum(load(sums + (4L * i + j) * Lanes.BYTES)));
+      }
+    }
+  }
 }

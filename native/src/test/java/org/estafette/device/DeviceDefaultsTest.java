@@ -67,6 +67,33 @@ class DeviceDefaultsTest {
     }
   }
 
+  @Test
+  void pagedAttentionShouldSeeTheNamedRowsWithinItsWindow() {
+    InvocationHandler defaults =
+        (proxy, method, arguments) ->
+            method.isDefault()
+                ? InvocationHandler.invokeDefault(proxy, method, arguments)
+                : method.invoke(device.decoder(), arguments);
+    DecoderOps ops =
+        (DecoderOps)
+            Proxy.newProxyInstance(
+                Device.class.getClassLoader(), new Class<?>[] {DecoderOps.class}, defaults);
+    DeviceVector places = vector(0, 0, 0, 0);
+    device.upload(new int[] {0, 1, 3, 0}, 0, 4, places);
+    DeviceVector out = vector(99, 99);
+    ops.attendPaged(
+        out,
+        vector(0, 0, 0, 1, 0, 0),
+        vector(1, 2, 3, 1),
+        vector(2, 4, 8, 16),
+        places,
+        new int[] {0, 1},
+        new int[] {0, 3},
+        vector(new float[9]),
+        new AttentionShape(1, 1, 1, 1, 1, 2));
+    assertThat(read(out)).containsExactly(99, 9);
+  }
+
   /** A matrix of two columns. */
   private static StoredMatrix stored(float... values) {
     return new StoredMatrix(

@@ -19,10 +19,15 @@ import org.junit.jupiter.params.provider.EnumSource;
 class TiledProductTest {
   private static final int PADDING = 3;
 
-  /** Few rows; few tiles; many; several slabs of A in depth, and in rows; narrow ones; none. */
+  /**
+   * Few rows; pairs; a batch; few tiles; many; several slabs of A in depth, and in rows; narrow
+   * ones; none.
+   */
   private static final int[][] SHAPES = {
     {1, 700, 300},
     {3, 41, 47},
+    {5, 701, 128},
+    {19, 101, 1601},
     {41, 81, 47},
     {530, 600, 90},
     {600, 33, 4000},
@@ -108,6 +113,7 @@ class TiledProductTest {
   @ParameterizedTest
   @CsvSource({
     "FLOAT32, 1",
+    "FLOAT32, 3",
     "FLOAT32, 70",
     "EMULATED, 70",
     "BFLOAT16, 2",

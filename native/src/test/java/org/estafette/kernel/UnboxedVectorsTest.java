@@ -52,6 +52,7 @@ class UnboxedVectorsTest {
     return Stream.of(
         kernel("partial vectors", () -> rows.addBias(out, y, N / 19, 19)),
         kernel("masks in a loop", () -> ImageKernels.best().maxPool(out, x, tiles, 1)),
+        kernel("pairs of rows", () -> WeightKernelsVector.dotPair(x, N / 4, y, N, out)),
         kernel("GELU", () -> rows.biasGelu(out, y, x, N / 64, 64)),
         kernel("softmax", () -> rows.causalSoftmax(out, 19, N / 19, 19, 19, 1)),
         kernel("dot", () -> Lanes.set(out, (float) OuterKernels.best().dot(x, y, N))),

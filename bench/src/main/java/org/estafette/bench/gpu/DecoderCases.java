@@ -44,6 +44,7 @@ final class DecoderCases {
       AttentionShape shape = new AttentionShape(s[0], s[1], s[2], s[3], s[4], s[5]);
       c.cases.add(OpCases.attention(c.numbers, shape));
       c.last(shape);
+      c.paged(shape);
     }
     return c.cases;
   }
@@ -166,6 +167,27 @@ final class DecoderCases {
           DeviceVector out = s.empty(a.width());
           DeviceVector scratch = s.empty((long) a.heads() * a.tokens());
           s.device.decoder().attendLast(out, s.of(q), s.of(k), s.of(v), scratch, a.tokens(), a);
+          s.result(out);
+        });
+  }
+
+  private void paged(AttentionShape a) {
+    int[] starts = {0, 0, a.tokens()};
+    int[] lengths = {a.tokens(), 0, 3};
+    int[] places = numbers.below(a.tokens() + 3, a.tokens());
+    float[] before = numbers.normal(3L * a.width());
+    float[] q = numbers.normal(3L * a.inputWidth());
+    float[] k = numbers.normal((long) a.tokens() * a.keyWidth());
+    float[] v = numbers.normal((long) a.tokens() * a.keyWidth());
+    add(
+        "paged attention " + a.toString().replace("AttentionShape", ""),
+        s -> {
+          DeviceVector out = s.of(before);
+          DeviceVector scratch = s.empty((2L * a.keyWidth() + a.heads()) * places.length);
+          s.device
+              .decoder()
+              .attendPaged(
+                  out, s.of(q), s.of(k), s.of(v), s.of(places), starts, lengths, scratch, a);
           s.result(out);
         });
   }

@@ -321,6 +321,41 @@ final class CudaDecoderOps implements DecoderOps {
     long q = gpu.floatInput("queries", queries, s.width());
     long k = gpu.floatInput("keys", keys, (long) tokens * s.keyWidth());
     long v = gpu.floatInput("values", values, (long) tokens * s.keyWidth());
+    attend(out, q, k, v, 0, scratch, tokens, s);
+  }
+
+  @Override
+  public void attendPaged(
+      DeviceVector out,
+      DeviceVector qkv,
+      DeviceVector keys,
+      DeviceVector values,
+      DeviceVector places,
+      int[] starts,
+      int[] lengths,
+      DeviceVector scratch,
+      AttentionShape s) {
+    long q = gpu.floatInput("qkv", qkv, (long) lengths.length * s.inputWidth());
+    long k = gpu.floatInput("keys", keys, keys.length());
+    long v = gpu.floatInput("values", values, values.length());
+    for (int r = 0; r < lengths.length; r++) {
+      if (lengths[r] > 0) {
+        long own = gpu.floatInput("places", places.slice(starts[r], lengths[r]), lengths[r]);
+        DeviceVector row = out.slice((long) r * s.width(), s.width());
+        attend(row, q + 4L * r * s.inputWidth(), k, v, own, scratch, lengths[r], s);
+      }
+    }
+  }
+
+  private void attend(
+      DeviceVector out,
+      long q,
+      long k,
+      long v,
+      long places,
+      DeviceVector scratch,
+      int tokens,
+      AttentionShape s) {
     long scores = gpu.floatOutput("scratch", scratch, (long) s.heads() * tokens);
     long to = gpu.floatOutput("out", out, s.width());
     gpu.threadStream()
@@ -329,6 +364,7 @@ final class CudaDecoderOps implements DecoderOps {
         .and(k)
         .and(v)
         .and(scores)
+        .and(places)
         .and(Math.max(0, tokens - s.window()))
         .and(tokens)
         .and(s.group())

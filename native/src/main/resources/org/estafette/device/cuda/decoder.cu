@@ -297,17 +297,18 @@ KERNEL void swi_glu_backward_b(bf16* x, const bf16* dOut, u64 n, int width, int 
 }
 
 // One block of 256 threads per head. scores has one row of length tokens - first per head.
+// places has the row of each token's key and value; without it they are in order.
 KERNEL void attend_last(
     float* out, const float* queries, const float* keys, const float* values, float* scores,
-    int first, int tokens, int group, int d, int keyWidth, float scale) {
+    const int* places, int first, int tokens, int group, int d, int keyWidth, float scale) {
   SHARED float slots[32];
   int head = blockIdx.x, lane = threadIdx.x & 31, warp = threadIdx.x >> 5;
   int n = tokens - first;
   float* p = scores + (u64)head * n;
   const float* q = queries + (u64)head * d;
-  u64 from = (u64)first * keyWidth + head / group * d;
+  u64 from = head / group * d;
   for (int t = warp; t < n; t += 8) {
-    const float* k = keys + from + (u64)t * keyWidth;
+    const float* k = keys + from + (u64)(places ? places[first + t] : first + t) * keyWidth;
     float sum = 0;
     for (int c = lane; c < d; c += 32) sum += q[c] * k[c];
     sum = warpSum(sum);
@@ -330,7 +331,9 @@ KERNEL void attend_last(
   for (int c = threadIdx.x; c < d; c += 256) {
     const float* v = values + from + c;
     float y = 0;
-    for (int t = 0; t < n; t++) y += p[t] * v[(u64)t * keyWidth];
+    for (int t = 0; t < n; t++) {
+      y += p[t] * v[(u64)(places ? places[first + t] : first + t) * keyWidth];
+    }
     out[(u64)head * d + c] = y / sum;
   }
 }
