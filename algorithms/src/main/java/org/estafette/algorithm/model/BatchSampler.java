@@ -53,8 +53,7 @@ final class BatchSampler {
   /** The cells of the next prompt's beginning, which the prompt before has left for it. */
   private int[] inherited = {};
 
-  private BatchSampler(
-      Decoder model, DecoderPasses passes, KeyValueCache cache, List<Draft> drafts) {
+  BatchSampler(Decoder model, DecoderPasses passes, KeyValueCache cache, List<Draft> drafts) {
     this.passes = passes;
     this.cache = cache;
     this.cells = new CacheCells(cache.size().pages());
@@ -101,7 +100,7 @@ final class BatchSampler {
     }
   }
 
-  private void run(TokenChoice choice, Sampling sampling) {
+  void run(TokenChoice choice, Sampling sampling) {
     for (admit(); rows > 0; admit()) {
       cache.expect(parts);
       passes.forwardTexts(tokens, positions, rows, lastRows, parts.size(), cache);
