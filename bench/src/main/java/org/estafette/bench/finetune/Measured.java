@@ -32,7 +32,8 @@ public record Measured(double seconds, long peakBytes) {
    * @param log receives its output
    * @throws IOException if it fails
    */
-  static Measured run(List<String> command, Path log) throws IOException, InterruptedException {
+  public static Measured run(List<String> command, Path log)
+      throws IOException, InterruptedException {
     return runUntil(command, log, () -> false);
   }
 
