@@ -57,7 +57,7 @@ enum ChatShape {
   private static boolean isProblem(RecordFields record, List<ChatShape> fitting) {
     List<String> named = record.names().named();
     List<ChatShape> others = fitting.stream().filter(shape -> shape != COMPLETION).toList();
-    return PROBLEM.fits(record)
+    return (others.isEmpty() ? record.has("prompt") : PROBLEM.fits(record))
         && others.stream().noneMatch(shape -> named.containsAll(shape.required))
         && (others.isEmpty()
             || named.contains("prompt")
@@ -97,6 +97,10 @@ enum ChatShape {
   }
 
   private static ChatRecord problem(RecordFields record, boolean templated) {
+    if (record.peek("prompt") instanceof String text && text.isBlank()) {
+      throw new IllegalArgumentException(
+          record.label("prompt") + " is empty (expected a text or messages)");
+    }
     Object expected = record.expected();
     // Other columns are the reward's, and might give the answer away.
     boolean withInput =

@@ -266,7 +266,9 @@ public final class ChatData implements AutoCloseable {
         corpus.path().toString(),
         "there is no example to learn from in "
             + (corpus.isSingle() || files.isEmpty() ? "it" : SplitFiles.listed(files))
-            + " (expected chats with an answer of the assistant, in JSON, CSV, Parquet or Arrow)"
+            + " (expected "
+            + (names.problems() ? "records with a prompt" : "chats with an answer of the assistant")
+            + ", in JSON, CSV, Parquet or Arrow)"
             + String.join("", reasons));
   }
 

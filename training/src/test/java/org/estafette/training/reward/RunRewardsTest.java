@@ -210,6 +210,8 @@ final class RunRewardsTest {
 
   @Test
   void aRewardThatCannotWorkShouldBeRefused() {
+    assertThatThrownBy(() -> new Run(SUM.replace("Tom has %d.", ""), "exact"))
+        .hasMessageContaining("\"question\" is empty");
     assertThatThrownBy(() -> new Run(BARE, "exact")).hasMessageContaining("--fields completion=");
     assertThatThrownBy(() -> new Run(BARE, "my.py:typo")).hasMessageContaining("ids, number");
     assertThatThrownBy(() -> new Run(BARE, "my.py:ids", "rewards.functions", "[]"))
