@@ -50,7 +50,9 @@ final class FailureHandler implements CommandLine.IExecutionExceptionHandler {
     Throwable cause = t;
     while ((cause instanceof ExecutionException
             || cause instanceof CompletionException
-            || cause instanceof UncheckedIOException)
+            || cause instanceof UncheckedIOException
+            || (cause instanceof IllegalStateException
+                && cause.getCause() instanceof ConfigException))
         && cause.getCause() != null) {
       cause = cause.getCause();
     }

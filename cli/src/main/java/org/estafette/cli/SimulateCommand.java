@@ -129,17 +129,26 @@ final class SimulateCommand implements Callable<Integer> {
       monitor.activity().showOn(display::activity);
       var shown = new ProgressPrinter.LastShownValidation();
       long[] savedAt = {System.nanoTime()};
-      run.run(
-          () -> interrupted.get() || !monitor.divergenceReason().isEmpty(),
-          at -> {
-            display.expect(monitor.secondsLeft());
-            display.update(shown.next(monitor.now(), at));
-            if (System.nanoTime() - savedAt[0] > config.output().checkpoint().every().toNanos()
-                && run.atRest()) {
-              save(checkpoints, run);
-              savedAt[0] = System.nanoTime();
-            }
-          });
+      try {
+        run.run(
+            () -> interrupted.get() || !monitor.divergenceReason().isEmpty(),
+            at -> {
+              display.expect(monitor.secondsLeft());
+              display.update(shown.next(monitor.now(), at));
+              if (System.nanoTime() - savedAt[0] > config.output().checkpoint().every().toNanos()
+                  && run.atRest()) {
+                save(checkpoints, run);
+                savedAt[0] = System.nanoTime();
+              }
+            });
+      } catch (ConfigException e) {
+        if (monitor.now().version() > 0 && config.rewards().enabled()) {
+          // A reward fails within a round, where only the model can be saved.
+          Path model = checkpoints.write(run.model(), monitor.counters());
+          display.message("  model     " + model + " (`estafette train --resume` continues it)");
+        }
+        throw e;
+      }
       if (!interrupted.get()) {
         run.validate();
       }

@@ -89,6 +89,11 @@ final class WorkerChildren implements AutoCloseable {
     for (int i = 0; i < firstServer + ConfiguredModules.local(config); i++) {
       start(i, 0);
     }
+    if (config.rewards().enabled()) {
+      notices.accept(
+          Notice.note(
+              "if nothing is learned, each process says why in its output, such as " + output(0)));
+    }
   }
 
   private void start(int index, int failures) throws IOException {
@@ -138,7 +143,9 @@ final class WorkerChildren implements AutoCloseable {
       }
       return;
     }
-    int consecutive = exit.failuresInARow(failures);
+    // A reward that always hangs takes minutes to fail.
+    int consecutive =
+        ExitStatus.isPermanent(exit.status()) ? failures + 1 : exit.failuresInARow(failures);
     long backoff = Supervisor.backoffSeconds(consecutive, 2);
     notices.accept(
         Notice.plain(exit.describe() + "; its replacement starts " + Supervisor.when(backoff)));
@@ -235,6 +242,7 @@ final class WorkerChildren implements AutoCloseable {
         program.isEmpty() ? devices.get(index % devices.size()) : config.device().names();
     command.addAll(List.of("--device", device));
     command.addAll(List.of("--engine", config.device().engine().toString()));
+    config.rewards().functions().forEach(function -> command.addAll(List.of("--reward", function)));
     if (!program.isEmpty()) {
       command.add("--");
       command.addAll(program);

@@ -68,6 +68,11 @@ public final class RewardProcess implements AutoCloseable {
   private volatile boolean closed;
   private volatile Map<String, Number> state = Map.of();
 
+  /** Outside of training, functions find the state of a run that has not begun. */
+  public RewardProcess() {
+    reached(0, 1, 1);
+  }
+
   /** Sets what functions find in {@code trainer_state} from now on. */
   public void reached(long step, long steps, double epochs) {
     state =

@@ -93,7 +93,7 @@ def arguments(rows: list[dict[str, Any]], state: dict[str, Any], logs: Logs) -> 
     columns = {name for row in rows for name in row["columns"]}
     return {
         "expected": [row["expected"] for row in rows],
-        "trainer_state": SimpleNamespace(**STATE, **state) if state else None,
+        "trainer_state": SimpleNamespace(**STATE, **state),
         "log_metric": logs.log_metric,
         "log_extra": logs.log_extra,
         **{name: [row["columns"].get(name) for row in rows] for name in columns},
