@@ -36,7 +36,7 @@ public final class OptimizerSnapshot {
   OptimizerSnapshot() {}
 
   /** Whether the run's answers follow from its seed alone, which is worth a copy in each round. */
-  static boolean suits(RunPlan plan) {
+  public static boolean suits(RunPlan plan) {
     RunConfig config = plan.config();
     return plan.objective() == Objective.REWARDS
         && config.workers().count() == 1

@@ -25,6 +25,7 @@ import org.estafette.training.engine.torch.TorchEngine;
 import org.estafette.training.exchange.CentralExchange;
 import org.estafette.training.exchange.DecentralizedExchange;
 import org.estafette.training.exchange.Exchange;
+import org.estafette.training.exchange.OptimizerSnapshot;
 import org.estafette.training.feature.core.CoreEngine;
 import org.estafette.training.feature.paths.PathEngine;
 import org.estafette.training.feature.paths.PathExchange;
@@ -87,6 +88,10 @@ public final class RunBuilder {
   public static RunParts build(RunInputs inputs, MachinePlan machine, Settings more) {
     RunPlan plan = inputs.plan();
     Settings settings = more.over(machine.settings(plan.config()));
+    if (OptimizerSnapshot.suits(plan)) {
+      // A resume that finds more memory must not divide the step differently.
+      settings = settings.over(machine.savings(plan.config()));
+    }
     if (!settings.isEmpty()) {
       plan = Planner.plan(plan.config().with(settings), plan.facts());
     }
