@@ -332,7 +332,10 @@ public final class ChatData implements AutoCloseable {
 
   private List<Notice> notices() {
     List<Notice> lines = new ArrayList<>(reader.notices());
-    lines.addAll(tally.notices());
+    // A problem keeps all of its expected answer, even if its example is cut.
+    tally.notices().stream()
+        .filter(notice -> !names.problems() || notice.topic() == Topic.SKIPPED_RECORDS)
+        .forEach(lines::add);
     lines.addAll(hidden.notices());
     return lines;
   }
