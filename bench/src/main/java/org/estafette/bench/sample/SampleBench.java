@@ -61,6 +61,7 @@ public final class SampleBench {
     report.put("model", bench.model);
     report.put("answers", bench.answers);
     report.put("tokens", TOKENS);
+    report.put("wanted_speed_ratio", 1.0);
     for (String format : Objects.requireNonNull(options.get("--formats")).split(",", -1)) {
       ObjectNode rows = Workspace.JSON.createObjectNode();
       ObjectNode theirs = bench.peer(format);
@@ -70,10 +71,9 @@ public final class SampleBench {
       rows.set("built-in with adapters", bench.ours(format, true));
       rows.put("speed_ratio", ours.get(SPEED).asDouble() / theirs.get(SPEED).asDouble());
       report.put(format, rows);
+      Benchmarks.write(Path.of(Objects.requireNonNull(options.get("--out"))), report);
     }
-    report.put("wanted_speed_ratio", 1.0);
     System.out.println(Benchmarks.json(report));
-    Benchmarks.write(Path.of(Objects.requireNonNull(options.get("--out"))), report);
   }
 
   private ObjectNode peer(String format) throws IOException, InterruptedException {
