@@ -20,6 +20,7 @@ from typing import Any
 
 import pytest
 import transformers
+from safetensors.torch import load_file
 
 import oracle
 import samples
@@ -316,6 +317,33 @@ def test_both_engines_have_the_same_losses(
     assert_same_losses(
         resident, tmp_path, *model, "--data", data, *settings(ROUNDS | keys),
         tolerance=1e-3 if "model.base" in keys else TOLERANCE)
+
+
+@nightly
+@pytest.mark.parametrize("keys", [
+    LORA | {"rewards.beta": 0.1, "rewards.temperature": 0.8},
+    {"inner.optimizer": "muon", "rewards.group": 3},
+], ids=["lora with kl", "muon"])
+def test_both_engines_learn_the_same_from_rewards(
+    resident: Resident, tmp_path: Path, keys: dict[str, object]
+) -> None:
+    rows = [{"prompt": f"One day, {count} little friends went out, and"} for count in range(100)]
+    (tmp_path / "data.jsonl").write_text("".join(json.dumps(row) + "\n" for row in rows))
+    weights, ends = {}, {}
+    for engine in "java", "torch":
+        resident.run(
+            "simulate", "--model", ROOT / "docs/data/stories260K", "--chat-template", "none",
+            "--data", tmp_path / "data.jsonl", "--reward", "regex:.*the.*", "--answer-tokens", 6,
+            "--engine", engine, "--tokens", 200, "--out", tmp_path / engine,
+            *settings(ROUNDS | {"inner.rate": 3e-4} | keys))
+        run = RunFolder(tmp_path / engine)
+        weights[engine] = load_file(next(run.checkpoints()[-1].glob("*model.safetensors")))
+        last = [line for line in run.metrics() if line["type"] == "progress"][-1]
+        ends[engine] = last["rewards"]["samples"], last["telemetry"]["figures"]
+    assert ends["torch"] == ends["java"]
+    assert ends["java"][1]["equal_groups"] < 1
+    for name, expected in weights["java"].items():
+        assert (weights["torch"][name] - expected).abs().mean() < 3e-6, name  # 1 % of a step.
 
 
 @nightly
