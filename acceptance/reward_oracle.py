@@ -70,7 +70,7 @@ def main() -> int:
     for file in map(Path, sys.argv[1:]):
         for name, worst in differences(file):
             verdict = "ok" if worst <= TOLERANCE else "FAIL"
-            print(f"{file.name}  {name + ' in PyTorch':<32} {worst:.1e}  {TOLERANCE:.0e}  {verdict}")
+            print(f"{file.name}  {name + ' in PyTorch':<32} {worst:.1e} {TOLERANCE:.0e} {verdict}")
             failed |= verdict != "ok"
     return int(failed)
 
