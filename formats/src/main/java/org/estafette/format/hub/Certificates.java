@@ -1,5 +1,6 @@
 package org.estafette.format.hub;
 
+import java.io.BufferedInputStream;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -108,7 +109,8 @@ final class Certificates {
     List<Certificate> found = new ArrayList<>();
     try {
       for (Path file : files(path)) {
-        try (InputStream in = Files.newInputStream(file)) {
+        // The factory reads one byte at a time.
+        try (InputStream in = new BufferedInputStream(Files.newInputStream(file))) {
           found.addAll(CertificateFactory.getInstance("X.509").generateCertificates(in));
         }
       }
