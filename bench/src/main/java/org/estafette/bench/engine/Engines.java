@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Has a call of the launcher compute with one of the engines. */
-final class Engines {
+public final class Engines {
   private Engines() {}
 
   /**
@@ -13,7 +13,7 @@ final class Engines {
    * @param engine "java" or "torch"
    * @param python that runs the PyTorch engine
    */
-  static List<String> with(String engine, String python, List<String> command) {
+  public static List<String> with(String engine, String python, List<String> command) {
     List<String> all = new ArrayList<>(List.of("env", "ESTAFETTE_PYTHON=" + python));
     all.addAll(command);
     all.addAll(List.of("--engine", engine, "--device", "cpu"));

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 
 /** One epoch of LoRA on chats, by TRL and by Estafette with its defaults. */
-public final class ChatRows {
+public final class ChatRows implements Rows.Judge {
   private final Workspace workspace;
 
   /** The adapters that are trained so far, by row. */
@@ -90,6 +90,7 @@ public final class ChatRows {
   }
 
   /** Has transformers score the new adapters and the untrained model, in one process. */
+  @Override
   public void judge(Results results) throws IOException, InterruptedException {
     if (adapters.isEmpty()) {
       return;

@@ -87,7 +87,7 @@ public final class Results {
   }
 
   /** Adds figures to those that a row has. */
-  void add(String row, ObjectNode figures) throws IOException {
+  public void add(String row, ObjectNode figures) throws IOException {
     rows.withObjectProperty(row).setAll(figures);
     save();
   }

@@ -14,10 +14,14 @@ import java.util.function.Consumer;
 public final class Rows {
   private Rows() {}
 
+  /** Scores the adapters that the rows have trained. */
+  public interface Judge {
+    void judge(Results results) throws IOException, InterruptedException;
+  }
+
   /**
    * Measures those that {@code --rows} selects, and saves them in {@code --out}.
    *
-   * @param chats judges the adapters that its rows have trained
    * @param tables prints the results
    * @throws IOException at the end, if a row has failed
    */
@@ -26,7 +30,7 @@ public final class Rows {
       Map<String, String> options,
       Workspace workspace,
       Map<String, Row> rows,
-      ChatRows chats,
+      Judge adapters,
       Consumer<Results> tables)
       throws IOException, InterruptedException {
     String wanted = Objects.requireNonNull(options.get("--rows"));
@@ -55,7 +59,7 @@ public final class Rows {
       }
     }
     try {
-      chats.judge(results);
+      adapters.judge(results);
     } finally {
       tables.accept(results);
       System.out.println("written: " + out);

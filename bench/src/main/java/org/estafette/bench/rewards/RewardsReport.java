@@ -1,0 +1,106 @@
+package org.estafette.bench.rewards;
+
+import static org.estafette.bench.finetune.Results.PEAK;
+import static org.estafette.bench.finetune.Results.SECONDS;
+import static org.estafette.bench.finetune.Tables.cell;
+import static org.estafette.bench.rewards.TaskRows.SHARE;
+import static org.estafette.bench.rewards.TaskRows.TIMES;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
+import org.estafette.bench.finetune.Goal;
+import org.estafette.bench.finetune.Results;
+import org.estafette.bench.finetune.Tables;
+import org.estafette.training.record.Chart;
+import org.estafette.training.record.ChartPage;
+import org.jspecify.annotations.Nullable;
+
+/** The rows, their goals and their curves. TRL is compared in its fastest mode. */
+record RewardsReport(Results results) {
+  void print() {
+    Tables.head("", "answers", "right", "start to exit", "steps alone", "peak memory");
+    for (String row : results.with(SECONDS)) {
+      Tables.line(
+          row,
+          cell("%.0f", results.get(row, TaskRows.ANSWERS)),
+          cell("%.1f %%", 100 * results.get(row, SHARE)),
+          cell("%.0f s", results.get(row, SECONDS)),
+          cell("%.0f s", stepSeconds(row)),
+          Tables.gigabytes(results.get(row, PEAK)));
+    }
+    Tables.print(Stream.concat(goals("java", 0.2, 0.5), goals("torch", 0.35, 0.8)).toList());
+  }
+
+  private double stepSeconds(String row) {
+    return Arrays.stream(results.series(row, TIMES)).max().orElse(Double.NaN);
+  }
+
+  private Stream<Goal> goals(String engine, double time, double memory) {
+    String trl = results.fastest("trl");
+    double share = results.get(trl, SHARE);
+    double worst =
+        results.with(SHARE).stream()
+            .filter(row -> row.matches(engine + "-\\d"))
+            .mapToDouble(row -> results.get(row, SHARE))
+            .min()
+            .orElse(Double.NaN);
+    String first =
+        Stream.of(engine + "-half", engine + "-1")
+            .filter(row -> results.get(row, SHARE) >= share)
+            .findFirst()
+            .orElse(engine);
+    return Stream.of(
+        Goal.atLeast(engine + ": lowest share of its seeds", worst, share),
+        Goal.atMost(
+            first + ": time until the share of " + trl, results.ratio(SECONDS, first, trl), time),
+        Goal.atMost(
+            first + ": the same for the steps alone", stepSeconds(first) / stepSeconds(trl), time),
+        Goal.atMost(
+            engine + "-1: memory against " + trl, results.ratio(PEAK, engine + "-1", trl), memory));
+  }
+
+  void draw(String task, Path file) {
+    List<String> rows =
+        results.with(TIMES).stream()
+            .filter(row -> row.endsWith("-1") || row.equals(results.fastest("trl")))
+            .toList();
+    List<Double> at =
+        rows.stream()
+            .flatMapToDouble(row -> Arrays.stream(results.series(row, TIMES)))
+            .sorted()
+            .distinct()
+            .boxed()
+            .toList();
+    List<Chart.Series> curves = new ArrayList<>();
+    for (String row : rows) {
+      List<@Nullable Double> rewards = new ArrayList<>();
+      for (double time : at) {
+        int point = Arrays.binarySearch(results.series(row, TIMES), time);
+        rewards.add(point < 0 ? null : results.series(row, TaskRows.REWARDS)[point]);
+      }
+      curves.add(new Chart.Series(row, rewards, Chart.Mark.LINE));
+    }
+    ChartPage page = new ChartPage("Learning from rewards", List.of("`dev/bench rewards`"));
+    page.chart(
+        task,
+        "The share of sampled answers that are right: TRL's in each step, and ours in the last"
+            + " two.",
+        new Chart(
+            Chart.Axis.of("seconds of training", false),
+            Chart.Axis.of("reward", false),
+            at,
+            curves),
+        ChartPage.Width.FULL);
+    try {
+      Files.writeString(file, page.html());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

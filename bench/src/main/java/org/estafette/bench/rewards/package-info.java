@@ -1,0 +1,5 @@
+/** Learning from rewards, beside TRL. */
+@NullMarked
+package org.estafette.bench.rewards;
+
+import org.jspecify.annotations.NullMarked;
