@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.IntStream;
@@ -252,5 +253,59 @@ final class ScoreCommandsTest {
     String out = dir.resolve("refused").toString();
     assertThat(refusal("--score json", "simulate", "--model", MODEL, "--data", data, "--out", out))
         .contains("no held-out answer can be scored");
+  }
+
+  @Test
+  void theScoreShouldChooseTheBestModelOfARunWithRewardsAlsoAfterAResume() throws Exception {
+    Path code =
+        Files.writeString(
+            dir.resolve("marks.py"),
+            """
+            import pathlib
+            def varied(completion_ids, **kwargs):
+                return [sum(ids) % 7 for ids in completion_ids]
+            def second(completions, **kwargs):
+                # Of all validations, the second is the best.
+                calls = pathlib.Path(__file__).with_suffix(".calls")
+                with calls.open("a") as out:
+                    out.write("x" if len(completions) == 4 else "")
+                return [9 if calls.read_text() == "xx" else 2] * len(completions)
+            """);
+    Path run = dir.resolve("rewards");
+    String screen =
+        fineTune(
+            run,
+            "--epochs 2 --group 4 --answer-tokens 4 --set evaluation.every=0.3 --set"
+                + " run.tensorboard=true --reward exact --reward "
+                + code
+                + ":varied --score "
+                + code
+                + ":second");
+    assertThat(screen)
+        .contains(
+            "48 answers to 12 problems",
+            "scores 2.000",
+            "reward/exact 0.000",
+            "  answer    [",
+            "has become worse",
+            "held-out score 9.000")
+        .doesNotContain("loss", "overfitted");
+    assertThat(run.resolve("report.html"))
+        .content()
+        .contains("Reward by answers", "Answers and their rewards")
+        .doesNotContain("Loss by");
+    try (Stream<Path> events = Files.list(run.resolve("tensorboard"))) {
+      assertThat(events.findAny().orElseThrow())
+          .content(StandardCharsets.ISO_8859_1)
+          .contains("score/held_out", "figures/reward/exact", "[reward ")
+          .doesNotContain("loss/");
+    }
+    JsonNode best = JSON.readTree(run.resolve("summary.json").toFile()).at("/fine_tune/best");
+
+    output("--plain --resume --epochs 3", "simulate", "--out", run.toString());
+    JsonNode result = JSON.readTree(run.resolve("summary.json").toFile()).get("fine_tune");
+    assertThat(result.get("best")).isEqualTo(best);
+    assertThat(result.at("/rewards/answers").asLong()).isEqualTo(72);
+    assertThat(result.at("/score/after/value").asDouble()).isEqualTo(2);
   }
 }

@@ -225,9 +225,20 @@ public record FineTuneResult(
             && answer.matches("[\\s…]*");
     return Stream.concat(
             Stream.of(warning(), endless ? unended : null, silent && !counted ? empty : null),
-            score == null ? Stream.empty() : score.warnings().stream())
+            warningsOfAnswers().stream())
         .filter(Objects::nonNull)
         .toList();
+  }
+
+  /** To end its answers is one of the things that a model learns from rewards. */
+  private List<String> warningsOfAnswers() {
+    if (score == null) {
+      return List.of();
+    }
+    return (rewards == null
+            ? score
+            : new TaskScores(score.name(), null, score.after(), List.of(), score.failure()))
+        .warnings();
   }
 
   /** What went wrong and what to do about it; null if the model has improved to the end. */

@@ -40,7 +40,7 @@ final class ReportTiles {
     } else {
       neighbours(page, exchanges);
     }
-    if (summary != null) {
+    if (summary != null && (rewards() == null || summary.workerRestarts() > 0)) {
       tile(page, "Restarts", NumberFormats.count(summary.workerRestarts()), "workers replaced");
     }
     PrivacySpent privacy = summary == null ? null : summary.privacy();

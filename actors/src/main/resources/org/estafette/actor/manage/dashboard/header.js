@@ -66,6 +66,7 @@ function showTiles(status, store) {
   if (tiles.has('Reward') !== store.rewards) {
     tiles.clear();
     $('tiles').replaceChildren();
+    $('tiles').classList.toggle('rewards', store.rewards);
   }
   const refused = Object.values(status.pushes.refused ?? {}).reduce((a, b) => a + b, 0);
   const applied = status.pushes.accepted + status.pushes.merged;

@@ -57,17 +57,18 @@ function estimate(score) {
 }
 
 /** The score of a fine-tune's answers, as far as it is known. */
-function showScore(scores) {
+function showScore(scores, rewards) {
   const known = ['before', 'after'].filter((when) => scores?.[when]);
   const figures = known.map((when) => estimate(scores[when]) + ' ' + when).join(', ');
   const sentences = known.length ? ['Score by ' + scores.name + ' on ' + count(scores[known[0]].answers) + ' held-out answers: ' + figures + '.'] : [];
-  sentences.push(...(scores?.warnings ?? []));
+  // A run with rewards has curves of what the other warnings count.
+  sentences.push(...(scores?.warnings ?? []).filter((text) => !rewards || text === scores.failure));
   $('task-score').hidden = sentences.length === 0;
   say($('task-score'), sentences.join(' '));
 }
 
 export function showSample(store) {
-  showScore(store.points.findLast((p) => p.score)?.score);
+  showScore(store.points.findLast((p) => p.score)?.score, store.rewards);
   samples = store.points.filter((p) => p.sample || p.question || p.answers);
   $('card-sample').hidden = samples.length === 0;
   $('card-loss').classList.toggle('alone', samples.length === 0);
