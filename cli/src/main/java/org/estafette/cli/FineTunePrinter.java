@@ -101,8 +101,17 @@ final class FineTunePrinter {
             Stream.of(line("problem", problem, true)),
             Stream.of(ranked.getFirst(), ranked.getLast())
                 .distinct()
-                .map(a -> line("answer", "[" + RewardText.mark(a) + "] " + a.answer(), false)))
+                .map(a ->
+                    line(
+                        "answer",
+                        "[" + RewardText.mark(a) + "] " + withVisibleSpace(a.answer()),
+                        false)))
         .toList();
+  }
+
+  /** White space may be all that tells a right answer from a wrong one. */
+  private static String withVisibleSpace(String answer) {
+    return answer.replace("\n", "\\n").replace("\t", "\\t").replaceAll("(?<= ) ", "·");
   }
 
   private static String line(String label, String text, boolean end) {

@@ -184,6 +184,25 @@ final class NodeScorerTest {
     assertThat(node.requests).noneMatch(WorkerMessage.MeasureTokens.class::isInstance);
   }
 
+  @Test
+  void aRunWithRewardsShouldHaveTheSameAnswersAndBestModel() throws IOException {
+
+    Path model = TinyFolders.model(dir.resolve("base"), "'max_position_embeddings': 256");
+    RunParts parts =
+        keep(
+            StagedRuns.open(
+                dir, model, _ -> {}, "data.problems", "true", "rewards.scores", "[exact]"));
+    Node node = new Node(parts);
+
+    List<Validation> remote =
+        validations(parts, () -> new NodeScorer(new InOrder(), parts, false), "remote");
+
+    assertThat(remote).isEqualTo(validations(parts, parts.engine()::newScorer, "local"));
+    assertThat(remote.getLast().fineTune().best().score()).isNotNull();
+    assertThat(remote.getLast().answers()).isNotEmpty();
+    assertThat(node.requests).noneMatch(WorkerMessage.MeasureHeldOut.class::isInstance);
+  }
+
   /** The largest batch takes two messages, and the text does not fill it. */
   @ParameterizedTest
   @ValueSource(ints = {2, 1024})

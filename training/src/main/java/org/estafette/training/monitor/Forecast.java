@@ -37,6 +37,7 @@ public final class Forecast {
   private double changedAt;
   private double shortestSpan = Double.NaN;
   private double longestSpan = SPAN_ALWAYS_ALLOWED;
+  private Predicate<WorkerPace> isKnown = WorkerPace::isWarm;
   private boolean settled;
   private boolean ofUntrained;
 
@@ -53,6 +54,11 @@ public final class Forecast {
    */
   Forecast(Predicate<PeerId> isLocal) {
     this.isLocal = isLocal;
+  }
+
+  /** Does not wait for a steady speed, because the steps get cheaper as the model learns. */
+  synchronized void expectSpeedUp() {
+    isKnown = WorkerPace::hasSpan;
   }
 
   /** The first round has been assigned. */
@@ -141,7 +147,7 @@ public final class Forecast {
     for (Map.Entry<PeerId, WorkerPace> each : paces.entrySet()) {
       double rate = each.getValue().tokensPerSecond(now);
       all += rate;
-      warm += each.getValue().isWarm() ? rate : 0;
+      warm += isKnown.test(each.getValue()) ? rate : 0;
       local += isLocal.test(each.getKey()) ? rate : 0;
     }
     long left = counts.budgetTokens() - counts.tokens();

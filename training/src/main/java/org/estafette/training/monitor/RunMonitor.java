@@ -304,6 +304,7 @@ public final class RunMonitor {
    */
   public void reportRewards(int answersPerStep, Supplier<List<RewardedAnswer>> latest) {
     rewards = new RewardTracker(answersPerStep, latest);
+    forecast.expectSpeedUp();
     snapshot = takeSnapshot(snapshot.seconds());
   }
 

@@ -61,6 +61,11 @@ final class WorkerPace {
     }
   }
 
+  /** Whether a whole span has been measured. */
+  boolean hasSpan() {
+    return spanBegan.at() > from.at();
+  }
+
   /** Whether it has stopped getting faster. */
   boolean isWarm() {
     return warm;

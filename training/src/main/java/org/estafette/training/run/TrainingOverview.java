@@ -72,7 +72,8 @@ public final class TrainingOverview {
   public Map<String, String> mainFacts() {
     Map<String, String> facts = facts();
     if (isFineTune()
-        && config.strategy().equals("async sgd by-cost")
+        && (config.strategy().equals("async sgd by-cost")
+            || (config.rewards().enabled() && config.strategy().equals("async sgd")))
         && config.changedIn("outer").findAny().isEmpty()
         && !config.settings().get("local-steps.count").source().isTyped()) {
       facts.remove("strategy");

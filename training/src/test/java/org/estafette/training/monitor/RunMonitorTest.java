@@ -245,4 +245,15 @@ final class RunMonitorTest {
         .endsWith("42");
     assertThat(monitor.workerLosses()).isNull();
   }
+
+  @Test
+  void rewardsShouldHaveAForecastWhileTheirStepsGetFaster() {
+    RunMonitor monitor = monitor();
+    monitor.reportRewards(16, List::of);
+    for (int step = 1; step <= 3; step++) {
+      monitor.stepped(
+          PeerId.worker(0), 1, new UnpushedSteps(step, 10L * step, 0, 10 * Math.sqrt(step)));
+    }
+    assertThat(monitor.secondsLeft()).isPresent();
+  }
 }
