@@ -289,7 +289,7 @@ final class ScoreCommandsTest {
             "  answer    [",
             "has become worse",
             "held-out score 9.000")
-        .doesNotContain("loss", "overfitted");
+        .doesNotContain("  loss ", ", loss ", "overfitted");
     assertThat(run.resolve("report.html"))
         .content()
         .contains("Reward by answers", "Answers and their rewards")

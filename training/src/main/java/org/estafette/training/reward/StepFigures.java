@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.DoubleStream;
 import org.estafette.algorithm.model.Completion;
 import org.estafette.algorithm.reward.Group;
@@ -12,6 +13,9 @@ import org.estafette.training.score.Grades;
 
 /** What a step reports on its answers. A figure without a value is left out. */
 final class StepFigures {
+  /** Of a score in the name of its figure, which leaves room for a number. */
+  private static final int CHARACTERS = 30;
+
   private StepFigures() {}
 
   static Map<String, Double> of(List<Group> groups, Grades grades) {
@@ -22,7 +26,8 @@ final class StepFigures {
     if (grades.parts().size() > 1) {
       grades
           .parts()
-          .forEach((name, marks) -> values.put(RewardFigures.PART + name, Arrays.stream(marks)));
+          .forEach(
+              (name, marks) -> values.put(figureOf(name, values.keySet()), Arrays.stream(marks)));
     }
     values.put(
         RewardFigures.LENGTH, answers.stream().mapToDouble(answer -> answer.tokens().length));
@@ -38,5 +43,15 @@ final class StepFigures {
     values.forEach((name, all) ->
         all.filter(Double::isFinite).average().ifPresent(mean -> means.put(name, mean)));
     return means;
+  }
+
+  /** A figure's name is short and plain, so it has neither a function's file nor a pattern. */
+  private static String figureOf(String score, Set<String> taken) {
+    String word =
+        score.startsWith("regex:")
+            ? "regex"
+            : score.substring(score.lastIndexOf(':') + 1).replaceAll("[^\\w-]", "_");
+    String name = RewardFigures.PART + word.substring(0, Math.min(word.length(), CHARACTERS));
+    return taken.contains(name) ? name + "." + taken.size() : name;
   }
 }
