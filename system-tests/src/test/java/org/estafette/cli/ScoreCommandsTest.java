@@ -300,12 +300,29 @@ final class ScoreCommandsTest {
           .contains("score/held_out", "figures/reward/exact", "[reward ")
           .doesNotContain("loss/");
     }
-    JsonNode best = JSON.readTree(run.resolve("summary.json").toFile()).at("/fine_tune/best");
 
-    output("--plain --resume --epochs 3", "simulate", "--out", run.toString());
-    JsonNode result = JSON.readTree(run.resolve("summary.json").toFile()).get("fine_tune");
+    // Only a real run can be made longer.
+    Files.delete(dir.resolve("marks.calls"));
+    Path real = dir.resolve("resumed");
+    output(
+        "--plain --workers 1 --batch 1 --group 4 --epochs 1 --reward exact --set"
+            + " management.enabled=false",
+        "train",
+        "--model",
+        MODEL,
+        "--data",
+        dir.resolve("train.jsonl").toString(),
+        "--validation",
+        dir.resolve("test.jsonl").toString(),
+        "--score",
+        code + ":second",
+        "--out",
+        real.toString());
+    JsonNode best = JSON.readTree(real.resolve("summary.json").toFile()).at("/fine_tune/best");
+    output("--plain --resume --epochs 2", "train", "--out", real.toString());
+    JsonNode result = JSON.readTree(real.resolve("summary.json").toFile()).get("fine_tune");
     assertThat(result.get("best")).isEqualTo(best);
-    assertThat(result.at("/rewards/answers").asLong()).isEqualTo(72);
+    assertThat(result.at("/rewards/answers").asLong()).isEqualTo(48);
     assertThat(result.at("/score/after/value").asDouble()).isEqualTo(2);
   }
 }

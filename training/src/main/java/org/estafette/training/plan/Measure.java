@@ -14,7 +14,7 @@ public enum Measure {
 
   /** Turns a result into a number to minimize, and back. */
   public double signed(double value) {
-    return this == LOSS ? value : -value;
+    return this == LOSS ? value : 0.0 - value; // A negated 0 would be printed as -0.
   }
 
   /** False if either is NaN. */
