@@ -10,12 +10,15 @@ import pytest
 import torch
 
 import reward_oracle
+import test_engine_steps
 from engine_node import ADAMW, Group, Node
 from estafette_engine import devices
 from estafette_engine.decoding import GroupBatch, MaskedBatch
 from launcher import ROOT
-from test_engine_steps import (  # noqa: F401
-    PACKS, Models, as_gpu, cases, chat, error, gradient_of, merged, models, small_chunks)
+from test_engine_steps import PACKS, Models, as_gpu, cases, chat, error, gradient_of, merged
+
+models = test_engine_steps.models
+small_chunks = test_engine_steps.small_chunks
 
 TEMPERATURE = 0.7
 METHOD = dict(temperature=TEMPERATURE, epsilon=0.2, epsilon_high=0.28)
