@@ -20,8 +20,9 @@ def model(tmp_path_factory: pytest.TempPathFactory) -> Path:
     return tiny_models.save(tmp_path_factory.mktemp("models") / "qwen3", "qwen3")
 
 
+@pytest.mark.parametrize("is_reported", [True, False])
 def test_queued_steps_are_taken_once_and_in_order_even_if_one_fails(
-    model: Path, monkeypatch: pytest.MonkeyPatch
+    model: Path, monkeypatch: pytest.MonkeyPatch, is_reported: bool
 ) -> None:
     plain, queued = Node(model), Node(model)
     for node in plain, queued:
@@ -35,8 +36,9 @@ def test_queued_steps_are_taken_once_and_in_order_even_if_one_fails(
     monkeypatch.setattr(LanguageModel, "log_probabilities", out_of_memory)
     assert queued.on("step", BATCHES[1], rate=0.01, queue=True)["loss"] == losses[0]
     monkeypatch.undo()
-    with pytest.raises(EngineError, match="memory: OutOfMemoryError"):
-        queued.on("step", BATCHES[2], rate=0.01, queue=True)
+    if is_reported:  # Otherwise another replica has had the base replaced.
+        with pytest.raises(EngineError, match="memory: OutOfMemoryError"):
+            queued.on("step", BATCHES[2], rate=0.01, queue=True)
     queued.build("bfloat16")
     queued.on("step", BATCHES[2], rate=0.01, queue=True)
     queued.ask("flush")

@@ -91,6 +91,16 @@ def test_a_group_has_one_row_until_its_answers_differ(models: Models, family: st
     assert shapes == [(1, 11), (1, 1), (2, 1)]
 
 
+def test_rounded_lengths_change_no_answer(models: Models, monkeypatch: pytest.MonkeyPatch) -> None:
+    node, prompts = Node(models("qwen3")), [p for p in PROMPTS for _ in range(2)]
+    shapes = watch_passes(node)
+    expected = node.sample(prompts, uniforms(6, 4), 1, [])["texts"]
+    shapes.clear()
+    monkeypatch.setattr(devices.Device, "padded", staticmethod(devices.few_lengths))
+    assert node.sample(prompts, uniforms(6, 4), 1, [])["texts"] == expected
+    assert {tokens for _, tokens in shapes} == {1, 32}
+
+
 def test_a_finished_answer_makes_room_for_the_next(models: Models) -> None:
     node = Node(models("qwen3"))
     shapes = watch_passes(node)

@@ -41,7 +41,7 @@ class _ReservedLayer(DynamicLayer):
     ends: tuple[Tensor, Tensor]
     """The row and the position of each token of the next step."""
     width = 0
-    """The tokens of the longest row after that step."""
+    """The tokens of the longest row after that step, as the device rounds them."""
 
     def __init__(self, like: Any, rows: int, width: int) -> None:
         super().__init__()  # type: ignore[no-untyped-call,unused-ignore]
@@ -86,10 +86,11 @@ class MaskedBatch:
         row_of = {id(example): len(self._lengths) + i for i, example in enumerate(examples)}
         self._lengths += map(len, prompts)
         logits, order = [], []
-        for step in passes.divide([(each,) for each in examples], model.tokens, model.packable):
-            places, _, owners = step.counted
+        units: list[passes.Unit] = [(each,) for each in examples]
+        for step in passes.divide(units, model.tokens, model.packable, model.device.padded):
             rows = np.array([row_of[id(example)] for example in step.examples], np.int64)
             lengths = [len(example) for example in step.examples]
+            places, _, owners = step.counted[:, : sum(lengths)]
             positions = np.concatenate([np.arange(length) for length in lengths])
             read, last = DynamicCache(), upload(places[np.cumsum(lengths) - 1])
             logits.append(model.logits(model.arguments(step), last, read)[0])
@@ -110,7 +111,7 @@ class MaskedBatch:
         self._lengths = [self._lengths[parent] for parent in parents]
         if moves := [(row, parent) for row, parent in enumerate(parents) if row != parent]:
             rows, sources = self._model.device.upload(np.array(moves, np.int64).T.copy())
-            width = max(self._lengths[row] for row, _ in moves)
+            width = self._model.device.padded(max(self._lengths[row] for row, _ in moves))
             for layer in self.cache.layers:
                 for room in layer.rooms:
                     used = room[:, :, :width]
@@ -120,7 +121,7 @@ class MaskedBatch:
         given = np.array([tokens, range(len(tokens)), self._lengths], np.int64)
         inputs, rows, positions = self._model.device.upload(given)
         self._lengths = [length + 1 for length in self._lengths]
-        width = max(self._lengths)
+        width = min(self._model.device.padded(max(self._lengths)), self._size[1])
         for layer in self.cache.layers:
             layer.ends, layer.width = (rows, positions), width
         hidden = torch.arange(width, device=positions.device) > positions[:, None]

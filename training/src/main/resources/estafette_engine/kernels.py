@@ -2,6 +2,7 @@
 
 import inspect
 import sys
+import traceback
 from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any
@@ -58,14 +59,21 @@ class Kernels:
     """The kernels that a model of transformers gets on a device."""
 
     def __init__(self, model: Any, device: Device) -> None:
+        self.longest_pack = passes.LONGEST_PACK
+        self.slow_paths: list[str] = []
+        """A sentence for users about each."""
+        try:
+            self._probe(model, device)
+        except Exception:  # The probes rely on internals, and the model may run all the same.
+            traceback.print_exc()
+
+    def _probe(self, model: Any, device: Device) -> None:
         config = model.config.get_text_config(decoder=True)
         forms = _attentions(model)
         is_eager = config._attn_implementation == "eager"
         unfused = [form for form in forms if is_eager or not form.is_fused(device)]
         in_packs = any(form.masked for form in unfused)
         self.longest_pack = LONGEST_UNFUSED_PACK if in_packs else passes.LONGEST_PACK
-        self.slow_paths: list[str] = []
-        """A sentence for users about each."""
         if unfused:
             which = "" if len(unfused) == len(forms) else "some of "
             where = "in transformers" if is_eager else "on this device"

@@ -84,7 +84,7 @@ class Sampler:
     def _fitted(self, kind: type[Batch], draws: list[Draw], choice: Choice) -> None:
         """Short of memory, it begins the unfinished answers again with half as many rows."""
         while draws := [draw for draw in draws if not choice.is_done(draw)]:
-            width = max(draw.reach for draw in draws)
+            width = self._model.device.padded(max(draw.reach for draw in draws))
             of_row = width * self.bytes_per_token(kind)
             rows = max(1, min(len(draws), MOST_ROWS, self.cache_bytes // of_row)) if of_row else 1
             for draw in draws:

@@ -171,6 +171,9 @@ class Server:
     def do_build(self, request: Message) -> Answer:
         """Begins a model. Replicas stay, so that the base can be replaced within a round."""
         self._drop_model()
+        for replica in self._replicas.values():
+            if replica.failure is not None and replica.failure.get("kind") == "memory":
+                replica.failure = None  # Its step is still queued, and may fit with the new base.
         self.weights = Weights(request, Skeleton(request, self.device), self.device)
         if isinstance(self._loss, Dpo):
             self._loss.forget()

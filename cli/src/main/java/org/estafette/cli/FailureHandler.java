@@ -19,6 +19,7 @@ import org.estafette.training.checkpoint.ServerGenerations;
 import org.estafette.training.invitation.Invitation;
 import org.estafette.training.process.ProcessFailure;
 import org.estafette.training.record.PlainText;
+import org.estafette.training.score.Rewards;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 
@@ -51,8 +52,7 @@ final class FailureHandler implements CommandLine.IExecutionExceptionHandler {
     while ((cause instanceof ExecutionException
             || cause instanceof CompletionException
             || cause instanceof UncheckedIOException
-            || (cause instanceof IllegalStateException
-                && cause.getCause() instanceof ConfigException))
+            || (cause instanceof IllegalStateException && Rewards.isFatal(cause.getCause())))
         && cause.getCause() != null) {
       cause = cause.getCause();
     }

@@ -72,6 +72,7 @@ final class StandbyLoop {
 
     String address = host.equals("auto") ? LocalAddress.towards(at) : host;
     String why = "a standby has addresses of its own";
+    String own = "a machine runs only the functions that its own user names";
     Settings overrides =
         settings
             .withOption("--host", "cluster.host", address)
@@ -83,7 +84,9 @@ final class StandbyLoop {
                 Settings.NONE
                     .withDerived("channel.host", address, why)
                     .withDerived("channel.port", 0, why)
-                    .withDerived("channel.advertise", "", why));
+                    .withDerived("channel.advertise", "", why)
+                    .withDerived("rewards.functions", List.of(), own)
+                    .withDerived("evaluation.reward", "", own));
     System.out.println("  standing by for the run in " + run + " at " + join);
     return new StandbyLoop(run, folder, join, port, overrides).standBy();
   }

@@ -145,7 +145,9 @@ final class WorkerChildren implements AutoCloseable {
     }
     // A reward that always hangs takes minutes to fail.
     int consecutive =
-        ExitStatus.isPermanent(exit.status()) ? failures + 1 : exit.failuresInARow(failures);
+        config.rewards().enabled() && ExitStatus.isPermanent(exit.status())
+            ? failures + 1
+            : exit.failuresInARow(failures);
     long backoff = Supervisor.backoffSeconds(consecutive, 2);
     notices.accept(
         Notice.plain(exit.describe() + "; its replacement starts " + Supervisor.when(backoff)));

@@ -303,11 +303,12 @@ public final class ExampleDataset implements CountedValidation, CountedEpochs, R
 
   @Override
   public String toString() {
+    boolean problems = examples.training().stream().anyMatch(each -> each.origin() != null);
     return String.format(
         Locale.ROOT,
         "%,d training %s of %,d tokens, %,d for validation",
         examples.training().size() / sides,
-        examples.paired() ? "pairs" : "examples",
+        examples.paired() ? "pairs" : problems ? "problems" : "examples",
         Arrays.stream(shardTokens).sum(),
         examples.validation().size() / sides);
   }

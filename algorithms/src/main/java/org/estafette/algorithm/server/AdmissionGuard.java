@@ -200,6 +200,16 @@ final class AdmissionGuard {
               + worker.assignedSteps()
               + " that were assigned)");
     }
+    // It weighs the push. Only with rewards, where answers count, may it exceed the data's tokens.
+    if (!plan.intermittent() && push.report().counted() > push.report().tokens()) {
+      return new Outcome.Refused(
+          Refusal.WRONG_SHAPE,
+          "counted="
+              + push.report().counted()
+              + " (expected 0 … tokens="
+              + push.report().tokens()
+              + ")");
+    }
     Voided voided = worker.activity().voided();
     if (voided == Voided.OVERTAKEN) {
       return new Outcome.Refused(
@@ -281,7 +291,7 @@ final class AdmissionGuard {
     worker.standing.accepted();
     accepted++;
     acceptedBeforeRefusals.merge(worker.id(), 1L, Long::sum);
-    if (push.report().withoutGradient()) {
+    if (plan.intermittent() && push.report().withoutGradient()) {
       return factor; // It holds at most what rounding has left, which is no norm to go by.
     }
     double ratio = history.ratio(size);

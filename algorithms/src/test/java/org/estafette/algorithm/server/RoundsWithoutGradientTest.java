@@ -26,7 +26,7 @@ class RoundsWithoutGradientTest {
   @ParameterizedTest
   @CsvSource({"false, 0", "true, 0", "false, 1e-9", "true, 1e-9"})
   void theyShouldCountAsTrainedAndSetNoNorm(boolean synchronous, double leftByRounding) {
-    try (TwoWorkers run = run(GuardPlan.STANDARD, synchronous)) {
+    try (TwoWorkers run = run(GuardPlan.STANDARD.forIntermittentGradients(), synchronous)) {
       for (int i = 0; i < 30; i++) {
         assertThat(run.pushWithoutGradient(0, leftByRounding)).isNull();
         assertThat(i % 3 == 0 ? run.push(1, 1) : run.pushWithoutGradient(1, leftByRounding))
@@ -63,6 +63,16 @@ class RoundsWithoutGradientTest {
       run.push(1, 1);
       assertThat(run.rig.effects.decisions(Decision.Applied.class).getLast().weight())
           .isEqualTo(0.5);
+    }
+  }
+
+  @Test
+  void onlyAnswersShouldCountBeyondTheTokens() {
+    try (TwoWorkers steady = run(GuardPlan.STANDARD, false);
+        TwoWorkers rewarded = run(GuardPlan.STANDARD.forIntermittentGradients(), false)) {
+      assertThat(steady.pushCounting(0, 1, 10)).isNull();
+      assertThat(steady.pushCounting(0, 1, 11)).isEqualTo(Refusal.WRONG_SHAPE);
+      assertThat(rewarded.pushCounting(0, 1, 11)).isNull();
     }
   }
 }

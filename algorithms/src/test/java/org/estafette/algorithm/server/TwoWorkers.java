@@ -59,10 +59,15 @@ final class TwoWorkers implements AutoCloseable {
 
   /** The same after a round in which nothing counted. */
   Refusal pushWithoutGradient(int slot, double value) {
+    return pushCounting(slot, value, 0);
+  }
+
+  /** The same after a round of ten tokens, with so many terms in its loss. */
+  Refusal pushCounting(int slot, double value, long counted) {
     PseudoGradient push = rig.push(slot, ++sequence[slot], value);
     return give(
         new PseudoGradient(
-            push.header(), push.delta(), new RoundReport(1, 10, 1, Double.NaN, 0, 0)));
+            push.header(), push.delta(), new RoundReport(1, 10, 1, Double.NaN, 0, counted)));
   }
 
   private Refusal give(PseudoGradient push) {

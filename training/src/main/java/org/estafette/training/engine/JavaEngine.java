@@ -8,6 +8,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.codec.PushEncoder;
+import org.estafette.algorithm.data.Example;
+import org.estafette.algorithm.data.ExampleDataset;
 import org.estafette.algorithm.loss.LossModel;
 import org.estafette.algorithm.model.Generator;
 import org.estafette.algorithm.model.LanguageModel;
@@ -24,6 +26,7 @@ import org.estafette.memory.CoverageBytes;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Footprint;
 import org.estafette.memory.Footprint.Place;
+import org.estafette.training.config.EvaluationSection;
 import org.estafette.training.config.ExchangeSection;
 import org.estafette.training.config.MethodChoice;
 import org.estafette.training.config.MethodKind;
@@ -33,6 +36,7 @@ import org.estafette.training.machine.DeviceCosts;
 import org.estafette.training.machine.ProofModel;
 import org.estafette.training.machine.WorkerDevices;
 import org.estafette.training.method.ConfiguredMethods;
+import org.estafette.training.model.AnswerLimit;
 import org.estafette.training.model.ConfiguredModel;
 import org.estafette.training.plan.PlanRefusal;
 import org.estafette.training.plan.SharedModelKind;
@@ -274,7 +278,10 @@ public class JavaEngine implements Engine {
   protected Footprint scorerFootprint() {
     try (Model probe = models.inspectValidated()) {
       long cache = config.output().evaluation().sample() > 0 ? TextSampler.cacheElements(probe) : 0;
-      if (!config.output().evaluation().judge().isEmpty()) {
+      if (config.output().evaluation().judge().equals(EvaluationSection.BY_REWARDS)
+          && feed.dataset() instanceof ExampleDataset problems) {
+        cache = heldOutCacheElements(probe, problems);
+      } else if (!config.output().evaluation().judge().isEmpty()) {
         long one = TextSampler.cacheElements(probe);
         long all = one * config.output().evaluation().questions();
         cache = Math.max(one, Math.min(all, Generator.BATCH_ELEMENTS));
@@ -284,6 +291,18 @@ public class JavaEngine implements Engine {
               Footprint.of(
                   VALIDATION, "keys and values of a sample", Place.DEVICE, Float.BYTES * cache));
     }
+  }
+
+  private long heldOutCacheElements(Model probe, ExampleDataset problems) {
+    List<Example> heldOut = problems.examples().validation();
+    AnswerLimit limit = AnswerLimit.of(config, problems.tokenizer());
+    int longest =
+        heldOut.stream()
+            .mapToInt(each -> each.answerStart() + limit.tokens(each.counted()))
+            .max()
+            .orElse(1);
+    return Generator.cacheElements(
+        probe, Math.min(heldOut.size(), config.output().evaluation().questions()), longest);
   }
 
   @Override

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.format.chat.Question;
@@ -18,9 +19,12 @@ import org.estafette.training.config.RewardsSection;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.record.PlainText;
 import org.estafette.training.score.JudgeFailure.Remedy;
+import org.jspecify.annotations.Nullable;
 
 /** The weighted sum of a run's rewards. A failure costs only the answers that it concerns. */
 public final class Rewards implements Judge {
+  private static final String FAILED = "a reward has failed";
+
   private record Part(String name, double weight, Judge judge) {}
 
   private final List<Part> parts = new ArrayList<>();
@@ -109,7 +113,12 @@ public final class Rewards implements Judge {
 
   /** A failure that ends the work. It may quote data, so other machines do not get its text. */
   public static ConfigException fatal(String message) {
-    return PlainCause.attach(new ConfigException(message), "a reward has failed");
+    return PlainCause.attach(new ConfigException(message), FAILED);
+  }
+
+  /** Whether an error comes from {@link #fatal}. */
+  public static boolean isFatal(@Nullable Throwable error) {
+    return error instanceof ConfigException && PlainCause.of(error).orElse("").startsWith(FAILED);
   }
 
   private static String described(Part part, JudgeFailure failure) {
@@ -206,27 +215,48 @@ public final class Rewards implements Judge {
           return marks(part, false);
         }
         if (e.remedy() == Remedy.EACH_ALONE) {
-          return eachAlone(part);
+          return groupByGroup(part);
         }
         failed.set(0, answers.size());
         return Marked.notYet(answers).marks();
       }
     }
 
-    private double[] eachAlone(Part part) {
+    /** A function may compare the answers to a problem, so these stay together if they can. */
+    private double[] groupByGroup(Part part) {
       double[] marks = Marked.notYet(answers).marks();
-      for (int i = 0; i < marks.length; i++) {
-        try {
-          marks[i] = part.judge().mark(List.of(answers.get(i)), output).marks()[0];
-        } catch (JudgeFailure e) {
-          if (e.remedy() != Remedy.EACH_ALONE) {
-            failed.set(i, marks.length);
+      int from = 0;
+      for (int to = 1; to <= marks.length; to++) {
+        if (to == marks.length
+            || !answers.get(to).question().equals(answers.get(from).question())) {
+          if (!retry(part, from, to, marks)) {
             break;
           }
-          failed.set(i);
+          from = to;
         }
       }
       return marks;
+    }
+
+    /**
+     * Marks some answers together, or else each alone; false if no further call is worth trying.
+     */
+    private boolean retry(Part part, int from, int to, double[] marks) {
+      try {
+        double[] found = part.judge().mark(answers.subList(from, to), output).marks();
+        System.arraycopy(found, 0, marks, from, to - from);
+        return true;
+      } catch (JudgeFailure e) {
+        if (e.remedy() != Remedy.EACH_ALONE) {
+          failed.set(from, marks.length);
+          return false;
+        }
+        if (to - from == 1) {
+          failed.set(from);
+          return true;
+        }
+        return IntStream.range(from, to).allMatch(i -> retry(part, i, i + 1, marks));
+      }
     }
   }
 }

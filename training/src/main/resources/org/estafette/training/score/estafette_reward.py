@@ -160,6 +160,12 @@ def listen(source: int, requests: "queue.Queue[bytes]") -> None:
     os._exit(1)
 
 
+def end_after(seconds: float) -> None:
+    """For a function that hangs with the GIL, which stops `listen` too. 0 cancels it."""
+    if sys.platform != "win32":
+        signal.alarm(min(math.ceil(seconds), 10**8))
+
+
 def main() -> None:
     sys.dont_write_bytecode = True
     signal.signal(signal.SIGINT, signal.SIG_IGN)  # After Ctrl+C, the run finishes its step.
@@ -173,7 +179,9 @@ def main() -> None:
     for line in iter(requests.get, b""):
         request = json.loads(line)
         faulthandler.dump_traceback_later(request["seconds"], file=sink)
+        end_after(request["seconds"] + 10)  # A run that is still there acts first.
         reply = reply_to(request)
+        end_after(0)
         faulthandler.cancel_dump_traceback_later()
         for start in [*range(0, len(reply), PIECE), len(reply)]:
             os.write(sink, f"\n{MARK}{reply[start : start + PIECE]}\n".encode())

@@ -46,6 +46,8 @@ final class RunRewardsTest {
           return id
       def number(completions, **kwargs):
           return [None if c == "none" else float(c) for c in completions]
+      def share(completions, **kwargs):
+          return [float(c) / len(completions) for c in completions]
       def moody(completions, **kwargs):
           if completions[0] == "hang":
               time.sleep(600)
@@ -240,5 +242,12 @@ final class RunRewardsTest {
     assertThat(new Run(SUM, "exact").diagnosis("8")).contains("collapsed");
     assertThat(new Run(SUM, "number").diagnosis("7", "a,", "b,", "c,"))
         .contains("cut off: 24 of the last 32");
+  }
+
+  @Test
+  void aFailureShouldLeaveTheOtherGroupsWhole() throws IOException {
+    Run run = new Run(BARE, "my.py:share", "model.batch", "2");
+    Rollouts.Step step = run.step("a", "4", "4", "4", "4", "8", "4", "8");
+    assertThat(step.groups().getLast().rewards()).containsExactly(1, 2, 1, 2);
   }
 }

@@ -49,6 +49,9 @@ final class Traces {
   }
 
   private static JsonNode remember(Path note, JsonNode answer) {
+    if (answer.has("failure")) {
+      return answer; // Its cause may be gone by the next run.
+    }
     try {
       CacheFiles.write(note, part -> Files.writeString(part, answer.toString()));
     } catch (IOException e) {

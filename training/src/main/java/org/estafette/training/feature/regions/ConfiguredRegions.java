@@ -69,6 +69,9 @@ public final class ConfiguredRegions {
     // Each region gets a shard of its own here, which only counts that region's steps.
     long[] sizes = new long[dataset.shards()];
     Arrays.fill(sizes, 1);
+    // A push covers some steps that are not in it, and its own server has judged each part.
+    GuardPlan guard =
+        regions.enabled() ? config.server().guard().withoutComparing() : GuardPlan.STANDARD;
     ServerPlan plan =
         new ServerPlan(
                 run,
@@ -82,11 +85,7 @@ public final class ConfiguredRegions {
                 budget.steps(),
                 ServerPlan.ScheduleScope.RUN,
                 config.seed())
-            // A push covers some steps that are not in it, and its own server has judged each part.
-            .with(
-                regions.enabled()
-                    ? config.server().guard().withoutComparing()
-                    : GuardPlan.STANDARD);
+            .with(config.rewards().enabled() ? guard.forIntermittentGradients() : guard);
     Rules.DelayedNesterov rule =
         new Rules.DelayedNesterov(regions.rate(), regions.momentum(), regions.count(), 0);
     return codecs.encoding(
