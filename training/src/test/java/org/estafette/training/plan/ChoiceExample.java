@@ -34,7 +34,8 @@ record ChoiceExample(Choice choice, String page, String settings, String base, F
           of(FeedKind.EPOCHS, "epochs", "epochs=1"),
           of(Objective.PREFERENCES, "losses", "")
               .given(Facts.NONE.with(new Facts.Data(true, true))),
-          of(Objective.REWARDS, "rewards", "rewards.scores=[exact] model.init=model epochs=auto"),
+          of(Objective.REWARDS, "rewards", "rewards.scores=[exact] model.init=model")
+              .on("epochs=auto"),
           of(Objective.OTHER, "losses", "loss.kind=noisy-softmax"),
           // No key asks for them: a worker's model and data show that it has some.
           of(SharedModelKind.PARTIAL, "tables", ""),
