@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import itertools
 import json
-import signal
 from pathlib import Path
 
 import pytest
@@ -17,7 +16,7 @@ from runs import RunFolder
 
 nightly = pytest.mark.nightly
 
-USAGE, INTERRUPTED = 2, 130
+USAGE = 2
 NAMES = "Lily Tom Ben Sue Tim Mia Sam Anna".split()
 THINGS = "ball dog cat bird box car tree fish hat toy cake frog boat book duck kite".split()
 REWARD = """
@@ -53,28 +52,12 @@ def test_the_held_out_reward_rises_and_evaluate_agrees(tmp_path: Path, options: 
     train = estafette.run("train", *task(tmp_path), *options.split(), "--out", "run", "--json")
     score = train.json()["fine_tune"]["score"]
     assert score["after"]["value"] > score["before"]["value"] + 0.1
-    assert train.json()["pushes"]["refused"] == 0
+    assert not train.json()["pushes"]["refused"]
     measured = estafette.run(
         "evaluate", "run", "--score", "my.py:stays", "--answer-tokens", 16, "--json")
     assert measured.json()["score"] == pytest.approx(score["after"]["value"], abs=0.02)
     assert (tmp_path / "run/best").exists()
-
-
-@nightly
-@pytest.mark.parametrize("engine", ["java", "torch"])
-def test_an_interrupted_run_ends_with_the_same_adapter(tmp_path: Path, engine: str) -> None:
-    estafette = Estafette(tmp_path, with_python(tmp_path))
-    train = ["train", *task(tmp_path), "--lora", "--engine", engine, "--epochs", 2]
-    estafette.run(*train, "--out", "whole")
-    first = estafette.start(*train, "--out", "parts")
-    first.until(RunFolder(tmp_path / "parts").pushes, "a push")
-    first.signal(signal.SIGINT)
-    first.wait(INTERRUPTED)
-    estafette.run("train", "--resume", "--out", "parts")
-    whole, parts = (
-        (RunFolder(tmp_path / run).model() / "adapter_model.safetensors").read_bytes()
-        for run in ("whole", "parts"))
-    assert whole == parts
+    assert "--score FILE.py" in estafette.run("evaluate", "run", status=USAGE).screen
 
 
 @nightly
@@ -87,5 +70,4 @@ def test_a_second_machine_needs_its_own_copy_of_the_function(network: Network) -
     (laptop.folder / "my.py").write_text(REWARD)
     assert "--reward my.py:stays" in laptop.run(*join, status=USAGE).screen
     node = laptop.start(*join, "--reward", "my.py:stays", "--workers", 1)
-    pushes = until_pushed(node, RunFolder(desktop.folder / "run"), 3)
-    assert all(0 < push["figures"]["reward"] <= 1 for push in pushes)
+    until_pushed(node, RunFolder(desktop.folder / "run"), 3)

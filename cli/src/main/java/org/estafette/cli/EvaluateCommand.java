@@ -23,6 +23,7 @@ import org.estafette.algorithm.train.DeviceValidator;
 import org.estafette.algorithm.train.GradientReport;
 import org.estafette.algorithm.train.LocalScorer;
 import org.estafette.algorithm.train.Measurement;
+import org.estafette.format.chat.VisibleText;
 import org.estafette.format.data.SplitUse;
 import org.estafette.format.data.UnreadableDataException;
 import org.estafette.format.model.ModelFolder;
@@ -31,6 +32,7 @@ import org.estafette.notice.Notice;
 import org.estafette.notice.Topic;
 import org.estafette.training.checkpoint.StoredCheckpoint;
 import org.estafette.training.config.ConfigReader;
+import org.estafette.training.config.EvaluationSection;
 import org.estafette.training.config.LossSection;
 import org.estafette.training.config.ModelSection;
 import org.estafette.training.config.Request;
@@ -237,9 +239,21 @@ final class EvaluateCommand implements Callable<Integer> {
 
   /** Whether the model is of a run with rewards, about which the loss says little. */
   private boolean hasRewards() throws IOException {
-    return Files.exists(location)
-        && !StoredModel.isExternal(location)
-        && ConfigReader.recorded(configOf(CheckpointLocator.open(location))).rewards().enabled();
+    if (!Files.exists(location) || StoredModel.isExternal(location)) {
+      return false;
+    }
+    List<String> scores =
+        ConfigReader.recorded(configOf(CheckpointLocator.open(location))).rewards().scores();
+    // The folder may be somebody else's, so only the command line can name code.
+    List<String> functions = scores.stream().filter(EvaluationSection::isReward).toList();
+    if (!functions.isEmpty()) {
+      throw new ConfigException(
+          "this run was rewarded by "
+              + VisibleText.of(String.join(" and ", functions))
+              + ", and evaluate runs only a function that you name (expected --score"
+              + " FILE.py:FUNCTION)");
+    }
+    return !scores.isEmpty();
   }
 
   private void measureCore(
