@@ -32,7 +32,17 @@ final class RewardRules {
       List.of(
           choose("data.problems", true, _ -> true, "rewards are for answers to problems"),
           choose("data.pack-tokens", 1, _ -> true, "each problem is a sequence of its own"),
-          choose("model.batch", 2, _ -> true, "two problems in a step need the fewest answers"));
+          choose("model.batch", 2, _ -> true, "small steps learn most from each answer"),
+          choose(
+              "schedule.warmup",
+              0.1,
+              RewardRules::hasCosine,
+              "AdamW's first steps are its longest, and can make all answers of a group alike"),
+          choose(
+              "schedule.floor",
+              0.5,
+              RewardRules::hasCosine,
+              "a model often finds the right answers only late in a run"));
 
   static final List<Rule> ALL =
       Stream.concat(
@@ -44,6 +54,10 @@ final class RewardRules {
 
   static boolean hasRewards(Draft run) {
     return !scores(run).isEmpty();
+  }
+
+  private static boolean hasCosine(Draft run) {
+    return run.is("schedule.kind", "cosine");
   }
 
   private static boolean namesFunctions(Draft run) {

@@ -67,7 +67,7 @@ public record RewardsSection(
   private static final Option<Boolean> SCALE =
       Option.flag(
           "rewards.scale",
-          false,
+          true,
           "Divide an advantage by its group's standard deviation, as TRL does by default.");
   private static final Option<Double> BETA =
       Option.number(
