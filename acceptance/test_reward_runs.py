@@ -49,7 +49,9 @@ def task(folder: Path) -> list[object]:
 ])
 def test_the_held_out_reward_rises_and_evaluate_agrees(tmp_path: Path, options: str) -> None:
     estafette = Estafette(tmp_path, with_python(tmp_path))
-    train = estafette.run("train", *task(tmp_path), *options.split(), "--out", "run", "--json")
+    train = estafette.run(
+        "train", *task(tmp_path), *options.split(), "--out", "run", "--json",
+        *settings({"evaluation.questions": 100}))  # All, as evaluate asks them.
     score = train.json()["fine_tune"]["score"]
     assert score["after"]["value"] > score["before"]["value"] + 0.1
     assert not train.json()["pushes"]["refused"]
