@@ -121,6 +121,7 @@ final class Rules {
           "model",
           "python",
           "score",
+          "reward",
           "machine",
           "engine",
           "feature.privacy",

@@ -14,6 +14,7 @@ import org.estafette.memory.Footprint.Place;
 import org.estafette.memory.TensorSpec;
 import org.estafette.notice.Notice;
 import org.estafette.notice.Topic;
+import org.estafette.platform.Platform;
 import org.estafette.training.config.EvaluationSection;
 import org.estafette.training.engine.Engine;
 import org.estafette.training.model.ConfiguredModel;
@@ -199,7 +200,7 @@ final class TorchMemory {
     boolean suits =
         devices.gpus() == 0
             && devices.of(0).precision().equals(TorchDevice.FLOAT32)
-            && Set.of("amd64", "x86_64").contains(System.getProperty("os.arch"));
+            && Platform.current().cpu() == Platform.Cpu.X86_64;
     if (!suits || rollouts().isEmpty() || setup.size().recompute()) {
       return 0;
     }
