@@ -290,7 +290,8 @@ public interface LocalSteps {
           shareAlone != share
               && Double.isNaN(now.slowestAwaited())
               && now.share().get().equals(Share.WHOLE);
-      boolean endsSoon = now.left() <= LAST_SECONDS * speed;
+      // Ever shorter last rounds would idle a worker whose steps are quicker than an exchange.
+      boolean endsSoon = now.exchange() * speed > 1 && now.left() <= LAST_SECONDS * speed;
       while (fastest < MAX_STEPS) {
         // A node may join during a lone worker's long round, so that leaves half of the rest.
         boolean mayBeLong =

@@ -51,7 +51,7 @@ record RewardsReport(Results results) {
             .min()
             .orElse(Double.NaN);
     String first =
-        Stream.of(engine + "-half", engine + "-1")
+        Stream.of(engine + "-half", engine + "-1", engine + "-double")
             .filter(row -> results.get(row, SHARE) >= share)
             .findFirst()
             .orElse(engine);

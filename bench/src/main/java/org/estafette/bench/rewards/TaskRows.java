@@ -60,6 +60,7 @@ final class TaskRows implements Rows.Judge {
         rows.put(engine + "-" + seed, row -> ours(row, engine, answers, seed));
       }
       rows.put(engine + "-half", row -> ours(row, engine, answers / 2, 1));
+      rows.put(engine + "-double", row -> ours(row, engine, answers * 2, 1));
     }
     return rows;
   }
