@@ -2,6 +2,8 @@ package org.estafette.training.sweep;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -227,10 +229,14 @@ public final class SweepFolder implements AutoCloseable {
 
   private static <T> T parse(Path file, String json, Class<T> type) throws IOException {
     try {
+      JsonNode tree = Json.LINES.readValue(json, JsonNode.class);
+      if (type == Trial.class && tree instanceof ObjectNode trial && !trial.has("score")) {
+        trial.putNull("score"); // Only runs that score their answers write one.
+      }
       return Json.LINES
           .readerFor(type)
           .with(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES)
-          .readValue(json);
+          .readValue(tree);
     } catch (JsonProcessingException e) {
       throw new IOException(
           file + " is damaged (expected it as the sweep wrote it): " + e.getOriginalMessage(), e);
