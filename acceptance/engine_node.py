@@ -149,14 +149,27 @@ class Node:
     def on(self, op: str, packs: np.ndarray, **fields: Any) -> dict[str, Any]:
         return self.ask(op, packs.tobytes(), rows=packs.shape[1], length=packs.shape[2], **fields)
 
-    def sample(
+    def draw(
         self, prompts: list[list[int]], uniforms: Any, temperature: float, stops: list[int]
-    ) -> dict[str, Any]:
+    ) -> None:
         data = b"".join(map(_words, prompts, uniforms))
-        return self.ask(
-            "sample", data, lengths=list(map(len, prompts)), limits=list(map(len, uniforms)),
+        self.ask(
+            "draw", data, lengths=list(map(len, prompts)), limits=list(map(len, uniforms)),
             temperature=temperature, stops=stops,
             vocabulary=self.config.get("text_config", self.config)["vocab_size"])
+
+    def sample(self, prompts: list[list[int]], *how: Any) -> dict[str, Any]:
+        """All answers to a `draw`, in its order."""
+        self.draw(prompts, *how)
+        finished: list[dict[str, Any]] = []
+        while len(finished) < len(prompts):
+            if "overflow" in (answer := self.ask("sample")):
+                return answer
+            finished += answer["finished"]
+        finished.sort(key=lambda each: each["index"])
+        return dict(
+            texts=[each["tokens"] for each in finished],
+            log_probabilities=[each["log_probabilities"] for each in finished])
 
     def on_groups(self, op: str, groups: list[Group], **fields: Any) -> dict[str, Any]:
         data = b"".join(

@@ -109,6 +109,18 @@ def test_a_finished_answer_makes_room_for_the_next(models: Models) -> None:
     assert shapes == [(2, 2), (2, 1), (1, 1), (1, 3), (2, 1), (2, 1)]
 
 
+def test_an_answer_is_told_at_once_and_the_others_outlast_their_model(models: Models) -> None:
+    node = Node(models("qwen3"))
+    request = [PROMPTS[0]] * 2, [[0.3] * 5, [0.6] * 2], 1, []
+    long, short = node.sample(*request)["texts"]
+    shapes = watch_passes(node)
+    node.draw(*request)
+    [first] = node.ask("sample")["finished"]
+    assert (first["index"], first["tokens"], len(shapes)) == (1, short, 2)
+    node.build("bfloat16")
+    assert [each["tokens"] for each in node.ask("sample")["finished"]] == [long]
+
+
 def test_a_batch_that_lacks_memory_is_halved(
     models: Models, monkeypatch: pytest.MonkeyPatch
 ) -> None:

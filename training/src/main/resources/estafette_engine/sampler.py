@@ -4,6 +4,7 @@ import gc
 import itertools
 import math
 from collections import deque
+from collections.abc import Iterator
 from dataclasses import dataclass, field
 
 import numpy as np
@@ -35,6 +36,10 @@ class Draw:
     @property
     def reach(self) -> int:
         return len(self.prompt) + len(self.uniforms)
+
+    @property
+    def text(self) -> Ints:
+        return np.concatenate([self.prompt, np.array(self.tokens, np.int64)])
 
 
 Row = list[Draw]
@@ -74,23 +79,22 @@ class Sampler:
         self.cache_bytes = CACHE_BYTES
         self._tried: dict[type[Batch], int] = {}
 
-    def sample(self, draws: list[Draw], choice: Choice) -> None:
-        """Writes the answers. Neighbours with the same prompt read it once."""
+    def sample(self, draws: list[Draw], choice: Choice) -> Iterator[None]:
+        """Continues the answers, a pass at a time. Neighbours with the same text read it once."""
         short = [draw for draw in draws if draw.reach <= self._model.packable]
         if short and self.bytes_per_token(MaskedBatch):
-            self._fitted(MaskedBatch, short, choice)
-        self._fitted(GroupBatch, draws, choice)
+            yield from self._fitted(MaskedBatch, short, choice)
+        yield from self._fitted(GroupBatch, draws, choice)
 
-    def _fitted(self, kind: type[Batch], draws: list[Draw], choice: Choice) -> None:
-        """Short of memory, it begins the unfinished answers again with half as many rows."""
+    def _fitted(self, kind: type[Batch], draws: list[Draw], choice: Choice) -> Iterator[None]:
+        """Short of memory, it reads the unfinished answers again with half as many rows."""
         while draws := [draw for draw in draws if not choice.is_done(draw)]:
             width = self._model.device.padded(max(draw.reach for draw in draws))
             of_row = width * self.bytes_per_token(kind)
             rows = max(1, min(len(draws), MOST_ROWS, self.cache_bytes // of_row)) if of_row else 1
-            for draw in draws:
-                draw.tokens, draw.log_probabilities = [], []
             try:
-                return self._write(kind(self._model, rows, width), rows, draws, choice)
+                yield from self._write(kind(self._model, rows, width), rows, draws, choice)
+                return
             except Exception as error:
                 if rows == 1 or not is_out_of_memory(error):
                     raise
@@ -98,8 +102,10 @@ class Sampler:
             gc.collect()
             self._model.device.release_cache()
 
-    def _write(self, batch: Batch, capacity: int, draws: list[Draw], choice: Choice) -> None:
-        groups = [list(same) for _, same in itertools.groupby(draws, lambda d: d.prompt.tobytes())]
+    def _write(
+        self, batch: Batch, capacity: int, draws: list[Draw], choice: Choice
+    ) -> Iterator[None]:
+        groups = [list(same) for _, same in itertools.groupby(draws, lambda d: d.text.tobytes())]
         waiting = deque(g[i : i + capacity] for g in groups for i in range(0, len(g), capacity))
         rows: list[Row] = []
         while rows or waiting:
@@ -108,9 +114,10 @@ class Sampler:
             # Reading prompts takes a pass, which a few free rows are not worth.
             prompts = batch.most_prompts - len(rows) if 4 * free >= capacity else 0
             if new := _take(waiting, free, prompts):
-                logits.append(batch.add([row[0].prompt for row in new]))
+                logits.append(batch.add([row[0].text for row in new]))
                 rows += new
             self._extend(rows, logits[0] if len(logits) == 1 else torch.cat(logits), choice)
+            yield
             parents, rows = _branches(rows, choice)
             batch.select(parents)
 
@@ -148,6 +155,29 @@ class Sampler:
         layers = getattr(batch.cache, "layers", [])
         kept = [getattr(layer, name, None) for layer in layers for name in ("keys", "values")]
         return max(1, sum(t[0, :, :1].nbytes for t in kept if t is not None and t.dim() == 4))
+
+
+class Sampling:
+    """Answers that the node fetches as they finish. They outlast a change of the model."""
+
+    def __init__(self, draws: list[Draw], choice: Choice) -> None:
+        self._open = dict(enumerate(draws))
+        self._choice = choice
+        self._passes: Iterator[None] | None = None
+
+    def advance(self, sampler: Sampler) -> dict[int, Draw]:
+        """Writes until some answers have finished, and returns these by their index."""
+        passes = self._passes or sampler.sample(list(self._open.values()), self._choice)
+        self.release()  # A failure ends the passes, and so does the last answer.
+        while not (done := [i for i, draw in self._open.items() if self._choice.is_done(draw)]):
+            next(passes)
+        if len(done) < len(self._open):
+            self._passes = passes
+        return {index: self._open.pop(index) for index in done}
+
+    def release(self) -> None:
+        """Frees the keys and values. To go on, it has to read the open texts again."""
+        self._passes = None
 
 
 def _take(waiting: deque[Row], draws: int, prompts: int) -> list[Row]:

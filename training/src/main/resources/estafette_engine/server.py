@@ -20,7 +20,7 @@ from .losses import CrossEntropy, Dpo, Loss
 from .model import LanguageModel
 from .optimizer import Optimizer
 from .replica import Replica
-from .sampler import Choice, Draw, Sampler
+from .sampler import Choice, Draw, Sampler, Sampling
 from .skeleton import Skeleton, Unsupported
 from .trace import trace
 from .weights import Weights
@@ -44,6 +44,7 @@ class Server:
         self._replicas: dict[int, Replica] = {}
         self._loss: Loss = CrossEntropy()
         self._staging = torch.empty(STAGING)
+        self._sampling: Sampling | None = None
 
     def serve(self) -> None:
         versions = {module.__name__: module.__version__ for module in (torch, transformers, peft)}
@@ -63,6 +64,8 @@ class Server:
             self._replica(request).failure = None if "loss" in outcome else outcome
 
     def _answer(self, request: Message) -> Answer:
+        if self._sampling is not None and request["op"] != "sample":
+            self._sampling.release()  # The node has given up on it, or replaces the model.
         try:
             for replica in request.get("closed", []):
                 self._close(replica)
@@ -301,17 +304,24 @@ class Server:
         missing = request["vocabulary"] - len(logits)
         return {}, torch.nn.functional.pad(logits, (0, missing), value=-math.inf)
 
-    def do_sample(self, request: Message) -> Answer:
-        """Continues texts, each of which comes with the numbers that choose its tokens."""
+    def do_draw(self, request: Message) -> None:
+        """Takes texts to continue, each of which comes with the numbers that choose its tokens."""
         draws = [
             Draw(passes.read_ints(self._link, length), passes.read_floats(self._link, most))
             for length, most in zip(request["lengths"], request["limits"])
         ]
         choice = Choice(request["temperature"], set(request["stops"]), request["vocabulary"])
+        self._sampling = Sampling(draws, choice)
+
+    def do_sample(self, request: Message) -> Answer:
+        """Continues those texts until the next of them have finished."""
+        assert self._sampling is not None
         self.weights.bind(self._replica(request).values)
-        self.sampler.sample(draws, choice)
-        logs = [list(map(_number, draw.log_probabilities)) for draw in draws]
-        return {"texts": [draw.tokens for draw in draws], "log_probabilities": logs}, None
+        finished = [
+            dict(index=i, tokens=d.tokens, log_probabilities=[*map(_number, d.log_probabilities)])
+            for i, d in self._sampling.advance(self.sampler).items()
+        ]
+        return {"finished": finished}, None
 
 
 def _device(request: Message) -> Device:

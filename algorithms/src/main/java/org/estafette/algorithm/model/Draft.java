@@ -2,18 +2,20 @@ package org.estafette.algorithm.model;
 
 import java.util.Arrays;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.estafette.algorithm.model.Sampler.Draw;
 
 /** A {@link Completion} while it is being written. */
 final class Draft {
   private final Draw draw;
   private final Set<Integer> stops;
+  private final Consumer<Draft> onToken;
   private final int[] text;
   private final float[] logProbabilities;
   private int written;
   private boolean ended;
 
-  Draft(Draw draw, Set<Integer> stops) {
+  Draft(Draw draw, Set<Integer> stops, Consumer<Draft> onToken) {
     if (draw.prompt().length == 0 || draw.most() < 1) {
       throw new IllegalArgumentException(
           "a prompt of "
@@ -24,6 +26,7 @@ final class Draft {
     }
     this.draw = draw;
     this.stops = stops;
+    this.onToken = onToken;
     this.text = Arrays.copyOf(draw.prompt(), draw.prompt().length + draw.most());
     this.logProbabilities = new float[draw.most()];
   }
@@ -57,6 +60,7 @@ final class Draft {
     text[length()] = token;
     logProbabilities[written++] = choice.logProbability(token);
     ended = stops.contains(token);
+    onToken.accept(this);
   }
 
   boolean isFinished() {

@@ -1,5 +1,6 @@
 package org.estafette.algorithm.model;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
@@ -155,9 +156,21 @@ public final class Generator implements TextGenerator, Sampler {
 
   /** At a temperature of 0 it takes the likeliest tokens, each with a log-probability of 0. */
   @Override
-  public List<Completion> sample(List<Draw> draws, double temperature, Set<Integer> stops) {
+  public void sample(List<Draw> draws, double temperature, Set<Integer> stops, Listener listener) {
     Sampling sampling = new Sampling(temperature, 0, 0);
-    List<Draft> drafts = draws.stream().map(draw -> new Draft(draw, stops)).toList();
+    List<Draft> drafts = new ArrayList<>();
+    for (Draw draw : draws) {
+      int index = drafts.size();
+      drafts.add(
+          new Draft(
+              draw,
+              stops,
+              draft -> {
+                if (draft.isFinished()) {
+                  listener.finished(index, draft.completion());
+                }
+              }));
+    }
     Batches in = batches;
     if (in != null) {
       List<Draft> steady =
@@ -169,7 +182,6 @@ public final class Generator implements TextGenerator, Sampler {
         writeAlone(draft, sampling);
       }
     }
-    return drafts.stream().map(Draft::completion).toList();
   }
 
   private void writeAlone(Draft draft, Sampling sampling) {

@@ -24,12 +24,32 @@ public interface Sampler {
     }
   }
 
+  /** Hears of each answer once, as soon as it has finished. */
+  @FunctionalInterface
+  interface Listener {
+    /**
+     * Runs in the caller's thread while the other answers wait, so it should hand slow work on. It
+     * must not use the model. An exception ends the sampling.
+     *
+     * @param index of the answer's draw
+     */
+    void finished(int index, Completion answer);
+  }
+
   /**
-   * A continuation for each draw. Neighbours with the same prompt read it once.
+   * Gives the listener a continuation for each draw, in the order in which they finish. Neighbours
+   * with the same prompt read it once.
    *
    * @param draws none of which reaches beyond the model's context
    */
-  List<Completion> sample(List<Draw> draws, double temperature, Set<Integer> stops);
+  void sample(List<Draw> draws, double temperature, Set<Integer> stops, Listener listener);
+
+  /** A continuation for each draw, in the order of the draws. */
+  default List<Completion> sample(List<Draw> draws, double temperature, Set<Integer> stops) {
+    Completion[] answers = new Completion[draws.size()];
+    sample(draws, temperature, stops, (index, answer) -> answers[index] = answer);
+    return List.of(answers);
+  }
 
   /** What {@link TextGenerator#complete} returns, drawn at a temperature of 0. */
   default List<int[]> likeliest(List<TextGenerator.Prompt> prompts, Set<Integer> stops) {

@@ -105,7 +105,7 @@ final class BatchSamplerTest {
     List<int[]> expected =
         generator.sample(draws, 2, Set.of(4)).stream().map(Completion::tokens).toList();
     for (int pages : new int[] {2, 5}) {
-      List<Draft> drafts = draws.stream().map(draw -> new Draft(draw, Set.of(4))).toList();
+      List<Draft> drafts = draws.stream().map(draw -> new Draft(draw, Set.of(4), _ -> {})).toList();
       try (KeyValueCache cache =
           model.newCache(new KeyValueCache.Size(32, 32, pages, CacheCells.PAGE))) {
         new BatchSampler(model, model.reading(parameters.all()), cache, drafts)
@@ -116,5 +116,14 @@ final class BatchSamplerTest {
           .map(draft -> draft.completion().tokens())
           .containsExactlyElementsOf(expected);
     }
+  }
+
+  @Test
+  void aShortAnswerShouldBeToldBeforeALongOneThatBeganEarlier() {
+    List<Draw> draws = List.of(new Draw(new int[] {1, 2}, 9, 0), new Draw(new int[] {3}, 2, 1));
+    List<List<Integer>> told = new ArrayList<>();
+    generator.sample(
+        draws, 1, Set.of(), (i, answer) -> told.add(List.of(i, answer.tokens().length)));
+    assertThat(told).containsExactly(List.of(1, 2), List.of(0, 9));
   }
 }

@@ -114,11 +114,11 @@ final class RunRewardsTest {
     /** The texts are repeated to fill the group; one that ends with a comma is cut off. */
     Rollouts.Step step(String... texts) {
       Sampler sampler =
-          (draws, _, stops) -> {
+          (draws, _, stops, listener) -> {
             drawn.addAll(draws);
-            return IntStream.range(0, draws.size())
-                .mapToObj(i -> written(texts[i % texts.length], stops.iterator().next()))
-                .toList();
+            for (int i = 0; i < draws.size(); i++) {
+              listener.finished(i, written(texts[i % texts.length], stops.iterator().next()));
+            }
           };
       return rewards.rollouts(0).collect(sampler, 0, step++);
     }

@@ -10,7 +10,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.IntStream;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.model.Completion;
 import org.estafette.algorithm.model.Generator;
@@ -29,6 +28,11 @@ final class Replica implements AutoCloseable {
   @FunctionalInterface
   interface Requests {
     JsonNode ask(Map<String, ?> request, List<MemorySegment> data, MemorySegment into);
+
+    /** Keeps the requests of other replicas from coming between those of this work. */
+    default void inOneTurn(Runnable work) {
+      work.run();
+    }
   }
 
   /**
@@ -205,7 +209,7 @@ final class Replica implements AutoCloseable {
 
   /** Draws with the current parameters; at a temperature of 0, the likeliest tokens. */
   Sampler sampler(int vocabulary) {
-    return (draws, temperature, stops) -> {
+    return (draws, temperature, stops, listener) -> {
       List<Integer> lengths = draws.stream().map(draw -> draw.prompt().length).toList();
       List<Integer> limits = draws.stream().map(Sampler.Draw::most).toList();
       Map<String, ?> fields =
@@ -220,8 +224,15 @@ final class Replica implements AutoCloseable {
               stops,
               "vocabulary",
               vocabulary);
-      JsonNode answer = ask("sample", fields, written(draws), MemorySegment.NULL);
-      return IntStream.range(0, draws.size()).mapToObj(i -> completion(answer, i, stops)).toList();
+      requests.inOneTurn(() -> {
+        ask("draw", fields, written(draws), MemorySegment.NULL);
+        for (int open = draws.size(); open > 0; ) {
+          for (JsonNode answer : ask("sample", Map.of()).path("finished")) {
+            listener.finished(answer.path("index").asInt(), completion(answer, stops));
+            open--;
+          }
+        }
+      });
     };
   }
 
@@ -240,10 +251,9 @@ final class Replica implements AutoCloseable {
     return data;
   }
 
-  private static Completion completion(JsonNode answer, int index, Set<Integer> stops) {
-    int[] tokens =
-        answer.path("texts").path(index).valueStream().mapToInt(JsonNode::asInt).toArray();
-    JsonNode given = answer.path("log_probabilities").path(index);
+  private static Completion completion(JsonNode answer, Set<Integer> stops) {
+    int[] tokens = answer.path("tokens").valueStream().mapToInt(JsonNode::asInt).toArray();
+    JsonNode given = answer.path("log_probabilities");
     float[] logs = new float[tokens.length];
     for (int i = 0; i < logs.length; i++) {
       logs[i] = (float) number(given.path(i));

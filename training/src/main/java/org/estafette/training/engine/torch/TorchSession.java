@@ -100,10 +100,25 @@ final class TorchSession implements AutoCloseable {
     return inOneTurn(() -> {
       TorchProcess own = running();
       int id = ++replicas;
-      return new Replica(
-          id,
-          (request, data, into) -> inOneTurn(() -> ask(own, trains, request, data, into)),
-          () -> closedReplicas.add(id));
+      Replica.Requests requests =
+          new Replica.Requests() {
+            @Override
+            public JsonNode ask(
+                Map<String, ?> request, List<MemorySegment> data, MemorySegment into) {
+              return TorchSession.this.inOneTurn(
+                  () -> TorchSession.this.ask(own, trains, request, data, into));
+            }
+
+            @Override
+            public void inOneTurn(Runnable work) {
+              var _ =
+                  TorchSession.this.inOneTurn(() -> {
+                    work.run();
+                    return true;
+                  });
+            }
+          };
+      return new Replica(id, requests, () -> closedReplicas.add(id));
     });
   }
 
