@@ -150,12 +150,13 @@ class Node:
         return self.ask(op, packs.tobytes(), rows=packs.shape[1], length=packs.shape[2], **fields)
 
     def draw(
-        self, prompts: list[list[int]], uniforms: Any, temperature: float, stops: list[int]
+        self, prompts: list[list[int]], uniforms: Any, temperature: float, stops: list[int],
+        top_k: int = 0,
     ) -> None:
         data = b"".join(map(_words, prompts, uniforms))
         self.ask(
             "draw", data, lengths=list(map(len, prompts)), limits=list(map(len, uniforms)),
-            temperature=temperature, stops=stops,
+            temperature=temperature, stops=stops, top_k=top_k,
             vocabulary=self.config.get("text_config", self.config)["vocab_size"])
 
     def sample(self, prompts: list[list[int]], *how: Any) -> dict[str, Any]:

@@ -423,7 +423,7 @@ def test_what_the_engine_cannot_do_is_refused(
 @nightly
 @pytest.mark.parametrize("where, op, number", [
     ("coordinator", "step", 3), ("coordinator", "score", 1), ("coordinator", "score", 2),
-    ("coordinator", "read", 2), ("node", "step", 3), ("node", "score", 2),
+    ("coordinator", "stream", 2), ("node", "step", 3), ("node", "score", 2),
 ])
 def test_a_killed_engine_is_replaced(
     tune: FineTune, host: Hosts, where: str, op: str, number: int

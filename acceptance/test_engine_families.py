@@ -12,6 +12,7 @@ from transformers.models.auto.modeling_auto import MODEL_FOR_CAUSAL_LM_MAPPING_N
 
 import tiny_models
 from engine_node import Node
+from estafette_engine.decoding import GroupBatch
 from test_engine_steps import CHATS, PACKS, error, log_probability, merged
 
 pytestmark = pytest.mark.nightly
@@ -78,7 +79,7 @@ def test_it_computes_the_loss_of_separate_examples(tmp_path: Path, family: str) 
     tokens = torch.tensor(CHATS[0][0], dtype=torch.int32)
     with torch.no_grad():
         logits = model(input_ids=tokens[None].long()).logits[0, -1]
-    for part, anew in (tokens[:-1], True), (tokens[-1:], False):
-        read = node.ask(
-            "read", part.numpy().tobytes(), length=len(part), anew=anew, vocabulary=len(logits))
-    assert error(read["vector"], logits) < 1e-3
+    node.server.weights.bind(torch.zeros(0))
+    text = GroupBatch(node.server.model, 1, len(tokens))
+    text.add([tokens[:-1].long().numpy()])
+    assert error(text.step([int(tokens[-1])])[0], logits) < 1e-3

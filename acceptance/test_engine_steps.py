@@ -163,19 +163,23 @@ def test_a_model_that_changes_its_logits_in_an_unknown_way_computes_them_itself(
 
 
 @pytest.mark.parametrize("family, base", cases(["q8_0"], {"qwen3_5 q8_0"}))
-def test_reading_token_by_token_gives_the_logits_of_the_whole_text(
+def test_a_stream_chooses_among_the_likeliest_tokens_after_the_whole_text(
     models: Models, tmp_path: Path, family: str, base: str
 ) -> None:
     node = Node(models(family), base=base)
-    text = np.array(chat(7, 14)[0], np.int32)
-    with torch.no_grad():
-        expected = merged(node, node.values, tmp_path)(input_ids=torch.tensor(text)[None].long())
-    for start, end in [(0, 10), (10, 11), (11, 12), (0, 3)]:
-        answer = node.ask(
-            "read", text[start:end].tobytes(), length=end - start, anew=start == 0,
-            vocabulary=tiny_models.VOCABULARY)
-        assert error(answer["vector"], expected.logits[0, end - 1]) < 1e-4
-        assert node.server._replicas[1]._cache is not None
+    model = merged(node, node.values, tmp_path).requires_grad_(False)
+    text, numbers, read = chat(7, 10)[0], [0.1, 0.9, 0.5, 0.99], []
+    table = node.server.weights.skeleton.model.get_input_embeddings()
+    table.register_forward_pre_hook(lambda _, given: read.append(given[0].numel()))
+    node.draw([text], [numbers], 0.8, [], top_k=3)
+    for number in numbers:
+        logits = model(input_ids=torch.tensor([text])).logits[0, -1]
+        eligible = logits.topk(3).indices.sort().values
+        text.append(int(eligible[((logits[eligible] / 0.8).softmax(0).cumsum(0) <= number).sum()]))
+        answer = node.ask("stream")
+        assert (answer["token"], answer["last"]) == (text[-1], number == numbers[-1])
+    assert read == [10, 1, 1, 1]
+    assert node.sample([text], [numbers], 1e-60, []) == node.sample([text], [numbers], 0, [])
 
 
 @pytest.mark.parametrize("family, kind", cases(["lora"], {"qwen3_moe lora", "qwen3_5 lora"}))
@@ -187,10 +191,7 @@ def test_a_batch_writes_what_each_text_gets_alone(models: Models, family: str, k
     def alone(text: list[int], most: int, stop: int) -> list[int]:
         written: list[int] = []
         while len(written) < most and stop not in written:
-            tokens = np.array(text + written, np.int32)
-            logits = node.ask("read", tokens.tobytes(), length=len(tokens), anew=True,
-                              vocabulary=tiny_models.VOCABULARY)["vector"]
-            written.append(int(logits.argmax()))
+            written += node.sample([text + written], [[0]], 0, [])["texts"][0]
         return written
 
     stop = alone(texts[2], 2, -1)[1]

@@ -4,9 +4,7 @@ import gc
 import math
 from collections.abc import Callable
 from dataclasses import dataclass
-from typing import Any
 
-import numpy as np
 import torch
 from torch import Tensor
 
@@ -15,7 +13,7 @@ from .link import Message
 from .losses import Loss
 from .model import LanguageModel
 from .optimizer import FIRST_SCALE, Optimizer, norm
-from .passes import Ints, Pass, Unit
+from .passes import Pass, Unit
 
 # Below this factor on the loss, float16 would round most of a gradient to zero.
 LEAST_SCALE = 2.0**-4
@@ -45,8 +43,6 @@ class Replica:
         self._repeatable: list[tuple[list[Unit], float, Device]] = []
         """The batches, rates and devices of the round's steps, as long as there is a fallback."""
         self._pass: Pass | None = None
-        self._text = np.empty(0, np.int64)
-        self._cache: Any = None
 
     def score(self, model: LanguageModel, loss: Loss, batch: list[Unit]) -> Tensor:
         """The batch's mean loss and accuracy."""
@@ -154,21 +150,7 @@ class Replica:
             optimizer.reset()  # Its moments would spoil all later rounds.
         return losses, last_norm
 
-    def read(self, model: LanguageModel, tokens: Ints) -> Tensor:
-        """Reads more of a text, and returns the logits of the next token."""
-        text = np.concatenate([self._text, tokens])
-        cache, self._cache = self._cache, None  # A failure would leave it half written.
-        model.weights.bind(self.values)
-        logits, self._cache = model.next_logits(text if cache is None else tokens, cache)
-        self._text = text
-        return logits
-
     def use(self, device: Device) -> None:
         """Goes on in another precision."""
-        self._cache = None
         if self.optimizer is not None:
             self.optimizer.use(device)
-
-    def forget_text(self) -> None:
-        self._text = self._text[:0]
-        self._cache = None

@@ -52,6 +52,8 @@ class Choice:
 
     temperature: float
     """0 for the likeliest."""
+    top_k: int
+    """Only so many of the likeliest are eligible; 0 for all."""
     stops: set[int]
     vocabulary: int
 
@@ -64,7 +66,13 @@ class Choice:
             largest, tokens = logits[:, : self.vocabulary].max(1, keepdim=True)
             # Zero, unless the logits have overflowed.
             return torch.stack([tokens.float(), largest * 0], -1).expand(*uniforms.shape, 2)
-        logs = logits.div_(self.temperature).log_softmax(1)[:, : self.vocabulary]
+        known = logits[:, : self.vocabulary]
+        if self.temperature < 1:  # A tiny one would make the largest logit infinite.
+            logits.sub_(known.amax(1, keepdim=True))
+        logits.div_(max(self.temperature, torch.finfo(logits.dtype).tiny))
+        if 0 < self.top_k < known.shape[1]:
+            logits.masked_fill_(logits < known.topk(self.top_k).values[:, -1:], -math.inf)
+        logs = logits.log_softmax(1)[:, : self.vocabulary]
         sums = logs.exp().cumsum_(1)
         tokens = torch.searchsorted(sums, uniforms * sums[:, -1:], right=True)
         tokens.clamp_(max=sums.shape[1] - 1)  # No sum exceeds NaN.
@@ -81,6 +89,9 @@ class Sampler:
 
     def sample(self, draws: list[Draw], choice: Choice) -> Iterator[None]:
         """Continues the answers, a pass at a time. Neighbours with the same text read it once."""
+        if len(draws) == 1:  # It needs neither a mask nor the passes of a trial.
+            yield from self._write(GroupBatch(self._model, 1, draws[0].reach), 1, draws, choice)
+            return
         short = [draw for draw in draws if draw.reach <= self._model.packable]
         if short and self.bytes_per_token(MaskedBatch):
             yield from self._fitted(MaskedBatch, short, choice)
@@ -161,19 +172,19 @@ class Sampling:
     """Answers that the node fetches as they finish. They outlast a change of the model."""
 
     def __init__(self, draws: list[Draw], choice: Choice) -> None:
-        self._open = dict(enumerate(draws))
+        self.open = dict(enumerate(draws))
         self._choice = choice
         self._passes: Iterator[None] | None = None
 
     def advance(self, sampler: Sampler) -> dict[int, Draw]:
-        """Writes until some answers have finished, and returns these by their index."""
-        passes = self._passes or sampler.sample(list(self._open.values()), self._choice)
+        """Takes a pass, and returns the answers that it has finished, by their index."""
+        passes = self._passes or sampler.sample(list(self.open.values()), self._choice)
         self.release()  # A failure ends the passes, and so does the last answer.
-        while not (done := [i for i, draw in self._open.items() if self._choice.is_done(draw)]):
-            next(passes)
-        if len(done) < len(self._open):
+        next(passes)
+        done = [index for index, draw in self.open.items() if self._choice.is_done(draw)]
+        if len(done) < len(self.open):
             self._passes = passes
-        return {index: self._open.pop(index) for index in done}
+        return {index: self.open.pop(index) for index in done}
 
     def release(self) -> None:
         """Frees the keys and values. To go on, it has to read the open texts again."""

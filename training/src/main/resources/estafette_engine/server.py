@@ -64,7 +64,7 @@ class Server:
             self._replica(request).failure = None if "loss" in outcome else outcome
 
     def _answer(self, request: Message) -> Answer:
-        if self._sampling is not None and request["op"] != "sample":
+        if self._sampling is not None and request["op"] not in ("sample", "stream"):
             self._sampling.release()  # The node has given up on it, or replaces the model.
         try:
             for replica in request.get("closed", []):
@@ -295,33 +295,38 @@ class Server:
         loss = replica.gradient(self.model, self._loss, batch, gradient)
         return {"loss": _number(float(loss)), **self._savings()}, gradient
 
-    def do_read(self, request: Message) -> Answer:
-        replica = self._replica(request)
-        if request["anew"]:
-            replica.forget_text()
-        logits = replica.read(self.model, passes.read_ints(self._link, request["length"]))
-        # Some models pad their output layer, and some cut it short.
-        missing = request["vocabulary"] - len(logits)
-        return {}, torch.nn.functional.pad(logits, (0, missing), value=-math.inf)
-
     def do_draw(self, request: Message) -> None:
         """Takes texts to continue, each of which comes with the numbers that choose its tokens."""
         draws = [
             Draw(passes.read_ints(self._link, length), passes.read_floats(self._link, most))
             for length, most in zip(request["lengths"], request["limits"])
         ]
-        choice = Choice(request["temperature"], set(request["stops"]), request["vocabulary"])
+        temperature, stops = float(request["temperature"]), set(request["stops"])
+        choice = Choice(temperature, request["top_k"], stops, request["vocabulary"])
         self._sampling = Sampling(draws, choice)
 
     def do_sample(self, request: Message) -> Answer:
         """Continues those texts until the next of them have finished."""
-        assert self._sampling is not None
-        self.weights.bind(self._replica(request).values)
+        sampling = self._resumed(request)
+        while not (done := sampling.advance(self.sampler)):
+            pass
         finished = [
             dict(index=i, tokens=d.tokens, log_probabilities=[*map(_number, d.log_probabilities)])
-            for i, d in self._sampling.advance(self.sampler).items()
+            for i, d in done.items()
         ]
         return {"finished": finished}, None
+
+    def do_stream(self, request: Message) -> Answer:
+        """Continues a single text by one token."""
+        sampling = self._resumed(request)
+        [draw] = sampling.open.values()
+        done = sampling.advance(self.sampler)
+        return {"token": draw.tokens[-1], "last": bool(done)}, None
+
+    def _resumed(self, request: Message) -> Sampling:
+        assert self._sampling is not None
+        self.weights.bind(self._replica(request).values)
+        return self._sampling
 
 
 def _device(request: Message) -> Device:

@@ -19,8 +19,9 @@ import java.util.function.Supplier;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.session.StoredModel;
 import org.estafette.algorithm.model.Generator;
-import org.estafette.algorithm.model.GrowingReader;
+import org.estafette.algorithm.model.GrowingStreamer;
 import org.estafette.algorithm.model.Sampling;
+import org.estafette.algorithm.model.SlidingWindow;
 import org.estafette.algorithm.model.TextGenerator;
 import org.estafette.algorithm.model.TextLimits;
 import org.estafette.algorithm.model.lora.LoraModel;
@@ -266,9 +267,8 @@ final class GenerateCommand implements Callable<Integer> {
     private TextGenerator builtIn(Device on, MappedModel weights) throws IOException {
       closers.push(() -> closeSized.run());
       Float32Vector parameters = weights.parameters();
-      GrowingReader reader =
-          new GrowingReader(context, length -> sized(on, weights, parameters, length));
-      return new Generator(weights.form().vocabulary(), context, () -> reader);
+      return new SlidingWindow(
+          context, new GrowingStreamer(context, length -> sized(on, weights, parameters, length)));
     }
 
     private Generator sized(Device on, MappedModel weights, Float32Vector parameters, int length) {

@@ -216,14 +216,15 @@ public abstract class Decoder implements LanguageModel, HasCore, Generator.Batch
 
   @Override
   public final long cacheElements() {
-    return cacheElements(KeyValueCache.Size.ofOneText(limits.length()));
+    return cacheElements(1, limits.length());
   }
 
   @Override
   public final long cacheElements(int draws, int tokens) {
     long batch =
         cacheElements(BatchSampler.cacheSize(this, draws, Math.clamp(tokens, 1, steadyText())));
-    return tokens > steadyText() ? Math.max(batch, cacheElements()) : batch;
+    long alone = cacheElements(KeyValueCache.Size.ofOneText(limits.length()));
+    return tokens > steadyText() ? Math.max(batch, alone) : batch;
   }
 
   final long cacheElements(KeyValueCache.Size size) {

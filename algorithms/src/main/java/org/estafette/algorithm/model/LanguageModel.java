@@ -24,7 +24,7 @@ public interface LanguageModel extends Model {
   /** Allocates a cache for one text; the caller closes it. */
   KeyValueCache newCache();
 
-  /** The elements of device memory that a {@link #newCache} takes; 0 if that is unknown. */
+  /** The most elements of device memory that writing one text takes; 0 if that is unknown. */
   default long cacheElements() {
     return 0;
   }

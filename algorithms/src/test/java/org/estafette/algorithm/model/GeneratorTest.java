@@ -78,7 +78,8 @@ final class GeneratorTest {
     try (model;
         DeviceArena arena = DEVICE.allocate("parameters", model.layout().length())) {
       Generator generator = generator(model, arena);
-      List<Completion> alone = new Generator(13, 64, generator::newReader).sample(draws, 2, STOPS);
+      List<Completion> alone =
+          draws.stream().map(draw -> generator.sample(List.of(draw), 2, STOPS).getFirst()).toList();
       List<Completion> together = generator.sample(draws, 2, STOPS);
 
       assertThat(alone).extracting(Completion::ended).contains(true, false);
@@ -95,33 +96,49 @@ final class GeneratorTest {
   void aTextThatOutgrowsItsModelShouldBeReadWholeByALargerOne() {
     List<Integer> contexts = new ArrayList<>();
     List<Integer> reads = new ArrayList<>();
-    Generator.Reader counting =
-        new Generator.Reader() {
-          @Override
-          public void read(int[] text, int from, int count, float[] logits) {
-            reads.add(count);
-          }
-
-          @Override
-          public void clear() {}
-
-          @Override
-          public void close() {}
+    SlidingWindow.Streamer counting =
+        (draw, _, _, out) -> {
+          reads.add(draw.prompt().length);
+          IntStream.range(0, draw.most()).forEach(out);
         };
-    GrowingReader reader =
-        new GrowingReader(
+    TextGenerator generator =
+        new SlidingWindow(
             5000,
-            context -> {
-              contexts.add(context);
-              return new Generator(2, context, () -> counting);
-            });
-    Generator generator = new Generator(2, 5000, () -> reader);
+            new GrowingStreamer(
+                5000,
+                context -> {
+                  contexts.add(context);
+                  return counting;
+                }));
 
-    generator.generate(new int[1000], 1060, Sampling.greedy(), _ -> {});
-    generator.generate(new int[10], 2, Sampling.greedy(), _ -> {});
-    generator.generate(new int[4500], 2, Sampling.greedy(), _ -> {});
+    generator.generate(new int[1000], 1060, Sampling.greedy(), Set.of(), _ -> {});
+    generator.generate(new int[10], 2, Sampling.greedy(), Set.of(), _ -> {});
+    generator.generate(new int[4500], 2, Sampling.greedy(), Set.of(), _ -> {});
 
     assertThat(contexts).containsExactly(2048, 3073, 5000);
-    assertThat(reads).filteredOn(count -> count > 1).containsExactly(1000, 2049, 10, 4500);
+    assertThat(reads).containsExactly(1000, 2049, 10, 4500);
+  }
+
+  @Test
+  void aTextBeyondTheContextShouldKeepItsLatestTokensAndTheReleasedRandomNumbers() {
+    List<int[]> prompts = new ArrayList<>();
+    InitialValues released = new InitialValues(7, 0);
+    SlidingWindow.Streamer counting =
+        (draw, _, _, out) -> {
+          prompts.add(draw.prompt());
+          for (int i = 0; i < draw.most(); i++) {
+            assertThat(draw.uniform(i)).isEqualTo(released.nextDouble());
+            out.accept(draw.prompt()[draw.prompt().length - 1] + 1 + i);
+          }
+        };
+    int[] written =
+        new SlidingWindow(128, counting)
+            .generate(range(0, 130), 50, new Sampling(1, 0, 7), Set.of(146), _ -> {});
+    assertThat(written).isEqualTo(range(130, 146));
+    assertThat(prompts).containsExactly(range(2, 130), range(10, 131), range(18, 139));
+  }
+
+  private static int[] range(int from, int to) {
+    return IntStream.range(from, to).toArray();
   }
 }

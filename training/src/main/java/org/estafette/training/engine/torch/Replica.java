@@ -3,7 +3,6 @@ package org.estafette.training.engine.torch;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 import java.nio.IntBuffer;
 import java.util.HashMap;
@@ -12,9 +11,10 @@ import java.util.Map;
 import java.util.Set;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.model.Completion;
-import org.estafette.algorithm.model.Generator;
 import org.estafette.algorithm.model.Sampler;
+import org.estafette.algorithm.model.Sampling;
 import org.estafette.algorithm.model.Score;
+import org.estafette.algorithm.model.SlidingWindow;
 import org.estafette.algorithm.train.AdamW;
 import org.estafette.memory.Float32Vector;
 import org.estafette.training.process.MappedVector;
@@ -178,62 +178,50 @@ final class Replica implements AutoCloseable {
     return number(on("gradient", input, Map.of(), into.segment()).path("loss"));
   }
 
-  /** Reads a new text with the parameters, which must not change meanwhile. */
-  Generator.Reader reader() {
-    return new Generator.Reader() {
-      private boolean anew = true;
-
-      @Override
-      public void read(int[] text, int from, int count, float[] logits) {
-        long bytes = (long) Integer.BYTES * count;
-        MemorySegment both = buffer(bytes + (long) Float.BYTES * logits.length);
-        MemorySegment.copy(text, from, both, ValueLayout.JAVA_INT, 0, count);
-        ask(
-            "read",
-            Map.of("length", count, "anew", anew, "vocabulary", logits.length),
-            both.asSlice(0, bytes),
-            both.asSlice(bytes));
-        MemorySegment.copy(both, ValueLayout.JAVA_FLOAT, bytes, logits, 0, logits.length);
-        anew = false;
-      }
-
-      @Override
-      public void clear() {
-        anew = true;
-      }
-
-      @Override
-      public void close() {} // The engine drops its keys and values with the next parameters.
-    };
-  }
-
   /** Draws with the current parameters; at a temperature of 0, the likeliest tokens. */
   Sampler sampler(int vocabulary) {
-    return (draws, temperature, stops, listener) -> {
-      List<Integer> lengths = draws.stream().map(draw -> draw.prompt().length).toList();
-      List<Integer> limits = draws.stream().map(Sampler.Draw::most).toList();
-      Map<String, ?> fields =
-          Map.of(
-              "lengths",
-              lengths,
-              "limits",
-              limits,
-              "temperature",
-              temperature,
-              "stops",
-              stops,
-              "vocabulary",
-              vocabulary);
-      requests.inOneTurn(() -> {
-        ask("draw", fields, written(draws), MemorySegment.NULL);
-        for (int open = draws.size(); open > 0; ) {
-          for (JsonNode answer : ask("sample", Map.of()).path("finished")) {
-            listener.finished(answer.path("index").asInt(), completion(answer, stops));
-            open--;
+    return (draws, temperature, stops, listener) ->
+        requests.inOneTurn(() -> {
+          begin(draws, new Sampling(temperature, 0, 0), stops, vocabulary);
+          for (int open = draws.size(); open > 0; ) {
+            for (JsonNode answer : ask("sample", Map.of()).path("finished")) {
+              listener.finished(answer.path("index").asInt(), completion(answer, stops));
+              open--;
+            }
           }
-        }
-      });
-    };
+        });
+  }
+
+  /** The same sampler, asked for one token at a time. */
+  SlidingWindow.Streamer streamer(int vocabulary) {
+    return (draw, sampling, stops, out) ->
+        requests.inOneTurn(() -> {
+          begin(List.of(draw), sampling, stops, vocabulary);
+          JsonNode answer;
+          do {
+            answer = ask("stream", Map.of());
+            out.accept(answer.path("token").asInt());
+          } while (!answer.path("last").asBoolean());
+        });
+  }
+
+  private void begin(
+      List<Sampler.Draw> draws, Sampling sampling, Set<Integer> stops, int vocabulary) {
+    Map<String, ?> fields =
+        Map.of(
+            "lengths",
+            draws.stream().map(draw -> draw.prompt().length).toList(),
+            "limits",
+            draws.stream().map(Sampler.Draw::most).toList(),
+            "temperature",
+            sampling.temperature(),
+            "top_k",
+            sampling.topK(),
+            "stops",
+            stops,
+            "vocabulary",
+            vocabulary);
+    ask("draw", fields, written(draws), MemorySegment.NULL);
   }
 
   private MemorySegment written(List<Sampler.Draw> draws) {

@@ -8,9 +8,9 @@ import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.Dataset;
-import org.estafette.algorithm.model.Generator;
 import org.estafette.algorithm.model.Sampling;
 import org.estafette.algorithm.model.Score;
+import org.estafette.algorithm.model.SlidingWindow;
 import org.estafette.algorithm.model.TextGenerator;
 import org.estafette.algorithm.train.LocalScorer;
 import org.estafette.algorithm.train.Measurement;
@@ -79,13 +79,15 @@ final class TorchScorer implements LocalScorer {
 
   @Override
   public TextGenerator generator() {
-    Generator generator = new Generator(spec.vocabulary(), context, () -> replica().reader());
+
     return new TextGenerator() {
       @Override
       public int[] generate(
           int[] prompt, int most, Sampling sampling, Set<Integer> stops, IntConsumer out) {
         // No second try here: the caller has seen the first tokens already.
-        return session.inOneTurn(() -> generator.generate(prompt, most, sampling, stops, out));
+        return session.inOneTurn(() ->
+            new SlidingWindow(context, replica().streamer(spec.vocabulary()))
+                .generate(prompt, most, sampling, stops, out));
       }
 
       @Override

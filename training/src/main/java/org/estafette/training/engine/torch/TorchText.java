@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import org.estafette.algorithm.model.Generator;
+import org.estafette.algorithm.model.SlidingWindow;
 import org.estafette.algorithm.model.TextGenerator;
 import org.estafette.memory.Layout;
 import org.estafette.notice.Notice;
@@ -13,7 +13,7 @@ import org.estafette.training.engine.MappedModel;
 /** Writes texts with a stored model in PyTorch, outside of any run. */
 public final class TorchText implements AutoCloseable {
   private final TorchSession session;
-  private final Generator generator;
+  private final TextGenerator generator;
 
   /**
    * Loads the model onto the first device.
@@ -28,7 +28,7 @@ public final class TorchText implements AutoCloseable {
     try {
       Replica replica = session.newReplica(false);
       replica.put(weights.parameters());
-      this.generator = new Generator(weights.form().vocabulary(), context, replica::reader);
+      this.generator = new SlidingWindow(context, replica.streamer(weights.form().vocabulary()));
     } catch (IOException | RuntimeException e) {
       session.close();
       throw e;
