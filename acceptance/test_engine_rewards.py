@@ -8,6 +8,7 @@ from typing import Any
 import numpy as np
 import pytest
 import torch
+from transformers import DynamicCache
 
 import reward_oracle
 import test_engine_steps
@@ -155,7 +156,7 @@ GROUPS = [Group(p, ANSWERS, [[-6.0] * len(a) for a in ANSWERS], ADVANTAGES) for 
 
 
 @pytest.mark.parametrize("family, kind", cases(
-    ["lora", "q4_0", "all"], {"qwen3 q4_0", "qwen3 all", "lfm2 lora"}))
+    ["lora", "q4_0", "all"], {"qwen3 q4_0", "qwen3 all", "lfm2 lora", "qwen3_5 all"}))
 def test_stale_groups_give_the_loss_and_gradient_of_the_formula(
     models: Models, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, family: str, kind: str
 ) -> None:
@@ -206,6 +207,31 @@ def test_training_reads_once_what_answers_share(models: Models) -> None:
     assert shapes == [(1, len(PROMPTS[1]) + len([20, 21, 23]))]
 
 
+@pytest.mark.parametrize("family, kind", cases(["q4_0"], {"qwen3_5 q4_0"}))
+def test_rows_read_their_prompt_once_unless_layers_are_recomputed(
+    models: Models, family: str, kind: str
+) -> None:
+    node, groups = Node(models(family), base=kind), [GROUPS[0]._replace(prompt=chat(3, 70)[0])]
+    node.ask("grpo", **METHOD, beta=0)
+    node.server.model.packable = 0
+    shapes = watch_passes(node)
+    assert node.server.model.chunk_after_prefix
+    shapes.clear()
+    once = node.on_groups("gradient", groups, terms=11)["vector"]
+    node.server.model.recompute()
+    assert error(once, node.on_groups("gradient", groups, terms=11)["vector"]) < 1e-4
+    assert shapes == [(1, 68), (4, 5), (4, 73)]
+
+
+def test_a_cache_that_loses_a_gradient_is_not_trained_through(
+    models: Models, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    node, reorder = Node(models("lfm2")), DynamicCache.reorder_cache
+    node.on("score", PACKS)
+    monkeypatch.setattr(DynamicCache, "reorder_cache", torch.no_grad()(reorder))
+    assert not node.server.model.chunk_after_prefix
+
+
 @pytest.mark.parametrize("family", ["qwen3", pytest.param("qwen3_5", marks=pytest.mark.nightly)])
 def test_a_device_is_awaited_once_for_each_token_and_not_for_a_step(
     models: Models, monkeypatch: pytest.MonkeyPatch, family: str
@@ -217,6 +243,7 @@ def test_a_device_is_awaited_once_for_each_token_and_not_for_a_step(
         node = Node(models(family), device="meta")
         # What a model finds out once needs values, which this device has not.
         node.server.model.packable, node.server.model._head = twin.server.model.packable, None
+        node.server.model.chunk_after_prefix = twin.server.model.chunk_after_prefix
         node.server.sampler._tried = twin.server.sampler._tried
         node.ask("grpo", node.flat(node.values).numpy().tobytes(), **METHOD, beta=0.1)
         node.ask("optimize", **ADAMW)

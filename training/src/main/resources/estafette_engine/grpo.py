@@ -47,7 +47,16 @@ class Grpo(Loss):
 
     def divide(self, model: LanguageModel, batch: list[Unit]) -> Iterator[Pass]:
         tokens = min(model.tokens, model.weights.skeleton.kernels.longest_pack)
-        return model.divide([u for g in batch for u in passes.split(g, tokens, model.packable)])
+        units: list[Unit] = []
+        for group in batch:
+            long = [each for each in group if len(each) > model.packable]
+            # A layer that is recomputed would add its tokens to the cache a second time.
+            if len(long) > 1 and not model.recomputes and (chunk := model.chunk_after_prefix):
+                forks, long = passes.fork(long, model.tokens, chunk, model.device.padded)
+                yield from forks
+            short = [each for each in group if len(each) <= model.packable]
+            units += passes.split((*short, *long), tokens, model.packable)
+        yield from model.divide(units)
 
     def prepare(self, model: LanguageModel, step: Pass) -> None:
         if self._reference is not None:

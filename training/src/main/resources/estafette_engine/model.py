@@ -11,7 +11,7 @@ import numpy as np
 import torch
 from torch import Tensor, nn
 from torch.utils.checkpoint import checkpoint
-from transformers import masking_utils
+from transformers import DynamicCache, masking_utils
 from transformers.modeling_layers import GradientCheckpointingLayer
 
 from . import frozen, linear, passes
@@ -28,6 +28,9 @@ setattr(masking_utils, "find_packed_sequence_indices", lambda _: None)
 # Keys of config.json that shorten what attention sees, in a way that a mask of ours would undo.
 WINDOWS = ("sliding_window", "attention_chunk_size")
 MASKED_LAYERS = {"full_attention", "sliding_attention", "chunked_attention"}
+
+# A recurrent layer pads each row to so many tokens, unless config.json has a chunk size.
+RECURRENT_CHUNK = 64
 
 
 class _HeadReached(Exception):
@@ -91,8 +94,9 @@ class LanguageModel:
             if head is not None:
                 hidden = _take(self._hidden(step), places)
                 return head.at(temperature).log_probabilities(hidden, targets)
+            arguments = self.arguments(step)
             with self._only(places), frozen.expanding_again():
-                logits = self._model(**self.arguments(step)).logits.flatten(0, -2).float()
+                logits = self._model(**arguments).logits.flatten(0, -2).float()
             logits = logits if temperature == 1 else logits / temperature
             return -nn.functional.cross_entropy(logits, targets, reduction="none")
 
@@ -102,6 +106,8 @@ class LanguageModel:
         return mask.masked_fill_(hidden, torch.finfo(mask.dtype).min)
 
     def arguments(self, step: Pass) -> dict[str, Any]:
+        if step.prefix:
+            return self._after_prefix(step)
         arguments: dict[str, Any] = {"input_ids": self.device.upload(step.inputs)}
         if step.positions is not None and step.last_readers is not None:
             last = self.device.upload(step.last_readers)
@@ -111,8 +117,22 @@ class LanguageModel:
             arguments["position_ids"] = self.device.upload(step.positions)
         return {**arguments, "use_cache": False}
 
+    def _after_prefix(self, step: Pass) -> dict[str, Any]:
+        """Reads the prefix, and gives each row a copy of its cache that passes gradients back."""
+        upload, cache = self.device.upload, DynamicCache(config=self._model.config)
+        cached = {"cache": cache, "use_cache": True}
+        self._before_head({"input_ids": upload(step.inputs[:1, : step.prefix]), **cached})
+        first_row: Any = upload(np.zeros(len(step.inputs), np.int64))
+        cache.reorder_cache(first_row)
+        # The rows' last states would overwrite their first, which the backward pass needs.
+        setattr(cache, "update_recurrent_state", lambda states, *_, **__: states)
+        return {"input_ids": upload(step.inputs[:, step.prefix :].copy()), **cached}
+
     def _hidden(self, step: Pass) -> Tensor:
         """What the output layer would get for each token."""
+        return self._before_head(self.arguments(step))
+
+    def _before_head(self, inputs: dict[str, Any]) -> Tensor:
         reached: list[Tensor] = []
 
         def stop(_: nn.Module, arguments: tuple[Tensor]) -> None:
@@ -121,7 +141,7 @@ class LanguageModel:
 
         with self._output.register_forward_pre_hook(stop), frozen.expanding_again():
             with contextlib.suppress(_HeadReached):
-                self._model(**self.arguments(step))
+                self._model(**inputs)
         return reached.pop().flatten(0, -2)
 
     def _only(self, places: Tensor | slice) -> contextlib.AbstractContextManager[Any]:
@@ -191,6 +211,39 @@ class LanguageModel:
         pair = tuple(Example(each, each) for each in tokens)
         [pack] = passes.divide([pair], passes.LONGEST_PACK, passes.LONGEST_PACK)
         [rows] = passes.divide([pair], passes.LONGEST_PACK, 0)
+        second, [influence, *_] = self._probe(pack)
+        with torch.no_grad(), self.device.autocast():
+            alone = self._hidden(rows)[-3:].float()
+        return not influence[0, 1:4].any() and self._is_close(second, alone)
+
+    @functools.cached_property
+    def chunk_after_prefix(self) -> int:
+        """The fewest tokens that a row after a prefix takes memory for; 0 if it may have none."""
+        config = self._model.config.get_text_config(decoder=True).to_dict()
+        if "longrope" in str(config.get("rope_parameters")):
+            return 0  # The prefix's keys depend on the length of the whole text.
+        try:
+            if not self._learns_through_cache():
+                return 0
+        except Exception as error:
+            if is_out_of_memory(error):
+                raise
+            return 0  # It has a cache of its own kind, or one that it changes in place.
+        if set(config.get("layer_types") or []) <= {*MASKED_LAYERS, "conv"}:
+            return 1
+        return int(config.get("chunk_size") or config.get("mamba_chunk_size") or RECURRENT_CHUNK)
+
+    def _learns_through_cache(self) -> bool:
+        """Tries a prefix, since caches are made for inference and may lose a gradient."""
+        tokens = [np.array([3, 5, 7, 9, 11, 13, 15]), np.array([3, 5, 7, 9, 17, 19, 21])]
+        pair = [Example(each, each) for each in tokens]
+        seen, [of_prefix, of_rows] = self._probe(passes.continuing(pair, 4))
+        expected, [of_whole] = self._probe(passes.continuing(pair, 0))
+        by_token = zip(torch.cat([of_prefix[0], of_rows[1]]), of_whole[1])
+        return all(self._is_close(*each) for each in [(seen, expected), *by_token])
+
+    def _probe(self, step: Pass) -> tuple[Tensor, list[Tensor]]:
+        """The last three tokens' hidden states, and each embedded input's influence on them."""
         embedded: list[Tensor] = []
 
         def watch(_: nn.Module, __: Any, output: Tensor) -> Tensor:
@@ -199,14 +252,14 @@ class LanguageModel:
 
         with torch.enable_grad(), self.device.autocast():
             with self._model.get_input_embeddings().register_forward_hook(watch):
-                second = self._hidden(pack)[-3:].float()
-            total = (second * torch.linspace(1, 2, second.shape[1], device=second.device)).sum()
-        [influence] = torch.autograd.grad(total, embedded[0])
-        with torch.no_grad(), self.device.autocast():
-            alone = self._hidden(rows)[-3:].float()
-        error = float((second.detach() - alone).norm() / alone.norm())
+                last = self._hidden(step)[-3:].float()
+            total = (last * torch.linspace(1, 2, last.shape[1], device=last.device)).sum()
+        influences = torch.autograd.grad(total, embedded, materialize_grads=True)
+        return last.detach(), [each.float() for each in influences]
+
+    def _is_close(self, seen: Tensor, expected: Tensor) -> bool:
         tolerance = math.sqrt(torch.finfo(self.device.dtype).eps)
-        return not influence[0, 1:4].any() and error < tolerance
+        return bool((seen - expected).norm() < tolerance * expected.norm())
 
 
 def _take(values: Tensor, rows: Tensor | slice) -> Tensor:

@@ -19,6 +19,12 @@ PADDING = -3
 # Attention under a mask computes every pair of tokens, so longer packs do not pay.
 LONGEST_PACK = 2048
 
+# The keys and values of so many tokens take less memory than the activations of one.
+CACHED_PER_COMPUTED = 4
+
+# A prefix takes a call of the model and keeps other groups out, so it must save this share.
+LEAST_SAVING = 0.25
+
 
 @dataclass(frozen=True)
 class Example:
@@ -47,6 +53,8 @@ class Pass:
     counted: Ints
     """For each target: its token's index in the pass, the target, and its example's index.
     Padding belongs to an example after the last."""
+    prefix: int = 0
+    """So many tokens are the same in all rows, and read once. Indices leave them out."""
 
 
 def read_ints(link: Link, *shape: int) -> Ints:
@@ -102,6 +110,38 @@ def split(group: Unit, tokens: int, packable: int) -> list[Unit]:
     singles: list[Unit] = [(each,) for each in sorted(group, key=lambda e: e.inputs.tobytes())]
     packs = _filled([unit for unit in singles if _longest(unit) <= packable], tokens, _packed_size)
     return [*map(tuple, packs), *(unit for unit in singles if _longest(unit) > packable)]
+
+
+def fork(
+    group: list[Example], tokens: int, chunk: int, padded: Callable[[int], int]
+) -> tuple[list[Pass], list[Example]]:
+    """Passes whose rows continue a common prompt, and the examples for which that does not pay.
+
+    The model takes memory for at least `chunk` tokens of each row.
+    """
+    # A row keeps two tokens or more, since the kernels for a single one have no gradient.
+    most = int((group[0].targets >= 0).argmax()) - 1
+    prefix = next((n for n in range(most, 1, -1) if padded(n) == n), 0)
+
+    def size(rows: list[Example]) -> int:
+        longest = max(map(len, rows))
+        each = max(longest - prefix, chunk) + prefix // CACHED_PER_COMPUTED
+        return prefix + len(rows) * each
+
+    forks, others = [], []
+    for rows in _filled([(e,) for e in sorted(group, key=len, reverse=True)], tokens, size):
+        if (len(rows) - 1) * prefix >= LEAST_SAVING * sum(map(len, rows)):
+            forks.append(continuing(rows, prefix, padded))
+        else:
+            others += rows
+    return forks, others
+
+
+def continuing(examples: list[Example], prefix: int, padded: Callable[[int], int] = int) -> Pass:
+    """Rows after a common prefix, none of whose targets count."""
+    own = _rows([Example(e.inputs[prefix:], e.targets[prefix:]) for e in examples], padded)
+    inputs = np.hstack([np.stack([e.inputs[:prefix] for e in examples]), own.inputs])
+    return Pass(examples, inputs, None, None, own.counted, prefix)
 
 
 def _longest(unit: Unit) -> int:
