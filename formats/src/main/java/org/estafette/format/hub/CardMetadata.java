@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -19,6 +20,9 @@ import java.util.regex.Pattern;
 public final class CardMetadata {
   private static final String FENCE = "---";
   private static final Pattern TOP_LEVEL = Pattern.compile("(?![\\s#\\]}-]|$)[\"']?([^\"':]*+)");
+
+  private static final Pattern FIRST_WORD =
+      Pattern.compile("[^:]*+:\\s*+(?:- )?[\"']?([^\\s\"']++)[\"']?\n");
 
   private final List<String> lines;
   private final Map<String, StringBuilder> sections = new LinkedHashMap<>();
@@ -59,24 +63,36 @@ public final class CardMetadata {
   /**
    * The value of a top-level key, with every scalar as text; missing if there is none.
    *
-   * @throws IllegalArgumentException if the value is not valid YAML, or too large or too deep
+   * @throws IllegalArgumentException if the value is unreadable, or too large or too deep
    */
   public JsonNode get(String key) {
     StringBuilder section = sections.get(key);
     if (section == null) {
       return MissingNode.getInstance();
     }
-    BareGlobs globs = new BareGlobs(lines);
     try {
-      return UntrustedYaml.parse(globs.quote(section.toString())).path(key);
+      return UntrustedYaml.parse(section.toString()).path(key);
     } catch (IllegalArgumentException inSection) {
       try {
         // An alias may have its anchor under another key.
-        return UntrustedYaml.parse(globs.quote(String.join("\n", lines))).path(key);
+        return UntrustedYaml.parse(String.join("\n", lines)).path(key);
       } catch (IllegalArgumentException inCard) {
         inSection.addSuppressed(inCard);
-        throw inSection;
       }
+      try {
+        return LenientYaml.value(lines, key);
+      } catch (IllegalArgumentException lenient) {
+        inSection.addSuppressed(lenient);
+      }
+      throw inSection;
     }
+  }
+
+  /** The word that a key's value begins with, if it fills its line, whatever errors follow. */
+  public Optional<String> firstWord(String key) {
+    return Optional.ofNullable(sections.get(key))
+        .map(FIRST_WORD::matcher)
+        .filter(Matcher::lookingAt)
+        .map(word -> word.group(1));
   }
 }

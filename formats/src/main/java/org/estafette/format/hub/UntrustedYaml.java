@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import java.util.List;
+import org.yaml.snakeyaml.DumperOptions.FlowStyle;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.composer.Composer;
 import org.yaml.snakeyaml.error.Mark;
@@ -75,6 +76,11 @@ final class UntrustedYaml {
   }
 
   private JsonNode map(MappingNode node, int depth) {
+    // SnakeYAML takes the pattern in [?.csv] for a key.
+    Mark start = node.getStartMark();
+    if (node.getFlowStyle() == FlowStyle.FLOW && start.getBuffer()[start.getPointer()] == '?') {
+      throw new IllegalArgumentException("a \"?\" in brackets (expected a pattern in quotes)");
+    }
     ObjectNode map = JsonNodeFactory.instance.objectNode();
     for (NodeTuple entry : node.getValue()) {
       String key = convert(entry.getKeyNode(), depth).asText();

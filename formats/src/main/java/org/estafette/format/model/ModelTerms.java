@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.estafette.format.hub.CardMetadata;
 import org.estafette.format.hub.Hub;
@@ -93,12 +94,15 @@ public record ModelTerms(Map<String, String> fields, Map<String, byte[]> files) 
 
   /** A key's value, or the first of several. A faulty card must not stop an export. */
   private static Optional<String> field(CardMetadata metadata, String key) {
+    Predicate<String> plain = NEEDS_NO_ESCAPING.asMatchPredicate();
+    Optional<String> word = metadata.firstWord(key).filter(plain);
     try {
       JsonNode value = metadata.get(key);
       return Optional.of((value.isArray() ? value.path(0) : value).asText())
-          .filter(NEEDS_NO_ESCAPING.asMatchPredicate());
+          .filter(plain)
+          .or(() -> word);
     } catch (IllegalArgumentException unreadable) {
-      return Optional.empty();
+      return word;
     }
   }
 

@@ -47,7 +47,8 @@ final class CardMetadataTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"a: b: c", "a: [b", "a b: \"c", "a: *b", "a:\n\t- b", "a: \1", "words"})
+  @ValueSource(
+      strings = {"a: b: c", "a: [b", "a b: \"c", "a: *b", "a:\n\t- b", "a: \1", "words", "-a: ["})
   void anErrorUnderAnotherKeyShouldRefuseNothing(String error) throws IOException {
     assertThat(configs(error + "\nconfigs:\n- x\n" + error)).isEqualTo("['x']");
     assertThat(configs(error)).isEmpty();
@@ -63,7 +64,7 @@ final class CardMetadataTest {
   void onlyTheSizeOfTheKeyThatIsReadShouldBeLimited() throws IOException {
     String large = "x".repeat(3_000_000);
     assertThat(configs("dataset_info: " + large + "\nconfigs: a")).isEqualTo("'a'");
-    assertRefused("configs: " + large, "too much YAML");
+    assertRefused("configs: &a " + large, "too much YAML");
   }
 
   @Test
@@ -80,7 +81,8 @@ final class CardMetadataTest {
 
   @Test
   void anErrorShouldBeQuoted() {
-    assertRefused("configs: !!java.io.File [a]", "\"!!java.io.File [a]\" (expected valid YAML");
+    assertRefused(
+        "configs:\n- &a a\n- !!java.io.File [a]", "\"!!java.io.File [a]\" (expected valid YAML");
     assertRefused("configs: [a", "an unfinished value");
   }
 
@@ -98,7 +100,30 @@ final class CardMetadataTest {
     assertThat(
             configs("configs:\n- files: [ # all [\n    {path: *.csv # it's\n  }]\n- a/[?,*].csv"))
         .isEqualTo("[{'files':[{'path':'*.csv'}]},'a/[?,*].csv']");
-    assertThat(configs("base: &b x\nconfigs: [*b, *b.csv]")).isEqualTo("['x','*b.csv']");
+    assertThat(configs("base: &b x\nconfigs: [*b]")).isEqualTo("['x']");
+    assertThat(configs("configs: [?.csv]")).isEqualTo("['?.csv']");
+    assertThat(configs("configs: [a?.csv]")).isEqualTo("['a?.csv']");
     assertThat(configs("configs: [*" + "a ".repeat(50_000) + "]")).hasSizeGreaterThan(100_000);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"a: b", ",", "@a", "%", "`a`", "'it's'", "\"\\d\"", "\"a", "[a] b", "-", "\1"})
+  void anErrorBesideTheFilesShouldRefuseNothing(String error) throws IOException {
+    assertThat(configs("configs:\n- note: " + error + "\n  data_files: a.csv"))
+        .endsWith(",'data_files':'a.csv'}]");
+  }
+
+  @Test
+  void tabsShouldIndent() throws IOException {
+    assertThat(configs("configs:\n\t- a")).isEqualTo("['a']");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"mit", " \"mit", " mit\n  tags: a", " mit\n- a", "\n- mit\n- [", " mit\n  a"})
+  void aModelShouldKeepItsLicenceBesideAnError(String value) throws IOException {
+    write("license:" + value);
+    assertThat(ModelTerms.of(dir).fields()).containsExactly(entry("license", "mit"));
   }
 }
