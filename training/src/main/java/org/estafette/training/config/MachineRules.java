@@ -1,11 +1,12 @@
 package org.estafette.training.config;
 
+import static org.estafette.training.config.Reopening.CODEC;
+import static org.estafette.training.config.Reopening.OVERLAP;
 import static org.estafette.training.config.Rule.choose;
 import static org.estafette.training.config.Rule.compute;
 import static org.estafette.training.config.Rule.replace;
 
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -14,8 +15,7 @@ import java.util.stream.Stream;
  */
 final class MachineRules {
   private static final String WORKERS = "workers.count";
-  private static final String CODEC = "exchange.codec";
-  private static final String OVERLAP = "exchange.overlap";
+
   private static final String SHARE = "local-steps.share";
   private static final String SHARE_ALONE = "local-steps.share-alone";
 
@@ -26,8 +26,6 @@ final class MachineRules {
       "a lone worker learns the same in long rounds, which need no compression or overlap";
   private static final String UNTIL_JOINED =
       "the only worker has long rounds until another machine joins";
-  private static final String REOPENED =
-      "the run began with a lone worker, and now others may join";
 
   private static final List<Rule> NEW_RUN =
       List.of(
@@ -53,16 +51,16 @@ final class MachineRules {
               run -> run.machine().sharing() == Known.Sharing.ALONE_UNTIL_JOINED,
               UNTIL_JOINED),
           // A file may have the values that tuning chose for another run.
-          replace(CODEC, MachineRules::isAlone, _ -> "none", ALONE),
-          replace(OVERLAP, MachineRules::isAlone, _ -> false, ALONE),
+          replace(CODEC.key(), MachineRules::isAlone, _ -> CODEC.alone(), ALONE),
+          replace(OVERLAP.key(), MachineRules::isAlone, _ -> OVERLAP.alone(), ALONE),
           choose(SHARE, SELDOM, MachineRules::isAlone, ALONE));
 
   private static final List<Rule> REOPENING =
-      List.of(
-          replace(CODEC, MachineRules::reopens, _ -> "auto", REOPENED),
-          replace(OVERLAP, MachineRules::reopens, _ -> "auto", REOPENED),
-          replace(SHARE, MachineRules::reopens, _ -> 0.3, REOPENED),
-          replace(SHARE_ALONE, MachineRules::reopens, _ -> SELDOM, UNTIL_JOINED));
+      Rule.when(
+          run -> run.request().begun() != null && GatewaySection.read(run.values()).open(),
+          Reopening.rules(
+              List.of(CODEC, OVERLAP, new Reopening(SHARE, SELDOM, 0.3)),
+              replace(SHARE_ALONE, _ -> true, _ -> SELDOM, UNTIL_JOINED)));
 
   static final List<Rule> ALL =
       Rule.when(
@@ -81,17 +79,5 @@ final class MachineRules {
 
   private static boolean isAlone(Draft run) {
     return run.machine().sharing() == Known.Sharing.ALONE && !RepeatableRules.applies(run);
-  }
-
-  /** Folders of earlier releases do not say who chose a value, so the three values must tell. */
-  private static boolean reopens(Draft run) {
-    Settings begun = run.request().begun();
-    return begun != null
-        && GatewaySection.read(run.values()).open()
-        && Map.<String, Object>of(CODEC, "none", OVERLAP, false, SHARE, SELDOM).entrySet().stream()
-            .allMatch(alone ->
-                !run.source(alone.getKey()).isUser()
-                    && begun.has(alone.getKey())
-                    && begun.get(alone.getKey()).value().unwrapped().equals(alone.getValue()));
   }
 }

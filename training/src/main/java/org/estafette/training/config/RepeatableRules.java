@@ -1,13 +1,12 @@
 package org.estafette.training.config;
 
+import static org.estafette.training.config.Reopening.CODEC;
+import static org.estafette.training.config.Reopening.OVERLAP;
 import static org.estafette.training.config.Rule.choose;
-import static org.estafette.training.config.Rule.replace;
 import static org.estafette.training.config.TuningRules.COUNT;
 import static org.estafette.training.config.TuningRules.SCHEDULE;
 
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -15,32 +14,23 @@ import java.util.stream.Stream;
  * one other bit soon draws other answers, so the rounds must always end at the same steps.
  */
 final class RepeatableRules {
-  private static final String CODEC = "exchange.codec";
-  private static final String OVERLAP = "exchange.overlap";
-  private static final Map<String, Object> FIXED =
-      new TreeMap<>(Map.of(SCHEDULE, "fixed", CODEC, "none", OVERLAP, false));
+  private static final List<Reopening> FIXED =
+      List.of(CODEC, OVERLAP, new Reopening(SCHEDULE, "fixed", "by-cost"));
 
   private static final String REPEATS = "a lone worker with rewards repeats and resumes exactly";
-  private static final String SHARED = "the run began with a lone worker, and now may have others";
 
   private static final List<Rule> ALONE =
       Stream.concat(
               Stream.of(
                   choose(COUNT, 4, run -> !hasAdapters(run), "all weights take long to exchange")),
-              FIXED.entrySet().stream()
-                  .map(e -> choose(e.getKey(), e.getValue(), _ -> true, REPEATS)))
+              FIXED.stream()
+                  .map(choice -> choose(choice.key(), choice.alone(), _ -> true, REPEATS)))
           .toList();
-
-  private static final List<Rule> REOPENING =
-      List.of(
-          replace(SCHEDULE, _ -> true, _ -> "by-cost", SHARED),
-          replace(CODEC, _ -> true, _ -> "auto", SHARED),
-          replace(OVERLAP, _ -> true, _ -> "auto", SHARED));
 
   static final List<Rule> ALL =
       Stream.concat(
               Rule.when(RepeatableRules::applies, ALONE).stream(),
-              Rule.when(RepeatableRules::reopens, REOPENING).stream())
+              Rule.when(RepeatableRules::reopens, Reopening.rules(FIXED)).stream())
           .toList();
 
   private RepeatableRules() {}
@@ -51,7 +41,7 @@ final class RepeatableRules {
         && RewardRules.hasRewards(run)
         && !run.is("tuning", "off")
         && run.hasStrategy("async")
-        && isAlone(run)
+        && Membership.of(run).isLoneWorker()
         && !run.is(COUNT, "auto")
         && (run.isOpen(SCHEDULE) || run.is(SCHEDULE, "fixed"))
         && Stream.of("share", "share-alone", "use-all", "dynamic", "least")
@@ -65,20 +55,8 @@ final class RepeatableRules {
         && run.hasMachine()
         && RewardRules.hasRewards(run)
         && run.hasStrategy("async")
-        && !isAlone(run)
-        && isAlone(new Draft(run.request(), begun))
-        && FIXED.entrySet().stream()
-            .allMatch(e ->
-                !run.source(e.getKey()).isUser()
-                    && begun.has(e.getKey())
-                    && begun.get(e.getKey()).value().unwrapped().equals(e.getValue()));
-  }
-
-  private static boolean isAlone(Draft run) {
-    return run.workers() == 1
-        && !GatewaySection.read(run.values()).open()
-        && Stream.of("cluster.host", "cluster.join")
-            .allMatch(key -> run.hasDefault(key) && !run.onCommandLine(key));
+        && !Membership.of(run).isLoneWorker()
+        && Membership.of(new Draft(run.request(), begun)).isLoneWorker();
   }
 
   private static boolean hasAdapters(Draft run) {

@@ -308,7 +308,11 @@ public record RunConfig(
 
   /** Whether the user has given the cluster an address that other machines may reach. */
   public boolean listensForNodes() {
-    return Stream.of("cluster.host", "cluster.join")
-        .anyMatch(key -> typed(key) || !hasDefault(key));
+    return Membership.of(this).listensForNodes();
+  }
+
+  /** Whether the run has one worker, and listens for no others. */
+  public boolean hasLoneWorker() {
+    return Membership.of(this).isLoneWorker();
   }
 }

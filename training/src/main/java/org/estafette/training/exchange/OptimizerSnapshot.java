@@ -39,8 +39,7 @@ public final class OptimizerSnapshot {
   public static boolean suits(RunPlan plan) {
     RunConfig config = plan.config();
     return plan.objective() == Objective.REWARDS
-        && config.workers().count() == 1
-        && !plan.othersCanJoin()
+        && config.hasLoneWorker()
         && (plan.exchange() == ExchangeKind.ASYNC || plan.exchange() == ExchangeKind.SYNC)
         && config.localSteps().schedule().name().equals("fixed")
         && config.exchange().overlap() == Overlap.OFF

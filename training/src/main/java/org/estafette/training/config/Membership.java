@@ -1,0 +1,33 @@
+package org.estafette.training.config;
+
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Who may train in a run, both while its settings are chosen and afterwards.
+ *
+ * @param isSet whether a key is typed, or differs from its default
+ */
+record Membership(int workers, boolean invites, Predicate<String> isSet) {
+  static Membership of(Draft run) {
+    return new Membership(
+        run.workers(),
+        GatewaySection.read(run.values()).open(),
+        key -> run.onCommandLine(key) || !run.hasDefault(key));
+  }
+
+  static Membership of(RunConfig run) {
+    return new Membership(
+        run.workers().count(),
+        run.network().gateway().open(),
+        key -> run.typed(key) || !run.hasDefault(key));
+  }
+
+  boolean listensForNodes() {
+    return Stream.of("cluster.host", "cluster.join").anyMatch(isSet);
+  }
+
+  boolean isLoneWorker() {
+    return workers == 1 && !invites && !listensForNodes();
+  }
+}
