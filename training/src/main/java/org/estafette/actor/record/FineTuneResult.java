@@ -288,9 +288,9 @@ public record FineTuneResult(
       return "The model has become worse"
           + cause
           + ": its held-out score was "
-          + best.score()
+          + TaskScores.shown(best.score(), last)
           + " and then fell to "
-          + last
+          + TaskScores.shown(last, best.score())
           + ". Use the best checkpoint instead of the last. Next time, lower --lr or raise"
           + " --batch.";
     }

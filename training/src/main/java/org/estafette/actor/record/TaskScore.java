@@ -5,6 +5,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How good a model's answers to held-out questions are.
@@ -47,13 +48,24 @@ public record TaskScore(
   /** The value with its interval, such as "37.0 % (28.2 % to 46.8 %)". */
   @Override
   public String toString() {
-    return !share && minusInfinity > 0
-        ? "-inf"
-        : shown(value) + " (" + shown(low) + " to " + shown(high) + ")";
+    return beside(null);
   }
 
-  private String shown(double figure) {
-    return share
+  /** The same in a format that suits another score too: in percent only if both are shares. */
+  String beside(@Nullable TaskScore other) {
+    if (hasInfiniteMean()) {
+      return "-inf";
+    }
+    boolean percent = share && (other == null || other.share || other.hasInfiniteMean());
+    return shown(value, percent) + " (" + shown(low, percent) + " to " + shown(high, percent) + ")";
+  }
+
+  private boolean hasInfiniteMean() {
+    return !share && minusInfinity > 0;
+  }
+
+  private static String shown(double figure, boolean percent) {
+    return percent
         ? String.format(Locale.ROOT, "%.1f %%", 100 * figure)
         : String.format(Locale.ROOT, "%.3f", figure);
   }

@@ -47,9 +47,9 @@ public record TaskScores(
   @Override
   public String toString() {
     TaskScore any = after != null ? after : before;
-    return Objects.toString(before, "not measured")
+    return shown(before, after)
         + " before, "
-        + Objects.toString(after, "not measured")
+        + shown(after, before)
         + " after, by "
         + name
         + (any == null
@@ -59,5 +59,9 @@ public record TaskScores(
                 " on %,d held-out answer%s",
                 any.answers(),
                 any.answers() == 1 ? "" : "s"));
+  }
+
+  static String shown(@Nullable TaskScore score, @Nullable TaskScore other) {
+    return score == null ? "not measured" : score.beside(other);
   }
 }

@@ -187,4 +187,12 @@ final class JudgeTest {
     assertThat(Json.LINES.readValue(Json.line(both), TaskScores.class).toString())
         .startsWith("-inf before, 25.0 %");
   }
+
+  @Test
+  void aShareBesideAMeanShouldBeShownAsAMean() throws IOException {
+    assertThat(new TaskScores("f", score(0, 0.25), score(1, 1)).toString())
+        .startsWith("0.125 (")
+        .contains("before, 1.000 (")
+        .doesNotContain("%");
+  }
 }

@@ -50,16 +50,17 @@ function show() {
   range.setAttribute('aria-valuetext', 'after ' + done);
 }
 
-function estimate(score) {
+function estimate(score, shares) {
   if (score.value === null) return '-inf';
-  const shown = score.share ? percent : (value) => value.toFixed(3);
+  const shown = shares ? percent : (value) => value.toFixed(3);
   return shown(score.value) + ' (' + shown(score.low) + ' to ' + shown(score.high) + ')';
 }
 
 /** The score of a fine-tune's answers, as far as it is known. */
 function showScore(scores, rewards) {
   const known = ['before', 'after'].filter((when) => scores?.[when]);
-  const figures = known.map((when) => estimate(scores[when]) + ' ' + when).join(', ');
+  const shares = known.every((when) => scores[when].share || scores[when].value === null);
+  const figures = known.map((when) => estimate(scores[when], shares) + ' ' + when).join(', ');
   const sentences = known.length ? ['Score by ' + scores.name + ' on ' + count(scores[known[0]].answers) + ' held-out answers: ' + figures + '.'] : [];
   // A run with rewards has curves of what the other warnings count.
   sentences.push(...(scores?.warnings ?? []).filter((text) => !rewards || text === scores.failure));
