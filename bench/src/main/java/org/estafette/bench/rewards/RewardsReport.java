@@ -5,6 +5,7 @@ import static org.estafette.bench.finetune.Results.SECONDS;
 import static org.estafette.bench.finetune.Tables.cell;
 import static org.estafette.bench.rewards.TaskRows.SHARE;
 import static org.estafette.bench.rewards.TaskRows.TIMES;
+import static org.estafette.bench.rewards.TaskRows.UNTRAINED;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -23,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The rows, their goals and their curves. TRL is compared in its fastest mode. */
 record RewardsReport(Results results) {
+  /** A smaller gain in the share may be chance, on some hundred problems. */
+  private static final double LEAST_GAIN = 0.05;
+
   void print() {
     Tables.head("", "answers", "right", "start to exit", "steps alone", "peak memory");
     for (String row : results.with(SECONDS)) {
@@ -34,16 +38,30 @@ record RewardsReport(Results results) {
           cell("%.0f s", stepSeconds(row)),
           Tables.gigabytes(results.get(row, PEAK)));
     }
-    Tables.print(Stream.concat(goals("java", 0.2, 0.5), goals("torch", 0.35, 0.8)).toList());
+    Tables.line(UNTRAINED, "0", cell("%.1f %%", 100 * results.get(UNTRAINED, SHARE)), "", "", "");
+    Tables.print(goals());
+    if (Double.isNaN(targetShare())) {
+      System.out.println("\nShares and times are compared only if TRL beats the untrained model.");
+    }
+  }
+
+  List<Goal> goals() {
+    return Stream.concat(goalsOf("java", 0.2, 0.5), goalsOf("torch", 0.35, 0.8)).toList();
+  }
+
+  /** TRL's share; NaN unless it has learned, since any run reaches what the model began with. */
+  private double targetShare() {
+    double share = results.get(results.fastest("trl"), SHARE);
+    return share - results.get(UNTRAINED, SHARE) >= LEAST_GAIN ? share : Double.NaN;
   }
 
   private double stepSeconds(String row) {
     return Arrays.stream(results.series(row, TIMES)).max().orElse(Double.NaN);
   }
 
-  private Stream<Goal> goals(String engine, double time, double memory) {
+  private Stream<Goal> goalsOf(String engine, double time, double memory) {
     String trl = results.fastest("trl");
-    double share = results.get(trl, SHARE);
+    double share = targetShare();
     double worst =
         results.with(SHARE).stream()
             .filter(row -> row.matches(engine + "-\\d"))
@@ -56,7 +74,10 @@ record RewardsReport(Results results) {
             .findFirst()
             .orElse(engine);
     return Stream.of(
-        Goal.atLeast(engine + ": lowest share of its seeds", worst, share),
+        Goal.atLeast(
+            engine + ": lowest share of its seeds",
+            Double.isNaN(share) ? Double.NaN : worst,
+            results.get(trl, SHARE)),
         Goal.atMost(
             first + ": time until the share of " + trl, results.ratio(SECONDS, first, trl), time),
         Goal.atMost(

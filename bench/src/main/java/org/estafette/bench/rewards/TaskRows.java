@@ -22,6 +22,9 @@ final class TaskRows implements Rows.Judge {
   /** Of the greedy answers to the test file, those that are right. */
   static final String SHARE = "share";
 
+  /** The row of the model without adapters, which has only a share. */
+  static final String UNTRAINED = "untrained";
+
   static final String ANSWERS = "answers";
 
   /** The curve: seconds since the first step began, and the mean reward then. */
@@ -135,6 +138,7 @@ final class TaskRows implements Rows.Judge {
             workspace.model(),
             workspace.data().resolve("test.jsonl"),
             workspace.folder().resolve("shares.json"));
+    command.add(UNTRAINED + "=");
     adapters.forEach((row, adapter) -> command.add(row + "=" + adapter));
     workspace.run("judge", command);
     for (Map.Entry<String, JsonNode> share : workspace.read("shares.json").properties()) {

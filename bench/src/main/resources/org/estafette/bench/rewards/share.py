@@ -2,7 +2,8 @@
 
 Usage: share.py MODEL TEST.jsonl OUT.json NAME=ADAPTER...
 
-For each adapter, OUT.json gets the share of its greedy answers that are exactly right.
+For each adapter, OUT.json gets the share of its greedy answers that are exactly right. An empty
+ADAPTER stands for the untrained model.
 """
 
 import json
@@ -45,7 +46,7 @@ def main(name: str, data: str, out: str, *adapters: str) -> None:
     scores = {}
     for row, _, adapter in (given.partition("=") for given in adapters):
         base = AutoModelForCausalLM.from_pretrained(name, dtype=torch.float32)
-        model = PeftModel.from_pretrained(base, adapter).merge_and_unload()
+        model = PeftModel.from_pretrained(base, adapter).merge_and_unload() if adapter else base
         count = sum(right(model, problems[i : i + BATCH]) for i in range(0, len(problems), BATCH))
         scores[row] = {"share": count / len(problems)}
     Path(out).write_text(json.dumps(scores), encoding="utf-8")
