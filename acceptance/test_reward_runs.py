@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import itertools
 import json
+import signal
 from pathlib import Path
 
 import pytest
 
 from joining import join_line, until_pushed
-from launcher import ROOT, Estafette, settings
+from launcher import ROOT, Command, Estafette, settings
 from machines import Network
 from pythons import with_python
 from runs import RunFolder
@@ -62,14 +63,49 @@ def test_the_held_out_reward_rises_and_evaluate_agrees(tmp_path: Path, options: 
     assert "--score FILE.py" in estafette.run("evaluate", "run", status=USAGE).screen
 
 
+def invite(desktop: Estafette) -> Command:
+    """Starts a long run in which only other machines sample."""
+    return desktop.start(
+        "train", *task(desktop.folder), "--lora", "--epochs", 2000, "--invite",
+        "--nodes-only", "--out", "run")
+
+
 @nightly
-def test_a_second_machine_needs_its_own_copy_of_the_function(network: Network) -> None:
+@pytest.mark.parametrize("route", ["auto", "tls"])
+def test_a_node_without_the_function_outlasts_its_coordinator(network: Network, route: str) -> None:
     desktop, laptop = network.add("desktop"), network.add("laptop")
-    train = desktop.start(
-        "train", *task(desktop.folder), "--lora", "--epochs", 200, "--invite", "--out", "run",
-        *settings({"local-steps.use-all": "true"}))
-    join = join_line(train)
-    (laptop.folder / "my.py").write_text(REWARD)
-    assert "--reward my.py:stays" in laptop.run(*join, status=USAGE).screen
-    node = laptop.start(*join, "--reward", "my.py:stays", "--workers", 1)
-    until_pushed(node, RunFolder(desktop.folder / "run"), 3)
+    train = invite(desktop)
+    run = RunFolder(desktop.folder / "run")
+    node = laptop.start(*join_line(train), "--workers", 1, "--route", route)
+    until_pushed(node, run, 3)
+    train.until(lambda: "sampled answers have a mean reward" in train.screen, "a diagnosis")
+    train.signal(signal.SIGKILL)
+    train.wait(status=None)
+    desktop.start("train", "--resume", "run")
+    until_pushed(node, run, 3, since=len(run.metrics()))
+    assert "quarantine" not in json.dumps(run.metrics())
+
+
+@nightly
+def test_a_node_with_its_own_data_needs_its_own_function(network: Network) -> None:
+    desktop, laptop = network.add("desktop"), network.add("laptop")
+    train = invite(desktop)
+    task(laptop.folder)
+    own = laptop.folder / "problems.jsonl"
+    own.write_text(own.read_text().replace("One day", "At night"))
+    join = [*join_line(train), "--workers", 1, "--data", own.name]
+    assert "add --reward my.py:stays" in laptop.run(*join, status=USAGE).screen
+    until_pushed(laptop.start(*join, "--reward", "my.py:stays"), RunFolder(desktop.folder / "run"), 3)
+    assert "sampled answers" not in train.screen
+
+
+def test_the_coordinator_judges_for_a_child_process_until_the_reward_breaks(tmp_path: Path) -> None:
+    options = task(tmp_path)
+    (tmp_path / "my.py").write_text(
+        "def stays(completions, trainer_state, **_):\n"
+        "    return [0 / (trainer_state.global_step < 9) for _ in completions]\n")
+    screen = Estafette(tmp_path, with_python(tmp_path)).run(
+        "train", *options, "--lora", "--processes", "--out", "run", status=USAGE).screen
+    for told in "no answer has got a reward", "keeps failing", "ZeroDivisionError":
+        assert told in screen
+    assert RunFolder(tmp_path / "run").checkpoints()

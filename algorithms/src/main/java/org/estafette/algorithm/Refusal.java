@@ -41,7 +41,9 @@ public enum Refusal {
   /** The mailbox policy threw an exception when it was offered the update. */
   MAILBOX_FAILED("the mailbox policy threw an exception"),
   /** Its steps have not moved the parameters at all. */
-  ONLY_ZEROS("the update contains only zeros");
+  ONLY_ZEROS("the update contains only zeros"),
+  /** In a run with rewards, the worker has sent invalid answers or claimed wrong rewards. */
+  BAD_ANSWERS("the worker's answers or rewards are not valid");
 
   private final String sentence;
 

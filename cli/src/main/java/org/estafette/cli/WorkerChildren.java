@@ -89,11 +89,6 @@ final class WorkerChildren implements AutoCloseable {
     for (int i = 0; i < firstServer + ConfiguredModules.local(config); i++) {
       start(i, 0);
     }
-    if (config.rewards().enabled()) {
-      notices.accept(
-          Notice.note(
-              "if nothing is learned, each process says why in its output, such as " + output(0)));
-    }
   }
 
   private void start(int index, int failures) throws IOException {

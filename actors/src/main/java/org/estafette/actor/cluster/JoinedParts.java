@@ -286,7 +286,7 @@ final class JoinedParts {
       RunData run = files.run();
       // With its own data, each worker has a share, and only the open data tells how many fit.
       for (int workers = placement.workers().count(); ; ) {
-        DataUse use = run == null ? DataUse.of(config) : new DataUse.Own(workers, run);
+        DataUse use = run == null ? DataUse.joining(config) : new DataUse.Own(workers, run);
         FittedInputs.Opener opener =
             device ->
                 RunInputs.open(device.apply(config), use, ReadProgress.NONE, notices, processes);

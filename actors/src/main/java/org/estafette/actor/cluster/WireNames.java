@@ -73,6 +73,8 @@ final class WireNames {
           entry("estafette.ModelPromised", WorkerMessage.ModelPromised.class),
           entry("estafette.PrepareScorer", WorkerMessage.PrepareScorer.class),
           entry("estafette.MeasureHeldOut", WorkerMessage.MeasureHeldOut.class),
+          entry("estafette.Sampled", ServerMessage.Sampled.class),
+          entry("estafette.Graded", WorkerMessage.Graded.class),
           entry("estafette.MoreTokens", WorkerMessage.MoreTokens.class),
           entry("estafette.MeasureTokens", WorkerMessage.MeasureTokens.class),
           entry("estafette.ContinueText", WorkerMessage.ContinueText.class),

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.estafette.actor.mailbox.UpdateEnvelope;
 import org.estafette.algorithm.Header;
@@ -21,6 +22,7 @@ import org.estafette.training.monitor.RunControl;
 import org.estafette.training.monitor.Validation;
 import org.estafette.training.record.Metric;
 import org.estafette.training.record.PlainText;
+import org.estafette.training.reward.SampledGroup;
 import org.jspecify.annotations.Nullable;
 
 /** Messages to the run's actor. */
@@ -358,7 +360,18 @@ public sealed interface ServerMessage {
   record Scored(
       boolean loaded, @Nullable Integer checksum, long terms, @Nullable List<Integer> text) {}
 
-  /** The thread of a validation on a node needs the actor's. Within this JVM only. */
+  /** A worker's answers to a problem, for the coordinator to judge. */
+  record Sampled(int slot, int incarnation, SampledGroup group)
+      implements ServerMessage, ControlMessage {
+    public Sampled {
+      Objects.requireNonNull(group);
+    }
+  }
+
+  /**
+   * A thread that validates on a node or judges its answers needs the actor's. Within this JVM
+   * only.
+   */
   record ScorerCall(Runnable call) implements ServerMessage {}
 
   /** {@link org.estafette.algorithm.Decision.Wasted}. */

@@ -15,6 +15,7 @@ import org.estafette.algorithm.train.TrainedRound;
 import org.estafette.channel.Endpoint;
 import org.estafette.memory.Lease;
 import org.estafette.training.record.PlainText;
+import org.estafette.training.reward.SampledGroup;
 import org.jspecify.annotations.Nullable;
 
 /** Messages to a worker's actor. */
@@ -344,6 +345,12 @@ public sealed interface WorkerMessage {
 
   /** The scorer has an answer for the run. */
   record ScorerAnswered(ServerMessage.Evaluated answer) implements WorkerMessage {}
+
+  /** The training thread has answers for the run. */
+  record GroupSampled(SampledGroup group) implements WorkerMessage {}
+
+  /** The rewards for the group with that id in {@link ServerMessage.Sampled}; NaN for none. */
+  record Graded(long id, List<Double> rewards) implements WorkerMessage, ControlMessage {}
 
   /** The training thread has failed. */
   record TrainingFailed(String what, Throwable cause) implements WorkerMessage {}

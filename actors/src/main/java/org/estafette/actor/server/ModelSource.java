@@ -80,6 +80,11 @@ interface ModelSource extends AutoCloseable {
   /** The budget has changed; it is more than {@link #tokens}. */
   void budget(long tokens);
 
+  /** Quarantines a worker for its answers; false if there is no quarantine for it. */
+  default boolean quarantine(PeerId worker, String why) {
+    return false;
+  }
+
   /** Releases a worker from quarantine. */
   RunControl.Reply release(ServerMessage.ReleaseWorker request);
 

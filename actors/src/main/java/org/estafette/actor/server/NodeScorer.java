@@ -172,7 +172,10 @@ final class NodeScorer implements Scorer {
                           id, rest, most, sampling, List.copyOf(stops))));
         });
     List<Integer> text = scored(checked(answer)).text();
-    if (text == null || text.size() > most || text.stream().anyMatch(t -> t == null || t < 0)) {
+    int vocabulary = parts.model().spec().vocabulary();
+    if (text == null
+        || text.size() > most
+        || text.stream().anyMatch(t -> t == null || t < 0 || t >= vocabulary)) {
       throw new Unusable("the node's answer is no text of at most " + most + " tokens");
     }
     text.forEach(out::accept);

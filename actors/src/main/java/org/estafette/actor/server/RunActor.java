@@ -12,6 +12,8 @@ import akka.actor.typed.receptionist.Receptionist;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
@@ -137,6 +139,9 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
   /** Null unless a node validates for this machine. */
   private final @Nullable ScoringNodes scoring;
 
+  /** Empty unless the run learns from rewards. */
+  private final Optional<WorkerAnswers> answers;
+
   private final ValidationScheduler validations;
   private final CheckpointScheduler checkpoints;
   private final ScriptEndings scripts;
@@ -222,6 +227,13 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
         setup.parts().nodesValidate()
             ? new ScoringNodes(context.getSelf(), requests, log, setup.servesData().getAsBoolean())
             : null;
+    Executor self = call -> context.getSelf().tell(new ServerMessage.ScorerCall(call));
+    this.answers =
+        setup
+            .parts()
+            .rewards()
+            .map(
+                r -> new WorkerAnswers(r, setup.model().spec().vocabulary(), self, this::setAside));
     this.validations =
         new ValidationScheduler(
             context, model, monitor, setup.log().clock(), config, evaluator(io));
@@ -330,6 +342,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
         gone(workers.find(m.key()), MemberMonitor.Cause.died(m.status()));
       }
       case ServerMessage.Evaluated m -> requests.on(m);
+      case ServerMessage.Sampled m -> answers.ifPresent(a -> a.on(m));
       case ServerMessage.ScorerCall m -> m.call().run();
       case ServerMessage.OfScripts m -> scripts.on(m);
       case ServerMessage.Telemetry m -> telemetry(m);
@@ -451,7 +464,9 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
         .registered(worker.id().toString(), key, nodes.node(worker), worker.incarnation());
     monitor.machines().registered(worker.id(), nodes.registered(worker, m.facts()));
     // A release that does not describe its nodes may have data of its own too.
-    model.ownData(worker.id(), m.facts() == null || m.facts().ownData());
+    boolean ownData = m.facts() == null || m.facts().ownData();
+    model.ownData(worker.id(), ownData);
+    answers.ifPresent(a -> a.joined(worker, ownData));
     model.welcome(worker);
     pauses.tell(worker);
     model.joined(worker);
@@ -511,6 +526,16 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     requests.left(worker);
   }
 
+  /** Quarantines a worker for its answers, or dismisses it if the run has no quarantine for it. */
+  private void setAside(RegisteredWorker worker, String why) {
+    if (ending == null && workers.trains(worker) && !model.quarantine(worker.id(), why)) {
+      String reason = "dismissed for its answers: " + why;
+      worker.actor().tell(new WorkerMessage.RunOver("this worker was " + reason));
+      answers.ifPresent(a -> a.forget(worker));
+      gone(worker, new MemberMonitor.Cause(reason, false));
+    }
+  }
+
   /** Takes a worker whose script is out of data out of the rounds. */
   private void excuse(RegisteredWorker worker) {
     workers.remove(worker.id(), worker.incarnation());
@@ -559,15 +584,19 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     if (worker != null && worker.incarnation() == m.incarnation()) {
       String node = nodes.node(worker);
       monitor.trained(worker.id(), node, m.learningRate(), m.gradientNorm());
-      if (m.figures() != null) {
-        monitor.figures(setup.log().clock().getAsDouble(), worker.id(), m.figures());
+      double at = setup.log().clock().getAsDouble();
+      Optional<Map<String, Double>> judged = answers.flatMap(WorkerAnswers::figures);
+      if (judged.isPresent()) {
+        // For all, or a slow worker's copy would hold their mean back.
+        workers.all().forEach(each -> monitor.figures(at, each.id(), judged.get()));
+      } else if (m.figures() != null) {
+        monitor.figures(at, worker.id(), m.figures());
       }
       ProcessUsage.Reading own = setup.parts().usage().now();
       monitor.resourceUsage(nodes.self(), own.memoryBytes(), own.processors(), own.gpus());
       monitor.resourceUsage(node, m.memoryBytes(), m.processors(), m.gpus());
       ServerMessage.OpenRound open = m.open();
       if (open != null) {
-        double at = setup.log().clock().getAsDouble();
         monitor.stepped(
             worker.id(),
             open.round(),
@@ -730,6 +759,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     setup.hosts().close();
     model.close();
     requests.close();
+    answers.ifPresent(WorkerAnswers::close);
     if (scoring != null) {
       scoring.close(); // First, because the validation's thread is waited for.
     }

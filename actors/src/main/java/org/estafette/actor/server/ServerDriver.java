@@ -24,6 +24,7 @@ import org.estafette.algorithm.KeyMessage;
 import org.estafette.algorithm.Message;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Pull;
+import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.Update;
 import org.estafette.algorithm.View;
 import org.estafette.algorithm.path.ModuleStore;
@@ -328,6 +329,11 @@ final class ServerDriver implements ModelSource {
             ? Math.max(done + 1, setup.budget().steps(tokens))
             : setup.budget().steps(tokens));
     peersChanged(); // Assigns work to workers that were idle.
+  }
+
+  @Override
+  public boolean quarantine(PeerId worker, String why) {
+    return server.quarantine(worker, Refusal.BAD_ANSWERS, why, effects);
   }
 
   @Override

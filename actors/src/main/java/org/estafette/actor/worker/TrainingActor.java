@@ -10,6 +10,9 @@ import akka.actor.typed.javadsl.TimerScheduler;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.estafette.actor.control.PausableTimers;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.protocol.ServerMessage;
@@ -24,6 +27,7 @@ import org.estafette.algorithm.train.TrainedRound;
 import org.estafette.training.exchange.DecentralizedExchange;
 import org.estafette.training.machine.ProcessUsage;
 import org.estafette.training.process.ProcessFailure;
+import org.estafette.training.reward.SampledGroup;
 import org.estafette.training.run.PausableClock;
 import org.estafette.training.transport.TensorPort;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +62,7 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
   private final LocalEffects local;
   private final WorkerExchange exchange;
   private final ProgressReporter progress;
+  private final BiConsumer<Long, List<Double>> graded;
 
   /**
    * Messages that arrived while a fault froze this worker. Not a {@code StashBuffer}, which sends
@@ -99,6 +104,14 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
         new TrainingThread(
             "estafette-" + key, () -> setup.newTrainer(encoder), port::lease, faults, inbox::add);
     setup.parts().exchange().optimizerSnapshot().ifPresent(thread::shareState);
+    Consumer<SampledGroup> sampled = group -> inbox.add(new WorkerMessage.GroupSampled(group));
+
+    this.graded =
+        setup
+            .parts()
+            .rewards()
+            .map(rewards -> rewards.connect(setup.index(), sampled))
+            .orElse((_, _) -> {});
     setup.threads().start(thread);
     this.server = new ServerRegistration(context, timers, setup);
     this.slot = new WorkerSlot(setup, thread, faults, context.getSelf()::tell);
@@ -181,6 +194,7 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
       case WorkerMessage.ForScorer m -> slot.ask(m);
       case WorkerMessage.UnloadScorer m -> slot.unloadScorer();
       case WorkerMessage.ScorerAnswered m -> server.tell(m.answer());
+      case WorkerMessage.Graded m -> graded.accept(m.id(), m.rewards());
       case WorkerMessage.RunNamed m -> progress.runNamed(m.name());
       case WorkerMessage.Ping m -> progress.pinged(m.stamp(), m.whyUnused());
       default -> exchange.onMessage(message);
@@ -238,6 +252,8 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
                   m.round(), r.steps(), r.tokens(), r.meanLoss(), r.counted()));
         }
       }
+      case WorkerMessage.GroupSampled m when self != null ->
+          server.tell(new ServerMessage.Sampled(self.slot(), slot.incarnation(), m.group()));
       case WorkerMessage.RoundDropped m -> dropped(m);
       case WorkerMessage.Evaluated m -> evaluated(m);
       case WorkerMessage.Paused m -> reportPaused(m.pause());

@@ -38,6 +38,7 @@ final class ControlCodecTest {
             "OutOfData",
             "PullRequest",
             "Rewired",
+            "Sampled",
             "Telemetry",
             "ToNeighbour",
             "Wasted",
@@ -47,6 +48,7 @@ final class ControlCodecTest {
         .containsExactlyInAnyOrder(
             "ContinueText",
             "Ended",
+            "Graded",
             "HostDropped",
             "HostRegistered",
             "HostRunOver",

@@ -20,6 +20,7 @@ import org.estafette.device.DeviceUse;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.ConfigWriter;
 import org.estafette.training.record.Metric;
+import org.estafette.training.reward.SampledGroup;
 import org.junit.jupiter.api.Test;
 
 /** Control messages survive a round trip through CBOR. */
@@ -160,6 +161,9 @@ final class ControlMessagesTest {
         new WorkerMessage.MeasureTokens(1, List.of(2, -3), 1),
         new WorkerMessage.ContinueText(1, List.of(2), 3, new Sampling(0.8, 40, 5), List.of(0)),
         new WorkerMessage.UnloadScorer(),
+        new WorkerMessage.Graded(1, List.of(0.1, Double.NaN, Double.NEGATIVE_INFINITY)),
+        new ServerMessage.Sampled(
+            1, 2, new SampledGroup(3, 4, 5, 6, List.of(List.of(7)), List.of(0.1))),
         new ServerMessage.Evaluated(
             1, 2, 3, true, 0.5, Double.NaN, "", new ServerMessage.Scored(true, -4, 5, List.of(6))),
         new ServerMessage.OutOfData(1, 2, 3),

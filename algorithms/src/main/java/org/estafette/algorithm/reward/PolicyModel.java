@@ -48,6 +48,11 @@ public final class PolicyModel extends LossModel {
     this.rollouts = rollouts;
   }
 
+  /** See {@link Rollouts#beginRound}. */
+  public void beginSteps(long end) {
+    rollouts.beginRound(end);
+  }
+
   @Override
   public void beginBatch(int shard, long step) {
     this.shard = shard;

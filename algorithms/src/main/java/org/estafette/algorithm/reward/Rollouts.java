@@ -12,6 +12,9 @@ public interface Rollouts {
    */
   record Step(List<Group> groups, Map<String, Double> figures) {}
 
+  /** The steps that follow are consecutive and end before that one, so one may be sampled early. */
+  default void beginRound(long end) {}
+
   /**
    * Has the model answer the problems of a step, and rewards the answers. The same model gives the
    * same answers in the same step.

@@ -19,6 +19,7 @@ import org.estafette.algorithm.Outcome;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.Pull;
+import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.Update;
 import org.estafette.algorithm.View;
 import org.estafette.algorithm.outer.PhasedOuter;
@@ -288,6 +289,11 @@ abstract class AbstractServer implements Server {
     // Workers that join from now on have a schedule of another length.
     scheduler.forgetRates();
     guard.forgetRates();
+  }
+
+  @Override
+  public final boolean quarantine(PeerId worker, Refusal reason, String detail, Effects effects) {
+    return guard.quarantine(worker, reason, detail, effects);
   }
 
   @Override

@@ -332,6 +332,21 @@ final class AdmissionGuard {
     return Release.DONE;
   }
 
+  /** See {@link Server#quarantine}. The fault is proven, so it needs no majority. */
+  boolean quarantine(PeerId id, Refusal reason, String detail, Effects effects) {
+    KnownWorker worker = workers.find(id);
+    if (worker == null || plan.refusals() == 0) {
+      return false;
+    }
+    boolean known = worker.standing.quarantined();
+    worker.standing.quarantine();
+    if (!known) {
+      left(worker);
+      effects.decided(new Decision.Quarantined(id, 0, reason, detail));
+    }
+    return true;
+  }
+
   /** The size of pushes no longer follows the plan's learning rate. */
   void forgetRates() {
     history.forgetRates();

@@ -3,6 +3,7 @@ package org.estafette.algorithm.server;
 import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.Event;
 import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.Refusal;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
@@ -94,6 +95,11 @@ public class ForwardingServer implements Server {
   @Override
   public void budget(long localSteps) {
     to.budget(localSteps);
+  }
+
+  @Override
+  public boolean quarantine(PeerId worker, Refusal reason, String detail, Effects effects) {
+    return to.quarantine(worker, reason, detail, effects);
   }
 
   @Override

@@ -4,6 +4,7 @@ import org.apiguardian.api.API;
 import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.Participant;
 import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.Refusal;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
@@ -97,4 +98,13 @@ public interface Server extends Participant {
    * @param effects receives the decision
    */
   Release release(PeerId worker, String by, Effects effects);
+
+  /**
+   * Quarantines a worker for a fault that its pushes do not show, or begins its probation anew.
+   *
+   * @return false if this server has no quarantine, or does not know the worker
+   */
+  default boolean quarantine(PeerId worker, Refusal reason, String detail, Effects effects) {
+    return false;
+  }
 }

@@ -242,6 +242,9 @@ public final class DeviceTrainer implements LocalTrainer {
     tally.set(0, 0, Double.NaN, Double.NaN);
     figures.clear();
     losses.begin(shard, shardStep);
+    if (model instanceof PolicyModel policy) {
+      policy.beginSteps(shardStep + order.steps());
+    }
     if (order.phase() == 0) {
       showStart(order, interrupted);
     }

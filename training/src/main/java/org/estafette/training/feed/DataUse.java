@@ -20,6 +20,11 @@ public sealed interface DataUse {
     return !config.epochs().off() && config.data().size() == 0 ? NEW : RECORDED;
   }
 
+  /** The same on a node that joins. */
+  static DataUse joining(RunConfig config) {
+    return of(config) instanceof Recorded ? new Joined() : NEW;
+  }
+
   /** A new run, some of whose settings follow its data. */
   record New(ConfigSource source) implements DataUse {
     @Override
@@ -30,6 +35,14 @@ public sealed interface DataUse {
 
   /** See {@link #RECORDED}. */
   record Recorded() implements DataUse {
+    @Override
+    public SettledData read(RunConfig config, Datasets datasets) throws UnreadableDataException {
+      return SettledData.recorded(config, datasets);
+    }
+  }
+
+  /** A node that has joined a run, and reads the run's data. */
+  record Joined() implements DataUse {
     @Override
     public SettledData read(RunConfig config, Datasets datasets) throws UnreadableDataException {
       return SettledData.recorded(config, datasets);

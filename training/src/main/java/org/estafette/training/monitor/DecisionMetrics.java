@@ -61,8 +61,9 @@ public final class DecisionMetrics {
         at,
         q.worker(),
         Metric.Kind.QUARANTINED,
-        q.refusals()
-            + " of its recent pushes were refused, most recently: "
+        (q.refusals() == 0
+                ? ""
+                : q.refusals() + " of its recent pushes were refused, most recently: ")
             + q.reason().key()
             + ", "
             + q.detail());

@@ -30,8 +30,7 @@ final class RewardTracker {
   }
 
   /**
-   * For a progress point. Other machines keep their answers to themselves, so a process without a
-   * worker shows held-out ones.
+   * For a progress point. If all workers keep their answers to themselves, it shows held-out ones.
    *
    * @param result null if the point has no validation
    */

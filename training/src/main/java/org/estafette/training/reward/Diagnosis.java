@@ -18,7 +18,9 @@ import org.estafette.training.record.PlainText;
 import org.estafette.training.score.Answer;
 import org.estafette.training.score.Rewards;
 
-/** Watches the answers of a node, and says once for each cause why they teach nothing. */
+/**
+ * Watches the answers that a machine judges, and says once for each cause why they teach nothing.
+ */
 final class Diagnosis {
   /** The starting share is taken from so many answers, before the model has learned much. */
   private static final int FIRST_ANSWERS = 32;

@@ -3,17 +3,26 @@ package org.estafette.training.reward;
 import java.util.List;
 import org.estafette.training.score.Grades;
 
-/** Rewards answers. It takes only numbers, so that any machine with the problems can do it. */
+/** Rewards the answers of a worker. */
+@FunctionalInterface
 interface Grader {
-  /**
-   * @param problem its index in the training data
-   * @param tokens with the stop token, unless the answer was cut off
-   */
-  record Attempt(int problem, int[] tokens) {}
+  /** No earlier group will be asked for any more. */
+  default void beginRound() {}
+
+  /** A group is finished, while others of its step may still be sampled. */
+  default void submit(SampledGroup group) {}
 
   /**
-   * @param step of the run
+   * Whether the worker had better go on sampling, after it has waited at most so long for these.
+   */
+  default boolean isLate(List<SampledGroup> step, long nanos) {
+    return false;
+  }
+
+  /**
+   * The rewards of groups that were submitted.
+   *
    * @throws org.estafette.actor.config.ConfigException if a reward keeps failing
    */
-  Grades grade(List<Attempt> attempts, long step);
+  Grades grade(List<SampledGroup> step);
 }

@@ -16,22 +16,24 @@ final class RecentFigures {
   private static final int MOST_STEPS = 32;
 
   private final int window;
-  private final Deque<Map<String, Double>> steps = new ArrayDeque<>();
+  private final Deque<Map<String, Double>> groups = new ArrayDeque<>();
 
-  RecentFigures(long stepsOfRun) {
-    this.window = Math.clamp(Math.ceilDiv(stepsOfRun, POINTS), FEWEST_STEPS, MOST_STEPS);
+  RecentFigures(long stepsOfRun, int groupsOfStep) {
+    this.window =
+        groupsOfStep * Math.clamp(Math.ceilDiv(stepsOfRun, POINTS), FEWEST_STEPS, MOST_STEPS);
   }
 
-  synchronized void add(Map<String, Double> step) {
-    steps.add(step);
-    if (steps.size() > window) {
-      steps.remove();
+  /** Adds the figures that stand for one group. */
+  synchronized void add(Map<String, Double> group) {
+    groups.add(group);
+    if (groups.size() > window) {
+      groups.remove();
     }
   }
 
   synchronized Map<String, Double> means() {
-    return steps.stream()
-        .flatMap(step -> step.entrySet().stream())
+    return groups.stream()
+        .flatMap(group -> group.entrySet().stream())
         .filter(figure -> Double.isFinite(figure.getValue()))
         .collect(
             Collectors.groupingBy(

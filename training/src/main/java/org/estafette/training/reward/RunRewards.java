@@ -1,24 +1,15 @@
 package org.estafette.training.reward;
 
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.algorithm.data.Batch;
-import org.estafette.algorithm.data.BatchSource;
 import org.estafette.algorithm.data.ExampleDataset;
-import org.estafette.algorithm.model.Completion;
-import org.estafette.algorithm.model.Sampler;
-import org.estafette.algorithm.random.CounterRandom;
-import org.estafette.algorithm.reward.Group;
 import org.estafette.algorithm.reward.Grpo;
 import org.estafette.algorithm.reward.RewardTask;
 import org.estafette.algorithm.reward.Rollouts;
@@ -26,23 +17,21 @@ import org.estafette.format.chat.Question;
 import org.estafette.format.chat.VisibleText;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
+import org.estafette.training.config.EvaluationSection;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.feed.DataUse;
 import org.estafette.training.feed.Feed;
 import org.estafette.training.feed.SettledData;
+import org.estafette.training.plan.Privacy;
 import org.estafette.training.plan.RunPlan;
 import org.estafette.training.record.RewardedAnswer;
-import org.estafette.training.score.Answer;
-import org.estafette.training.score.Grades;
 import org.estafette.training.score.Problems;
 import org.estafette.training.score.RewardProcess;
 import org.estafette.training.score.Rewards;
+import org.jspecify.annotations.Nullable;
 
 /** The problems and rewards of a run, which all workers of a node share. */
 public final class RunRewards implements RewardTask {
-  private static final long ANSWERS_KEY = CounterRandom.key("sampled answers");
-
-  /** Groups of a step whose best and worst answer are kept for display. */
-  private static final int SHOWN_GROUPS = 2;
 
   private final RunConfig config;
   private final Problems problems;
@@ -51,16 +40,27 @@ public final class RunRewards implements RewardTask {
   private final Feed numbers;
 
   private final Size size;
-  private final Grader grader;
-  private final Diagnosis diagnosis;
-  private final RecentFigures recent;
-  private volatile Supplier<List<RewardedAnswer>> latest = List::of;
+  private final AnswerMonitor monitor;
+
+  /** Whether this node's answers go to the coordinator. */
+  private final boolean sends;
+
+  private final boolean nodesKeepAnswers;
+
+  /** Null if only the coordinator judges. */
+  private final @Nullable LocalGrader grader;
+
+  private final Map<Integer, Grader> connected = new ConcurrentHashMap<>();
 
   /**
    * @throws ConfigException if the rewards cannot work with this data, or on this machine
    */
   public RunRewards(
-      RunPlan plan, SettledData data, RewardProcess process, Consumer<Notice> notices) {
+      RunPlan plan,
+      SettledData data,
+      DataUse use,
+      RewardProcess process,
+      Consumer<Notice> notices) {
     if (!(data.dataset() instanceof ExampleDataset examples && Problems.areIn(examples))) {
       throw new ConfigException(
           "--reward with data that has no problems (expected records with a prompt, or chats, in"
@@ -78,13 +78,34 @@ public final class RunRewards implements RewardTask {
             most(question -> question.prompt().length + problems.answerTokens(question)));
     long steps = numbers.budget().steps();
     double epochs = (double) steps * size.problems() / problems.questions().size();
-    this.recent = new RecentFigures(steps);
-    this.grader =
-        new LocalGrader(
-            problems,
-            new Rewards(config, problems, process),
-            step -> process.reached(step, steps, epochs),
-            notices);
+    String kept = whyAnswersStay(plan);
+    boolean node = use instanceof DataUse.Joined || use instanceof DataUse.Own;
+    this.nodesKeepAnswers = !kept.isEmpty();
+    this.sends = node && kept.isEmpty();
+    if (sends && config.rewards().scores().stream().anyMatch(EvaluationSection::isReward)) {
+      this.grader = null;
+      notices.accept(
+          Notice.of(
+              Label.REWARD,
+              "the coordinator judges this node's answers"
+                  + (config.rewards().functions().isEmpty()
+                      ? ""
+                      : ", so --reward is not used here")));
+    } else {
+      if (node && !sends) {
+        notices.accept(
+            Notice.of(
+                Label.REWARD,
+                "this node sends no answers and judges them itself, because " + kept));
+      }
+      this.grader =
+          new LocalGrader(
+              problems,
+              new Rewards(config, problems, process),
+              new FailureStreak(size),
+              step -> process.reached(step, steps, epochs),
+              notices);
+    }
     double full =
         config.rewards().weights().stream()
             .map(weight -> Math.max(0, weight))
@@ -93,9 +114,25 @@ public final class RunRewards implements RewardTask {
         problems.questions().stream()
             .filter(question -> problems.answerTokens(question) < problems.wantedTokens(question))
             .toList();
-    this.diagnosis =
-        new Diagnosis(full, problems.limit().isSufficient() && cramped.isEmpty(), notices);
+    boolean limitSuffices = problems.limit().isSufficient() && cramped.isEmpty();
+    this.monitor =
+        new AnswerMonitor(
+            problems,
+            new Diagnosis(full, limitSuffices, sends ? _ -> {} : notices),
+            new RecentFigures(steps, size.problems()));
     describeLimit(cramped, notices);
+  }
+
+  /** Empty if a node sends its answers to the coordinator. */
+  private String whyAnswersStay(RunPlan plan) {
+    if (numbers.ownData()) {
+      return "it has data of its own";
+    } else if (!plan.has(Privacy.NONE)) {
+      return "they would reveal what the privacy settings protect";
+    }
+    return size.answerTokens() > SampledGroup.PIECE_TOKENS
+        ? "a message holds only " + SampledGroup.PIECE_TOKENS + " tokens (--answer-tokens)"
+        : "";
   }
 
   private int most(ToIntFunction<Question> tokens) {
@@ -135,112 +172,51 @@ public final class RunRewards implements RewardTask {
     return size;
   }
 
-  /** Some answers of this process's latest step: the best and the worst of its first groups. */
+  /** The best and the worst answer of the latest groups that this process has seen. */
   public List<RewardedAnswer> latest() {
-    return latest.get();
+    return monitor.latest();
   }
 
-  /** The figures of this process's latest steps, for display. */
+  /** The figures of the latest steps that this process has seen, for display. */
   public Map<String, Double> recentFigures() {
-    return recent.means();
+    return monitor.figures();
   }
 
   @Override
   public Rollouts rollouts(int worker) {
-    BatchSource source = numbers.batches(worker);
-    Batch.Tokens batch = (Batch.Tokens) numbers.dataset().newBatch(size.problems());
-    return (model, shard, step) -> {
-      source.fill(batch, shard, step);
-      int[] chosen =
-          IntStream.range(0, batch.size())
-              .map(row -> row * batch.length())
-              .filter(at -> batch.targets()[at] != Batch.Tokens.PADDING)
-              .map(at -> batch.inputs()[at])
-              .toArray();
-      if (chosen.length == 0) {
-        return new Rollouts.Step(List.of(), Map.of());
-      }
-      List<Completion> answers =
-          sample(model, chosen, CounterRandom.key(ANSWERS_KEY, config.seed(), shard, step));
-      return reward(chosen, answers, numbers.ownData() ? step : step * numbers.shards() + shard);
-    };
+    Grader chosen = Objects.requireNonNull(sends ? connected.get(worker) : grader);
+    return new WorkerRollouts(config, problems, numbers, worker, chosen, monitor);
   }
 
-  private List<Completion> sample(Sampler model, int[] chosen, long seed) {
-    List<Sampler.Draw> draws = new ArrayList<>();
-    for (int problem : chosen) {
-      Question question = problems.questions().get(problem);
-      int most = problems.answerTokens(question);
-      for (int answer = 0; answer < size.group(); answer++) {
-        draws.add(
-            new Sampler.Draw(
-                question.prompt(), most, CounterRandom.key(seed, problem, draws.size())));
-      }
-    }
-    return model.sample(draws, method().temperature(), problems.parser().stops());
+  /**
+   * Gives a worker its way to the coordinator, before its trainer is made.
+   *
+   * @param coordinator must not block, and may lose what it gets
+   * @return receives the id and the rewards of a group
+   */
+  public BiConsumer<Long, List<Double>> connect(int worker, Consumer<SampledGroup> coordinator) {
+    RemoteGrader remote = new RemoteGrader(coordinator);
+    connected.put(worker, grader == null ? remote : remote.checking(grader));
+    return remote::receive;
   }
 
-  private Rollouts.Step reward(int[] chosen, List<Completion> answers, long step) {
-    int each = size.group();
-    Grades grades =
-        grader.grade(
-            IntStream.range(0, answers.size())
-                .mapToObj(i -> new Grader.Attempt(chosen[i / each], answers.get(i).tokens()))
-                .toList(),
-            step);
-    List<Group> groups = new ArrayList<>();
-    for (int problem : chosen) {
-      int from = groups.size() * each;
-      Group group =
-          new Group(
-              problems.questions().get(problem).prompt(),
-              answers.subList(from, from + each),
-              finite(Arrays.copyOfRange(grades.total(), from, from + each)));
-      groups.add(group);
-      if (grades.failed().nextClearBit(from) < from + each) {
-        diagnosis.add(
-            group,
-            group.answers().stream()
-                .map(answer -> problems.answer(problem, answer.tokens()))
-                .toList());
-      }
-    }
-    latest =
-        () ->
-            IntStream.range(0, chosen.length)
-                .limit(SHOWN_GROUPS)
-                .boxed()
-                .flatMap(i -> shown(chosen[i], groups.get(i)))
-                .distinct()
-                .toList();
-    Map<String, Double> figures = StepFigures.of(groups, grades);
-    recent.add(figures);
-    return new Rollouts.Step(groups, figures);
+  /** Whether even nodes with the run's data send no answers. */
+  public boolean nodesKeepAnswers() {
+    return nodesKeepAnswers;
   }
 
-  /** A reward of −∞ becomes 1 less than the lowest other one, since an advantage must be finite. */
-  private static double[] finite(double[] rewards) {
-    double worst = Arrays.stream(rewards).filter(Double::isFinite).min().orElse(Double.NaN) - 1;
-    return Arrays.stream(rewards)
-        .map(reward -> Double.isInfinite(reward) ? worst : reward)
-        .toArray();
-  }
-
-  private Stream<RewardedAnswer> shown(int problem, Group group) {
-    List<Integer> ranked =
-        IntStream.range(0, size.group())
-            .boxed()
-            .sorted(Comparator.comparingDouble(i -> -group.rewards()[i]))
-            .toList();
-    return Stream.of(ranked.getFirst(), ranked.getLast())
-        .map(i -> {
-          Answer answer = problems.answer(problem, group.answers().get(i).tokens());
-          return new RewardedAnswer(
-              problems.text(answer.question()),
-              answer.expected().shown(),
-              answer.written().shown(),
-              group.rewards()[i],
-              !answer.ended());
-        });
+  /**
+   * The coordinator's end for the answers of one worker.
+   *
+   * @param vocabulary of the model
+   * @param own whether the run has started that worker, so that a failure is the reward's fault
+   */
+  public GradingQueue queue(int vocabulary, boolean own, GradingQueue.Listener listener) {
+    return new GradingQueue(
+        new AnswerCheck(problems, size, vocabulary),
+        Objects.requireNonNull(grader),
+        monitor,
+        own,
+        listener);
   }
 }

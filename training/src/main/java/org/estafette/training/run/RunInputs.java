@@ -103,7 +103,10 @@ public final class RunInputs implements AutoCloseable {
         Facts.NONE
             .with(Circumstance.PROGRAM, processes != null)
             .with(Circumstance.MEASURING, use instanceof DataUse.Measured);
-    boolean settled = use instanceof DataUse.Recorded || use instanceof DataUse.Own;
+    boolean settled =
+        use instanceof DataUse.Recorded
+            || use instanceof DataUse.Joined
+            || use instanceof DataUse.Own;
     RunPlan first = Planner.plan(config, facts.with(Circumstance.OPEN_LENGTH, !settled));
     checkMethods(first, once);
     config.notes().forEach(hint -> once.accept(Notice.note(hint)));
@@ -124,7 +127,7 @@ public final class RunInputs implements AutoCloseable {
       Optional<RunRewards> rewards =
           config.rewards().enabled() && !(use instanceof DataUse.Measured)
               ? Optional.of(
-                  new RunRewards(Planner.plan(data.config(), facts), data, functions, once))
+                  new RunRewards(Planner.plan(data.config(), facts), data, use, functions, once))
               : Optional.empty();
       checkScore(data, use, functions, once);
       ChosenEngine engine = search.finish(!(use instanceof DataUse.Measured));

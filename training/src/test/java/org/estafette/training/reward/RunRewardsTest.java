@@ -7,19 +7,28 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.model.Completion;
 import org.estafette.algorithm.model.Sampler;
 import org.estafette.algorithm.reward.Rollouts;
 import org.estafette.algorithm.tokenizer.Tokenizer;
+import org.estafette.device.Cancellation;
 import org.estafette.format.model.PretrainedModelsTest;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.feed.DataUse;
 import org.estafette.training.feed.Datasets;
 import org.estafette.training.feed.SettledData;
 import org.estafette.training.plan.Facts;
@@ -57,6 +66,8 @@ final class RunRewardsTest {
           return {"text": "1111", "few": [1]}.get(completions[0], [1, 2, 3, 4])
       """;
 
+  private static final int STOP = 2;
+
   @TempDir Path dir;
   private final RewardProcess process = new RewardProcess();
   private final StringBuilder told = new StringBuilder();
@@ -69,6 +80,10 @@ final class RunRewardsTest {
 
     /** Has 20 problems, and one group of four answers in a step. */
     Run(String record, String scores, String... more) throws IOException {
+      this(DataUse.NEW, record, scores, more);
+    }
+
+    Run(DataUse use, String record, String scores, String... more) throws IOException {
       Path code = Files.writeString(dir.resolve("my.py"), FUNCTIONS);
       Path data =
           Files.write(
@@ -107,20 +122,28 @@ final class RunRewardsTest {
           new RunRewards(
               Planner.plan(config, Facts.NONE),
               new SettledData(config, dataset),
+              use,
               process,
               notice -> told.append(notice).append('\n'));
     }
 
     /** The texts are repeated to fill the group; one that ends with a comma is cut off. */
     Rollouts.Step step(String... texts) {
-      Sampler sampler =
-          (draws, _, stops, listener) -> {
-            drawn.addAll(draws);
-            for (int i = 0; i < draws.size(); i++) {
-              listener.finished(i, written(texts[i % texts.length], stops.iterator().next()));
-            }
-          };
-      return rewards.rollouts(0).collect(sampler, 0, step++);
+      return rewards.rollouts(0).collect(sampler(texts), 0, step++);
+    }
+
+    SampledGroup group(long id, String text) {
+      List<Integer> tokens = IntStream.of(written(text, STOP).tokens()).boxed().toList();
+      return new SampledGroup(id, 0, 0, 0, Collections.nCopies(4, tokens), List.of());
+    }
+
+    Sampler sampler(String... texts) {
+      return (draws, _, stops, listener) -> {
+        drawn.addAll(draws);
+        for (int i = 0; i < draws.size(); i++) {
+          listener.finished(i, written(texts[i % texts.length], stops.iterator().next()));
+        }
+      };
     }
 
     private Completion written(String text, int stop) {
@@ -141,6 +164,40 @@ final class RunRewardsTest {
       told.setLength(0);
       IntStream.range(0, 9).forEach(_ -> step(texts));
       return told.toString();
+    }
+  }
+
+  /** The coordinator's end for one worker, with all that it has said. */
+  private static final class Desk implements GradingQueue.Listener {
+    final BlockingQueue<String> said = new LinkedBlockingQueue<>();
+    final GradingQueue queue;
+
+    Desk(Run run, boolean own) {
+      queue = run.rewards.queue(512, own, this);
+    }
+
+    String ask(SampledGroup group) throws InterruptedException {
+      queue.offer(group);
+      return next();
+    }
+
+    String next() throws InterruptedException {
+      return String.valueOf(said.poll(30, TimeUnit.SECONDS));
+    }
+
+    @Override
+    public void graded(long id, List<Double> rewards) {
+      said.add(id + " " + rewards);
+    }
+
+    @Override
+    public void rejected(String why) {
+      said.add("rejected: " + why);
+    }
+
+    @Override
+    public void failed(RuntimeException cause) {
+      said.add("failed: " + cause.getMessage());
     }
   }
 
@@ -249,5 +306,126 @@ final class RunRewardsTest {
     Run run = new Run(BARE, "my.py:share", "model.batch", "2");
     Rollouts.Step step = run.step("a", "4", "4", "4", "4", "8", "4", "8");
     assertThat(step.groups().getLast().rewards()).containsExactly(1, 2, 1, 2);
+  }
+
+  @Test
+  void aNodeShouldSampleOneStepAheadAndRepeatWhatWasLost() throws Exception {
+    Run node = new Run(new DataUse.Joined(), BARE, "my.py:ids", "rewards.functions", "[]");
+    BlockingQueue<SampledGroup> sent = new LinkedBlockingQueue<>();
+    var graded = node.rewards.connect(0, sent::add);
+    Rollouts rollouts = node.rewards.rollouts(0);
+    rollouts.beginRound(3);
+    var first = CompletableFuture.supplyAsync(() -> rollouts.collect(node.sampler("a"), 0, 0));
+    assertThat(List.of(sent.take(), sent.take(), sent.take()))
+        .extracting(SampledGroup::step)
+        .containsExactly(0L, 1L, 0L);
+    graded.accept(1L, Collections.nCopies(4, 6.0));
+    graded.accept(0L, Collections.nCopies(4, 5.0));
+    assertThat(first.get().figures()).containsEntry("reward", 5.0);
+    assertThat(rollouts.collect(node.sampler("a"), 0, 1).figures()).containsEntry("reward", 6.0);
+    assertThatThrownBy(
+            () -> Cancellation.run(() -> true, () -> rollouts.collect(node.sampler("a"), 0, 2)))
+        .isInstanceOf(CancellationException.class);
+    assertThat(drawn).hasSize(3 * 4);
+  }
+
+  @Test
+  void theCoordinatorShouldCheckTheBuiltInRewardsOfANode() throws Exception {
+    Run node = new Run(new DataUse.Joined(), SUM, "exact");
+    List<SampledGroup> sent = new ArrayList<>();
+    var _ = node.rewards.connect(0, sent::add);
+    assertThat(node.marks("7", "8")).containsExactly(1, 0, 1, 0);
+    Run run = new Run(SUM, "exact");
+    Desk desk = new Desk(run, false);
+    sent.forEach(desk.queue::offer);
+    assertThat(desk.ask(run.group(1, "8").claiming(List.of(0.0, 0.5, 0.0, 0.0))))
+        .contains("rejected", "reward 0.5", "expected 0.0");
+    assertThat(run.rewards.recentFigures()).containsEntry("reward", 0.5);
+  }
+
+  @Test
+  void aGroupShouldBeJudgedOnceHoweverItArrives() throws Exception {
+    Run run = new Run(BARE, "my.py:ids");
+    Desk desk = new Desk(run, false);
+    SampledGroup group = run.group(7, "a");
+    desk.queue.offer(group.with(3, group.answers().subList(3, 4)));
+    assertThat(desk.ask(group.with(0, group.answers().subList(0, 3))))
+        .startsWith("7 [")
+        .doesNotContain("NaN")
+        .isEqualTo(desk.ask(group));
+    assertThat(group.with(0, Collections.nCopies(5, Collections.nCopies(20_000, 1))).pieces())
+        .extracting(SampledGroup::first)
+        .containsExactly(0, 2, 4);
+  }
+
+  @Test
+  void invalidAnswersShouldBeRejected() throws Exception {
+    Run run = new Run(SUM, "exact");
+    SampledGroup good = run.group(0, "7");
+    List<SampledGroup> bad =
+        new ArrayList<>(
+            List.of(
+                good.with(1, good.answers()),
+                good.with(-1, good.answers()),
+                good.claiming(List.of(1.0)),
+                new SampledGroup(0, 0, 20, 0, good.answers(), List.of())));
+    Stream.of(
+            List.of(512, STOP),
+            List.of(-1, STOP),
+            List.of(STOP, 9),
+            List.of(9),
+            List.<Integer>of(),
+            Collections.nCopies(99, 9))
+        .forEach(tokens -> bad.add(good.with(0, Collections.nCopies(4, tokens))));
+    for (SampledGroup group : bad) {
+      assertThat(new Desk(run, false).ask(group)).contains("rejected", "expected");
+    }
+    assertThat(run.rewards.recentFigures()).isEmpty();
+  }
+
+  @Test
+  void onlyTheRunsOwnWorkersShouldEndItWithFailures() throws Exception {
+    Run run = new Run(BARE, "my.py:number");
+    Desk node = new Desk(run, false);
+    assertThat(node.ask(run.group(0, "a"))).contains("NaN");
+    assertThat(node.ask(run.group(1, "a"))).contains("rejected", "keeps failing");
+    assertThat(node.next()).contains("NaN");
+    Desk child = new Desk(run, true);
+    assertThat(child.ask(run.group(0, "a"))).contains("NaN");
+    assertThat(child.ask(run.group(1, "a"))).contains("failed: ", "Traceback");
+  }
+
+  @Test
+  void aFloodShouldBeDroppedWhileOthersAreServed() throws Exception {
+    Run run = new Run(BARE, "my.py:number");
+    Desk flood = new Desk(run, false);
+    synchronized (process) { // No call ends meanwhile.
+      IntStream.range(0, 100).forEach(id -> flood.queue.offer(run.group(id, "1")));
+    }
+    assertThat(new Desk(run, false).ask(run.group(0, "2"))).contains("2.0");
+    List<String> said = new ArrayList<>(List.of(flood.next(), flood.next()));
+    while (!said.getLast().startsWith("100 ")) {
+      said.add(flood.ask(run.group(100, "1")));
+    }
+    assertThat(said).hasSizeLessThanOrEqualTo(6);
+  }
+
+  @Test
+  void aNodeOfAPrivateRunShouldSendNothing() throws IOException {
+    Run node =
+        new Run(
+            new DataUse.Joined(),
+            BARE,
+            "my.py:number",
+            "strategy",
+            "sync",
+            "privacy.secure-aggregation",
+            "true",
+            "workers.count",
+            "3");
+    List<SampledGroup> sent = new ArrayList<>();
+    var _ = node.rewards.connect(0, sent::add);
+    assertThat(node.marks("3")).containsOnly(3);
+    assertThat(sent).isEmpty();
   }
 }

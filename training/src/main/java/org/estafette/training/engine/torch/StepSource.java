@@ -19,6 +19,9 @@ interface StepSource {
 
   Step next(int shard, long step);
 
+  /** See {@link Rollouts#beginRound}. */
+  default void beginRound(long end) {}
+
   static StepSource ofBatches(BatchSource batches, Batch.Tokens batch, TorchObjective objective) {
     StepInput input = new StepInput.Examples(batch);
     return (shard, step) -> {
@@ -29,10 +32,20 @@ interface StepSource {
 
   /** Steps on the model's own answers to the problems of these steps. */
   default StepSource answered(Sampler model, Rollouts rollouts, Grpo method) {
-    return (shard, step) -> {
-      Rollouts.Step collected = rollouts.collect(model, shard, step);
-      StepInput.Answers answers = StepInput.Answers.of(method, collected.groups());
-      return new Step(answers, next(shard, step).tokens(), answers.tokens(), collected.figures());
+    StepSource data = this;
+    return new StepSource() {
+      @Override
+      public void beginRound(long end) {
+        rollouts.beginRound(end);
+      }
+
+      @Override
+      public Step next(int shard, long step) {
+        Rollouts.Step collected = rollouts.collect(model, shard, step);
+        StepInput.Answers answers = StepInput.Answers.of(method, collected.groups());
+        return new Step(
+            answers, data.next(shard, step).tokens(), answers.tokens(), collected.figures());
+      }
     };
   }
 }

@@ -129,6 +129,7 @@ final class TorchTrainer implements LocalTrainer {
     startIsCurrent = false;
     tally.set(0, 0, Double.NaN, Double.NaN);
     figures.clear();
+    source.beginRound(shardStep + order.steps());
     IntStream.Builder termsOfSteps = IntStream.builder();
     int taken = 0;
     long tokens = 0;
