@@ -81,7 +81,7 @@ def test_a_node_without_the_function_outlasts_its_coordinator(network: Network, 
     train.until(lambda: "sampled answers have a mean reward" in train.screen, "a diagnosis")
     train.signal(signal.SIGKILL)
     train.wait(status=None)
-    desktop.start("train", "--resume", "run")
+    desktop.start("train", "--resume", "--out", "run")
     until_pushed(node, run, 3, since=len(run.metrics()))
     assert "quarantine" not in json.dumps(run.metrics())
 

@@ -70,7 +70,7 @@ final class WorkerOptions {
   @Option(
       names = "--reward",
       paramLabel = "FILE.py:FUNCTION",
-      description = "A copy of one of the run's reward functions; may be repeated.")
+      description = "A copy of a reward function, for own data or a private run; may be repeated.")
   @Nullable List<String> rewards;
 
   @Option(

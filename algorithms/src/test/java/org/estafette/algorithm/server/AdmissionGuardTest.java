@@ -268,6 +268,20 @@ class AdmissionGuardTest {
   }
 
   @Test
+  void eachFaultInItsAnswersShouldKeepAWorkerInQuarantine() {
+    try (ServerRig rig = asynchronous(GuardPlan.STANDARD)) {
+      history(rig, 16);
+      long done = rig.server.state().localSteps();
+      for (int i = 0; i < 8; i++) {
+        rig.server.quarantine(PeerId.worker(3), Refusal.BAD_ANSWERS, "token=-1", rig.effects);
+        assertThat(reason(push(rig, 3, 1))).isEqualTo(Refusal.QUARANTINED);
+      }
+      assertThat(rig.effects.decisions(Decision.Quarantined.class)).hasSize(1);
+      assertThat(rig.server.state().localSteps()).isEqualTo(done);
+    }
+  }
+
+  @Test
   void shouldReleaseNobodyWhoIsUnknownOrNotInQuarantine() {
     for (ServerRig rig : List.of(asynchronous(GuardPlan.STANDARD), rounds())) {
       try (rig) {
