@@ -21,7 +21,11 @@ USAGE = 2
 NAMES = "Lily Tom Ben Sue Tim Mia Sam Anna".split()
 THINGS = "ball dog cat bird box car tree fish hat toy cake frog boat book duck kite".split()
 REWARD = """
+import os, time
 def stays(completions, name, thing, **_):
+    if os.path.exists("hold"):
+        os.rename("hold", "held")
+        time.sleep(30)
     return [((n in text) + (t in text)) / 2 for text, n, t in zip(completions, name, thing)]
 """
 
@@ -67,7 +71,7 @@ def invite(desktop: Estafette) -> Command:
     """Starts a long run in which only other machines sample."""
     return desktop.start(
         "train", *task(desktop.folder), "--lora", "--epochs", 2000, "--invite",
-        "--nodes-only", "--out", "run")
+        "--nodes-only", "--out", "run", *settings({"checkpoint.every": "2s"}))
 
 
 @nightly
@@ -79,10 +83,18 @@ def test_a_node_without_the_function_outlasts_its_coordinator(network: Network, 
     node = laptop.start(*join_line(train), "--workers", 1, "--route", route)
     until_pushed(node, run, 3)
     train.until(lambda: "sampled answers have a mean reward" in train.screen, "a diagnosis")
+    train.until(run.checkpoints, "a checkpoint")
+    laptop.sleep()
+    train.until(lambda: any(m.get("kind") == "lost" for m in run.metrics()), "its absence")
+    laptop.wake()
+    until_pushed(node, run, since=len(run.metrics()))
+    (desktop.folder / "hold").touch()
+    train.until((desktop.folder / "held").exists, "a node that waits for rewards")
     train.signal(signal.SIGKILL)
     train.wait(status=None)
-    desktop.start("train", "--resume", "--out", "run")
-    until_pushed(node, run, 3, since=len(run.metrics()))
+    resumed = desktop.start("train", "--resume", "--out", "run")
+    resumed.until(lambda: "sampled answers" in resumed.screen, "answers after the resume")
+    until_pushed(node, run, since=len(run.metrics()))
     assert "quarantine" not in json.dumps(run.metrics())
 
 

@@ -49,6 +49,7 @@ import org.estafette.training.record.Metric;
 import org.estafette.training.record.PlainText;
 import org.estafette.training.run.RunParts;
 import org.estafette.training.run.StateCheckpoints;
+import org.estafette.training.score.Rewards;
 import org.estafette.training.transport.TensorPort;
 import org.estafette.training.transport.UpdateSink;
 import org.estafette.training.validation.Validator;
@@ -298,6 +299,9 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     } catch (RuntimeException e) {
       // Otherwise only the log would say why the run ends.
       failure = e;
+      if (Rewards.isFatal(e)) {
+        return Behaviors.stopped(); // Akka would print the user's traceback once more.
+      }
       throw e;
     }
   }
