@@ -8,6 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.estafette.actor.record.AnswerShares;
 import org.estafette.actor.record.BytesPerToken;
 import org.estafette.actor.record.Exchanges;
 import org.estafette.actor.record.FineTuneResult;
@@ -16,6 +17,7 @@ import org.estafette.actor.record.Summary;
 import org.estafette.actor.record.WorkerDoubt;
 import org.estafette.actor.record.WorkerLosses;
 import org.estafette.format.model.ModelFolder;
+import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
 import org.estafette.platform.Platform;
 import org.estafette.training.config.RunConfig;
@@ -25,6 +27,7 @@ import org.estafette.training.plan.SharedModelKind;
 import org.estafette.training.record.NumberFormats;
 import org.estafette.training.record.RewardText;
 import org.estafette.training.record.RunFolder;
+import org.estafette.training.record.ShareText;
 import org.jspecify.annotations.Nullable;
 
 /** Prints the end of a run: its results, where they are, and what can be done with them. */
@@ -215,8 +218,23 @@ final class SummaryPrinter {
         .collect(Collectors.joining(" "));
   }
 
-  /** Prints each worker's share of the steps; of many workers, the largest and the smallest. */
   private static void shares(PrintStream out, Summary s) {
+    FineTuneResult.Rewards rewards = s.fineTune() == null ? null : s.fineTune().rewards();
+    AnswerShares shares = rewards == null ? null : rewards.shares();
+    if (rewards == null || shares == null || shares.machines().size() < 2) {
+      sharesOfSteps(out, s);
+      return;
+    }
+    long counted = shares.machines().stream().mapToLong(AnswerShares.Machine::answers).sum();
+    String whole =
+        counted < rewards.answers()
+            ? "the last " + NumberFormats.count(counted) + " answers"
+            : "the answers";
+    out.println(Notice.of(Label.MACHINES, ShareText.lines(shares, whole)).aligned().indented());
+  }
+
+  /** Prints each worker's share of the steps; of many workers, the largest and the smallest. */
+  private static void sharesOfSteps(PrintStream out, Summary s) {
     List<Map.Entry<String, Long>> each = new ArrayList<>(s.workerSteps().entrySet());
     long all = each.stream().mapToLong(Map.Entry::getValue).sum();
     if (each.size() < 2 || all == 0) {

@@ -328,7 +328,10 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
       }
       case ServerMessage.Gone m -> gone(m.worker(), m.incarnation(), null);
       case ServerMessage.Deregister m -> deregister(m);
-      case ServerMessage.NodeFailed m -> nodes.on(m);
+      case ServerMessage.NodeFailed m -> {
+        nodes.on(m);
+        monitor.failedToJoin(m.host(), m.reason());
+      }
       case ServerMessage.MachinesJoined m -> gate.machinesJoined(workers.all());
       case ServerMessage.PingDue m -> {
         links.pingAll(model::whyUnused);

@@ -44,6 +44,7 @@ final class WorkerGains {
         announce(at, worker);
       }
     }
+    monitor.reviewMachines(at, whyUnused);
   }
 
   private void announce(double at, RegisteredWorker worker) {

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import org.estafette.training.monitor.WorkerStatus;
 import org.estafette.training.record.MachineColumns;
@@ -33,8 +34,12 @@ public final class WorkersFormatter {
   /** The lines of text. */
   public static List<String> of(List<WorkerStatus> workers) {
     List<List<String>> rows = new ArrayList<>();
-    rows.add(HEAD);
-    workers.forEach(w -> rows.add(row(w)));
+    rows.add(new ArrayList<>(HEAD));
+    workers.forEach(w -> rows.add(new ArrayList<>(row(w))));
+    if (workers.stream().anyMatch(w -> w.work().answers() != null)) {
+      rows.getFirst().set(HEAD.indexOf("tokens"), "answers");
+      rows.forEach(row -> row.remove(HEAD.indexOf("loss")));
+    }
     List<String> lines = new ArrayList<>(TextTable.aligned(rows, 3));
     lines.addAll(machines(workers));
     for (WorkerStatus w : workers) {
@@ -81,7 +86,7 @@ public final class WorkersFormatter {
         state(w),
         decimal("%.1f", w.work().stepsPerSecond()),
         String.valueOf(w.work().rounds()),
-        NumberFormats.count(w.work().tokens()),
+        NumberFormats.count(Objects.requireNonNullElse(w.work().answers(), w.work().tokens())),
         String.valueOf(w.outcomes().accepted()),
         String.valueOf(w.outcomes().merged()),
         String.valueOf(w.outcomes().refused().values().stream().mapToLong(Long::longValue).sum()),

@@ -74,8 +74,9 @@ public record FineTuneResult(
    *
    * @param answers of all steps
    * @param figures of the last steps, by name, such as "reward"
+   * @param shares of the machines; null if they are unknown
    */
-  public record Rewards(long answers, Map<String, Double> figures) {}
+  public record Rewards(long answers, Map<String, Double> figures, @Nullable AnswerShares shares) {}
 
   /** For a run without rewards. */
   public FineTuneResult(

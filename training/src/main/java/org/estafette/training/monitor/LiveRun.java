@@ -321,7 +321,8 @@ public final class LiveRun implements RunView, Consumer<Metric> {
             Double.isNaN(latest.trainLoss()) ? null : (Double) latest.trainLoss(),
             s.validated().validationLoss(),
             s.validated().validationAccuracy(),
-            latest.rewards()),
+            latest.rewards(),
+            monitor.answerShares()),
         s.version(),
         new RunStatus.Crew(s.workers(), identity.workers(), s.restarts()),
         identity.gain(),
@@ -415,8 +416,10 @@ public final class LiveRun implements RunView, Consumer<Metric> {
     // Regions push their workers' steps again, so each kind has shares of its own.
     double ofWorkers = forgottenSteps + weightedSteps(false);
     double ofRegions = weightedSteps(true);
+    RunMonitor.Snapshot.Rewarded rewarded = monitor.now().validated().rewarded();
     return statistics.entrySet().stream()
-        .map(e -> e.getValue().status(PeerId.isRegion(e.getKey()) ? ofRegions : ofWorkers))
+        .map(
+            e -> e.getValue().status(PeerId.isRegion(e.getKey()) ? ofRegions : ofWorkers, rewarded))
         .toList();
   }
 

@@ -4,13 +4,16 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import org.estafette.actor.record.AnswerShares;
 import org.estafette.actor.record.BytesPerToken;
 import org.estafette.actor.record.DiscardedWork;
 import org.estafette.actor.record.Exchanges;
@@ -33,6 +36,7 @@ import org.estafette.training.record.EventTopic;
 import org.estafette.training.record.Metric;
 import org.estafette.training.record.RewardProgress;
 import org.estafette.training.record.RewardedAnswer;
+import org.estafette.training.record.ShareText;
 import org.estafette.training.record.Telemetry;
 import org.estafette.training.record.WorkerMachine;
 import org.jspecify.annotations.Nullable;
@@ -99,6 +103,7 @@ public final class RunMonitor {
   private boolean awaitsUntrained;
   private boolean leftOutFigures;
   private @Nullable RewardTracker rewards;
+  private Optional<ShareTracker> shares = Optional.empty();
 
   /** Points that wait for that of the untrained model. */
   private final List<Metric.ProgressPoint> heldBack = new ArrayList<>();
@@ -304,8 +309,31 @@ public final class RunMonitor {
    */
   public void reportRewards(int answersPerStep, Supplier<List<RewardedAnswer>> latest) {
     rewards = new RewardTracker(answersPerStep, latest);
+    shares = Optional.of(new ShareTracker(answersPerStep, machines));
     forecast.expectSpeedUp();
     snapshot = takeSnapshot(snapshot.seconds());
+  }
+
+  /**
+   * Notes each machine's share of the answers, if the run has rewards and there is news.
+   *
+   * @param whyUnused empty for a worker that is of use
+   */
+  public void reviewMachines(double at, Function<PeerId, String> whyUnused) {
+    shares
+        .flatMap(s -> s.review(at, whyUnused))
+        .map(news -> EventTopic.MACHINES.text(ShareText.lines(news, "the answers now")))
+        .ifPresent(text -> event(at, Metric.RunKind.NOTE, text));
+  }
+
+  /** A node on that host could not start a worker. */
+  public void failedToJoin(String host, String why) {
+    shares.ifPresent(s -> s.failed(host, why));
+  }
+
+  /** Null without rewards. */
+  @Nullable AnswerShares answerShares() {
+    return shares.map(s -> s.total(snapshot.start().beganAt())).orElse(null);
   }
 
   private void write(Metric given) {
@@ -365,6 +393,9 @@ public final class RunMonitor {
 
   /** An event that concerns the run as a whole. */
   public void event(double at, Metric.RunKind kind, String text) {
+    if (kind == Metric.RunKind.STOPPING) {
+      shares.ifPresent(ShareTracker::end);
+    }
     write(new Metric.RunEvent(at, kind, text));
   }
 
@@ -424,6 +455,7 @@ public final class RunMonitor {
   /** Marks a worker from before the resume as still live. */
   public void present(PeerId worker) {
     participants.present(worker);
+    shares.ifPresent(s -> s.present(worker));
   }
 
   /** Records a decision of the server or, in a run without a server, of a worker. */
@@ -431,6 +463,7 @@ public final class RunMonitor {
     recordLoss(decision);
     openRounds.decided(decision);
     doubts.decided(decision);
+    shares.ifPresent(s -> s.decided(at, decision));
     switch (decision) {
       case Decision.Applied a -> applied(at, a);
       case Decision.Refused r -> {
@@ -486,6 +519,7 @@ public final class RunMonitor {
   public void appliedInRegion(double at, Decision.Applied a) {
     recordLoss(a);
     openRounds.decided(a);
+    shares.ifPresent(s -> s.decided(at, a));
     otherData.count(machines.machine(a.header().sender()), a.report().steps());
     doubts.appliedInRegion(a.header().sender(), version);
     diverged.clear();
@@ -509,6 +543,7 @@ public final class RunMonitor {
     participants.forget(worker);
     machines.forget(worker);
     doubts.forget(worker);
+    shares.ifPresent(s -> s.forget(worker));
     exchanges.forget(worker);
     diverged.remove(worker);
     workerSteps.remove(worker);
@@ -762,7 +797,8 @@ public final class RunMonitor {
     Metric.ProgressPoint now = snapshot.point(0, false);
     return result == null || now.rewards() == null
         ? result
-        : result.rewarded(new FineTuneResult.Rewards(now.rewards().answers(), now.figures()));
+        : result.rewarded(
+            new FineTuneResult.Rewards(now.rewards().answers(), now.figures(), answerShares()));
   }
 
   /** The workers' machines and links. */

@@ -3,6 +3,7 @@ package org.estafette.training.monitor;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import java.util.List;
+import org.estafette.actor.record.AnswerShares;
 import org.estafette.actor.record.Exchanges;
 import org.estafette.actor.record.Pushes;
 import org.estafette.actor.record.Staleness;
@@ -84,13 +85,15 @@ public record RunStatus(
    * @param validationLoss newest; null before the first
    * @param validationAccuracy newest, 0 … 1; null if the model is not a classifier
    * @param rewards with the newest score; null unless the run learns from rewards
+   * @param answerShares of the machines; null without rewards
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   public record Scores(
       @Nullable Double trainLoss,
       @Nullable Double validationLoss,
       @Nullable Double validationAccuracy,
-      @Nullable RewardProgress rewards) {}
+      @Nullable RewardProgress rewards,
+      @Nullable AnswerShares answerShares) {}
 
   /**
    * Who trains.

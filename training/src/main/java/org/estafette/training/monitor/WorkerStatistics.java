@@ -171,7 +171,7 @@ final class WorkerStatistics {
     return silent > 3 * longestRound + 10 ? (Double) silent : null;
   }
 
-  WorkerStatus status(double totalWeightedSteps) {
+  WorkerStatus status(double totalWeightedSteps, RunMonitor.Snapshot.@Nullable Rewarded rewarded) {
     Pushes pushes = counts.pushes();
     return new WorkerStatus(
         worker,
@@ -179,7 +179,12 @@ final class WorkerStatistics {
         node,
         live,
         incarnation,
-        new WorkerStatus.Work(stepsPerSecond, rounds, localSteps, tokens),
+        new WorkerStatus.Work(
+            stepsPerSecond,
+            rounds,
+            localSteps,
+            tokens,
+            rewarded == null ? null : (Long) (localSteps * rewarded.answersPerStep())),
         new WorkerStatus.Outcomes(
             pushes.accepted(),
             pushes.merged(),

@@ -46,9 +46,15 @@ public record WorkerStatus(
    * @param rounds completed
    * @param localSteps of those rounds
    * @param tokens of those rounds
+   * @param answers of those rounds; null without rewards
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
-  public record Work(@Nullable Double stepsPerSecond, long rounds, long localSteps, long tokens) {}
+  public record Work(
+      @Nullable Double stepsPerSecond,
+      long rounds,
+      long localSteps,
+      long tokens,
+      @Nullable Long answers) {}
 
   /**
    * What became of its pushes.

@@ -19,6 +19,8 @@ public enum EventTopic {
   /** Who has which layers, and what a chain waits for. */
   STAGES("stages: ", Label.STAGES),
 
+  /** Each machine's share of the answers. */
+  MACHINES("answers by machine:\n", Label.MACHINES),
   /** A long validation. */
   VALIDATING("validating ", Label.NONE),
 
@@ -50,6 +52,7 @@ public enum EventTopic {
 
   /** An event on this topic for the screen, where a label takes the place of the prefix. */
   public Notice notice(Metric.RunEvent event) {
-    return Notice.of(label, event.text().substring(label == Label.NONE ? 0 : prefix.length()));
+    return Notice.of(label, event.text().substring(label == Label.NONE ? 0 : prefix.length()))
+        .aligned();
   }
 }

@@ -336,11 +336,13 @@ public final class Report {
   }
 
   private static void details(Html page, FolderContents run) {
+    ReportWorkers.shares(page, run);
+    String unit = ReportWorkers.unit(run);
     Map<String, ReportWorkers> statistics = ReportWorkers.of(run);
     if (!statistics.isEmpty()) {
       page.raw("<section class='card wide nowrap'><h2>Workers</h2>");
-      page.raw("<p>Staleness is mean / max; tokens/s counts training time only.</p>");
-      page.table(ReportWorkers.heads(), ReportWorkers.rows(statistics)).raw("</section>");
+      page.raw("<p>Staleness is mean / max; " + unit + "/s counts training time only.</p>");
+      page.table(ReportWorkers.heads(unit), ReportWorkers.rows(statistics)).raw("</section>");
     }
     ReportWorkers.machines(page, run);
     Pushes pushes = new ReportTiles(run).pushes();

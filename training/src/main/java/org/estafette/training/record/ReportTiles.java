@@ -95,7 +95,7 @@ final class ReportTiles {
     }
     return last == null || last.rewards() == null
         ? null
-        : new FineTuneResult.Rewards(last.rewards().answers(), last.figures());
+        : new FineTuneResult.Rewards(last.rewards().answers(), last.figures(), null);
   }
 
   /** The last score of such a run; null if there is none. */

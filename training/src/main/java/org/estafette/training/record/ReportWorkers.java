@@ -5,7 +5,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import org.estafette.actor.record.AnswerShares;
+import org.estafette.actor.record.FineTuneResult;
 import org.estafette.actor.record.Summary;
 import org.estafette.actor.record.WorkerLink;
 import org.estafette.algorithm.PeerId;
@@ -17,7 +20,10 @@ final class ReportWorkers {
   private long merged;
   private long refused;
   private long steps;
-  private long tokens;
+
+  /** Tokens or, with rewards, answers. */
+  private long work;
+
   private double trainingSeconds;
   private long stalenessSum;
   private long stalenessMax;
@@ -27,34 +33,82 @@ final class ReportWorkers {
   static Map<String, ReportWorkers> of(FolderContents run) {
     Map<String, ReportWorkers> byWorker = new TreeMap<>(NaturalOrder.INSTANCE);
     run.events().forEach(e -> byWorker.computeIfAbsent(e.worker(), w -> new ReportWorkers()));
+    long answersPerStep = answersPerStep(run);
     run.pushes()
-        .forEach(p -> byWorker.computeIfAbsent(p.worker(), w -> new ReportWorkers()).add(p));
+        .forEach(p ->
+            byWorker.computeIfAbsent(p.worker(), w -> new ReportWorkers()).add(p, answersPerStep));
     return byWorker;
   }
 
-  static List<String> heads() {
+  /** 0 without rewards. */
+  private static long answersPerStep(FolderContents run) {
+    return run.progress()
+        .mapToLong(
+            p -> p.rewards() == null ? 0 : p.rewards().answers() / Math.max(1, p.localSteps()))
+        .max()
+        .orElse(0);
+  }
+
+  static String unit(FolderContents run) {
+    return answersPerStep(run) > 0 ? "answers" : "tokens";
+  }
+
+  static List<String> heads(String unit) {
     return List.of(
         "worker",
         "#accepted",
         "#merged",
         "#refused",
         "#local steps",
-        "#tokens",
+        "#" + unit,
         "#share",
         "#steps per round",
         "#round",
         "#staleness",
-        "#tokens/s");
+        "#" + unit + "/s");
   }
 
   static List<List<String>> rows(Map<String, ReportWorkers> byWorker) {
     // Regions push their workers' tokens again, so each kind has shares of its own.
     Map<Boolean, Long> all = new HashMap<>();
-    byWorker.forEach((worker, its) -> all.merge(PeerId.isRegion(worker), its.tokens, Long::sum));
+    byWorker.forEach((worker, its) -> all.merge(PeerId.isRegion(worker), its.work, Long::sum));
     List<List<String>> rows = new ArrayList<>();
     byWorker.forEach((worker, statistics) ->
         rows.add(statistics.row(worker, all.getOrDefault(PeerId.isRegion(worker), 0L))));
     return rows;
+  }
+
+  /** Writes each machine's share of the answers, if a run with rewards has ended. */
+  static void shares(Html page, FolderContents run) {
+    AnswerShares shares =
+        Optional.ofNullable(run.summary())
+            .map(Summary::fineTune)
+            .map(FineTuneResult::rewards)
+            .map(FineTuneResult.Rewards::shares)
+            .orElse(null);
+    if (shares == null) {
+      return;
+    }
+    page.raw("<section class='card wide'><h2>Answers by machine</h2>");
+    page.raw("<p>Since the run was last started.");
+    ShareText.together(shares).ifPresent(rate -> page.text(" Together " + rate + "."));
+    page.raw("</p>")
+        .table(
+            List.of("machine", "role", "#answers", "#share", "#staleness", "dropped answers"),
+            shares.machines().stream().map(ReportWorkers::shareRow).toList())
+        .raw("</section>");
+  }
+
+  private static List<String> shareRow(AnswerShares.Machine m) {
+    return List.of(
+        Html.escape(m.name()),
+        Html.escape(ShareText.role(m)),
+        NumberFormats.count(m.answers()),
+        NumberFormats.percent(m.share()),
+        m.answers() == 0
+            ? "–"
+            : String.format(Locale.ROOT, "%.2f / %d", m.staleness().mean(), m.staleness().max()),
+        m.dropped().isEmpty() ? "none" : Html.escape(ShareText.dropped(m)));
   }
 
   /** Writes the table of the workers' machines, if the run has recorded any. */
@@ -86,7 +140,7 @@ final class ReportWorkers {
     page.table(heads, rows).raw("</section>");
   }
 
-  private void add(Metric.PushRecord push) {
+  private void add(Metric.PushRecord push, long answersPerStep) {
     switch (push.outcome()) {
       case ACCEPTED -> accepted++;
       case MERGED -> merged++;
@@ -97,11 +151,11 @@ final class ReportWorkers {
       stalenessMax = Math.max(stalenessMax, push.staleness());
     }
     steps += push.steps();
-    tokens += push.tokens();
+    work += answersPerStep > 0 ? answersPerStep * push.steps() : push.tokens();
     trainingSeconds += push.roundSeconds();
   }
 
-  private List<String> row(String worker, long allTokens) {
+  private List<String> row(String worker, long allWork) {
     long rounds = accepted + merged + refused;
     long applied = accepted + merged;
     return List.of(
@@ -110,12 +164,12 @@ final class ReportWorkers {
         NumberFormats.count(merged),
         NumberFormats.count(refused),
         NumberFormats.count(steps),
-        NumberFormats.count(tokens),
-        ratio(100.0 * tokens, allTokens, "%.1f %%"),
+        NumberFormats.count(work),
+        ratio(100.0 * work, allWork, "%.1f %%"),
         ratio((double) steps, rounds, "%.1f"),
         rounds == 0 ? "–" : NumberFormats.duration(trainingSeconds / rounds),
         ratio((double) stalenessSum, applied, "%.2f") + (applied == 0 ? "" : " / " + stalenessMax),
-        trainingSeconds > 0 ? NumberFormats.count(tokens / trainingSeconds) : "–");
+        trainingSeconds > 0 ? NumberFormats.count(work / trainingSeconds) : "–");
   }
 
   private static String ratio(double a, long b, String format) {

@@ -487,6 +487,8 @@ public final class SimulatedRun implements AutoCloseable {
         nextValidation = monitor.now().tokens() + validationTokens();
         validate(textIsDue(), false);
       }
+      monitor.reviewMachines(
+          now(), worker -> config.withoutServer() ? "" : server().whyUnused(worker));
       progress.accept(simulator.now());
       if (handled == 0) {
         break; // No events are left: all workers are gone.

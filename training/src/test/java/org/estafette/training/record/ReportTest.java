@@ -316,7 +316,8 @@ class ReportTest {
     Map<String, ReportWorkers> tallies = ReportWorkers.of(RUN);
     List<List<String>> rows = ReportWorkers.rows(tallies);
     assertThat(rows).hasSize(4);
-    assertThat(rows).allSatisfy(row -> assertThat(row).hasSize(ReportWorkers.heads().size()));
+    assertThat(rows)
+        .allSatisfy(row -> assertThat(row).hasSize(ReportWorkers.heads("tokens").size()));
     assertThat(rows.getFirst().getFirst()).isEqualTo("worker-1");
   }
 

@@ -10,7 +10,7 @@ import { Link } from './link.js';
 import { showSample } from './sample.js';
 import { loadSettings } from './settings.js';
 import { Store } from './store.js';
-import { showEvents, showHealth, showPushes, showRestarts, showStages, showWorkers } from './tables.js';
+import { showEvents, showHealth, showPushes, showRestarts, showShares, showStages, showWorkers } from './tables.js';
 import { timelineChart } from './timeline.js';
 
 // More than two updates per second would be unreadable.
@@ -98,6 +98,7 @@ function draw() {
     showWorkers(store.workers, store.status.seconds);
     showRestarts(store.workers);
   }
+  if (fresh('shares', JSON.stringify(store.status.answer_shares))) showShares(store.status.answer_shares ?? {});
   if (fresh('stages', JSON.stringify(store.status.stages))) showStages(store.status.stages ?? []);
   if (fresh('pushes', JSON.stringify(store.status.pushes))) showPushes(store.status.pushes, without);
   if (fresh('events', store.events.at(-1), store.events.length)) showEvents(store.events);

@@ -1,4 +1,4 @@
-// Tables of workers, stages, pushes and events.
+// Tables of workers, machines, stages, pushes and events.
 
 import { $, el, none, say, table } from './dom.js';
 import { bytes, clock, count, duration, loss, milliseconds, naturally, number, percent } from './format.js';
@@ -7,7 +7,9 @@ const sum = (map) => Object.values(map ?? {}).reduce((a, b) => a + b, 0);
 
 const reasons = (map) => Object.entries(map ?? {}).map(([reason, n]) => n + ' ' + reason).join(', ');
 
-const COLUMNS = [
+const staleness = ({ mean, max }) => mean.toFixed(2) + ' / ' + max;
+
+const workerColumns = (rewards) => [
   { head: 'host' },
   { head: 'hardware' },
   { head: 'route', title: 'how its tensors travel' },
@@ -15,11 +17,11 @@ const COLUMNS = [
   { head: 'bytes', number: true, title: 'of the tensors that it has sent and received' },
   { head: 'codec', title: 'of the last tensor that it sent' },
   { head: 'steps/s', number: true, title: 'local steps per second of its newest round' },
-  { head: 'tokens', number: true },
+  { head: rewards ? 'answers' : 'tokens', number: true },
   { head: 'rounds', number: true },
   { head: 'staleness', number: true, title: 'mean / max' },
   { head: 'share', number: true, title: 'of all that was applied' },
-  { head: 'loss', number: true, title: 'of its newest round, and when it last pushed' },
+  rewards ? { head: 'last push', number: true } : { head: 'loss', number: true, title: 'of its newest round, and when it last pushed' },
 ];
 
 /** A cell with a second line. */
@@ -41,6 +43,7 @@ function who(w) {
 function workerRow(w, now) {
   const { machine = {}, link } = w;
   const refused = sum(w.refused);
+  const pushed = w.last_seconds == null ? '' : duration(Math.max(0, now - w.last_seconds)) + ' ago';
   return [
     who(w),
     two(machine.hardware ?? '–', machine.own_data == null ? '' : machine.own_data ? el('b', {}, 'its own data') : 'the run’s data'),
@@ -49,12 +52,12 @@ function workerRow(w, now) {
     link ? el('div', {}, el('div', {}, bytes(link.sent_bytes) + ' sent'), el('div', {}, bytes(link.received_bytes) + ' received')) : '–',
     link?.codec ?? '–',
     number(w.steps_per_second),
-    two(count(w.tokens), count(w.local_steps) + ' steps'),
+    two(count(w.answers ?? w.tokens), count(w.local_steps) + ' steps'),
     two(count(w.rounds), refused > 0 ? count(refused) + ' refused' : '',
       count(w.accepted) + ' accepted, ' + count(w.merged) + ' merged' + (refused > 0 ? '; refused: ' + reasons(w.refused) : '')),
-    w.accepted + w.merged > 0 ? w.staleness.mean.toFixed(2) + ' / ' + w.staleness.max : '–',
+    w.accepted + w.merged > 0 ? staleness(w.staleness) : '–',
     two(percent(w.contribution), el('meter', { min: 0, max: 1, value: w.contribution, 'aria-hidden': 'true' })),
-    two(loss(w.loss), w.last_seconds == null ? '' : duration(Math.max(0, now - w.last_seconds)) + ' ago'),
+    w.answers == null ? two(loss(w.loss), pushed) : pushed || '–',
   ];
 }
 
@@ -65,7 +68,30 @@ export function showWorkers(workers, now) {
     return;
   }
   const sorted = [...workers].sort((a, b) => b.live - a.live || naturally(host(a), host(b)) || naturally(a.worker, b.worker));
-  $('workers').replaceChildren(table('Workers', COLUMNS, sorted.map((w) => workerRow(w, now))));
+  $('workers').replaceChildren(table('Workers', workerColumns(workers[0].answers != null), sorted.map((w) => workerRow(w, now))));
+}
+
+const SHARE_COLUMNS = [
+  { head: 'machine' },
+  { head: 'role' },
+  { head: 'answers', number: true, title: 'in its applied pushes' },
+  { head: 'share', number: true },
+  { head: 'staleness', number: true, title: 'mean / max' },
+  { head: 'dropped answers', number: true, title: 'of rounds that were refused, lost or abandoned' },
+];
+
+export function showShares({ machines = [], relative_rate: rate }) {
+  $('card-shares').hidden = !machines.length;
+  say($('shares-text'), 'Since the run was last started.'
+    + (rate == null ? '' : ' Together about ' + rate.toFixed(1) + ' times as many answers per second as ' + machines[0].name + ' alone.'));
+  $('shares').replaceChildren(table('Answers by machine', SHARE_COLUMNS, machines.map((m) => [
+    el('b', {}, m.name),
+    m.role + (m.reason ? ': ' + m.reason : ''),
+    count(m.answers),
+    el('span', {}, percent(m.share, 0) + ' ', el('meter', { min: 0, max: 1, value: m.share, 'aria-hidden': 'true' })),
+    m.answers > 0 ? staleness(m.staleness) : '–',
+    reasons(m.dropped) || 'none',
+  ])));
 }
 
 const STAGE_COLUMNS = [

@@ -370,7 +370,7 @@ public final class ScriptedRun implements RunView {
         state,
         reason,
         new RunStatus.Progress(now, tokens, BUDGET, (BUDGET - tokens) / 145_000.0, rate(), steps),
-        new RunStatus.Scores(loss(0.02), loss(0.004) + 0.03, null, null),
+        new RunStatus.Scores(loss(0.02), loss(0.004) + 0.03, null, null, null),
         version,
         new RunStatus.Crew(live(), workers.length, restarts),
         7,
@@ -404,7 +404,7 @@ public final class ScriptedRun implements RunView {
                 w.live,
                 w.incarnation,
                 new WorkerStatus.Work(
-                    1 / w.secondsPerStep, w.round, w.steps, w.steps * TOKENS_PER_STEP),
+                    1 / w.secondsPerStep, w.round, w.steps, w.steps * TOKENS_PER_STEP, null),
                 new WorkerStatus.Outcomes(
                     w.accepted,
                     w.merged,
