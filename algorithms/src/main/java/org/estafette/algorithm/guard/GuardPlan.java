@@ -5,6 +5,7 @@ import org.apiguardian.api.API;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.OptionReader;
 import org.estafette.algorithm.method.Range;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Settings for a server's validation of pushes.
@@ -18,8 +19,8 @@ import org.estafette.algorithm.method.Range;
  * @param within number of recent pushes in which they are counted, at most 64
  * @param probation consecutive good pushes after which it is released
  * @param outliers whether to mark workers whose pushes differ from the others'
- * @param intermittent whether a healthy worker may have little or no gradient for many rounds. Then
- *     zeros pass, and only the learning rate limits a norm
+ * @param rewards null unless the run learns from rewards, where a healthy worker may have no
+ *     gradient for many rounds
  */
 @API(status = API.Status.STABLE)
 public record GuardPlan(
@@ -31,7 +32,16 @@ public record GuardPlan(
     int within,
     int probation,
     boolean outliers,
-    boolean intermittent) {
+    @Nullable Rewards rewards) {
+  /**
+   * What honest pushes look like in a run with rewards.
+   *
+   * @param groupTokens the most tokens that the answers to one problem have together
+   * @param kl whether the loss has a KL term, with which tokens count even if they have hardly any
+   *     gradient
+   */
+  public record Rewards(long groupTokens, boolean kl) {}
+
   private static final Option<Double> NORM_FACTOR =
       Option.number(
               "guard.norm-factor",
@@ -113,7 +123,7 @@ public record GuardPlan(
       int within,
       int probation,
       boolean outliers) {
-    this(normFactor, window, warmup, clip, refusals, within, probation, outliers, false);
+    this(normFactor, window, warmup, clip, refusals, within, probation, outliers, null);
   }
 
   /** The plan that a configuration describes, with its {@link Clipping}. */
@@ -142,24 +152,24 @@ public record GuardPlan(
         within,
         probation,
         false,
-        intermittent);
+        rewards);
   }
 
   /** This plan for pushes that are not meant to have the same direction. */
   public GuardPlan withoutOutliers() {
     return new GuardPlan(
-        normFactor, window, warmup, clip, refusals, within, probation, false, intermittent);
+        normFactor, window, warmup, clip, refusals, within, probation, false, rewards);
   }
 
-  /** This plan for a loss whose gradients come and go. */
-  public GuardPlan forIntermittentGradients() {
+  /** This plan for a run that learns from rewards. */
+  public GuardPlan withRewards(Rewards honest) {
     return new GuardPlan(
-        normFactor, window, warmup, clip, refusals, within, probation, outliers, true);
+        normFactor, window, warmup, clip, refusals, within, probation, outliers, honest);
   }
 
   /** This plan with other clipping. */
   public GuardPlan with(Clipping other) {
     return new GuardPlan(
-        normFactor, window, warmup, other, refusals, within, probation, outliers, intermittent);
+        normFactor, window, warmup, other, refusals, within, probation, outliers, rewards);
   }
 }

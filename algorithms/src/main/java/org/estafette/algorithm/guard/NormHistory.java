@@ -36,6 +36,12 @@ public final class NormHistory {
   /** Pushes needed before the median is reliable enough for clipping. */
   private static final int MIN_PUSHES = 4;
 
+  /**
+   * The share of the norm factor that holds with rewards. By default that is 10 times the rate,
+   * which is Adam's longest step at β₂ = 0.99: that of a gradient after many tiny ones.
+   */
+  private static final double SHARE_WITH_REWARDS = 1.0 / 3;
+
   private final GuardPlan plan;
   private final double unitNorm;
   private final double lowestRate;
@@ -128,7 +134,7 @@ public final class NormHistory {
    */
   public void refused(PushSize push, boolean counts, Voters voters) {
     inARow += counts ? 1 : 0;
-    if (limitsByRate()) {
+    if (limitsByRate(push)) {
       return; // That limit is not an estimate, and so cannot be out of date.
     }
     double limit = limit(push);
@@ -190,7 +196,7 @@ public final class NormHistory {
 
   /** The push's norm as a multiple of the other workers'; NaN if that cannot be said. */
   public double ratio(PushSize push) {
-    if (plan.intermittent() || !(push.norm() > 0 && push.scale() > 0)) {
+    if (plan.rewards() != null || !(push.norm() > 0 && push.scale() > 0)) {
       return Double.NaN;
     }
     double ratio = push.norm() / (byWorker.full() ? median(push) : byWorker.ofOthers(push));
@@ -216,16 +222,25 @@ public final class NormHistory {
   /**
    * Whether earlier pushes say too little: they are few, or most may have had hardly any gradient.
    */
-  private boolean limitsByRate() {
-    return window.size() < plan.warmup() || plan.intermittent();
+  private boolean limitsByRate(PushSize push) {
+    GuardPlan.Rewards rewards = plan.rewards();
+    return window.size() < plan.warmup() || isRandomWalk(push) || (rewards != null && rewards.kl());
+  }
+
+  /** Whether the push's steps have a known length, and are mostly noise. */
+  private boolean isRandomWalk(PushSize push) {
+    return plan.rewards() != null && !Double.isNaN(push.rate() * unitNorm);
   }
 
   /** The limit before it is raised; NaN if there is nothing to go by. */
   private double limit(PushSize push) {
-    return plan.normFactor()
-        * (limitsByRate()
-            ? push.steps() * Math.max(push.rate(), lowestRate) * unitNorm
-            : median(push));
+    double step = Math.max(push.rate(), lowestRate) * unitNorm;
+    if (isRandomWalk(push)) {
+      return step
+          * Math.max(
+              push.steps(), SHARE_WITH_REWARDS * plan.normFactor() * Math.sqrt(push.steps()));
+    }
+    return plan.normFactor() * (limitsByRate(push) ? push.steps() * step : median(push));
   }
 
   /**
@@ -243,7 +258,8 @@ public final class NormHistory {
       limit = INITIAL_LIMIT * Math.max(x, Math.sqrt(parameters.length()));
     }
     double raised = Math.max(1, Math.min(Math.scalb(1.0, Math.min(inARow, 900)), 2 * granted));
-    double bound = Math.max(limit * raised, HARMLESS * x);
+    // At the low rates of rewards, a hundredth of the parameters can be a hundred steps.
+    double bound = isRandomWalk(push) ? limit : Math.max(limit * raised, HARMLESS * x);
     return push.norm() <= bound
         ? null
         : String.format(
@@ -260,7 +276,7 @@ public final class NormHistory {
     if (Double.isNaN(limit(push))) {
       return " while there is no norm history";
     }
-    return limitsByRate()
+    return limitsByRate(push)
         ? String.format(Locale.ROOT, " at the run's learning rate of %.3g", push.rate())
         : String.format(
             Locale.ROOT, "; the median of the last %d pushes is %.4g", window.size(), median(push));

@@ -40,6 +40,9 @@ final class AdmissionGuard {
   private final boolean bindsRounds;
   private final NormHistory history;
   private final @Nullable Outliers outliers;
+  private final GuardPlan.@Nullable Rewards rewards;
+  private final @Nullable MissingGradients missingGradients;
+  private final HeldBackSteps heldBack = new HeldBackSteps();
 
   /** Whether steps that leave the parameters as they were are a sign of a broken worker. */
   private final boolean expectsMovement;
@@ -58,12 +61,18 @@ final class AdmissionGuard {
   /** Of the push whose values were checked last. */
   private PushSize size = new PushSize(0, 0, 1, Double.NaN);
 
+  /** Whether that push had no gradient, and so shows nothing of its worker's health. */
+  private boolean inconclusive;
+
   AdmissionGuard(ServerPlan server, SharedModel model, KnownWorkers workers, StepBudget budget) {
     boolean sharedData = budget instanceof SharedSteps;
     this.workers = workers;
     this.run = server.run();
     this.model = model;
     this.plan = server.guard();
+    this.rewards = plan.rewards();
+    this.missingGradients =
+        rewards != null && sharedData && comparesNorms() ? new MissingGradients() : null;
     this.bindsRounds = sharedData || model.needsRound();
     this.scaled = server.rate() instanceof ScaledRate;
     this.normalized = server.stepScale() == StepScale.NORMALIZED;
@@ -72,7 +81,10 @@ final class AdmissionGuard {
             ? new NormHistory(plan, Math.sqrt(model.parameters().length()), peakRate(server))
             : new NormHistory(plan);
     // Otherwise a worker's own data may be fitted perfectly.
-    this.expectsMovement = !plan.intermittent() && comparesNorms() && (normalized || sharedData);
+    this.expectsMovement =
+        (rewards == null || (normalized && !rewards.kl()))
+            && comparesNorms()
+            && (normalized || sharedData);
     this.outliers =
         plan.outliers() ? new Outliers(model.parameters().length(), server.seed()) : null;
   }
@@ -201,13 +213,15 @@ final class AdmissionGuard {
               + " that were assigned)");
     }
     // It weighs the push. Only with rewards, where answers count, may it exceed the data's tokens.
-    if (!plan.intermittent() && push.report().counted() > push.report().tokens()) {
+    long perToken = rewards == null ? 1 : rewards.groupTokens();
+    if (Math.ceilDiv(push.report().counted(), perToken) > push.report().tokens()) {
       return new Outcome.Refused(
           Refusal.WRONG_SHAPE,
           "counted="
               + push.report().counted()
               + " (expected 0 … tokens="
               + push.report().tokens()
+              + (rewards == null ? "" : " times " + perToken)
               + ")");
     }
     Voided voided = worker.activity().voided();
@@ -223,6 +237,10 @@ final class AdmissionGuard {
     }
     Outcome.Refused badValues = checkValues(push, worker);
     if (badValues == null && worker.standing.quarantined()) {
+      if (saysNothing()) {
+        return new Outcome.Refused(
+            Refusal.QUARANTINED, "a round without a gradient does not count towards its release");
+      }
       if (!history.isUsual(size)) {
         return new Outcome.Refused(Refusal.QUARANTINED, "its pushes are still unusually large");
       }
@@ -253,14 +271,35 @@ final class AdmissionGuard {
           "the pseudo-gradient of round " + push.header().round() + " contains NaN or infinity");
     }
     int slot = worker.id().slot();
-    size =
-        new PushSize(slot, wholeNorm(push, squared), push.report().steps(), worker.round().rate());
+    int steps = push.report().steps();
+    if (rewards != null) {
+      steps = heldBack.add(worker.id(), steps, EncodedVector.encoding(push.delta()) != null);
+    }
+    size = new PushSize(slot, wholeNorm(push, squared), steps, worker.round().rate());
+    inconclusive = rewards != null && push.report().withoutGradient();
+    String missing =
+        missingGradients == null ? null : missingGradients.check(push.header(), push.report());
+    if (missing != null && workers.anyTrusted(other -> other != worker)) {
+      return new Outcome.Refused(Refusal.ONLY_ZEROS, missing);
+    }
     if (squared == 0 && shouldHaveMoved(push) && !history.zerosAreUsual(slot, voters())) {
       return new Outcome.Refused(
           Refusal.ONLY_ZEROS, "round " + push.header().round() + " has changed no parameter");
     }
     String tooLarge = history.tooLarge(size, model.parameters());
     return tooLarge == null ? null : new Outcome.Refused(Refusal.NORM_TOO_LARGE, tooLarge);
+  }
+
+  /** Whether the last push leaves a probation as it is. The last worker must be able to end it. */
+  private boolean saysNothing() {
+    return inconclusive && workers.anyTrusted(_ -> true);
+  }
+
+  /** See {@link Server#ownData}. */
+  void ownData(PeerId worker, boolean own) {
+    if (missingGradients != null) {
+      missingGradients.ownData(worker, own);
+    }
   }
 
   private boolean shouldHaveMoved(PseudoGradient push) {
@@ -291,7 +330,10 @@ final class AdmissionGuard {
     worker.standing.accepted();
     accepted++;
     acceptedBeforeRefusals.merge(worker.id(), 1L, Long::sum);
-    if (plan.intermittent() && push.report().withoutGradient()) {
+    if (missingGradients != null) {
+      missingGradients.accepted(push.header(), push.report());
+    }
+    if (inconclusive) {
       return factor; // It holds at most what rounding has left, which is no norm to go by.
     }
     double ratio = history.ratio(size);
@@ -363,7 +405,7 @@ final class AdmissionGuard {
       // A worker released by an operator may still push a round assigned in quarantine.
       if (status.quarantined() && !history.isUsual(size)) {
         status.quarantine();
-      } else if (status.quarantined() && status.good(plan)) {
+      } else if (status.quarantined() && !saysNothing() && status.good(plan)) {
         effects.decided(new Decision.Released(worker.id(), plan.probation(), ""));
       }
     } else if (why.reason().badContent() || why.reason().badTraining()) {
@@ -416,6 +458,7 @@ final class AdmissionGuard {
    */
   void restore(GuardState state, LongToDoubleFunction rate) {
     history.restore(state, rate);
+    heldBack.restore(state);
     acceptedBeforeRefusals.clear();
     if (outliers != null) {
       outliers.restore(state.outliers());

@@ -327,6 +327,7 @@ public final class ParameterServer extends AbstractServer {
 
   @Override
   public void ownData(PeerId worker, boolean own) {
+    guard.ownData(worker, own);
     sharing.slowWorkers.ownData(worker, own);
   }
 

@@ -415,6 +415,11 @@ public final class RoundCoordinator extends AbstractServer {
   }
 
   @Override
+  public void ownData(PeerId worker, boolean own) {
+    guard.ownData(worker, own);
+  }
+
+  @Override
   public boolean atRest() {
     return arrived.isEmpty();
   }

@@ -6,12 +6,12 @@ import org.estafette.algorithm.pace.LocalSteps;
 import org.estafette.algorithm.pace.ShardChoice;
 import org.estafette.algorithm.server.ServerPlan;
 import org.estafette.algorithm.train.StepScale;
+import org.estafette.training.config.RewardsSection;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.StalenessSection;
 import org.estafette.training.method.ConfiguredMethods;
 import org.estafette.training.plan.ExchangeKind;
 import org.estafette.training.plan.FeedKind;
-import org.estafette.training.plan.Objective;
 import org.estafette.training.plan.Round;
 import org.estafette.training.plan.RunPlan;
 import org.estafette.training.plan.SharedModelKind;
@@ -69,11 +69,18 @@ public final class ServerPlans {
         : steps;
   }
 
+  /** Tells a guard what to expect if the run learns from rewards. */
+  public static GuardPlan forObjective(GuardPlan guard, RunConfig config) {
+    RewardsSection rewards = config.rewards();
+    return rewards.enabled()
+        ? guard.withRewards(
+            new GuardPlan.Rewards(
+                (long) rewards.group() * config.model().context(), rewards.method().beta() > 0))
+        : guard;
+  }
+
   private static GuardPlan guard(RunPlan plan) {
-    GuardPlan keys = plan.config().server().guard();
-    // A KL term counts all tokens, but has little or no gradient while rewards are equal.
-    GuardPlan given =
-        plan.objective() == Objective.REWARDS ? keys.forIntermittentGradients() : keys;
+    GuardPlan given = forObjective(plan.config().server().guard(), plan.config());
     GuardPlan guard =
         plan.sharedModel() == SharedModelKind.MODULES ? given.withoutOutliers() : given;
     // Vectors from different phases of a round have no common norm or direction. And with privacy,

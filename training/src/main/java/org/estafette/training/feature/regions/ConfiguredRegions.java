@@ -85,7 +85,7 @@ public final class ConfiguredRegions {
                 budget.steps(),
                 ServerPlan.ScheduleScope.RUN,
                 config.seed())
-            .with(config.rewards().enabled() ? guard.forIntermittentGradients() : guard);
+            .with(ServerPlans.forObjective(guard, config));
     Rules.DelayedNesterov rule =
         new Rules.DelayedNesterov(regions.rate(), regions.momentum(), regions.count(), 0);
     return codecs.encoding(

@@ -1,0 +1,33 @@
+package org.estafette.algorithm.server;
+
+import java.util.HashMap;
+import java.util.Map;
+import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.guard.GuardState;
+
+/**
+ * Estimates how many steps a compressed push holds. Error feedback sends a part of each round with
+ * later ones, so a short round after long ones has a long push.
+ */
+final class HeldBackSteps {
+  /** The share that is left for the next push, as with four fragments. */
+  private static final double KEPT = 0.75;
+
+  private final Map<PeerId, Double> heldBack = new HashMap<>();
+
+  /** For a worker that has not pushed to this server. */
+  private double initial;
+
+  /** Records a push, and returns its own steps plus those that earlier pushes may have left. */
+  int add(PeerId worker, int steps, boolean compressed) {
+    double all = steps + (compressed ? heldBack.getOrDefault(worker, initial) : 0);
+    heldBack.put(worker, KEPT * all);
+    return (int) Math.ceil(all);
+  }
+
+  /** Workers keep their errors when the server is replaced. */
+  void restore(GuardState state) {
+    heldBack.clear();
+    initial = state.norms().stream().mapToInt(GuardState.Norm::steps).max().orElse(0);
+  }
+}

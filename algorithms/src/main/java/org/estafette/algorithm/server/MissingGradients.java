@@ -1,0 +1,89 @@
+package org.estafette.algorithm.server;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import org.estafette.algorithm.Header;
+import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.RoundReport;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds a worker whose rewards are always equal while the others' differ. A machine that writes
+ * nonsense gets no reward and so pushes valid zeros, which would use up its share of the problems.
+ *
+ * <p>All workers draw from the same problems, so chance alone should decide whose steps have a
+ * gradient. Fisher's exact test says how likely it is that the others got all of them. A round does
+ * not tell how many of its steps had one, so the test assumes what favours the worker.
+ */
+final class MissingGradients {
+  /** Low, because every round without a gradient is tested. */
+  private static final double SIGNIFICANCE = 1e-6;
+
+  private final Map<PeerId, Streak> streaks = new HashMap<>();
+  private final Set<PeerId> withOwnData = new HashSet<>();
+
+  /** A worker's consecutive rounds without a gradient, and what the others did meanwhile. */
+  private static final class Streak {
+    final long firstVersion;
+    long rounds;
+    long otherSteps;
+    long otherGradients;
+
+    Streak(long firstVersion) {
+      this.firstVersion = firstVersion;
+    }
+
+    boolean isSignificant() {
+      // Many more rounds than the others' steps may have come after the task was learned.
+      long own = Math.min(rounds, otherSteps);
+      double chance = 1;
+      for (long i = 0; i < otherGradients && chance >= SIGNIFICANCE; i++) {
+        chance *= (double) (otherSteps - i) / (otherSteps + own - i);
+      }
+      return chance < SIGNIFICANCE;
+    }
+  }
+
+  /** Problems of a worker's own may be easier or harder, so it is compared with nobody. */
+  void ownData(PeerId worker, boolean own) {
+    if (own) {
+      withOwnData.add(worker);
+    } else {
+      withOwnData.remove(worker);
+    }
+  }
+
+  /** Records a round, and says why it should have had a gradient; null if it need not. */
+  @Nullable String check(Header push, RoundReport report) {
+    if (!report.withoutGradient() || withOwnData.contains(push.sender())) {
+      streaks.remove(push.sender());
+      return null;
+    }
+    Streak streak = streaks.computeIfAbsent(push.sender(), _ -> new Streak(push.version()));
+    streak.rounds++;
+    return streak.isSignificant()
+        ? "its answers had equal rewards in "
+            + streak.rounds
+            + " rounds in a row (expected some to differ, as in "
+            + streak.otherGradients
+            + " rounds of the others)"
+        : null;
+  }
+
+  /** Records a round with which the other workers are compared. */
+  void accepted(Header push, RoundReport report) {
+    if (withOwnData.contains(push.sender())) {
+      return;
+    }
+    for (Map.Entry<PeerId, Streak> entry : streaks.entrySet()) {
+      Streak streak = entry.getValue();
+      // An older model may have had more to learn.
+      if (!entry.getKey().equals(push.sender()) && push.version() >= streak.firstVersion) {
+        streak.otherSteps += report.steps();
+        streak.otherGradients += report.withoutGradient() ? 0 : 1;
+      }
+    }
+  }
+}
