@@ -18,6 +18,7 @@ public final class ConfiguredFaults {
     String file = config.faults().plan();
     return file.isEmpty()
         ? FaultPlan.NONE
-        : FaultPlanReader.read(Path.of(file), config.workers().count());
+        : FaultPlanReader.read(
+            Path.of(file), config.workers().count() + config.simulation().nodes().size());
   }
 }
