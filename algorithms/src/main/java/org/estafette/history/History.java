@@ -24,6 +24,7 @@ public final class History implements HistoryListener {
   private final Map<PushId, FlatVector> vectors = new HashMap<>();
   private final Map<PushId, Integer> undecided = new LinkedHashMap<>();
   private final boolean keepVectors;
+  private final AssignedSteps assigned;
   private long turn;
 
   /**
@@ -32,7 +33,13 @@ public final class History implements HistoryListener {
    * @param keepVectors whether each pseudo-gradient is kept, which a replay needs
    */
   public History(boolean keepVectors) {
+    this(keepVectors, false);
+  }
+
+  /** The same for a run whose workers may share their steps. */
+  public History(boolean keepVectors, boolean byEpochs) {
     this.keepVectors = keepVectors;
+    this.assigned = new AssignedSteps(byEpochs);
   }
 
   @Override
@@ -93,7 +100,8 @@ public final class History implements HistoryListener {
         Header h = a.header();
         PushId name = PushId.of(h);
         events.add(
-            new HistoryEvent.Applied(at, name, h.generation(), a.version(), a.weight(), turn));
+            new HistoryEvent.Applied(
+                at, name, h.generation(), a.version(), a.weight(), turn, assigned.of(a)));
         decided(name);
       }
       case Decision.Refused r -> {
@@ -101,6 +109,7 @@ public final class History implements HistoryListener {
         events.add(new HistoryEvent.Refused(at, name, r.reason()));
         decided(name);
       }
+      case Decision.Assigned a -> assigned.add(a);
       default -> {}
     }
   }

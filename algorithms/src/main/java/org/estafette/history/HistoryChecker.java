@@ -1,6 +1,7 @@
 package org.estafette.history;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -48,6 +49,7 @@ public final class HistoryChecker {
     HistoryChecker checker = new HistoryChecker(oneByOne);
     facts.forEach(checker::accept);
     checker.checkAccounting(inFlight);
+    checker.checkSteps();
     return List.copyOf(checker.violations);
   }
 
@@ -56,6 +58,44 @@ public final class HistoryChecker {
     HistoryChecker checker = new HistoryChecker(false);
     history.events().forEach(checker::accept);
     return List.copyOf(checker.lineage);
+  }
+
+  /**
+   * The steps of a run by epochs that are in its model.
+   *
+   * @param trained different steps; 0 for other runs
+   * @param open earlier steps than the last trained one that are missing, as they may be until the
+   *     run ends
+   */
+  public record StepCount(long trained, long open) {}
+
+  /** Counts the steps that no server restart has rolled back. */
+  public static StepCount steps(List<HistoryEvent> facts) {
+    HistoryChecker checker = new HistoryChecker(false);
+    facts.forEach(checker::accept);
+    return checker.checkSteps();
+  }
+
+  private StepCount checkSteps() {
+    List<HistoryEvent.Applied> pushes =
+        lineage.stream()
+            .filter(f -> f.steps().count() > 0)
+            .sorted(Comparator.comparingLong(f -> f.steps().first()))
+            .toList();
+    long end = 0;
+    long open = 0;
+    for (HistoryEvent.Applied f : pushes) {
+      long first = f.steps().first();
+      if (first < end) {
+        violation(
+            Guarantee.EACH_STEP_ONCE,
+            f.at(),
+            f.name() + " and another push have both trained on step " + first);
+      }
+      open += Math.max(0, first - end);
+      end = Math.max(end, first + f.steps().count());
+    }
+    return new StepCount(end - open, open);
   }
 
   private void accept(HistoryEvent event) {

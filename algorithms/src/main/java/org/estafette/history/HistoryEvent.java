@@ -37,9 +37,17 @@ public sealed interface HistoryEvent {
    * @param version of the model after it
    * @param weight that it was multiplied by
    * @param turn number of the server event; pushes with the same turn were applied in one pass
+   * @param steps that it has trained on
    */
-  record Applied(double at, PushId name, long generation, long version, double weight, long turn)
+  record Applied(
+      double at, PushId name, long generation, long version, double weight, long turn, Steps steps)
       implements OfPush {}
+
+  /** Consecutive steps of a run by epochs, each of which stands for certain samples. */
+  record Steps(long first, int count) {
+    /** For other runs, and the histories of earlier releases. */
+    public static final Steps NONE = new Steps(0, 0);
+  }
 
   /** The server refused the push. */
   record Refused(double at, PushId name, Refusal reason) implements OfPush {}

@@ -49,6 +49,8 @@ public record Violation(Guarantee guarantee, double at, String detail) {
     /** Gossip without message loss: the mean of all models is preserved. */
     MEAN_CONSERVED,
     /** D² and gradient tracking without message loss: corrections sum to 0. */
-    CORRECTIONS_CANCEL
+    CORRECTIONS_CANCEL,
+    /** By epochs: no step is in the model twice, so no sample is used more often than asked. */
+    EACH_STEP_ONCE
   }
 }

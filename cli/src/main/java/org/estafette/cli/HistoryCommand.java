@@ -94,6 +94,13 @@ final class HistoryCommand implements Callable<Integer> {
         out.printf(
             Locale.ROOT, "             %,d arrived without a record of being sent%n", v.inferred());
       }
+      if (v.steps().trained() > 0) {
+        out.printf(
+            Locale.ROOT,
+            "  steps      %,d in the model, %,d open between them%n",
+            v.steps().trained(),
+            v.steps().open());
+      }
       for (Violation violation : v.violations()) {
         out.println("  broken     " + violation.guarantee() + " " + violation.detail());
       }
@@ -115,6 +122,10 @@ final class HistoryCommand implements Callable<Integer> {
       o.put("lost", v.lost());
       o.put("under_way", v.inFlight());
       o.put("sendings_inferred", v.inferred());
+      if (v.steps().trained() > 0) {
+        o.put("steps", v.steps().trained());
+        o.put("steps_open", v.steps().open());
+      }
       o.put(
           "violations",
           v.violations().stream().map(x -> x.guarantee() + " " + x.detail()).toList());

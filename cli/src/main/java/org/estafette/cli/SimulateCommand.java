@@ -98,7 +98,7 @@ final class SimulateCommand implements Callable<Integer> {
                 checkpoints,
                 metric -> ProgressPrinter.showSimulated(display, metric),
                 display::show);
-        SimulatedHistory history = history(folder, config, out);
+        SimulatedHistory history = history(folder, parts, out);
         SimulatedRun run =
             new SimulatedRun(
                 parts,
@@ -175,7 +175,8 @@ final class SimulateCommand implements Callable<Integer> {
   }
 
   /** Null if none is recorded. */
-  private @Nullable SimulatedHistory history(RunFolder folder, RunConfig config, PrintStream out) {
+  private @Nullable SimulatedHistory history(RunFolder folder, RunParts parts, PrintStream out) {
+    RunConfig config = parts.config();
     if (!config.output().history().record() || config.withoutServer()) {
       return null;
     }
@@ -185,7 +186,7 @@ final class SimulateCommand implements Callable<Integer> {
           Notice.caution("the history ends where this simulation was interrupted").indented());
       return null;
     }
-    return new SimulatedHistory(config, folder.path());
+    return new SimulatedHistory(parts, folder.path());
   }
 
   private static RunFailedException endedEarly(Summary summary, RunConfig config, String why) {

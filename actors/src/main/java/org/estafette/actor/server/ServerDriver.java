@@ -154,7 +154,7 @@ final class ServerDriver implements ModelSource {
         .server(
             MemberMonitor.text(Cluster.get(context.getSystem()).selfMember().address()),
             generation);
-    setup.port().history().serving(generation, server.version());
+    setup.port().history().serving(generation, server.version(), setup.parts().budget().byEpochs());
     tell(new Event.Started(view(), now()));
   }
 

@@ -8,6 +8,7 @@ import org.estafette.algorithm.codec.Encoding;
 import org.estafette.algorithm.codec.FeedbackUse;
 import org.estafette.algorithm.codec.PersistentMemory;
 import org.estafette.algorithm.codec.PushEncoder;
+import org.estafette.algorithm.guard.GuardPlan;
 import org.estafette.algorithm.method.Methods;
 import org.estafette.algorithm.method.OptionValues;
 import org.estafette.algorithm.outer.LinearOuter;
@@ -25,10 +26,12 @@ import org.estafette.algorithm.server.Server;
 import org.estafette.algorithm.server.ServerPlan;
 import org.estafette.algorithm.train.LocalTrainer;
 import org.estafette.algorithm.train.ReferenceTrainer;
+import org.estafette.algorithm.train.StepScale;
 import org.estafette.fault.FaultPlan;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.Precision;
+import org.estafette.simulation.SimulationPlan;
 
 /**
  * A small run with a server, whose settings and faults are all derived from a seed.
@@ -43,6 +46,7 @@ import org.estafette.memory.Precision;
  * @param faults the faults to inject
  * @param overlap whether workers keep training while their pushes are in flight
  * @param codec codec of pushes and answers, with error feedback; empty for none
+ * @param task what the workers learn
  */
 record ChaosCase(
     long seed,
@@ -54,7 +58,15 @@ record ChaosCase(
     double saveEvery,
     FaultPlan faults,
     boolean overlap,
-    String codec) {
+    String codec,
+    Task task) {
+  enum Task {
+    /** Two quadratics, one for each shard. */
+    QUADRATICS,
+    /** Shared steps of a {@link RewardTrainer}. */
+    REWARDS
+  }
+
   private static final Methods<CodecProvider> CODECS = Methods.of(CodecProvider.class);
 
   static final int DIMENSION = 4;
@@ -81,7 +93,8 @@ record ChaosCase(
                 workers, FAULTY_SECONDS, 0.7 + 3 * CounterRandom.uniform(key, 8), true, true)
             .plan(seed),
         !synchronous && CounterRandom.below(key, 9, 3) == 0,
-        "");
+        "",
+        Task.QUADRATICS);
   }
 
   /** The same run with a random codec, for half of the seeds. */
@@ -105,7 +118,35 @@ record ChaosCase(
         saveEvery,
         faults,
         overlap,
-        drawn);
+        drawn,
+        task);
+  }
+
+  /** The same faults in a run with rewards. */
+  ChaosCase withRewards() {
+    return new ChaosCase(
+        seed,
+        workers,
+        synchronous,
+        timeout,
+        grace,
+        secondsPerUpdate,
+        saveEvery,
+        faults,
+        overlap,
+        codec,
+        Task.REWARDS);
+  }
+
+  boolean byEpochs() {
+    return task == Task.REWARDS;
+  }
+
+  /** With rewards, the last of several workers joins late. */
+  List<SimulationPlan.Join> joins() {
+    return task == Task.REWARDS && workers > 1
+        ? List.of(new SimulationPlan.Join(Math.floorMod(seed, 20), workers - 1))
+        : List.of();
   }
 
   int dimension() {
@@ -153,21 +194,43 @@ record ChaosCase(
         precision());
   }
 
+  private ServerPlan plan() {
+    return switch (task) {
+      case QUADRATICS ->
+          new ServerPlan(
+              1,
+              synchronous ? 1 : 0.6,
+              new StalenessPolicy.Polynomial(0.5),
+              0,
+              new LocalSteps.Dynamic(5, 1),
+              grace,
+              new ShardChoice.Proportional(),
+              new long[] {1, 1},
+              STEPS,
+              ServerPlan.ScheduleScope.RUN,
+              seed);
+      case REWARDS ->
+          new ServerPlan(
+                  1,
+                  ServerPlan.BY_SPEED,
+                  new StalenessPolicy.Constant(),
+                  0,
+                  new LocalSteps.ByCost(1, 0.5, 0.1, false, saveEvery),
+                  grace,
+                  new ShardChoice.Shared(),
+                  new long[] {1},
+                  STEPS,
+                  ServerPlan.ScheduleScope.RUN,
+                  seed)
+              .with(RewardTrainer.RATE, StepScale.NORMALIZED)
+              .with(
+                  GuardPlan.STANDARD.withRewards(
+                      new GuardPlan.Rewards(RewardTrainer.GROUP_TOKENS, false)));
+    };
+  }
+
   Server server() {
-    ServerPlan plan =
-        new ServerPlan(
-                1,
-                synchronous ? 1 : 0.6,
-                new StalenessPolicy.Polynomial(0.5),
-                0,
-                new LocalSteps.Dynamic(5, 1),
-                grace,
-                new ShardChoice.Proportional(),
-                new long[] {1, 1},
-                STEPS,
-                ServerPlan.ScheduleScope.RUN,
-                seed)
-            .withOverlap(overlap);
+    ServerPlan plan = plan().withOverlap(overlap);
     Server server =
         synchronous
             ? new RoundCoordinator(
@@ -182,20 +245,27 @@ record ChaosCase(
   }
 
   /** f_s(x) = ½ Σ c_j·(x_j − s)², one per shard. */
+  private LocalTrainer quadratics() {
+    return new ReferenceTrainer(
+        dimension(),
+        (shard, step, x, g) -> {
+          double loss = 0;
+          for (int j = 0; j < x.length(); j++) {
+            double d = x.get(j) - shard;
+            g.set(j, curvature(j) * d);
+            loss += 0.5 * curvature(j) * d * d;
+          }
+          return loss;
+        },
+        t -> 0.02);
+  }
+
   LocalTrainer trainer() {
-    ReferenceTrainer exact =
-        new ReferenceTrainer(
-            dimension(),
-            (shard, step, x, g) -> {
-              double loss = 0;
-              for (int j = 0; j < x.length(); j++) {
-                double d = x.get(j) - shard;
-                g.set(j, curvature(j) * d);
-                loss += 0.5 * curvature(j) * d * d;
-              }
-              return loss;
-            },
-            t -> 0.02);
+    LocalTrainer exact =
+        switch (task) {
+          case QUADRATICS -> quadratics();
+          case REWARDS -> new RewardTrainer(dimension(), seed);
+        };
     return codec.isEmpty() ? exact : new RoundedTrainer(exact);
   }
 }

@@ -46,7 +46,7 @@ public final class ChaosRun {
   private final VectorPool pool;
   private final ErrorFeedbackCheck feedback = new ErrorFeedbackCheck(1);
   private final Map<Integer, InProcessMemory> errors = new HashMap<>();
-  private final History history = new History(true);
+  private final History history;
   private final List<Server> servers = new ArrayList<>();
   private final List<LocalTrainer> trainers = new ArrayList<>();
   private final Map<Refusal, Integer> refused = new EnumMap<>(Refusal.class);
@@ -55,6 +55,7 @@ public final class ChaosRun {
 
   private ChaosRun(ChaosCase run, UnaryOperator<Server> mutation) {
     this.run = run;
+    this.history = new History(true, run.byEpochs());
     this.mutation = mutation;
     this.pool = VectorPool.unbounded("chaos", run.precision(), run.dimension());
   }
@@ -87,6 +88,11 @@ public final class ChaosRun {
     return of(ChaosCase.of(seed).encoded());
   }
 
+  /** Runs the case of that seed with the pushes of a run with rewards. */
+  public static Verdict withRewards(long seed) {
+    return of(ChaosCase.of(seed).encoded().withRewards());
+  }
+
   /** Runs a case. */
   static Verdict of(ChaosCase run) {
     return of(run, UnaryOperator.identity());
@@ -115,6 +121,9 @@ public final class ChaosRun {
         violations.add(replay);
       }
       violations.addAll(feedback.violations(history));
+      if (run.byEpochs()) {
+        checkAllStepsTrained(violations);
+      }
     } finally {
       trainers.forEach(LocalTrainer::close);
     }
@@ -132,10 +141,22 @@ public final class ChaosRun {
         Verdict.withLeaks(violations, pool));
   }
 
+  private void checkAllStepsTrained(List<Violation> violations) {
+    HistoryChecker.StepCount steps = HistoryChecker.steps(history.events());
+    if (steps.trained() != ChaosCase.STEPS || steps.open() != 0) {
+      violations.add(
+          new Violation(
+              Violation.Guarantee.EACH_STEP_ONCE,
+              Double.NaN,
+              steps + " (expected the first " + ChaosCase.STEPS + " steps)"));
+    }
+  }
+
   private ServerSimulator simulator() {
     return new ServerSimulator(
         SimulationPlan.of(run.workers(), new Link(0.05, 0.001))
             .dying(0.7, List.of())
+            .joining(run.joins())
             .faulty(run.faults()),
         new SimulatedServerParts(
             this::server,

@@ -1,29 +1,17 @@
 package org.estafette.lab.chaos;
 
-import java.util.function.BooleanSupplier;
 import org.estafette.algorithm.train.LocalTrainer;
-import org.estafette.algorithm.train.ReferenceTrainer;
-import org.estafette.algorithm.train.TrainOrder;
-import org.estafette.algorithm.train.TrainedRound;
-import org.estafette.algorithm.train.TrainerState;
-import org.estafette.device.PendingCopy;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Precision;
 
 /** Takes its steps in float64 and exchanges float32. */
-final class RoundedTrainer implements LocalTrainer {
-  private final ReferenceTrainer trainer;
+final class RoundedTrainer extends ForwardingTrainer {
   private final Float64Vector delta;
 
-  RoundedTrainer(ReferenceTrainer trainer) {
-    this.trainer = trainer;
+  RoundedTrainer(LocalTrainer trainer) {
+    super(trainer);
     this.delta = Float64Vector.zeros(trainer.dimension());
-  }
-
-  @Override
-  public long dimension() {
-    return trainer.dimension();
   }
 
   @Override
@@ -32,48 +20,8 @@ final class RoundedTrainer implements LocalTrainer {
   }
 
   @Override
-  public void load(FlatVector parameters) {
-    trainer.load(parameters);
-  }
-
-  @Override
-  public TrainedRound train(TrainOrder order, BooleanSupplier interrupted) {
-    return trainer.train(order, interrupted);
-  }
-
-  @Override
   public void pseudoGradient(FlatVector into) {
-    trainer.pseudoGradient(delta);
+    super.pseudoGradient(delta);
     into.copyFrom(delta);
-  }
-
-  @Override
-  public void startOverlap() {
-    trainer.startOverlap();
-  }
-
-  @Override
-  public PendingCopy startBaseUpload(FlatVector x) {
-    return trainer.startBaseUpload(x);
-  }
-
-  @Override
-  public void endOverlap() {
-    trainer.endOverlap();
-  }
-
-  @Override
-  public TrainerState state() {
-    return trainer.state();
-  }
-
-  @Override
-  public void restore(TrainerState state) {
-    trainer.restore(state);
-  }
-
-  @Override
-  public void close() {
-    trainer.close();
   }
 }

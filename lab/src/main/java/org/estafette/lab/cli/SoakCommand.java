@@ -55,6 +55,7 @@ public final class SoakCommand implements Callable<Integer>, CommandProvider {
     server,
     peers,
     workers,
+    rewards,
     all
   }
 
@@ -62,8 +63,8 @@ public final class SoakCommand implements Callable<Integer>, CommandProvider {
       names = "--kind",
       paramLabel = "KIND",
       description = {
-        "Runs with a server, without one (peers), with a bad worker (workers), or all three for"
-            + " each seed: ${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}."
+        "Runs with a server, without one (peers), with a bad worker (workers), with rewards, or all"
+            + " for each seed: ${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}."
       })
   Kind kind = Kind.all;
 
@@ -103,6 +104,7 @@ public final class SoakCommand implements Callable<Integer>, CommandProvider {
   private final SoakStatistics server = new SoakStatistics("server", "pushes applied");
   private final SoakStatistics peers = new SoakStatistics("peers", "rounds averaged");
   private final BadWorkerTable badWorkers = new BadWorkerTable();
+  private final SoakStatistics rewards = new SoakStatistics("rewards", "pushes applied");
   private int done;
 
   @Override
@@ -112,6 +114,11 @@ public final class SoakCommand implements Callable<Integer>, CommandProvider {
 
   @Override
   public Integer call() throws Exception {
+    if (minutes != null && kind == Kind.rewards) {
+      throw new ConfigException(
+          "--kind rewards with --minutes (expected --runs; for real processes, give `train` both"
+              + " --reward and --faults random)");
+    }
     if (minutes != null) {
       return ProcessSoakRunner.run(minutes, meanBetween, seed, out, json);
     }
@@ -132,6 +139,9 @@ public final class SoakCommand implements Callable<Integer>, CommandProvider {
       if (runs(Kind.workers)) {
         badWorkers.add(BadWorkerRun.of(seed + done), to);
       }
+      if (runs(Kind.rewards)) {
+        rewards.add(ChaosRun.withRewards(seed + done), to);
+      }
       if (System.nanoTime() - next > 0) {
         next = System.nanoTime() + LINE_NANOS;
         to.printf(
@@ -139,7 +149,7 @@ public final class SoakCommand implements Callable<Integer>, CommandProvider {
             "  %,d of %,d seeds, %,d faults, %,d bad runs%n",
             done + 1,
             runs,
-            server.faults() + peers.faults(),
+            server.faults() + peers.faults() + rewards.faults(),
             bad());
       }
     }
@@ -159,7 +169,7 @@ public final class SoakCommand implements Callable<Integer>, CommandProvider {
   }
 
   private int bad() {
-    return server.bad() + peers.bad() + badWorkers.bad();
+    return server.bad() + peers.bad() + badWorkers.bad() + rewards.bad();
   }
 
   private void print(PrintStream to) {
@@ -176,6 +186,10 @@ public final class SoakCommand implements Callable<Integer>, CommandProvider {
       to.printf(Locale.ROOT, "with a bad worker: %,d runs%n", done);
       badWorkers.print(to);
     }
+    if (runs(Kind.rewards)) {
+      to.printf(Locale.ROOT, "with rewards: %,d runs%n", done);
+      rewards.print("a new server took over", to);
+    }
   }
 
   private Map<String, Object> verdict() {
@@ -190,6 +204,9 @@ public final class SoakCommand implements Callable<Integer>, CommandProvider {
     }
     if (runs(Kind.workers)) {
       v.put("workers", badWorkers.json());
+    }
+    if (runs(Kind.rewards)) {
+      v.put("rewards", rewards.json("takeovers", "pushes_applied", "pushes_refused"));
     }
     return v;
   }

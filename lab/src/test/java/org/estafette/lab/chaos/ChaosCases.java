@@ -28,6 +28,7 @@ final class ChaosCases {
         c.saveEvery(),
         faults,
         overlap,
-        c.codec());
+        c.codec(),
+        c.task());
   }
 }

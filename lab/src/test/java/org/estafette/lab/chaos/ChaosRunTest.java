@@ -77,4 +77,15 @@ class ChaosRunTest {
     // With heterogeneous shards the last iterate oscillates, by an amount that varies between runs.
     assertThat(worst).as("largest loss over that of the undisturbed run").isLessThan(1.5);
   }
+
+  @Test
+  void runsWithRewardsShouldTrainOnEachStepOnceWithoutFalseAlarms() {
+    for (long seed = 0; seed < 40; seed++) {
+      Verdict v = ChaosRun.withRewards(seed);
+      assertThat(v.good()).as("%s", v).isTrue();
+      assertThat(v.refused())
+          .as("%s", v)
+          .doesNotContainKeys(Refusal.NORM_TOO_LARGE, Refusal.ONLY_ZEROS);
+    }
+  }
 }

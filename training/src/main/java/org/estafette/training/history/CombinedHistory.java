@@ -65,6 +65,7 @@ public final class CombinedHistory {
    * @param inferred received pushes without a Sent event in any file
    * @param inFlight copies of pushes that were still in flight, with an unknown outcome
    * @param servers number of servers that accepted pushes, one after another
+   * @param steps that are in the model
    * @param violations of Estafette's guarantees
    */
   public record Verdict(
@@ -78,6 +79,7 @@ public final class CombinedHistory {
       int inferred,
       int inFlight,
       int servers,
+      HistoryChecker.StepCount steps,
       List<Violation> violations) {}
 
   private CombinedHistory(List<ProcessHistory> processes) {
@@ -246,6 +248,7 @@ public final class CombinedHistory {
         inferred,
         inFlight.size(),
         sessions,
+        HistoryChecker.steps(events),
         violations);
   }
 
@@ -288,7 +291,8 @@ public final class CombinedHistory {
           a.generation(),
           a.version(),
           a.weight(),
-          a.turn() + ((long) session << 40));
+          a.turn() + ((long) session << 40),
+          a.steps());
     }
 
     private static void add(List<Session> all, long generation, List<HistoryEvent> events) {

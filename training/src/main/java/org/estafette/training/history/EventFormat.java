@@ -29,7 +29,9 @@ final class EventFormat {
               .put("epoch", f.generation())
               .put("version", f.version())
               .put("weight", f.weight())
-              .put("turn", f.turn());
+              .put("turn", f.turn())
+              .put("first_step", f.steps().first())
+              .put("steps", f.steps().count());
       case HistoryEvent.Refused f -> named(o, "refused", f.name()).put("reason", f.reason().key());
       case HistoryEvent.Serving f ->
           o.put("fact", "serving").put("epoch", f.generation()).put("version", f.version());
@@ -70,7 +72,8 @@ final class EventFormat {
               number(o, "epoch").asLong(),
               number(o, "version").asLong(),
               number(o, "weight").asDouble(),
-              number(o, "turn").asLong());
+              number(o, "turn").asLong(),
+              new HistoryEvent.Steps(o.path("first_step").asLong(), o.path("steps").asInt()));
       case "refused" -> new HistoryEvent.Refused(at, name(o), refusal(o.path("reason").asText()));
       case "serving" ->
           new HistoryEvent.Serving(at, number(o, "epoch").asLong(), number(o, "version").asLong());

@@ -13,6 +13,7 @@ import org.estafette.algorithm.Header;
 import org.estafette.algorithm.Message;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.channel.SendOutcome;
+import org.estafette.history.AssignedSteps;
 import org.estafette.history.HistoryEvent;
 import org.estafette.history.PushId;
 import org.estafette.history.VectorDigest;
@@ -28,6 +29,7 @@ public final class HistoryRecorder implements AutoCloseable {
   private final HistoryFile file;
   private final boolean vectors;
   private final Map<PushId, Integer> undecided = new LinkedHashMap<>();
+  private AssignedSteps assigned = new AssignedSteps(false);
   private long turn;
   private double last;
 
@@ -136,12 +138,13 @@ public final class HistoryRecorder implements AutoCloseable {
         decided(PushId.of(h));
         append(
             new HistoryEvent.Applied(
-                at, PushId.of(h), h.generation(), a.version(), a.weight(), turn));
+                at, PushId.of(h), h.generation(), a.version(), a.weight(), turn, assigned.of(a)));
       }
       case Decision.Refused r -> {
         decided(PushId.of(r.header()));
         append(new HistoryEvent.Refused(at, PushId.of(r.header()), r.reason()));
       }
+      case Decision.Assigned a -> assigned.add(a);
       default -> {}
     }
   }
@@ -151,7 +154,8 @@ public final class HistoryRecorder implements AutoCloseable {
   }
 
   /** Records that a server with this generation starts accepting pushes at this version. */
-  public synchronized void serving(double at, long generation, long version) {
+  public synchronized void serving(double at, long generation, long version, boolean byEpochs) {
+    assigned = new AssignedSteps(byEpochs);
     append(new HistoryEvent.Serving(at, generation, version));
   }
 

@@ -10,12 +10,14 @@ import org.estafette.algorithm.Update;
 import org.estafette.history.HistoryListener;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.history.HistoryRecorder;
+import org.estafette.training.run.RunParts;
 
 /**
  * Writes the history of a simulated run as a real one does, for {@code estafette history check}.
  */
 public final class SimulatedHistory implements HistoryListener, AutoCloseable {
   private final HistoryRecorder recorder;
+  private final boolean byEpochs;
 
   /**
    * Creates the file; close it after the run.
@@ -23,7 +25,9 @@ public final class SimulatedHistory implements HistoryListener, AutoCloseable {
    * @param runFolder used if {@code history.folder} is empty
    * @throws ConfigException if the file cannot be created
    */
-  public SimulatedHistory(RunConfig config, Path runFolder) {
+  public SimulatedHistory(RunParts parts, Path runFolder) {
+    RunConfig config = parts.config();
+    byEpochs = parts.budget().byEpochs();
     String given = config.output().history().folder();
     Path folder = given.isEmpty() ? runFolder.resolve("history") : Path.of(given);
     try {
@@ -83,7 +87,7 @@ public final class SimulatedHistory implements HistoryListener, AutoCloseable {
 
   @Override
   public void serverStarted(double at, long generation, long version) {
-    recorder.serving(at, generation, version);
+    recorder.serving(at, generation, version, byEpochs);
   }
 
   @Override

@@ -96,10 +96,10 @@ public final class PortHistory implements FrameFaultListener, AutoCloseable {
   }
 
   /** The server at this node starts to accept pushes. */
-  public void serving(long generation, long version) {
+  public void serving(long generation, long version, boolean byEpochs) {
     HistoryRecorder r = recorder;
     if (r != null) {
-      r.serving(clock.getAsDouble(), generation, version);
+      r.serving(clock.getAsDouble(), generation, version, byEpochs);
     }
   }
 

@@ -9,13 +9,16 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.estafette.algorithm.Assignment;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.RoundReport;
+import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.channel.SendOutcome;
+import org.estafette.history.HistoryChecker;
 import org.estafette.history.Violation;
 import org.estafette.history.Violation.Guarantee;
 import org.estafette.memory.Float64Vector;
@@ -81,7 +84,7 @@ class CombinedHistoryTest {
     try (HistoryRecorder server = process("run");
         HistoryRecorder one = process("one");
         HistoryRecorder two = process("two")) {
-      server.serving(0, 1, 0);
+      server.serving(0, 1, 0, true);
       one.sent(900, push(0, 1)); // Clocks differ.
       two.sent(-5, push(1, 1));
       applies(server, push(1, 1), 1);
@@ -103,7 +106,7 @@ class CombinedHistoryTest {
   void aPushWhoseLinkBrokeShouldBeLostOnlyIfItDidNotArrive() throws IOException {
     try (HistoryRecorder server = process("run");
         HistoryRecorder one = process("one")) {
-      server.serving(0, 1, 0);
+      server.serving(0, 1, 0, true);
       one.sent(1, push(0, 1));
       one.notSent(1, push(0, 1).header(), SendOutcome.PEER_LOST.sentence());
       applies(server, push(0, 1), 1);
@@ -123,7 +126,7 @@ class CombinedHistoryTest {
   void aPushThatWasNeverQueuedShouldNotArrive() throws IOException {
     try (HistoryRecorder server = process("run");
         HistoryRecorder one = process("one")) {
-      server.serving(0, 1, 0);
+      server.serving(0, 1, 0, true);
       one.sent(1, push(0, 1));
       one.notSent(1, push(0, 1).header(), SendOutcome.QUEUE_FULL.sentence());
       applies(server, push(0, 1), 1);
@@ -136,7 +139,7 @@ class CombinedHistoryTest {
   void aSenderThatWasKilledMayLackItsLastLines() throws IOException {
     try (HistoryRecorder server = process("run");
         HistoryRecorder one = process("one")) {
-      server.serving(0, 1, 0);
+      server.serving(0, 1, 0, true);
       one.sent(0, push(0, 1));
       applies(server, push(0, 1), 1);
       applies(server, push(0, 2), 2); // Its file does not have it.
@@ -154,7 +157,7 @@ class CombinedHistoryTest {
   void aPushShouldCountAsMissingOnceANewerOneHasArrived() throws IOException {
     try (HistoryRecorder server = process("run");
         HistoryRecorder one = process("one")) {
-      server.serving(0, 1, 0);
+      server.serving(0, 1, 0, true);
       for (int i = 1; i <= 3; i++) {
         one.sent(i, push(0, i));
       }
@@ -181,11 +184,11 @@ class CombinedHistoryTest {
       for (int i = 1; i <= 3; i++) {
         one.sent(i, push(0, i));
       }
-      first.serving(0, 1, 0);
+      first.serving(0, 1, 0, true);
       applies(first, push(0, 1), 1);
       applies(first, push(0, 2), 2);
       first.received(3, push(0, 3)); // And then it is killed.
-      second.serving(0, 2, 1);
+      second.serving(0, 2, 1, true);
       one.sent(4, push(0, 3)); // Asked again.
       second.received(1, push(0, 3));
       second.decided(1, applied(header(0, 3, 2), 2));
@@ -205,7 +208,7 @@ class CombinedHistoryTest {
   void violationsShouldBeNoticed() throws IOException {
     try (HistoryRecorder server = process("run");
         HistoryRecorder one = process("one")) {
-      server.serving(0, 1, 0);
+      server.serving(0, 1, 0, true);
       one.sent(0, push(0, 1));
       applies(server, push(0, 1), 1);
       server.decided(1, applied(push(0, 1).header(), 3));
@@ -249,7 +252,7 @@ class CombinedHistoryTest {
   private void aWholeHistory() throws IOException {
     try (HistoryRecorder server = process("run");
         HistoryRecorder one = process("one")) {
-      server.serving(0, 1, 0);
+      server.serving(0, 1, 0, true);
       one.sent(0, push(0, 1));
       one.sent(1, push(0, 2));
       applies(server, push(0, 1), 1);
@@ -262,5 +265,31 @@ class CombinedHistoryTest {
   void aFolderWithoutAHistoryShouldBeAnError() throws IOException {
     Files.createDirectories(dir.resolve("history"));
     assertThatThrownBy(this::check).hasMessageContaining("history.record");
+  }
+
+  private static void trains(HistoryRecorder server, long step, long generation, long version) {
+    Header h = header(0, 10 * generation + version, generation);
+    Assignment round = new Assignment(h.round(), new TrainOrder(1, 0, step, 0, 1), "");
+    server.decided(1, new Decision.Assigned(h.sender(), round, version - 1));
+    applies(server, new PseudoGradient(h, Lease.unpooled(Float64Vector.of(1)), REPORT), version);
+  }
+
+  @Test
+  void onlyARestartShouldAllowAStepToBeTrainedAgain() throws IOException {
+    try (HistoryRecorder server = process("run")) {
+      server.serving(0, 1, 0, true);
+      trains(server, 0, 1, 1);
+      trains(server, 3, 1, 2);
+      server.serverGone(1);
+      server.serving(1, 2, 1, true);
+      trains(server, 3, 2, 2);
+    }
+    assertThat(broken()).isEmpty();
+    assertThat(check().steps()).isEqualTo(new HistoryChecker.StepCount(2, 2));
+    try (HistoryRecorder server = process("resumed")) {
+      server.serving(2, 3, 2, true);
+      trains(server, 0, 3, 3);
+    }
+    assertThat(broken()).containsExactly(Guarantee.EACH_STEP_ONCE);
   }
 }

@@ -233,7 +233,7 @@ final class SimulatedChainsTest {
                 "workers.timeout=2s",
                 "tokens=" + 3 * TOKENS,
                 plan);
-        SimulatedHistory history = new SimulatedHistory(parts.config(), dir)) {
+        SimulatedHistory history = new SimulatedHistory(parts, dir)) {
       SimulatedRun run =
           new SimulatedRun(parts, new RunMonitor(3 * TOKENS, _ -> {}), null, history);
       run.start();
