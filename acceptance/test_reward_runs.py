@@ -107,10 +107,12 @@ def test_a_node_with_its_own_data_needs_its_own_function(network: Network) -> No
     own.write_text(own.read_text().replace("One day", "At night"))
     join = [*join_line(train), "--workers", 1, "--data", own.name]
     assert "add --reward my.py:stays" in laptop.run(*join, status=USAGE).screen
-    until_pushed(laptop.start(*join, "--reward", "my.py:stays"), RunFolder(desktop.folder / "run"), 3)
+    node = laptop.start(*join, "--reward", "my.py:stays")
+    until_pushed(node, RunFolder(desktop.folder / "run"), 3)
     assert "sampled answers" not in train.screen
 
 
+@nightly
 def test_the_coordinator_judges_for_a_child_process_until_the_reward_breaks(tmp_path: Path) -> None:
     options = task(tmp_path)
     (tmp_path / "my.py").write_text(

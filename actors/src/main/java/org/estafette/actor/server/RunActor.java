@@ -300,6 +300,10 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
       // Otherwise only the log would say why the run ends.
       failure = e;
       if (Rewards.isFatal(e)) {
+        // Other machines wait for the resume.
+        workers.all().stream()
+            .filter(w -> WorkerRegistry.startedByRun(w.key()))
+            .forEach(w -> w.actor().tell(new WorkerMessage.RunOver("a reward has failed")));
         return Behaviors.stopped(); // Akka would print the user's traceback once more.
       }
       throw e;
