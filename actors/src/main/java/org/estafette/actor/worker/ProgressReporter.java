@@ -26,11 +26,11 @@ final class ProgressReporter implements AutoCloseable {
   private boolean pinged;
   private Traffic.Count told = Traffic.Count.NONE;
 
-  /** The unfinished round, and how much of it the listener knows. */
-  private long round = -1;
-
-  private int steps;
-  private long tokens;
+  /**
+   * What the listener knows of unfinished rounds. An overlapped one may report steps before the
+   * round before it is done.
+   */
+  private final Map<Long, TrainedRound> unfinished = new TreeMap<>();
 
   ProgressReporter(
       WorkerSetup setup, ServerRegistration server, WorkerSlot slot, LocalEffects local) {
@@ -53,7 +53,7 @@ final class ProgressReporter implements AutoCloseable {
     if (self != null && registration != slot.registration()) {
       registration = slot.registration();
       hadRound = false;
-      round = -1;
+      unfinished.clear();
       told = Traffic.Count.NONE;
       listener.joined(setup.key(), run, self, setup.facts().route());
     }
@@ -95,15 +95,16 @@ final class ProgressReporter implements AutoCloseable {
    * @param over whether it has ended with them
    */
   void trained(long number, TrainedRound soFar, boolean over) {
-    if (number != round || soFar.steps() < steps) {
-      steps = 0;
-      tokens = 0;
+    TrainedRound known = over ? unfinished.remove(number) : unfinished.put(number, soFar);
+    unfinished.keySet().removeIf(round -> round < number - 1);
+    int steps = soFar.steps();
+    long tokens = soFar.tokens();
+    if (known != null && known.steps() <= steps) {
+      steps -= known.steps();
+      tokens -= known.tokens();
     }
     setup.parts().rewards().ifPresent(rewards -> listener.rewarded(rewards.recentFigures()));
-    listener.trained(soFar.steps() - steps, soFar.tokens() - tokens, soFar.meanLoss(), over);
-    round = over ? -1 : number;
-    steps = soFar.steps();
-    tokens = soFar.tokens();
+    listener.trained(steps, tokens, soFar.meanLoss(), over);
   }
 
   /** A round's figures for display. The mean of a long round would lag behind a rising reward. */
