@@ -2,6 +2,7 @@ package org.estafette.actor.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -30,5 +31,13 @@ final class ProtocolVersionsTest {
       assertThat(refusal)
           .endsWith("upgrade Estafette on " + (older ? "this node" : "the coordinator"));
     }
+  }
+
+  @Test
+  void onlyARunWithRewardsShouldTurnAwayTheReleaseBeforeThem() {
+    ProtocolVersions released = new ProtocolVersions("0.1.0", 3, 0, 1);
+    assertThat(released.refusal(ProtocolVersions.own(1))).isEmpty();
+    assertThat(released.refusal(ProtocolVersions.own(1).withRewards()))
+        .endsWith("upgrade Estafette on this node");
   }
 }

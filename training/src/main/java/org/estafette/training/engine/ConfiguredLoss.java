@@ -67,6 +67,13 @@ public final class ConfiguredLoss {
       notices.accept(
           Notice.caution("no effect in this run: loss.beta (needs preferences as data)"));
     }
+    if (plan.objective() == Objective.REWARDS && !config.server().outer().mean()) {
+      // Leaving the zeros out would give a hostile worker the majority.
+      notices.accept(
+          Notice.caution(
+              "outer.aggregation.rule with --reward: rounds with equal rewards push zeros, which"
+                  + " can outvote the other pushes; raise --batch if most groups are equal"));
+    }
     LossProvider.Request request =
         new LossProvider.Request(dataset, config.seed(), () -> read(config, initial), options);
     this.loss =
