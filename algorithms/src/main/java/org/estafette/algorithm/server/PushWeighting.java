@@ -149,6 +149,7 @@ sealed interface PushWeighting {
     @Override
     public boolean isAbsent(KnownWorker worker) {
       return worker.standing.quarantined()
+          || (worker.standing.suspect() && !worker.receipts.hasContributed())
           || (!slowWorkers.enabled
               && worker.training()
               && lateStride(worker.round(), worker.assignedSteps()) > plannedStride(worker));
