@@ -286,7 +286,9 @@ public final class EncodingWorker extends ForwardingWorker {
         return; // An answer to an earlier message, or from a former server.
       }
       if (sameSession && model.answers() == push.sequence()) {
-        if (model.outcome() instanceof Outcome.Refused r && r.reason().badContent()) {
+        // Rounds in quarantine would pile up in the error, and make each push larger than the last.
+        if (model.outcome() instanceof Outcome.Refused r
+            && (r.reason().badContent() || r.reason() == Refusal.QUARANTINED)) {
           encoder.forget();
           return;
         }

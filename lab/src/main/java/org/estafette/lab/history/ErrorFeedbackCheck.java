@@ -18,6 +18,7 @@ import org.estafette.algorithm.Message;
 import org.estafette.algorithm.Outcome;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PseudoGradient;
+import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.codec.SentPush;
 import org.estafette.algorithm.server.EncodingWorker;
@@ -122,7 +123,7 @@ public final class ErrorFeedbackCheck {
         case Event.Received r ->
             r.message() instanceof GlobalModel model
                 && model.outcome() instanceof Outcome.Refused why
-                && why.reason().badContent();
+                && (why.reason().badContent() || why.reason() == Refusal.QUARANTINED);
         default -> false;
       };
     }

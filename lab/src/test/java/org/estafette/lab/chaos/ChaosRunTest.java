@@ -88,4 +88,11 @@ class ChaosRunTest {
           .doesNotContainKeys(Refusal.NORM_TOO_LARGE, Refusal.ONLY_ZEROS);
     }
   }
+
+  @Test
+  void errorFeedbackShouldNotPileUpInQuarantine() {
+    assertThat(ChaosRun.withRewards(180).refused())
+        .containsKey(Refusal.QUARANTINED)
+        .doesNotContainKey(Refusal.NORM_TOO_LARGE);
+  }
 }
