@@ -155,7 +155,7 @@ public final class CombinedHistory {
       }
     }
     lostBySenders.forEach(this::addUnlessArrived);
-    List<PushId> inFlight = inFlight();
+    List<PushId> inFlight = inFlight(closed);
     boolean oneByOne = processes.stream().allMatch(ProcessHistory::oneByOne);
     return verdict(inFlight, HistoryChecker.check(events, oneByOne, inFlight));
   }
@@ -208,7 +208,7 @@ public final class CombinedHistory {
     });
   }
 
-  private List<PushId> inFlight() {
+  private List<PushId> inFlight(Map<Sender, Boolean> closed) {
     Map<Sender, Long> newestReceived = new HashMap<>();
     seen.forEach((name, copies) -> {
       if (copies.received > 0) {
@@ -218,9 +218,12 @@ public final class CombinedHistory {
     List<PushId> inFlight = new ArrayList<>();
     seen.forEach((name, copies) -> {
       boolean last = name.sequence() >= newestReceived.getOrDefault(Sender.of(name), -1L);
+      // A duplicate waits in its sender's process, and dies with it.
+      boolean diedWithSender = copies.received > 0 && !closed.getOrDefault(Sender.of(name), true);
       // For pushes that arrived, the server's file has an outcome for every copy.
       for (int open = copies.sent - copies.ended; open > 0; open--) {
-        if ((last || sessions > 1 || interrupted) && copies.sent > copies.received) {
+        if ((last || diedWithSender || sessions > 1 || interrupted)
+            && copies.sent > copies.received) {
           inFlight.add(name);
         }
       }

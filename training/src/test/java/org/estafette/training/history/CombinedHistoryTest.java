@@ -292,4 +292,21 @@ class CombinedHistoryTest {
     }
     assertThat(broken()).containsExactly(Guarantee.EACH_STEP_ONCE);
   }
+
+  @Test
+  void aDuplicateMayDieWithItsSender() throws IOException {
+    try (HistoryRecorder server = process("run");
+        HistoryRecorder one = process("one")) {
+      server.serving(0, 1, 0, true);
+      one.sent(1, push(0, 1));
+      one.duplicated(1, header(0, 1, 1));
+      one.sent(2, push(0, 2));
+      applies(server, push(0, 1), 1);
+      applies(server, push(0, 2), 2);
+      server.serverGone(3);
+    }
+    assertThat(broken()).containsExactly(Guarantee.ACCOUNTED_FOR);
+    killed("one");
+    assertThat(broken()).isEmpty();
+  }
 }
