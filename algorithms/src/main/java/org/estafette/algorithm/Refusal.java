@@ -43,7 +43,9 @@ public enum Refusal {
   /** Its steps have not moved the parameters at all. */
   ONLY_ZEROS("the update contains only zeros"),
   /** In a run with rewards, the worker has sent invalid answers or claimed wrong rewards. */
-  BAD_ANSWERS("the worker's answers or rewards are not valid");
+  BAD_ANSWERS("the worker's answers or rewards are not valid"),
+  /** In a run with rewards, the push is beyond the bound on staleness, and must not come again. */
+  EXPIRED("the update was learned from the answers of a model that is too old");
 
   private final String sentence;
 

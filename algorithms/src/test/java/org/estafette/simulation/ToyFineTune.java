@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.guard.GuardPlan;
 import org.estafette.algorithm.mailbox.FifoQueue;
 import org.estafette.algorithm.mailbox.QueueOptions;
 import org.estafette.algorithm.outer.LinearOuter;
@@ -46,6 +47,7 @@ final class ToyFineTune {
   private final List<SimulationPlan.Death> deaths = new ArrayList<>();
 
   boolean usesAll;
+  boolean rewards;
   int withOwnData = -1;
 
   /** Of the logarithm of a round's time. */
@@ -70,6 +72,7 @@ final class ToyFineTune {
   /** What the run has come to: the steps in the model by worker, and the repeated rounds. */
   final int[] steps = new int[32];
 
+  final List<Decision.Applied> applied = new ArrayList<>();
   int repeated;
   long answerBytes;
 
@@ -156,7 +159,11 @@ final class ToyFineTune {
                 budget,
                 ServerPlan.ScheduleScope.RUN,
                 1)
-            .withOverlap(overlapAbove);
+            .withOverlap(overlapAbove)
+            .with(
+                rewards
+                    ? GuardPlan.STANDARD.withRewards(new GuardPlan.Rewards(8, false))
+                    : GuardPlan.STANDARD);
     LearningRate rate = new ScaledRate(LearningRate.constant(1), 2);
     ParameterServer server =
         new ParameterServer(
@@ -194,6 +201,7 @@ final class ToyFineTune {
             repeated += a.assignment().reason().contains("late") ? 1 : 0;
           } else if (decision instanceof Decision.Applied a) {
             int slot = a.header().sender().slot();
+            applied.add(a);
             steps[slot] += a.report().steps();
             for (int i = 0; i < a.report().steps(); i++) {
               taken[(int) orders[slot].shardStep() + i]++;

@@ -286,9 +286,7 @@ public final class EncodingWorker extends ForwardingWorker {
         return; // An answer to an earlier message, or from a former server.
       }
       if (sameSession && model.answers() == push.sequence()) {
-        // Rounds in quarantine would pile up in the error, and make each push larger than the last.
-        if (model.outcome() instanceof Outcome.Refused r
-            && (r.reason().badContent() || r.reason() == Refusal.QUARANTINED)) {
+        if (model.outcome() instanceof Outcome.Refused r && mustNotComeAgain(r.reason())) {
           encoder.forget();
           return;
         }
@@ -308,6 +306,11 @@ public final class EncodingWorker extends ForwardingWorker {
         encoder.returned(push, sameSession ? PushReturn.SUPERSEDED : PushReturn.LOST);
       }
     }
+  }
+
+  /** Rounds in quarantine would pile up in the error, and an expired one would come later still. */
+  private static boolean mustNotComeAgain(Refusal reason) {
+    return reason.badContent() || reason == Refusal.QUARANTINED || reason == Refusal.EXPIRED;
   }
 
   private static boolean applied(SentPush push, Outcome outcome) {

@@ -30,10 +30,10 @@ final class KnownWorker implements Workers.Worker {
   private Round round = Round.NONE;
   private long roundNumber;
 
-  KnownWorker(PeerId id, ActiveWorkers active) {
+  KnownWorker(PeerId id, ActiveWorkers active, StepEstimate estimate) {
     this.id = id;
     this.participation = active.entryFor(this);
-    this.timings = new Timings(participation::speedChanged);
+    this.timings = new Timings(estimate, participation::speedChanged);
   }
 
   /** Gone → Unanswered, or back to a void round. A worker that is in the run keeps its state. */
@@ -224,5 +224,10 @@ final class KnownWorker implements Workers.Worker {
   @Override
   public String toString() {
     return id.toString();
+  }
+
+  /** Whether the worker is in quarantine, or has sent only bad pushes. */
+  boolean distrusted() {
+    return standing.quarantined() || (standing.suspect() && !receipts.hasContributed());
   }
 }

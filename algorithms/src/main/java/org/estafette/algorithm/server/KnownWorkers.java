@@ -28,6 +28,11 @@ final class KnownWorkers {
   private int partial;
 
   final ActiveWorkers active = new ActiveWorkers(bySlot);
+  private final StepEstimate estimate;
+
+  KnownWorkers(StepEstimate estimate) {
+    this.estimate = estimate;
+  }
 
   @Nullable KnownWorker find(PeerId id) {
     return index.get(id.slot());
@@ -35,7 +40,7 @@ final class KnownWorkers {
 
   /** Adds a worker that has yet to join. */
   KnownWorker add(PeerId id) {
-    KnownWorker worker = new KnownWorker(id, active);
+    KnownWorker worker = new KnownWorker(id, active, estimate);
     bySlot.add(-1 - Collections.binarySearch(bySlot, worker, BY_SLOT), worker);
     index.put(id.slot(), worker);
     return worker;

@@ -124,7 +124,7 @@ public final class ParameterServer extends AbstractServer {
     boolean overtook = false;
     for (PseudoGradient push : pushes) {
       long staleness = version + admitted.size() - push.header().version();
-      Outcome.Refused why = check(push);
+      Outcome.Refused why = check(push, at);
       double discount = why == null ? plan.staleness().factor(staleness) : 0;
       if (Double.isNaN(discount)) {
         why = new Outcome.Refused(Refusal.TOO_STALE, "staleness=" + staleness);
@@ -154,11 +154,27 @@ public final class ParameterServer extends AbstractServer {
     return overtook;
   }
 
-  private Outcome.@Nullable Refused check(PseudoGradient push) {
+  private Outcome.@Nullable Refused check(PseudoGradient push, double at) {
     Outcome.Refused why = guard.push(push, generation, version);
-    return why == null && finished
-        ? new Outcome.Refused(Refusal.RUN_OVER, "version=" + version)
-        : why;
+    if (why != null) {
+      return why;
+    }
+    if (finished) {
+      return new Outcome.Refused(Refusal.RUN_OVER, "version=" + version);
+    }
+    KnownWorker sender = crew.sender(push);
+    Outcome.Refused expired = weighting.expired(push, sender);
+    if (expired != null) {
+      measure(sender, push.report(), at); // Or its next round would expire too.
+    }
+    return expired;
+  }
+
+  private static void measure(KnownWorker sender, RoundReport report, double at) {
+    sender.timings.pushed(report, at);
+    if (sender.training()) {
+      sender.timings.measureLink(sender.round(), report.seconds());
+    }
   }
 
   /** Voids the round of the worker's rival, and says whether there was one. */
@@ -190,9 +206,8 @@ public final class ParameterServer extends AbstractServer {
     long staleness = version - h.version();
     version++;
     tokens += report.tokens();
-    sender.timings.pushed(report, at);
+    measure(sender, report, at);
     if (sender.training()) {
-      sender.timings.measureLink(sender.round(), report.seconds());
       held.roundTook(sender.timings.cycle());
     }
     sender.receipts.recordApplied(h);

@@ -17,7 +17,7 @@ record Policies<S extends StepSharing>(
     KnownWorkers workers, StepBudget budget, S sharing, PushWeighting weighting) {
 
   static Policies<AsyncSharing> asynchronous(ServerPlan plan) {
-    KnownWorkers workers = new KnownWorkers();
+    KnownWorkers workers = new KnownWorkers(StepEstimate.of(plan));
     StepBudget budget = budgetOf(plan, workers);
     AsyncSharing sharing =
         switch (budget) {
@@ -28,6 +28,8 @@ record Policies<S extends StepSharing>(
     if (weighting instanceof PushWeighting.BySpeed && plan.rate() instanceof ScaledRate rate) {
       weighting =
           new PushWeighting.ByShareOfSteps(workers.active, budget, sharing.slowWorkers, rate);
+    } else if (weighting instanceof PushWeighting.BySteps && plan.hasRewards()) {
+      weighting = new RewardWeighting(workers.active, budget, sharing.slowWorkers);
     }
     return new Policies<>(workers, budget, sharing, weighting);
   }
@@ -36,7 +38,7 @@ record Policies<S extends StepSharing>(
    * @param phased the outer optimizer, if a round takes several exchanges
    */
   static Policies<SyncSharing> synchronous(ServerPlan plan, @Nullable PhasedOuter phased) {
-    KnownWorkers workers = new KnownWorkers();
+    KnownWorkers workers = new KnownWorkers(StepEstimate.of(plan));
     StepBudget budget = budgetOf(plan, workers);
     return new Policies<>(
         workers, budget, new SyncSharing(workers, budget, phased), weightingOf(plan, workers));

@@ -4,14 +4,16 @@ import java.util.Arrays;
 import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
+import org.estafette.algorithm.Outcome;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.codec.EncodedVector;
 import org.estafette.algorithm.pace.LocalSteps;
 import org.estafette.algorithm.train.ScaledRate;
+import org.jspecify.annotations.Nullable;
 
 /** The policy that gives a push its weight w, before staleness and clipping lower it. */
-sealed interface PushWeighting {
+interface PushWeighting {
   /** Weighs asynchronous pushes that have arrived together. */
   interface Weigher {
     double weigh(PseudoGradient push, KnownWorker sender);
@@ -45,6 +47,11 @@ sealed interface PushWeighting {
     return false;
   }
 
+  /** The refusal of a push that is too late to have any weight; otherwise null. */
+  default Outcome.@Nullable Refused expired(PseudoGradient push, KnownWorker sender) {
+    return null;
+  }
+
   /** Every asynchronous push has the plan's weight, and a synchronous round takes the mean. */
   record Fixed(double weight) implements PushWeighting {
     @Override
@@ -74,7 +81,7 @@ sealed interface PushWeighting {
   }
 
   /** The policy of {@link ServerPlan#BY_SPEED}: the fastest worker's share of the total speed. */
-  sealed class BySpeed implements PushWeighting {
+  class BySpeed implements PushWeighting {
     final ActiveWorkers active;
 
     BySpeed(ActiveWorkers active) {
@@ -148,8 +155,7 @@ sealed interface PushWeighting {
     /** Late workers are left to {@link SlowWorkers} if that sets any aside. */
     @Override
     public boolean isAbsent(KnownWorker worker) {
-      return worker.standing.quarantined()
-          || (worker.standing.suspect() && !worker.receipts.hasContributed())
+      return worker.distrusted()
           || (!slowWorkers.enabled
               && worker.training()
               && lateStride(worker.round(), worker.assignedSteps()) > plannedStride(worker));

@@ -93,6 +93,11 @@ final class SlowWorkers {
     }
   }
 
+  /** Whether the run can do without the worker's steps. */
+  boolean mayWait(KnownWorker worker) {
+    return enabled && !withOwnData.contains(worker.id());
+  }
+
   /** Decides anew who is set aside. */
   void review(double now) {
     if (!enabled) {
@@ -124,9 +129,7 @@ final class SlowWorkers {
     double before = rating.othersRate * Math.exp(-(now - reviewedAt) * rating.rate);
     rating.othersRate = faster > 0 && before > faster ? before : faster;
     boolean aside =
-        worker.live()
-            && !withOwnData.contains(worker.id())
-            && rating.rate < LEAST_GAIN * rating.othersRate;
+        worker.live() && mayWait(worker) && rating.rate < LEAST_GAIN * rating.othersRate;
     worker.participation.setAside(aside);
 
     boolean active = worker.participation.active();

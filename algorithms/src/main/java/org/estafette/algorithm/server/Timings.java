@@ -8,6 +8,7 @@ import org.estafette.algorithm.RoundReport;
 final class Timings {
   final OverlapEstimator overlap = new OverlapEstimator();
 
+  private final StepEstimate estimate;
   private final DoubleConsumer speedChanged;
   private double secondsPerStep = Double.NaN;
   private double overhead;
@@ -20,7 +21,8 @@ final class Timings {
   /**
    * @param speedChanged is given the former speed after each change
    */
-  Timings(DoubleConsumer speedChanged) {
+  Timings(StepEstimate estimate, DoubleConsumer speedChanged) {
+    this.estimate = estimate;
     this.speedChanged = speedChanged;
   }
 
@@ -43,9 +45,9 @@ final class Timings {
     sentAt = at;
   }
 
-  /** Records an accepted push. */
+  /** Records a sound push. */
   void pushed(RoundReport report, double at) {
-    measuredStep(report.secondsPerStep());
+    measuredStep(estimate.after(secondsPerStep, report));
     pushedAt = at;
   }
 

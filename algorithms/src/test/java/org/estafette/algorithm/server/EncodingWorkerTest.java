@@ -135,6 +135,13 @@ class EncodingWorkerTest {
   }
 
   @Test
+  void anExpiredPushShouldNotComeAgain() {
+    trained(3, -5);
+    answer(1, refused(Refusal.EXPIRED));
+    assertThat(firstTwo(trained(0, -1).delta().vector())).containsExactly(0.0, -1.0);
+  }
+
+  @Test
   void aDuplicateShouldCountAsAppliedAndOnlyTheFirstAnswerShouldCount() {
     trained(3, -5);
     long question = effects.sent.getLast().message().header().sequence();

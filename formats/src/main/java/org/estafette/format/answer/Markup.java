@@ -11,6 +11,8 @@ import java.util.stream.Collectors;
  * it, because models vary it, and some tokenizers add a space after each special token.
  */
 final class Markup {
+  private static final Pattern SPACE = Pattern.compile("\\s+");
+
   /** A tag such as {@code <|end|>}, {@code </think>} or {@code [ARGS]}. */
   static final Pattern TAG = Pattern.compile("<[^<>=\\s]{1,64}>|\\[/?[A-Z_]{2,64}]");
 
@@ -40,7 +42,7 @@ final class Markup {
   }
 
   private static String squeezed(String text) {
-    return text.replaceAll("\\s+", "");
+    return SPACE.matcher(text).replaceAll("");
   }
 
   /** Empty markup is found nowhere. */

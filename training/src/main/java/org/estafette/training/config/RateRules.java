@@ -23,6 +23,9 @@ final class RateRules {
   /** The gradient of a few sampled answers is much noisier than that of examples. */
   private static final double SHARE_OF_REWARDS = 0.25;
 
+  /** A tiny model stops short of its best score at 7.5e-4, and stops exploring at twice that. */
+  private static final double MOST_WITH_REWARDS = 4e-4;
+
   /** Muon's rate for one worker, and a model up to {@link #MUON_WIDTH} wide. */
   private static final double MUON_RATE = 0.02;
 
@@ -90,7 +93,7 @@ final class RateRules {
 
   private static double shareOfLoss(Draft run) {
     if (RewardRules.hasRewards(run)) {
-      return SHARE_OF_REWARDS;
+      return Math.min(SHARE_OF_REWARDS, MOST_WITH_REWARDS / Double.parseDouble(run.text(RATE)));
     }
     if (!run.hasModel() || !run.hasData()) {
       return 1;

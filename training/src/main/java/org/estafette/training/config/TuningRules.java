@@ -152,6 +152,11 @@ final class TuningRules {
                   TuningRules::answersEachPush,
                   "more workers make a step better, not longer")
               .listed(),
+          keep(
+                  "grace.window",
+                  RewardRules::hasRewards,
+                  "steps with rewards vary too much to wait for one")
+              .detail(),
           choose(
                   "grace.window",
                   "auto",
@@ -438,9 +443,12 @@ final class TuningRules {
             .allMatch(key -> run.isOpen("outer." + key));
   }
 
-  /** Regions and paths have weights of their own, and a script may not follow our schedule. */
+  /**
+   * Rewards, regions and paths have weights of their own, and a script may not follow our schedule.
+   */
   private static boolean scalesRate(Draft run) {
     return addsSteps(run)
+        && !RewardRules.hasRewards(run)
         && isAsync(run)
         && run.isOpen("outer.weight")
         && run.is("schedule.scope", "run")
