@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import csv
 import itertools
 import json
 import signal
@@ -123,3 +124,15 @@ def test_the_coordinator_judges_for_a_child_process_until_the_reward_breaks(tmp_
     for told in "no answer has got a reward", "keeps failing", "ZeroDivisionError":
         assert told in screen
     assert RunFolder(tmp_path / "run").checkpoints()
+
+
+@nightly
+def test_four_simulated_machines_reach_a_score_sooner(tmp_path: Path) -> None:
+    data = ROOT / "docs/data"
+    Estafette(tmp_path, with_python(tmp_path)).start(
+        "reproduce", "rewards", "--model", data / "stories260K", "--data", data / "subjects",
+        "--reward", data / "subjects.py:short", "--answer-tokens", 16, "--target", 0.9,
+        "--rows", "four", "--seeds", 3, "--no-bounds", "--out", "out").wait(None)
+    *_, four = csv.DictReader((tmp_path / "out/machines.csv").read_text().splitlines())
+    assert float(four["speedup"]) > 2
+    assert four["runs below the score"] == "0"

@@ -8,21 +8,23 @@ import org.estafette.actor.config.ConfigException;
 import org.estafette.cli.DryRun;
 import org.estafette.lab.experiment.Experiment;
 import org.estafette.lab.reproduce.MachineSpeedup;
+import org.estafette.lab.reproduce.RewardSpeedup;
+import org.estafette.training.config.RewardsSection;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options of {@code estafette reproduce machines}. */
+/** The options of {@code estafette reproduce machines} and {@code rewards}. */
 final class MachinesOptions {
   @Option(
       names = "--model",
       paramLabel = "MODEL",
-      description = "For machines: the model to fine-tune, as for `train`.")
+      description = "For machines and rewards: the model to fine-tune, as for `train`.")
   @Nullable Path model;
 
   @Option(
       names = "--validation",
       paramLabel = "PATH",
-      description = "For machines: held-out chats, as for `train`.")
+      description = "For machines and rewards: held-out data, as for `train`.")
   @Nullable Path validation;
 
   @Option(
@@ -30,8 +32,9 @@ final class MachinesOptions {
       paramLabel = "NAME",
       split = ",",
       description =
-          "For machines: some of two, four, eight, unequal, gpus, slow, very-slow, slow-link, joins"
-              + " and leaves. Default: all.")
+          "For machines and rewards: some of two, four, eight, unequal, gpus, slow, very-slow,"
+              + " slow-link, joins and leaves; rewards has weak and garbage in place of gpus and"
+              + " slow. Default: all.")
   List<String> rows = List.of();
 
   @Option(
@@ -44,51 +47,113 @@ final class MachinesOptions {
   @Option(
       names = "--seeds",
       paramLabel = "N",
-      description = "For machines: how many seeds, from --seed on. Default: 3.")
+      description = "For machines and rewards: how many seeds, from --seed on. Default: 3 and 8.")
   @Nullable Integer seeds;
 
   @Option(
       names = "--no-bounds",
-      description = "For machines: leave out the bounds, which take three runs or more each.")
+      description =
+          "For machines and rewards: leave out the bounds, which take three runs or more each. With"
+              + " rewards, one machine then keeps the default batch and rate.")
   boolean noBounds;
 
   @Option(
       names = "--set",
       paramLabel = "key=value",
-      description = "For machines: sets a key in the runs with several machines; may be repeated.")
+      description =
+          "For machines and rewards: sets a key in the runs with several machines; may be"
+              + " repeated.")
   List<String> set = List.of();
 
   @Option(
       names = "--set-all",
       paramLabel = "key=value",
-      description = "For machines: sets a key in all runs; may be repeated.")
+      description = "For machines and rewards: sets a key in all runs; may be repeated.")
   List<String> setAll = List.of();
+
+  @Option(
+      names = "--reward",
+      paramLabel = "SCORE",
+      description = "For rewards: the reward, as for `train`.")
+  @Nullable String reward;
+
+  @Option(
+      names = "--answer-tokens",
+      paramLabel = "N",
+      description =
+          "For rewards: the most tokens of an answer, by which a step's time is reckoned.")
+  @Nullable Integer answerTokens;
+
+  @Option(
+      names = "--target",
+      paramLabel = "X",
+      description = "For rewards: the held-out score to reach.")
+  @Nullable Double target;
 
   /**
    * @param folder of the results
    */
   Experiment experiment(@Nullable Path data, Path folder) {
+    if (reward != null || answerTokens != null || target != null) {
+      throw new ConfigException(
+          "reproduce machines"
+              + typed()
+              + " (expected --reward, --answer-tokens and --target only for rewards)");
+    }
+    return new MachineSpeedup(request(data, folder.resolve("runs"), "tokens|epochs"));
+  }
+
+  /**
+   * @param folder of the results
+   */
+  Experiment withRewards(@Nullable Path data, Path folder) {
+    if (!steps.isEmpty()) {
+      throw new ConfigException(
+          "reproduce rewards --steps (expected --set-all epochs=N for the length of the runs)");
+    }
+    if (reward == null || answerTokens == null || target == null) {
+      return new RewardSpeedup(null, 0);
+    }
+    return new RewardSpeedup(
+        request(
+            data,
+            folder.resolve("runs-to-" + target),
+            "workers.step-seconds",
+            "--reward=" + reward,
+            "--answer-tokens=" + answerTokens),
+        target);
+  }
+
+  /**
+   * Null if model or data are missing.
+   *
+   * @param decided a pattern of further keys that the experiment sets
+   * @param options further ones of {@code train}
+   */
+  private MachineSpeedup.@Nullable Request request(
+      @Nullable Path data, Path runs, String decided, String... options) {
     if (model == null || data == null) {
-      return new MachineSpeedup(null);
+      return null;
     }
     if (steps.stream().anyMatch(n -> n < 1) || (seeds != null && seeds < 1)) {
       throw new ConfigException(
-          "reproduce machines" + typed() + " (expected --steps and --seeds of at least 1)");
+          "reproduce" + typed() + " (expected --steps and --seeds of at least 1)");
     }
     List<String> all = new ArrayList<>(List.of("--model=" + model, "--data=" + data, "--lora"));
+    all.addAll(List.of(options));
     if (validation != null) {
       all.add("--validation=" + validation);
     }
     for (String setting : setAll) {
-      if (setting.matches("\\s*(estafette\\.)?(tokens|epochs|seed|workers\\.count)\\s*=.*")) {
+      if (setting.matches("\\s*(estafette\\.)?(" + decided + "|seed|workers\\.count)\\s*=.*")) {
         throw new ConfigException(
-            "--set-all " + setting + " (expected --steps, --seed or --rows, which decide this)");
+            "--set-all "
+                + setting
+                + " (expected another key: the experiment and its options decide this one)");
       }
       all.add("--set=" + setting);
     }
-    return new MachineSpeedup(
-        new MachineSpeedup.Request(
-            DryRun::open, all, set, rows, steps, seeds, !noBounds, folder.resolve("runs")));
+    return new MachineSpeedup.Request(DryRun::open, all, set, rows, steps, seeds, !noBounds, runs);
   }
 
   /** Those that were given, each after a space, and without the folders of this machine. */
@@ -99,6 +164,15 @@ final class MachinesOptions {
     }
     if (validation != null) {
       given.add("--validation " + validation.getFileName());
+    }
+    if (reward != null) {
+      given.add("--reward " + RewardsSection.nameOf(reward));
+    }
+    if (answerTokens != null) {
+      given.add("--answer-tokens " + answerTokens);
+    }
+    if (target != null) {
+      given.add("--target " + target);
     }
     if (!rows.isEmpty()) {
       given.add("--rows " + String.join(",", rows));

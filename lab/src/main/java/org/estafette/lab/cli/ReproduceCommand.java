@@ -14,6 +14,7 @@ import org.estafette.lab.experiment.ExperimentResult;
 import org.estafette.lab.reproduce.Experiments;
 import org.estafette.lab.reproduce.MachineSpeedup;
 import org.estafette.lab.reproduce.ResultFolder;
+import org.estafette.lab.reproduce.RewardSpeedup;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -61,14 +62,14 @@ public final class ReproduceCommand implements Callable<Integer>, CommandProvide
       description =
           "For relay-cifar: the folder of CIFAR-10's binary version. Default: generated images. For"
               + " speedup, compression, stages and paths: a text. Default: the JDK's sources. For"
-              + " machines: chats.")
+              + " machines: chats. For rewards: problems.")
   @Nullable Path data;
 
   @Option(
       names = "--out",
       paramLabel = "DIR",
       description =
-          "Output folder; existing results are replaced, but machines reuses the runs that it has"
+          "Output folder; existing results are replaced, but machines and rewards reuse the runs"
               + " kept there. Default: runs/reproduce/NAME.")
   @Nullable Path out;
 
@@ -96,9 +97,14 @@ public final class ReproduceCommand implements Callable<Integer>, CommandProvide
     Path folder = out != null ? out : Path.of("runs", "reproduce", experiment.name());
     if (experiment instanceof MachineSpeedup) {
       experiment = machines.experiment(data, folder);
+    } else if (experiment instanceof RewardSpeedup) {
+      experiment = machines.withRewards(data, folder);
     } else if (!machines.typed().isEmpty()) {
       throw new ConfigException(
-          "reproduce " + name + machines.typed() + " (expected these only for machines)");
+          "reproduce "
+              + name
+              + machines.typed()
+              + " (expected these only for machines and rewards)");
     }
     to.println("  " + experiment.about());
     long start = System.nanoTime();

@@ -67,6 +67,7 @@ public final class Experiments {
           onText(Stages::new),
           onText(PathComparison::new),
           new Entry(new MachineSpeedup(null), (_, _) -> new MachineSpeedup(null)),
+          new Entry(new RewardSpeedup(null, 0), (_, _) -> new RewardSpeedup(null, 0)),
           onText(text -> speedup(text, 2)),
           onText(Experiments::largeSpeedup),
           onText(text -> new Compression(text, false)),

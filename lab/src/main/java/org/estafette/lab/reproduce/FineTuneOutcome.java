@@ -29,7 +29,7 @@ import org.estafette.training.simulation.SimulatedRun;
  */
 record FineTuneOutcome(double loss, double seconds, long tokens, double ofNodes, long pushes) {
   /** The simulator must validate, so it does as little as it can. */
-  private static final Map<String, String> LEAST_VALIDATION =
+  static final Map<String, String> LEAST_VALIDATION =
       Map.of("evaluation.every", "1", "evaluation.batches", "1", "evaluation.sample", "0");
 
   /**

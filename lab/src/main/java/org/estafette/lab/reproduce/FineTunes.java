@@ -29,16 +29,25 @@ import org.jspecify.annotations.Nullable;
 /**
  * Has {@code train} plan fine-tunes, and simulates each of them once: side by side, as far as cores
  * and memory allow. Thread-safe.
+ *
+ * @param <O> the outcome of a run, a record
  */
-final class FineTunes implements AutoCloseable {
+final class FineTunes<O> implements AutoCloseable {
+  /** Simulates a run on the calling thread, until that is interrupted. */
+  @FunctionalInterface
+  interface Simulation<T> {
+    T of(FineTunePlan plan) throws IOException;
+  }
+
   private static final int MEGABYTE = 1 << 20;
 
   private final MachineSpeedup.Request request;
   private final Progress progress;
   private final Consumer<Notice> notices;
-  private final KeptRuns kept;
+  private final Simulation<O> simulation;
+  private final KeptRuns<O> kept;
   private final Map<List<?>, FineTunePlan> plans = new HashMap<>();
-  private final Map<Path, CompletableFuture<FineTuneOutcome>> runs = new HashMap<>();
+  private final Map<Path, CompletableFuture<O>> runs = new HashMap<>();
   private final ExecutorService pool =
       Executors.newFixedThreadPool(Platform.current().machine().processors());
 
@@ -51,11 +60,16 @@ final class FineTunes implements AutoCloseable {
   /** Of the model's files, so that no run of another model in the same folder is taken. */
   private @Nullable Settings digest;
 
-  FineTunes(MachineSpeedup.Request request, Progress progress) {
+  FineTunes(
+      MachineSpeedup.Request request,
+      Progress progress,
+      Class<O> outcome,
+      Simulation<O> simulation) {
+    this.simulation = simulation;
     this.request = request;
     this.progress = progress;
     this.notices = Notices.once(Notices.asLines(progress::line));
-    this.kept = new KeptRuns(request.runs());
+    this.kept = new KeptRuns<>(request.runs(), outcome);
   }
 
   /**
@@ -66,7 +80,7 @@ final class FineTunes implements AutoCloseable {
     List<?> key = List.of(steps, seed);
     long tokens = steps;
     while (!plans.containsKey(key)) {
-      try (RunParts parts = open(arguments(tokens, seed))) {
+      try (RunParts parts = open(arguments(seed, "--tokens=" + tokens))) {
         tokens = FineTunePlan.chats(parts).tokens(0, steps, parts.config().model().stepBatch());
         if (parts.budget().steps() >= steps) {
           plans.put(key, plan(parts));
@@ -76,24 +90,23 @@ final class FineTunes implements AutoCloseable {
     return Objects.requireNonNull(plans.get(key));
   }
 
-  /** The run of one machine with so many tokens. */
-  FineTunePlan alone(long tokens, long seed) {
-    return planned(arguments(tokens, seed));
+  /** The run of one machine with these further options of {@code train}. */
+  FineTunePlan alone(long seed, String... options) {
+    return planned(arguments(seed, options));
   }
 
   /** The same with an invitation, and with the settings for several machines. */
-  FineTunePlan invited(long tokens, long seed) {
-    List<String> arguments = arguments(tokens, seed);
+  FineTunePlan invited(long seed, String... options) {
+    List<String> arguments = arguments(seed, options);
     arguments.add("--set=gateway.enabled=true");
     request.settingsOfSeveral().forEach(setting -> arguments.add("--set=" + setting));
     return planned(arguments);
   }
 
-  private List<String> arguments(long tokens, long seed) {
+  private List<String> arguments(long seed, String... options) {
     List<String> arguments = new ArrayList<>(request.arguments());
-    arguments.addAll(
-        List.of(
-            "--workers=1", "--threads=1", "--device=cpu", "--tokens=" + tokens, "--seed=" + seed));
+    arguments.addAll(List.of("--workers=1", "--threads=1", "--device=cpu", "--seed=" + seed));
+    arguments.addAll(List.of(options));
     return arguments;
   }
 
@@ -131,7 +144,7 @@ final class FineTunes implements AutoCloseable {
    *
    * @param name for the line that reports its end
    */
-  CompletableFuture<FineTuneOutcome> run(String name, FineTunePlan plan) {
+  CompletableFuture<O> run(String name, FineTunePlan plan) {
     String label =
         String.format(
             Locale.ROOT, "%s, %,d tokens, seed %d: ", name, plan.tokens(), plan.config().seed());
@@ -140,9 +153,9 @@ final class FineTunes implements AutoCloseable {
     }
   }
 
-  private CompletableFuture<FineTuneOutcome> begin(String label, FineTunePlan plan, Path file) {
+  private CompletableFuture<O> begin(String label, FineTunePlan plan, Path file) {
     try {
-      Optional<FineTuneOutcome> before = kept.read(file);
+      Optional<O> before = kept.read(file);
       before.ifPresent(outcome -> progress.line(label + outcome + " (kept from before)"));
       return before
           .map(CompletableFuture::completedFuture)
@@ -152,13 +165,13 @@ final class FineTunes implements AutoCloseable {
     }
   }
 
-  private FineTuneOutcome simulate(String label, FineTunePlan plan, Path file) {
+  private O simulate(String label, FineTunePlan plan, Path file) {
     int workers = plan.config().workers().count() + plan.config().simulation().nodes().size();
     int need = Math.clamp(workers * plan.bytesOfWorker() / MEGABYTE, 1, megabytes);
     try (var _ = ComputeThreads.use(1)) {
       memory.acquire(need);
       try {
-        FineTuneOutcome outcome = FineTuneOutcome.of(plan);
+        O outcome = simulation.of(plan);
         kept.write(file, plan, outcome);
         progress.line(label + outcome);
         return outcome;

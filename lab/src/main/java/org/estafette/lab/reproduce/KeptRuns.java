@@ -1,6 +1,7 @@
 package org.estafette.lab.reproduce;
 
 import com.fasterxml.jackson.core.JacksonException;
+import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.typesafe.config.ConfigRenderOptions;
@@ -23,7 +24,7 @@ import org.estafette.training.config.ConfigReader;
  * says nothing of the code, so runs with one worker and with several have a folder each: whoever
  * changes how workers learn together deletes only the latter.
  */
-final class KeptRuns {
+final class KeptRuns<O> {
   private static final ObjectMapper JSON =
       new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT);
 
@@ -33,9 +34,12 @@ final class KeptRuns {
 
   private final Path folder;
 
-  private record Kept(FineTuneOutcome outcome, Map<String, String> settings) {}
+  private final JavaType type;
 
-  KeptRuns(Path folder) {
+  private record Kept<T>(T outcome, Map<String, String> settings) {}
+
+  KeptRuns(Path folder, Class<O> outcome) {
+    this.type = JSON.getTypeFactory().constructParametricType(Kept.class, outcome);
     this.folder = folder;
   }
 
@@ -74,19 +78,19 @@ final class KeptRuns {
   }
 
   /** Empty if the run has yet to be made. */
-  Optional<FineTuneOutcome> read(Path file) throws IOException {
+  Optional<O> read(Path file) throws IOException {
     try {
       return Files.exists(file)
-          ? Optional.of(JSON.readValue(file.toFile(), Kept.class).outcome())
+          ? Optional.of(JSON.<Kept<O>>readValue(file.toFile(), type).outcome())
           : Optional.empty();
     } catch (JacksonException damaged) {
       return Optional.empty();
     }
   }
 
-  void write(Path file, FineTunePlan plan, FineTuneOutcome outcome) throws IOException {
+  void write(Path file, FineTunePlan plan, O outcome) throws IOException {
     Path part = Files.createTempFile(Files.createDirectories(file.getParent()), "", ".part");
-    JSON.writeValue(part.toFile(), new Kept(outcome, settings(plan)));
+    JSON.writeValue(part.toFile(), new Kept<>(outcome, settings(plan)));
     Platform.current().files().replace(part, file);
   }
 }

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.estafette.actor.config.ConfigException;
 
-/** The machines of a row of {@link MachineSpeedup}: one beside the server, and some that join. */
+/** The machines of a row of speedups: one beside the server, and some that join. */
 enum MachineRow {
   TWO("two equal", 1),
   FOUR("four equal", 1, 1, 1),
@@ -18,7 +18,9 @@ enum MachineRow {
   VERY_SLOW("speeds 1 and 0.003", 0.003),
   SLOW_LINK("two equal, 1 Mbit/s", 1),
   JOINS("the second joins at 80 %", 1),
-  LEAVES("the second leaves at 20 %", 1);
+  LEAVES("the second leaves at 20 %", 1),
+  WEAK("speed 1, and four of 0.15", 0.15, 0.15, 0.15, 0.15),
+  GARBAGE("the second sends garbage", 1);
 
   /** Shares of the time that the first machine alone would train. */
   private static final double JOINS_AT = 0.8;
@@ -59,17 +61,21 @@ enum MachineRow {
   }
 
   /**
-   * @throws ConfigException if there is none
+   * @throws ConfigException if a name is not among the offered rows
    */
-  static MachineRow named(String name) {
-    return Arrays.stream(values())
+  static List<MachineRow> named(List<String> names, List<MachineRow> offered) {
+    return names.stream().map(name -> named(name, offered)).distinct().toList();
+  }
+
+  private static MachineRow named(String name, List<MachineRow> offered) {
+    return offered.stream()
         .filter(row -> row.key().equals(name))
         .findFirst()
         .orElseThrow(() ->
             new ConfigException(
                 "--rows "
                     + name
-                    + Arrays.stream(values())
+                    + offered.stream()
                         .map(MachineRow::key)
                         .collect(Collectors.joining(", ", " (expected some of ", ")"))));
   }
@@ -109,6 +115,7 @@ enum MachineRow {
   double capacity() {
     return switch (this) {
       case JOINS -> 2 / (1 + JOINS_AT);
+      case GARBAGE -> 1;
       case LEAVES -> 1 / (1 - LEAVES_AT);
       default -> 1 + speeds.stream().mapToDouble(speed -> speed).sum();
     };
@@ -130,9 +137,23 @@ enum MachineRow {
    * @param usual the run of the first machine alone
    */
   Map<String, String> together(FineTunePlan run, FineTunePlan usual) {
+    return together(
+        run,
+        usual,
+        stepSeconds() * (run.tokensPerStep() / usual.tokensPerStep()),
+        usual.steps() * stepSeconds());
+  }
+
+  /**
+   * The same for steps of other work than a fine-tune's.
+   *
+   * @param duration the seconds of the usual run
+   */
+  Map<String, String> together(
+      FineTunePlan run, FineTunePlan usual, double stepSeconds, double duration) {
     double scale = hardware().parameters() / usual.parameters();
     double parameters = scale * run.parameters();
-    double duration = usual.steps() * stepSeconds();
+
     String link =
         ", at = "
             + (this == JOINS ? JOINS_AT * duration : 0)
@@ -143,7 +164,7 @@ enum MachineRow {
     int slot = run.config().workers().count();
     return Map.of(
         "workers.step-seconds",
-        String.valueOf(stepSeconds() * (run.tokensPerStep() / usual.tokensPerStep())),
+        String.valueOf(stepSeconds),
         "simulation.latency",
         Math.round(1e9 * COPY_SECONDS * parameters) + "ns",
         "simulation.nodes",

@@ -3,6 +3,7 @@ package org.estafette.lab.reproduce;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
@@ -11,6 +12,7 @@ import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
+import org.estafette.Progress;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.lab.experiment.Experiment;
 import org.estafette.lab.experiment.ExperimentResult;
@@ -26,6 +28,8 @@ public final class MachineSpeedup implements Experiment {
   private static final int SHORT = 120;
   private static final int LONG = 500;
   private static final int SEEDS = 3;
+  private static final List<MachineRow> ROWS =
+      List.copyOf(EnumSet.range(MachineRow.TWO, MachineRow.LEAVES));
 
   /** Plans a run as {@code train} does. */
   @FunctionalInterface
@@ -85,7 +89,7 @@ public final class MachineSpeedup implements Experiment {
     int seeds = asked.seeds() != null ? asked.seeds() : effort.quick() ? 1 : SEEDS;
     // The trials only wait for runs, so that they can all ask for theirs at once.
     try (ExecutorService waiting = Executors.newCachedThreadPool();
-        FineTunes runs = new FineTunes(asked, progress)) {
+        var runs = new FineTunes<>(asked, progress, FineTuneOutcome.class, FineTuneOutcome::of)) {
       CompletableFuture<Void> failure = new CompletableFuture<>();
       List<CompletableFuture<MachineTrial.Result>> all = new ArrayList<>();
       List<Supplier<MachineTable.Line>> lines = new ArrayList<>();
@@ -121,9 +125,9 @@ public final class MachineSpeedup implements Experiment {
 
   private static List<MachineRow> rows(Request asked, Effort effort) {
     if (!asked.rows().isEmpty()) {
-      return asked.rows().stream().map(MachineRow::named).distinct().toList();
+      return MachineRow.named(asked.rows(), ROWS);
     }
-    return effort.quick() ? List.of(MachineRow.TWO, MachineRow.SLOW) : List.of(MachineRow.values());
+    return effort.quick() ? List.of(MachineRow.TWO, MachineRow.SLOW) : ROWS;
   }
 
   private static List<Integer> lengths(Request asked, MachineRow row, Effort effort) {

@@ -107,7 +107,7 @@ final class MachineTable {
       case EIGHT -> Double.POSITIVE_INFINITY;
       case UNEQUAL -> 1.45;
       case GPUS -> line.steps() >= STEPS_OF_GPUS ? 1.5 : NEVER_LATER;
-      case SLOW, VERY_SLOW, SLOW_LINK, JOINS, LEAVES -> NEVER_LATER;
+      default -> NEVER_LATER;
     };
   }
 

@@ -44,13 +44,13 @@ final class MachineTrial {
       @Nullable Gain bound,
       Map<Long, End> alone) {}
 
-  private final FineTunes runs;
+  private final FineTunes<FineTuneOutcome> runs;
   private final MachineRow row;
   private final long seed;
   private final FineTunePlan usual;
   private final Map<Long, End> ends = new ConcurrentSkipListMap<>();
 
-  MachineTrial(FineTunes runs, MachineRow row, int steps, long seed) {
+  MachineTrial(FineTunes<FineTuneOutcome> runs, MachineRow row, int steps, long seed) {
     this.runs = runs;
     this.row = row;
     this.seed = seed;
@@ -59,7 +59,7 @@ final class MachineTrial {
 
   /** Makes the runs, and waits for them. */
   Result measure(boolean withBound) {
-    FineTunePlan invited = runs.invited(usual.tokens(), seed);
+    FineTunePlan invited = runs.invited(seed, "--tokens=" + usual.tokens());
     CompletableFuture<FineTuneOutcome> begun =
         runs.run(row.title(), invited.withDefaults(row.together(invited, usual)));
     // Every loss needs these two.
@@ -91,7 +91,7 @@ final class MachineTrial {
 
   private FineTunePlan planAlone(int length) {
     long tokens = (long) Math.ceil(usual.tokens() * Math.pow(TimeAlone.FACTOR, length));
-    return length == 0 ? usual : runs.alone(tokens, seed);
+    return length == 0 ? usual : runs.alone(seed, "--tokens=" + tokens);
   }
 
   private CompletableFuture<FineTuneOutcome> begin(FineTunePlan alone) {

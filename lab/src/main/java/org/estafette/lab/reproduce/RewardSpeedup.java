@@ -1,0 +1,73 @@
+package org.estafette.lab.reproduce;
+
+import java.util.List;
+import java.util.Map;
+import org.estafette.Progress;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.lab.experiment.Experiment;
+import org.estafette.lab.experiment.ExperimentResult;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How much sooner a run with rewards reaches a held-out score when machines join it over slow
+ * links. Those runs have the settings that {@code train} chooses, and one machine gets its best.
+ */
+public final class RewardSpeedup implements Experiment {
+  private static final int SEEDS = 8;
+
+  private final MachineSpeedup.@Nullable Request request;
+  private final double target;
+
+  /**
+   * @param request null if options are missing, so that the experiment can only be listed
+   * @param target the held-out score
+   */
+  public RewardSpeedup(MachineSpeedup.@Nullable Request request, double target) {
+    this.request = request;
+    this.target = target;
+  }
+
+  @Override
+  public String name() {
+    return "rewards";
+  }
+
+  @Override
+  public String about() {
+    return "How much sooner a run with rewards reaches a score when machines join it over slow"
+        + " links.";
+  }
+
+  @Override
+  public ExperimentResult run(Effort effort, Progress progress) {
+    MachineSpeedup.Request asked = request;
+    if (asked == null) {
+      throw new ConfigException(
+          "reproduce rewards without its task (expected five options, for example --model"
+              + " docs/data/stories260K --data docs/data/subjects --reward"
+              + " docs/data/subjects.py:short --answer-tokens 16 --target 0.96)");
+    }
+    List<MachineRow> rows = MachineRow.named(asked.rows(), RewardTable.ROWS);
+    if (rows.isEmpty()) {
+      rows = effort.quick() ? List.of(MachineRow.TWO) : RewardTable.ROWS;
+    }
+    int seeds = asked.seeds() != null ? asked.seeds() : effort.quick() ? 2 : SEEDS;
+    try (var runs =
+        new FineTunes<>(asked, progress, TimeToScore.class, plan -> TimeToScore.of(plan, target))) {
+      RewardTrials trials = new RewardTrials(runs, asked.runs(), effort.seed(), seeds);
+      Map<RewardTrials.Choice, RewardRuns> searched = asked.bounds() ? trials.search() : Map.of();
+      RewardTrials.Choice best = trials.best(1);
+      RewardTable table =
+          new RewardTable(
+              target, best, trials.alone(best), trials.alone(trials.defaults()), searched);
+      return table.of(
+          rows.stream()
+              .map(row ->
+                  new RewardTable.Line(
+                      row,
+                      trials.together(row),
+                      asked.bounds() ? trials.bound(row.capacity()) : Double.NaN))
+              .toList());
+    }
+  }
+}
