@@ -11,7 +11,7 @@ body:
         estafette doctor --self-test --model Qwen/Qwen3-0.6B
         ```
 
-        Its figures may go into the table of reported devices in `docs/engines.md`.
+        Its figures may go into the table of reported devices in `docs/gpu.md`.
   - type: input
     id: device
     attributes:

@@ -54,7 +54,7 @@ public record Processors(
               List.of("auto", "java", "torch"),
               "\"java\" is built in, and \"torch\" is PyTorch. \"auto\" takes PyTorch for a"
                   + " pretrained model if it has a GPU, or if only it knows the model's family"
-                  + " (docs/engines.md).")
+                  + " (docs/gpu.md).")
           .in(Scope.MACHINE);
   private static final Option<String> DEVICE =
       Option.text(
@@ -70,7 +70,7 @@ public record Processors(
               "float32",
               List.of("float32", "bfloat16", "auto"),
               "Of matrix products: \"float32\", \"bfloat16\", or \"auto\" for the faster one"
-                  + " (docs/models.md).")
+                  + " (docs/gpu.md).")
           .in(Scope.ADJUSTABLE);
 
   private static final Option<Optional<Integer>> THREADS =

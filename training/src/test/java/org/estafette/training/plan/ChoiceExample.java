@@ -26,7 +26,7 @@ record ChoiceExample(Choice choice, String page, String settings, String base, F
   /** One for every other choice. */
   static final List<ChoiceExample> ALL =
       List.of(
-          of(EngineKind.TORCH, "engines", "engine=torch"),
+          of(EngineKind.TORCH, "gpu", "engine=torch"),
           of(EngineKind.SCRIPT, "pytorch", "model.kind=process"),
           of(EngineKind.CHAIN, "stages", "stages.count=2"),
           of(EngineKind.CORE, "core", "core.layers=1"),
