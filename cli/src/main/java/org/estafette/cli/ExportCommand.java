@@ -78,9 +78,9 @@ final class ExportCommand implements Callable<Integer> {
       names = "--dtype",
       paramLabel = "T",
       description =
-          "f32, f16 or bf16 (or float32, float16, bfloat16), and for GGUF also q8_0 or q4_0."
-              + " Default: f16 for GGUF; for a folder the original model's type, f32 for a new"
-              + " one.")
+          "Type of the weights: f32, f16 or bf16 (or float32, float16, bfloat16), and for GGUF also"
+              + " q8_0 or q4_0. Default: f16 for GGUF; for a folder the original model's type, f32"
+              + " for a new one.")
   @Nullable String dtype;
 
   @Option(

@@ -107,7 +107,8 @@ final class GenerateCommand implements Callable<Integer> {
   @Option(
       names = "--temperature",
       paramLabel = "T",
-      description = "0 always takes the likeliest token. Default: ${DEFAULT-VALUE}.")
+      description =
+          "Sampling temperature; 0 always takes the likeliest token. Default: ${DEFAULT-VALUE}.")
   double temperature = 0.8;
 
   @Option(

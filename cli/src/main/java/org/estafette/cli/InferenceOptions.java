@@ -34,10 +34,16 @@ final class InferenceOptions {
       description = "Threads that compute. Default: one for each core.")
   @Nullable Integer threads;
 
-  @Option(names = "--device", paramLabel = "D", description = "auto, cpu, cuda:N, mps or xpu:N.")
+  @Option(
+      names = "--device",
+      paramLabel = "D",
+      description = "The CPU or GPU to use: auto, cpu, cuda:N, mps or xpu:N.")
   @Nullable String device;
 
-  @Option(names = "--engine", paramLabel = "E", description = "auto, java or torch (PyTorch).")
+  @Option(
+      names = "--engine",
+      paramLabel = "E",
+      description = "The engine that computes: auto, java (built in) or torch (PyTorch).")
   String engine = "auto";
 
   /** The keys that say where to compute. A run's engine was that of the machine that trained it. */

@@ -14,7 +14,8 @@ final class InvitationOutput {
   @Option(
       names = "--out",
       paramLabel = "FILE",
-      description = "Write it to a new file, for its owner only, instead of printing it.")
+      description =
+          "Write the invitation to a new file, for its owner only, instead of printing it.")
   @Nullable Path file;
 
   /** Call this first, so that no invitation is made in vain. */

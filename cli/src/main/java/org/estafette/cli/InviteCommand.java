@@ -60,13 +60,14 @@ final class InviteCommand implements Callable<Integer> {
       description = "Folder of the run. Default: the newest active run below runs/, or the newest.")
   @Nullable Path run;
 
-  @Option(names = "--label", paramLabel = "NAME", description = "Whom it is for.")
+  @Option(names = "--label", paramLabel = "NAME", description = "Whom the invitation is for.")
   String label = "";
 
   @Option(
       names = "--expires",
       paramLabel = "TIME",
-      description = "When its nodes must leave, such as 30m, 2h or 7d from now. Default: never.")
+      description =
+          "When the invitation's nodes must leave, such as 30m, 2h or 7d from now. Default: never.")
   @Nullable String expires;
 
   @Option(
@@ -150,7 +151,7 @@ final class InviteCommand implements Callable<Integer> {
 
     @Parameters(
         paramLabel = "WHICH",
-        description = "Its id or its text, or a label for all that have it.")
+        description = "An invitation's id or text, or a label for all invitations that have it.")
     String which = "";
 
     @Override

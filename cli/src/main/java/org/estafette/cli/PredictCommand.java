@@ -43,7 +43,10 @@ final class PredictCommand implements Callable<Integer> {
       description = "CSV, TSV or Parquet, with any of the run's columns in any order.")
   Path file = Path.of("");
 
-  @Option(names = "--out", paramLabel = "FILE", description = "Default: standard output.")
+  @Option(
+      names = "--out",
+      paramLabel = "FILE",
+      description = "File for the predictions. Default: standard output.")
   @Nullable Path out;
 
   @Option(

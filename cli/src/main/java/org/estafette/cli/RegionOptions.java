@@ -17,7 +17,7 @@ final class RegionOptions {
       names = "--region-server",
       paramLabel = "NAME",
       description =
-          "The same, and this node is also the region's server, or stands by if it has one.")
+          "As --region, and this node is the region's server, or stands by if there is one.")
   @Nullable String server;
 
   boolean given() {

@@ -22,7 +22,10 @@ final class RewardOptions {
       description = "The weight of each --reward. Default: 1.")
   @Nullable List<Double> weights;
 
-  @Option(names = "--group", paramLabel = "N", description = "Answers to each problem. Default: 8.")
+  @Option(
+      names = "--group",
+      paramLabel = "N",
+      description = "Answers (rollouts) to each problem. Default: 8.")
   @Nullable Integer group;
 
   @Option(

@@ -167,8 +167,9 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
       fallbackValue = "1",
       paramLabel = "N",
       description =
-          "With --processes: the server has a process of its own, and N more stand by (default 1)"
-              + " to resume from the newest checkpoint if it dies; with 0 it is only restarted.")
+          "With --processes: the parameter server has a process of its own, and N more stand by"
+              + " (default 1) to resume from the newest checkpoint if it dies; with 0 it is only"
+              + " restarted.")
   @Nullable Integer standby;
 
   @Option(

@@ -37,9 +37,9 @@ final class TrainingOptions {
       names = "--data",
       paramLabel = "PATH",
       description =
-          "Text or chats, also in JSON, CSV, Parquet or Arrow: a file, a folder, a zip, or"
-              + " org/name on the Hub; may be repeated. Default: the Java sources of the running"
-              + " JDK.")
+          "Text, chats (SFT), preferences (DPO) or problems (GRPO), also in JSON, CSV, Parquet or"
+              + " Arrow: a file, a folder, a zip, or org/name on the Hub; may be repeated. Default:"
+              + " the Java sources of the running JDK.")
   @Nullable List<String> data;
 
   @Option(
@@ -59,7 +59,8 @@ final class TrainingOptions {
 
   @Option(
       names = "--lora",
-      description = "Train adapters of rank 16 on all matrices of --model, not its own weights.")
+      description =
+          "Train LoRA adapters of rank 16 on all matrices of --model, and freeze its weights.")
   boolean lora;
 
   @Mixin HyperparameterOptions hyperparameters = new HyperparameterOptions();
@@ -72,8 +73,8 @@ final class TrainingOptions {
       names = "--base-format",
       paramLabel = "F",
       description =
-          "Format of the frozen model with --lora: bfloat16, q8_0 or q4_0. Default: as stored, or"
-              + " smaller if memory is short.")
+          "Format of the frozen model with --lora: bfloat16, or q8_0 or q4_0 for QLoRA. Default: as"
+              + " stored, or smaller if memory is short.")
   @Nullable String baseFormat;
 
   @Option(
@@ -97,8 +98,8 @@ final class TrainingOptions {
       names = "--loss",
       paramLabel = "NAME",
       description =
-          "cross-entropy, dpo, fedbr, noisy-softmax or a class. Default: dpo if the data is"
-              + " preferences.")
+          "The loss: cross-entropy, dpo, fedbr, noisy-softmax or a class. Default: dpo if the data"
+              + " is preferences.")
   @Nullable String loss;
 
   @Option(
@@ -122,8 +123,8 @@ final class TrainingOptions {
       names = "--stages",
       paramLabel = "N",
       description =
-          "Divide each worker's layers among N machines, processes or threads. Default: auto, only"
-              + " if the model does not fit.")
+          "Pipeline parallelism: divide each worker's layers among N machines, processes or"
+              + " threads. Default: auto, only if the model does not fit.")
   @Nullable String stages;
 
   @Option(
@@ -168,10 +169,15 @@ final class TrainingOptions {
   @Option(
       names = "--device",
       paramLabel = "D",
-      description = "auto, cpu, cuda:N, mps or xpu:N; several: cuda:0,cuda:1 or cuda:*.")
+      description =
+          "The CPU or GPU to use: auto, cpu, cuda:N, mps or xpu:N; several: cuda:0,cuda:1 or"
+              + " cuda:*.")
   @Nullable String device;
 
-  @Option(names = "--engine", paramLabel = "E", description = "auto, java or torch (PyTorch).")
+  @Option(
+      names = "--engine",
+      paramLabel = "E",
+      description = "The engine that computes: auto, java (built in) or torch (PyTorch).")
   @Nullable String engine;
 
   @Option(

@@ -43,7 +43,8 @@ final class WorkerOptions {
   @Option(
       names = "--memory",
       paramLabel = "SIZE",
-      description = "Main memory that it may plan with, such as 6GB. Default: what is available.")
+      description =
+          "Main memory that this node may plan with, such as 6GB. Default: what is available.")
   @Nullable String memory;
 
   @Option(
@@ -57,7 +58,7 @@ final class WorkerOptions {
   @Option(
       names = "--validation",
       paramLabel = "PATH",
-      description = "The same for the run's validation data.")
+      description = "As --data, for the run's validation data.")
   @Nullable String validation;
 
   @Option(
@@ -83,10 +84,15 @@ final class WorkerOptions {
   @Option(
       names = "--device",
       paramLabel = "D",
-      description = "auto, cpu, cuda:N, mps or xpu:N; several: cuda:0,cuda:1 or cuda:*.")
+      description =
+          "The CPU or GPU to use: auto, cpu, cuda:N, mps or xpu:N; several: cuda:0,cuda:1 or"
+              + " cuda:*.")
   @Nullable String device;
 
-  @Option(names = "--engine", paramLabel = "E", description = "auto, java or torch (PyTorch).")
+  @Option(
+      names = "--engine",
+      paramLabel = "E",
+      description = "The engine that computes: auto, java (built in) or torch (PyTorch).")
   @Nullable String engine;
 
   /** Checks the options, and returns their settings. */
