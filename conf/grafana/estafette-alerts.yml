@@ -1,5 +1,5 @@
 # Alerts for Prometheus. The names of the metrics are explained in docs/metrics.md, symptoms and
-# remedies in docs/runbook.md. Try a change with:
+# remedies in docs/troubleshooting.md. Try a change with:
 #   promtool check rules conf/grafana/estafette-alerts.yml
 #   promtool test rules conf/grafana/estafette-alerts-test.yml
 groups:

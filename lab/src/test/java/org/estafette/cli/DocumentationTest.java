@@ -387,10 +387,10 @@ final class DocumentationTest {
   }
 
   @Test
-  void runbookShouldHaveEveryReasonForARefusal() throws IOException {
-    String runbook = Files.readString(InProcessCli.ROOT.resolve("docs/runbook.md"));
+  void troubleshootingShouldHaveEveryReasonForARefusal() throws IOException {
+    String page = Files.readString(InProcessCli.ROOT.resolve("docs/troubleshooting.md"));
     for (Refusal refusal : Refusal.values()) {
-      assertThat(runbook).contains("| `" + refusal.key() + "` | " + refusal.sentence() + " |");
+      assertThat(page).contains("| `" + refusal.key() + "` | " + refusal.sentence() + " |");
     }
   }
 
