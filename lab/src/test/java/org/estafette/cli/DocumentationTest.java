@@ -98,6 +98,7 @@ final class DocumentationTest {
             "dev/gpu/run",
             "dev/peers",
             "dev/release",
+            "dev/site",
             "bench/src/main/java/org/estafette/bench/finetune/FinetuneBench.java")) {
       Pattern.compile("(?<![\\w-])--[a-z][a-z-]*")
           .matcher(Files.readString(InProcessCli.ROOT.resolve(script)))
