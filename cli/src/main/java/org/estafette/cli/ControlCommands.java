@@ -87,7 +87,7 @@ final class ControlCommands {
       name = "release",
       description = {
         "Ends a worker's quarantine: its next round counts again.",
-        "Requires management.writes. See docs/faults.md for the rules."
+        "Requires management.writes. See docs/assumptions.md for the rules."
       },
       mixinStandardHelpOptions = true,
       footer = {"", "Example:", "  estafette release worker-3"})

@@ -12,7 +12,7 @@ import picocli.CommandLine.Parameters;
     name = "fault",
     description = {
       "Injects a fault into a running cluster; without arguments, lists the faults so far.",
-      "Requires management.writes and faults.enabled. See docs/faults.md for the kinds."
+      "Requires management.writes and faults.enabled. docs/testing.md lists the kinds."
     },
     mixinStandardHelpOptions = true,
     footer = {

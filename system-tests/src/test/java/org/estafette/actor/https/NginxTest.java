@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Dials through a real nginx, with the configuration that docs/security.md gives. */
+/** Dials through a real nginx, with the configuration that docs/cluster.md gives. */
 @Tag("acceptance")
 class NginxTest {
   private static final Path NGINX = Path.of("/usr/sbin/nginx");
@@ -100,7 +100,7 @@ class NginxTest {
       number = free.getLocalPort();
     }
     String page =
-        Files.readString(Path.of(System.getProperty("estafette.root"), "docs/security.md"));
+        Files.readString(Path.of(System.getProperty("estafette.root"), "docs/cluster.md"));
     String server =
         page.replaceFirst("(?s).*?```nginx\n(.*?)```.*", "$1")
             .replace("listen 443", "listen " + HOST + ":" + number)

@@ -45,7 +45,7 @@ public record ExchangeSection(
       Option.flag(
               "exchange.overlap",
               false,
-              "Keep training during an exchange (docs/overlap.md). \"auto\": if it takes over a"
+              "Keep training during an exchange (docs/slow-links.md). \"auto\": if it takes over a"
                   + " tenth of a round. Only \"async\".")
           .map(on -> on ? Overlap.ON : Overlap.OFF)
           .or("auto", Overlap.AUTO);
@@ -86,7 +86,7 @@ public record ExchangeSection(
           .methodNames(
               MethodKind.CODEC,
               "none",
-              "Compression of pushes and answers (docs/quantization.md). Only \"async\" and"
+              "Compression of pushes and answers (docs/slow-links.md). Only \"async\" and"
                   + " \"sync\".")
           .add(FEEDBACK, FLUSH_EVERY, STEP_AHEAD, ON_DEVICE, BITS)
           .scope("exchange", Scope.ADJUSTABLE);

@@ -35,7 +35,7 @@ public final class FaultPlanReader {
   public static FaultPlan read(Path file, int workers) {
     Config config =
         HoconFile.parse(
-            file, "fault plan", "; conf/faults has some, docs/faults.md says how to write one");
+            file, "fault plan", "; conf/faults has some, docs/testing.md says how to write one");
     return plan(config, file.toString(), workers);
   }
 

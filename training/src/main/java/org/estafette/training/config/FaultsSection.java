@@ -14,7 +14,8 @@ public record FaultsSection(boolean enabled, String plan) {
       Option.flag(
               "faults.enabled",
               false,
-              "Allow faults to be injected (docs/faults.md). Never for a run whose result matters.")
+              "Allow faults to be injected (docs/testing.md). Never for a run whose result"
+                  + " matters.")
           .in(Scope.ADJUSTABLE);
   private static final Option<String> PLAN =
       Option.text("faults.plan", "", "File or name of a plan; `--faults PLAN` sets both.")

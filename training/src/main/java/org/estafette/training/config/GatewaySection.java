@@ -78,7 +78,7 @@ public record GatewaySection(
 
   static final Keys KEYS =
       new Keys()
-          .section("gateway", "The TLS port for invited nodes (docs/invitations.md).")
+          .section("gateway", "The TLS port for invited nodes (docs/machines.md).")
           .add(ENABLED, HOST, PORT, BIND_HOST, DIRECT, MACHINES, AWAIT_MACHINES);
 
   static GatewaySection read(SectionReader v) {

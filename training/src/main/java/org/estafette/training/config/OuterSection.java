@@ -66,7 +66,7 @@ public record OuterSection(
           .section(
               "outer.aggregation",
               "Combines the pushes of a round, or of a buffer (buffered-nesterov, fedbuff); see"
-                  + " docs/faults.md.")
+                  + " docs/assumptions.md.")
           .method(MethodKind.AGGREGATION, "mean", "")
           .section(
               "outer.clip", "Limits the norm of pushes; for the mean and for unbuffered rules.")

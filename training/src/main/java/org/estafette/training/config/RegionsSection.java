@@ -88,7 +88,8 @@ public record RegionsSection(
 
   static final Keys KEYS =
       new Keys()
-          .section("regions", "A server for each region (HALoS, docs/regions.md). Only \"async\".")
+          .section(
+              "regions", "A server for each region (HALoS, docs/slow-links.md). Only \"async\".")
           .add(NAMES, LOCAL, JOIN, SERVE, PUSHES, MERGE, RATE, MOMENTUM);
 
   static final Keys SIMULATED_KEYS =

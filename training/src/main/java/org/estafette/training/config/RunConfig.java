@@ -87,7 +87,7 @@ public record RunConfig(
           .include(TopologySection.KEYS)
           .include(PeersSection.KEYS)
           .include(OuterSection.KEYS)
-          .section("guard", "What the server refuses, explained in docs/faults.md.")
+          .section("guard", "What the server refuses, explained in docs/assumptions.md.")
           .add(GuardPlan.OPTIONS)
           .include(PrivacySection.KEYS)
           .include(StalenessSection.KEYS)

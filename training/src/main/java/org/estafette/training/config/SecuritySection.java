@@ -13,7 +13,7 @@ public record SecuritySection(String keys) {
       Option.text(
           "security.keys",
           "",
-          "Folder made by `estafette keys create` (docs/security.md). Empty: no keys.");
+          "Folder made by `estafette keys create` (docs/cluster.md). Empty: no keys.");
 
   static final Keys KEYS = new Keys().add(FOLDER).scope("security", Scope.MACHINE);
 

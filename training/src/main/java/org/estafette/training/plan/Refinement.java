@@ -164,7 +164,7 @@ public enum Refinement implements Choice {
       Terms.of(null, "guests")
           .asked(
               _ -> "a node that would be a guest",
-              "the direct route, for example in a VPN as in docs/regions.md")
+              "the direct route, for example in a VPN as in docs/slow-links.md")
           .needs(NO_REGIONS, "all tensors of a guest pass through the coordinator")),
 
   STANDBY(

@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * Settings that ask for one choice.
  *
- * @param page of the manual that describes it
+ * @param page of the manual that describes it, with or without an anchor
  * @param base settings that it usually comes with, but which another choice may replace
  */
 record ChoiceExample(Choice choice, String page, String settings, String base, Facts facts) {
@@ -42,7 +42,7 @@ record ChoiceExample(Choice choice, String page, String settings, String base, F
           of(SharedModelKind.MODULES, "paths", "paths.modules=2"),
           of(ExchangeKind.ASYNC, "concepts", "strategy=async"),
           of(ExchangeKind.SYNC, "concepts", SYNC),
-          of(ExchangeKind.REGIONS, "regions", "strategy=async regions.names=[eu,us]"),
+          of(ExchangeKind.REGIONS, "slow-links#regions", "strategy=async regions.names=[eu,us]"),
           of(ExchangeKind.PEERS, "gossip", "strategy=gossip"),
           of(ExchangeKind.OWN, "bring-your-own", "strategy=com.example.MyStrategy"),
           of(Round.PHASES, "optimizers", "inner.optimizer=savic inner.global=true").on(SYNC),
@@ -62,21 +62,24 @@ record ChoiceExample(Choice choice, String page, String settings, String base, F
           of(Refinement.CHOSEN_GRADIENTS, "optimizers", "inner.optimizer=entropy-sgd"),
           of(Refinement.NEWTON, "optimizers", "inner.optimizer=newton inner.global=false"),
           of(Refinement.GOSSIP_OPTIMIZER, "gossip", "strategy=gossip gossip.method=qg"),
-          of(Refinement.CODEC, "quantization", "exchange.codec=8-bit"),
-          of(Refinement.CODEC_ON_DEVICE, "quantization", "exchange.on-device=true"),
-          of(Refinement.ROBUST_AGGREGATION, "faults", "outer.aggregation.rule=median")
+          of(Refinement.CODEC, "slow-links", "exchange.codec=8-bit"),
+          of(Refinement.CODEC_ON_DEVICE, "slow-links", "exchange.on-device=true"),
+          of(
+                  Refinement.ROBUST_AGGREGATION,
+                  "assumptions#robust-aggregation",
+                  "outer.aggregation.rule=median")
               .on(SYNC + " outer.rule=fedbuff"),
-          of(Refinement.CLIPPED_PUSHES, "faults", "outer.clip.norm=5"),
+          of(Refinement.CLIPPED_PUSHES, "assumptions#robust-aggregation", "outer.clip.norm=5"),
           of(Refinement.WEIGHTED_PUSHES, "configuration", "outer.averaging=tokens"),
           of(Refinement.AVERAGED_MODEL, "configuration", "outer.average=0.9"),
           of(Refinement.COMPENSATION, "configuration", "staleness.compensation=0.1"),
           of(
               Refinement.SIMULATED_REGIONS,
-              "regions",
+              "slow-links#regions",
               "strategy=async simulation.regions.servers=true simulation.regions.count=2"),
-          of(Refinement.FAULTS, "faults", "faults.enabled=true"),
+          of(Refinement.FAULTS, "testing#injecting-faults", "faults.enabled=true"),
           of(Refinement.HISTORY, "testing", "history.record=true"),
-          of(Refinement.GUEST, "routes", "").given(Facts.of(Circumstance.GUEST)),
+          of(Refinement.GUEST, "machines#routes", "").given(Facts.of(Circumstance.GUEST)),
           of(Refinement.STANDBY, "cluster", "").given(Facts.of(Circumstance.STANDBY)));
 
   /** Those that answer a question. */

@@ -96,7 +96,7 @@ public final class CombinationsDoc {
                 + example.settings().replaceFirst("^strategy=\\w+ ", "").replaceFirst("=.*", "")
                 + "`)"
             : "";
-    return "[" + example.name() + "](" + example.page() + ".md)" + key;
+    return "[" + example.name() + "](" + example.page().replaceFirst("#|$", ".md$0") + ")" + key;
   }
 
   private static String capital(String text) {
