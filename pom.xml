@@ -3,7 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>org.estafette</groupId>
   <artifactId>estafette</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>${revision}</version>
   <packaging>pom</packaging>
   <name>Estafette</name>
   <description>Actor-based asynchronous Local-SGD: train one model on many workers of unequal speed, without waiting.</description>
@@ -30,6 +30,9 @@
 
   <!-- The one place for versions. -->
   <properties>
+    <!-- Estafette's own. The launcher and the Python package read this line too. -->
+    <revision>0.5.0</revision>
+
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.reporting.outputEncoding>UTF-8</project.reporting.outputEncoding>

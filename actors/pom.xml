@@ -4,7 +4,7 @@
   <parent>
     <groupId>org.estafette</groupId>
     <artifactId>estafette</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
   </parent>
   <artifactId>estafette-actors</artifactId>
   <name>Estafette: actors</name>
@@ -157,6 +157,10 @@
     <resources>
       <resource>
         <directory>src/main/resources</directory>
+      </resource>
+      <resource>
+        <directory>src/main/filtered</directory>
+        <filtering>true</filtering>
       </resource>
       <resource>
         <!-- For programs that use this as a library and start their JVM themselves. -->

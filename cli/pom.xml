@@ -4,7 +4,7 @@
   <parent>
     <groupId>org.estafette</groupId>
     <artifactId>estafette</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
   </parent>
   <artifactId>estafette-cli</artifactId>
   <name>Estafette: cli</name>

@@ -51,7 +51,7 @@ own_version() {
   if [ -r "$here/lib/version" ]; then
     cat "$here/lib/version"
   else
-    sed -n 's/^  <version>\(.*\)<\/version>$/\1/p;/<\/version>/q' "$here/pom.xml"
+    sed -n 's/^ *<revision>\(.*\)<\/revision>$/\1/p' "$here/pom.xml"
   fi
 }
 

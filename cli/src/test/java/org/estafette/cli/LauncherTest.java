@@ -132,7 +132,7 @@ final class LauncherTest {
             tool mvn 'mkdir -p topology/target; cd topology/target; : >estafette-topology-1.jar; : >runtime.classpath'
             mkdir -p conf topology/src/main target/app/{1,2,3}
             touch conf/jvm.options topology/pom.xml
-            echo '  <version>1</version>' >pom.xml
+            echo '  <revision>1</revision>' >pom.xml
             """);
     String build =
         "here=$PWD; . '%1$s/dev/find-jdk.sh' 2>/dev/null; . '%1$s/dev/launch.sh'; . '%1$s/dev/build.sh';"

@@ -1,7 +1,10 @@
 package org.estafette.actor.protocol;
 
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.lang.module.ModuleDescriptor;
-import java.util.Objects;
+import java.nio.charset.StandardCharsets;
 
 /**
  * Decides which releases can be in one cluster. Each release supports a range of versions of the
@@ -19,9 +22,7 @@ import java.util.Objects;
  */
 public record ProtocolVersions(String release, int newest, int oldest, int wire) {
   /** The name of this release. */
-  public static final String RELEASE =
-      Objects.requireNonNullElse(
-          ProtocolVersions.class.getPackage().getImplementationVersion(), "0.1.0-SNAPSHOT");
+  public static final String RELEASE = readRelease();
 
   private static final int NEWEST = 4;
 
@@ -98,6 +99,17 @@ public record ProtocolVersions(String release, int newest, int oldest, int wire)
           > 0;
     } catch (IllegalArgumentException e) {
       return false;
+    }
+  }
+
+  /** Maven writes the file. The manifest would be another program's in a merged jar. */
+  private static String readRelease() {
+    try (InputStream in = ProtocolVersions.class.getResourceAsStream("version.txt")) {
+      return in == null
+          ? "0.0.0-unknown"
+          : new String(in.readAllBytes(), StandardCharsets.UTF_8).strip();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 

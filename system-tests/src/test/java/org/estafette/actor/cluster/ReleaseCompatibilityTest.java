@@ -22,6 +22,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import org.estafette.actor.discovery.JoinException;
+import org.estafette.actor.protocol.ProtocolVersions;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
@@ -141,7 +142,7 @@ final class ReleaseCompatibilityTest {
           .hasCauseInstanceOf(JoinException.class)
           .hasMessageContaining("9.3.1")
           .hasMessageContaining("8 … 9")
-          .hasMessageContaining("0.1.0-SNAPSHOT")
+          .hasMessageContaining("this node " + ProtocolVersions.RELEASE)
           .satisfies(e -> assertThat(((JoinException) e.getCause()).isPermanent()).isTrue());
       assertThat(hellos).isEmpty();
     } finally {
