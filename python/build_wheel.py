@@ -1,6 +1,6 @@
 """Builds the package for pip (PEP 517) with the standard library alone: no network, no tools.
 
-pip gets the client alone. dev/release calls this file for a wheel that holds a release too.
+pip gets the client alone. dev/release and build_checkout make wheels that hold a release too.
 """
 
 from __future__ import annotations
@@ -9,19 +9,19 @@ import base64
 import hashlib
 import io
 import re
+import runpy
 import sys
 import tarfile
 import zipfile
 from pathlib import Path
 from typing import Any, Optional
 
-HERE = Path(__file__).parent
-MODULE = (HERE / "estafette" / "__init__.py").read_text()
-VERSION = re.findall(r'^__version__ = "(.+)"$', MODULE, re.MULTILINE)[0]
+HERE = Path(__file__).resolve().parent
+VERSION = runpy.run_path(str(HERE / "estafette" / "_version.py"))["__version__"]
 METADATA = f"""Metadata-Version: 2.1
 Name: estafette
 Version: {VERSION}
-Summary: Makes any training loop a worker of an Estafette run
+Summary: Trains one model on machines of unequal speed
 License: Apache-2.0
 Requires-Python: >=3.9
 Requires-Dist: numpy
@@ -31,8 +31,8 @@ Requires-Dist: transformers>=5.27,<6; extra == "torch"
 Requires-Dist: peft>=0.22; extra == "torch"
 """
 BUNDLED_LICENSE = (
-    "License: Apache-2.0 for Estafette. The bundled Java runtime (GPL-2.0 with the Classpath"
-    " Exception) and libraries have their own licenses; see estafette/_app/NOTICE."
+    "License: Apache-2.0 for Estafette. The bundled libraries and any bundled Java runtime (GPL-2.0"
+    " with the Classpath Exception) have their own licenses; see estafette/_app/NOTICE."
 )
 INFO = f"estafette-{VERSION}.dist-info"
 COMMAND = b"[console_scripts]\nestafette = estafette._launcher:main\n"
@@ -47,6 +47,7 @@ def _wheel(folder: str, files: dict[str, bytes], platform: str = "any", level: i
     if platform != "any":
         metadata = metadata.replace("License: Apache-2.0", BUNDLED_LICENSE)
     files = {**files, f"{INFO}/METADATA": metadata.encode(), f"{INFO}/WHEEL": about.encode()}
+    files.update({f"{INFO}/licenses/{name}": text for name, text in _legal().items()})
     record = ""
     for path, content in files.items():
         digest = base64.urlsafe_b64encode(hashlib.sha256(content).digest()).rstrip(b"=")
@@ -63,7 +64,14 @@ def _wheel(folder: str, files: dict[str, bytes], platform: str = "any", level: i
 
 def _client() -> dict[str, bytes]:
     package = [*sorted((HERE / "estafette").glob("*.py")), HERE / "estafette" / "py.typed"]
-    return {f"estafette/{f.name}": f.read_bytes() for f in package}
+    files = {f"estafette/{f.name}": f.read_bytes() for f in package}
+    return {**files, "estafette/_version.py": f'__version__ = "{VERSION}"\n'.encode()}
+
+
+def _legal() -> dict[str, bytes]:
+    """A source distribution has these files in this folder, a checkout or a release above it."""
+    files = (folder / name for folder in (HERE.parent, HERE) for name in ("LICENSE", "NOTICE"))
+    return {file.name: file.read_bytes() for file in files if file.is_file()}
 
 
 def build_wheel(folder: str, settings: Any = None, metadata: Optional[str] = None) -> str:
@@ -85,17 +93,14 @@ def build_editable(folder: str, settings: Any = None, metadata: Optional[str] = 
 
 def build_sdist(folder: str, settings: Any = None) -> str:
     name = f"estafette-{VERSION}"
+    files = {file: (HERE / file).read_bytes() for file in ("pyproject.toml", "build_wheel.py")}
+    files.update({**_client(), **_legal(), "PKG-INFO": METADATA.encode()})
     with tarfile.open(Path(folder) / f"{name}.tar.gz", "w:gz") as archive:
-        for file in ("pyproject.toml", "build_wheel.py", "estafette"):
-            archive.add(HERE / file, f"{name}/{file}", filter=_source)
-        info = tarfile.TarInfo(f"{name}/PKG-INFO")
-        info.size = len(METADATA)
-        archive.addfile(info, io.BytesIO(METADATA.encode()))
+        for path, content in files.items():
+            info = tarfile.TarInfo(f"{name}/{path}")
+            info.size = len(content)
+            archive.addfile(info, io.BytesIO(content))
     return f"{name}.tar.gz"
-
-
-def _source(file: tarfile.TarInfo) -> Optional[tarfile.TarInfo]:
-    return None if "__pycache__" in file.name else file
 
 
 if __name__ == "__main__":

@@ -42,6 +42,10 @@ final class Release {
 
   public static void main(String[] args) throws IOException, InterruptedException {
     try {
+      if (Boolean.getBoolean("unpacked")) {
+        new Release().writeUnpacked(platform("this"));
+        return;
+      }
       new Release()
           .packAll(
               args.length == 0
@@ -63,7 +67,15 @@ final class Release {
     return Platform.RELEASED.get(known.indexOf(wanted));
   }
 
+  private void writeUnpacked(Platform platform) throws IOException, InterruptedException {
+    if (Files.exists(to)) {
+      throw new ReleaseException(to + " exists (expected a new folder for --unpacked): remove it");
+    }
+    assemble(platform, Jars.of(platform, root, app).base(), to);
+  }
+
   private void packAll(List<Platform> platforms) throws IOException, InterruptedException {
+    ReleasePage page = ReleasePage.of(version, root.resolve("CHANGELOG.md"));
     if (withJava && platforms.contains(Platform.current())) {
       JavaRuntime.requireSources();
       if (python.isEmpty()) {
@@ -75,6 +87,7 @@ final class Release {
     for (Platform platform : platforms) {
       pack(platform);
     }
+    page.writeTo(to);
     Files.writeString(work.resolve("runnable"), lines(runnable));
   }
 

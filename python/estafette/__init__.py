@@ -13,8 +13,9 @@ Start the script with `estafette train --workers 2 -- python3 train.py`.
 import importlib
 from typing import TYPE_CHECKING, Any
 
+from ._version import __version__ as __version__  # noqa: F401
+
 __all__ = ["Measure", "RunOver", "Share", "Worker", "attach", "join", "load", "load_into"]
-__version__ = "0.1.0"
 
 if TYPE_CHECKING:
     from ._attach import attach

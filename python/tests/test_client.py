@@ -5,12 +5,14 @@ from __future__ import annotations
 import os
 import subprocess
 import sys
+import tarfile
 import tempfile
 import unittest
 import zipfile
 from pathlib import Path
 from typing import Any
 from unittest import mock
+from xml.etree import ElementTree
 
 import numpy as np
 from mock_node import EVALUATED, IN, OUT, Run, Worker, estafette
@@ -158,6 +160,22 @@ class ClientTest(unittest.TestCase):
             code = "import estafette, sys; sys.exit('torch' in sys.modules)"
             environment = {**os.environ, "PYTHONPATH": str(wheel)}
             subprocess.run([sys.executable, "-c", code], cwd=folder, env=environment, check=True)
+
+    def test_packages_keep_version_and_licence_outside_the_checkout(self) -> None:
+        import build_wheel
+
+        version = ElementTree.parse(build_wheel.HERE.parent / "pom.xml").findtext(".//{*}revision")
+        self.assertEqual(estafette.__version__, version)
+        name = f"estafette-{version}"
+        with tempfile.TemporaryDirectory() as folder:
+            with tarfile.open(Path(folder, build_wheel.build_sdist(folder))) as sources:
+                sources.extraction_filter = getattr(tarfile, "data_filter", None)
+                sources.extractall(folder)
+            code = "import build_wheel; build_wheel.build_wheel('..')"
+            subprocess.run([sys.executable, "-c", code], cwd=Path(folder, name), check=True)
+            with zipfile.ZipFile(Path(folder, f"{name}-py3-none-any.whl")) as wheel:
+                self.assertIn(f'"{version}"', wheel.read("estafette/_version.py").decode())
+                self.assertIn(b"Apache", wheel.read(f"{name}.dist-info/licenses/LICENSE"))
 
 
 @unittest.skipIf(torch is None, "needs torch")
