@@ -15,7 +15,7 @@ import org.apiguardian.api.API;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** The types marked {@link API} are exactly those that docs/library.md promises. */
+/** The types marked {@link API} are exactly those that docs/versions.md promises. */
 final class ApiMarksTest {
   private static final Pattern IMPORT =
       Pattern.compile("import (?:static )?(org\\.estafette[a-z0-9.]*\\.[A-Z]\\w*)");

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.TestFactory;
 /** Code that was written against the API of any release still compiles and links. */
 final class ReleasedApiTest {
   private static final String REMEDY =
-      "Users' code relies on this (docs/library.md#versions). Keep what is gone or changed next to"
+      "Users' code relies on this (docs/versions.md). Keep what is gone or changed next to"
           + " its successor: marked @Deprecated, with a sentence of Javadoc that leads to the new"
           + " one, and doing nothing but call it. A record keeps its released constructors and"
           + " accessors, and a new method of an interface gets a default implementation.";

@@ -1,0 +1,49 @@
+package org.estafette.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.regex.Pattern;
+import org.estafette.actor.protocol.ProtocolVersions;
+import org.junit.jupiter.api.Test;
+
+/** Everything that names Estafette's version agrees with the root POM. */
+class VersionTest {
+  @Test
+  void theBuildShouldKnowItsVersion() throws IOException {
+    assertThat(ProtocolVersions.RELEASE).isEqualTo(version());
+  }
+
+  @Test
+  void releasesShouldBeOrderedByTheirNumbers() {
+    assertThat(isLater("0.1.0-SNAPSHOT")).isFalse();
+    assertThat(isLater("")).isFalse();
+    assertThat(isLater(ProtocolVersions.RELEASE)).isFalse();
+    assertThat(isLater("100.0.0")).isTrue();
+  }
+
+  @Test
+  void theChangelogAndTheExamplesShouldNameTheVersion() throws IOException {
+    expectVersion("CHANGELOG.md", "(?m)^## (\\S+)");
+    expectVersion("docs/library.md", "estafette-actors:([^`]+)");
+    expectVersion("docs/examples/library/pom.xml", "<estafette.version>([^<]+)");
+  }
+
+  private static boolean isLater(String release) {
+    return new ProtocolVersions(release, 1, 0, 2).isNamedLater();
+  }
+
+  private static void expectVersion(String file, String pattern) throws IOException {
+    assertThat(first(file, pattern)).as(file).isEqualTo(version());
+  }
+
+  private static String version() throws IOException {
+    return first("pom.xml", "<revision>([^<]+)");
+  }
+
+  private static String first(String file, String pattern) throws IOException {
+    String text = Files.readString(InProcessCli.ROOT.resolve(file));
+    return Pattern.compile(pattern).matcher(text).results().findFirst().orElseThrow().group(1);
+  }
+}
