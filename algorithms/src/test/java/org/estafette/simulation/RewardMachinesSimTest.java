@@ -34,7 +34,7 @@ class RewardMachinesSimTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"1, 1, 1", "7, 1, 0.5", "31, 1, 0.25", "4, 0.15, 0.625"})
+  @CsvSource({"3, 1, 0.5", "24, 1, 0.2", "4, 0.15, 0.625"})
   void theWeightShouldFallWithTheRootOfTheStepsDownToTheMean(
       int others, double speed, double weight) {
     ToyFineTune run = run();

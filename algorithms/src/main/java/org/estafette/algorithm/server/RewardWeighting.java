@@ -16,8 +16,7 @@ import org.jspecify.annotations.Nullable;
  * for a larger batch. A model that is moved farther at once stops exploring.
  */
 final class RewardWeighting extends PushWeighting.BySpeed {
-  /** Simultaneous steps that are added up in full. */
-  private static final double SUMMED = 2;
+  
 
   /**
    * The {@linkplain #age age} beyond which a push is refused. {@link SlowWorkers} plans none above
@@ -42,7 +41,7 @@ final class RewardWeighting extends PushWeighting.BySpeed {
     return (push, sender) -> {
       double steps = push.report().steps() * active.stepsPerStepOf(sender);
       // Long rounds all arrive at much the same place, where their mean is right.
-      double weight = Math.clamp(Math.sqrt(SUMMED / steps), active.shareOfFastest(), 1);
+      double weight = Math.max(1 / Math.sqrt(steps), active.shareOfFastest());
       return weight * Math.min(1, FULL_WEIGHT_AGE / age(push, sender));
     };
   }

@@ -29,10 +29,10 @@ final class RewardTrials {
   private static final long SEARCH_SEEDS = 1_000_000;
 
   /** Each position of the answers takes a pass over the weights, however many answers there are. */
-  private static final double PASS_SECONDS = 0.03;
+  private static final double PASS_SECONDS = 0.045;
 
   /** To sample a token beside others, and to train on it. */
-  private static final double TOKEN_SECONDS = 0.0068;
+  private static final double TOKEN_SECONDS = 0.0085;
 
   /** Answers differ in length, and equal groups need no backward pass. */
   private static final String JITTER = "0.25";
