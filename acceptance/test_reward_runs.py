@@ -127,6 +127,19 @@ def test_the_coordinator_judges_for_a_child_process_until_the_reward_breaks(tmp_
 
 
 @nightly
+def test_a_node_whose_answers_cannot_be_judged_is_quarantined(network: Network) -> None:
+    desktop, laptop = network.add("desktop"), network.add("laptop")
+    options = task(desktop.folder)
+    (desktop.folder / "my.py").write_text(
+        "def stays(completions, trainer_state, **_):\n"
+        "    return [0 / (trainer_state.global_step < 3) for _ in completions]\n")
+    train = desktop.start("train", *options, "--lora", "--epochs", 50, "--invite", "--nodes-only")
+    laptop.start(*join_line(train), "--workers", 1)
+    train.until(lambda: "keeps failing for all its answers" in train.screen, "the reason")
+    assert "quarantine" in train.screen and "ZeroDivisionError" in train.screen
+
+
+@nightly
 def test_four_simulated_machines_reach_a_score_sooner(tmp_path: Path) -> None:
     data = ROOT / "docs/data"
     Estafette(tmp_path, with_python(tmp_path)).start(

@@ -84,4 +84,23 @@ class RewardMachinesSimTest {
     assertThat(0.15 * run.seconds()).isCloseTo(run.steps[1], within(2.0));
     assertThat(unsmoothed.steps[1]).isLessThan(run.steps[1] / 2);
   }
+
+  @Test
+  void longRoundsOverASlowLinkShouldNotMakeTheOthersPushesExpire() {
+    ToyFineTune run = new ToyFineTune(2000, StepTime.constant(1), 0).with(1, 60);
+    run.rewards = true;
+    run.seconds();
+    assertThat(run.steps[1]).isGreaterThan(300);
+    assertThat(run.log)
+        .noneMatch(line -> line.contains("EXPIRED") && line.contains("sender=worker-0"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0.003, 0.2", "0.05, 0.2", "0.12, 7", "0.2, 30", "1, 16", "1, 320", "3, 50"})
+  void aSecondMachineShouldNeitherDelayTheEndNorKeepExpiring(double speed, double exchange) {
+    ToyFineTune run = new ToyFineTune(1000, StepTime.constant(1), 0).with(speed, exchange);
+    run.rewards = true;
+    assertThat(run.seconds()).isLessThan(1000 / 0.98);
+    assertThat(expired(run)).isLessThanOrEqualTo(6);
+  }
 }

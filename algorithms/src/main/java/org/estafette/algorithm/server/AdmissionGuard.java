@@ -49,8 +49,11 @@ final class AdmissionGuard {
 
   private final boolean normalized;
 
-  /** Whether first steps have a rate, which is still 0 on the nodes of earlier releases. */
-  private final boolean scaled;
+  /**
+   * Whether a first round with a rate may not move: the rate of its first step is still 0 on the
+   * nodes of earlier releases, and with rewards that may be the only step with a gradient.
+   */
+  private final boolean mayStartStill;
 
   /** Pushes that were accepted, of all workers. */
   private long accepted;
@@ -74,7 +77,7 @@ final class AdmissionGuard {
     this.missingGradients =
         rewards != null && sharedData && comparesNorms() ? new MissingGradients() : null;
     this.bindsRounds = sharedData || model.needsRound();
-    this.scaled = server.rate() instanceof ScaledRate;
+    this.mayStartStill = server.rate() instanceof ScaledRate || server.hasRewards();
     this.normalized = server.stepScale() == StepScale.NORMALIZED;
     this.history =
         normalized
@@ -298,6 +301,7 @@ final class AdmissionGuard {
   /** See {@link Server#ownData}. */
   void ownData(PeerId worker, boolean own) {
     if (missingGradients != null) {
+      missingGradients.forget(worker); // It has just registered.
       missingGradients.ownData(worker, own);
     }
   }
@@ -308,7 +312,7 @@ final class AdmissionGuard {
     return expectsMovement
         && (size.rate() > 0 || (normalized && Double.isNaN(size.rate())))
         && push.report().counted() > 0
-        && !(scaled && push.header().version() == 0)
+        && !(mayStartStill && push.header().version() == 0)
         && (encoding == null || encoding.codec().endsWith("-bit"));
   }
 
@@ -370,6 +374,9 @@ final class AdmissionGuard {
       return Release.NOT_IN_QUARANTINE;
     }
     worker.standing.release();
+    if (missingGradients != null) {
+      missingGradients.forget(id);
+    }
     effects.decided(new Decision.Released(id, 0, by));
     return Release.DONE;
   }

@@ -20,7 +20,7 @@ abstract sealed class AsyncSharing extends StepSharing
   }
 
   @Override
-  final boolean standsBack(KnownWorker worker) {
+  boolean standsBack(KnownWorker worker) {
     return worker.standing.suspect() && workers.anyTrusted(other -> true);
   }
 

@@ -20,11 +20,31 @@ final class FinishTogether extends AsyncSharing {
   private final Deliveries deliveries;
   private final GraceWindow grace;
 
+  /** The fastest worker's steps that an exchange may last before short rounds become too stale. */
+  private final double longestExchange;
+
   FinishTogether(ServerPlan plan, KnownWorkers workers, SharedSteps budget) {
     super(
         workers, budget, new SlowWorkers(plan.localSteps(), workers, !plan.localSteps().usesAll()));
     this.deliveries = new Deliveries(workers);
     this.grace = plan.grace();
+    this.longestExchange =
+        plan.hasRewards() ? RewardWeighting.FULL_WEIGHT_AGE : Double.POSITIVE_INFINITY;
+  }
+
+  /**
+   * Steps that came back make short rounds, which would expire on a slow link again and again. They
+   * are left to a worker with a better one.
+   */
+  @Override
+  boolean standsBack(KnownWorker worker) {
+    double exchange = worker.timings.exchange();
+    return super.standsBack(worker)
+        || (exchange * workers.active.fastestSpeed() > longestExchange
+            && workers.anyTrusted(w ->
+                w.participation.active()
+                    && w.timings.predictable()
+                    && w.timings.exchange() < exchange));
   }
 
   @Override

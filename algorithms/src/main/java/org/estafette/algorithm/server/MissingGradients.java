@@ -55,6 +55,11 @@ final class MissingGradients {
     }
   }
 
+  /** Gives a new start to a worker that may have been repaired. */
+  void forget(PeerId worker) {
+    streaks.remove(worker);
+  }
+
   /** Records a round, and says why it should have had a gradient; null if it need not. */
   @Nullable String check(Header push, RoundReport report) {
     if (!report.withoutGradient() || withOwnData.contains(push.sender())) {

@@ -163,7 +163,7 @@ public final class ParameterServer extends AbstractServer {
       return new Outcome.Refused(Refusal.RUN_OVER, "version=" + version);
     }
     KnownWorker sender = crew.sender(push);
-    Outcome.Refused expired = weighting.expired(push, sender);
+    Outcome.Refused expired = weighting.expired(push, sender, at);
     if (expired != null) {
       measure(sender, push.report(), at); // Or its next round would expire too.
     }
@@ -274,6 +274,9 @@ public final class ParameterServer extends AbstractServer {
         && h.round() == worker.roundNumber()) {
       // Only a new push for the current round ends that round, not a late or repeated one.
       passOn(worker, at, effects);
+    }
+    if (why.reason() == Refusal.EXPIRED) {
+      reviewWorkers(at); // Its link is known now, and longer rounds may make it useful.
     }
     worker.receipts.recordSeen(h);
     reply(worker, h.sequence(), worker.receipts.outcomeOfRefusal(h, why, generation), at, effects);

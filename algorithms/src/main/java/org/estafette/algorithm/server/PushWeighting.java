@@ -48,7 +48,7 @@ interface PushWeighting {
   }
 
   /** The refusal of a push that is too late to have any weight; otherwise null. */
-  default Outcome.@Nullable Refused expired(PseudoGradient push, KnownWorker sender) {
+  default Outcome.@Nullable Refused expired(PseudoGradient push, KnownWorker sender, double at) {
     return null;
   }
 

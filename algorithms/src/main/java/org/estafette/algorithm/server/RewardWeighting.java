@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
  * for a larger batch. A model that is moved farther at once stops exploring.
  */
 final class RewardWeighting extends PushWeighting.BySpeed {
-  
 
   /**
    * The {@linkplain #age age} beyond which a push is refused. {@link SlowWorkers} plans none above
@@ -25,7 +24,7 @@ final class RewardWeighting extends PushWeighting.BySpeed {
   private static final double MOST_AGE = 16;
 
   /** Beyond this age, the weight falls in proportion. */
-  private static final double FULL_WEIGHT_AGE = MOST_AGE / 2;
+  static final double FULL_WEIGHT_AGE = MOST_AGE / 2;
 
   private final StepBudget budget;
   private final SlowWorkers slowWorkers;
@@ -47,8 +46,10 @@ final class RewardWeighting extends PushWeighting.BySpeed {
   }
 
   @Override
-  public Outcome.@Nullable Refused expired(PseudoGradient push, KnownWorker sender) {
-    double age = age(push, sender);
+  public Outcome.@Nullable Refused expired(PseudoGradient push, KnownWorker sender, double at) {
+    // A prompt push is not lost because another's long round has arrived just before it.
+    double meanwhile = (at - sender.round().assignedAt()) * active.fastestSpeed();
+    double age = Math.min(age(push, sender), meanwhile / push.report().steps());
     return age > MOST_AGE && slowWorkers.mayWait(sender)
         ? new Outcome.Refused(
             Refusal.EXPIRED,

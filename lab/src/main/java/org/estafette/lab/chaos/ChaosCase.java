@@ -212,7 +212,7 @@ record ChaosCase(
       case REWARDS ->
           new ServerPlan(
                   1,
-                  ServerPlan.BY_SPEED,
+                  ServerPlan.BY_STEPS,
                   new StalenessPolicy.Constant(),
                   0,
                   new LocalSteps.ByCost(1, 0.5, 0.1, false, saveEvery),

@@ -123,7 +123,9 @@ public final class ErrorFeedbackCheck {
         case Event.Received r ->
             r.message() instanceof GlobalModel model
                 && model.outcome() instanceof Outcome.Refused why
-                && (why.reason().badContent() || why.reason() == Refusal.QUARANTINED);
+                && (why.reason().badContent()
+                    || why.reason() == Refusal.QUARANTINED
+                    || why.reason() == Refusal.EXPIRED);
         default -> false;
       };
     }

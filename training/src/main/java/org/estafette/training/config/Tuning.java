@@ -25,7 +25,7 @@ public final class Tuning {
           "auto",
           List.of("auto", "on", "off"),
           "Choose optimizer, local steps and merging where they are not set (docs/tuning.md):"
-              + " \"on\", \"off\", or \"auto\", which is on without a file.");
+              + " \"on\", \"off\", or \"auto\", which is on without a file, and with --model.");
 
   /** The run's folder and other nodes get "on" or "off". */
   static final List<Rule> STATE =

@@ -1,5 +1,6 @@
 package org.estafette.training.reward;
 
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.estafette.algorithm.reward.RewardTask;
 import org.estafette.training.score.Grades;
 
@@ -11,16 +12,34 @@ final class FailureStreak {
   private static final int MOST_FIRST_STEPS = 2;
 
   private final long answersOfStep;
-  private long left;
+
+  /** Whether the reward has worked for any worker. */
+  private final AtomicBoolean worked;
+
+  private long failed;
 
   FailureStreak(RewardTask.Size step) {
-    this.answersOfStep = (long) step.problems() * step.group();
-    this.left = MOST_FIRST_STEPS * answersOfStep;
+    this((long) step.problems() * step.group(), new AtomicBoolean());
+  }
+
+  private FailureStreak(long answersOfStep, AtomicBoolean worked) {
+    this.answersOfStep = answersOfStep;
+    this.worked = worked;
+  }
+
+  /** A new count for another worker of the same run. */
+  FailureStreak another() {
+    return new FailureStreak(answersOfStep, worked);
   }
 
   /** Whether the reward keeps failing, with these grades as the latest. */
   synchronized boolean isTooLongWith(Grades grades) {
-    left = grades.allFailed() ? left - grades.total().length : MOST_STEPS * answersOfStep;
-    return left <= 0;
+    if (grades.allFailed()) {
+      failed += grades.total().length;
+    } else {
+      failed = 0;
+      worked.set(true);
+    }
+    return failed >= (worked.get() ? MOST_STEPS : MOST_FIRST_STEPS) * answersOfStep;
   }
 }

@@ -66,7 +66,7 @@ public final class GradingQueue implements AutoCloseable {
     this.monitor = monitor;
     this.own = own;
     this.listener = listener;
-    this.failures = new FailureStreak(check.size());
+    this.failures = grader.newStreak();
     this.capacity = KEPT_STEPS * check.size().problems();
     this.thread =
         new ThreadPoolExecutor(

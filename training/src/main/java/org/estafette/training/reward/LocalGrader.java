@@ -107,6 +107,11 @@ final class LocalGrader implements Grader {
     }
   }
 
+  /** Counts the failures of a worker whose answers go to {@link #judge}. */
+  FailureStreak newStreak() {
+    return failures.another();
+  }
+
   /** The nanoseconds that all other groups have taken on average; infinite if there are none. */
   double meanWithout(Cost cost) {
     return total.meanWithout(cost);
