@@ -1,12 +1,13 @@
 """Follows a guide as a reader would, and holds what the page shows against what is printed.
 
-A page is followed from top to bottom, in an empty folder that looks like an unpacked release:
+A page is followed from top to bottom, in the folder that docs/guides/README.md describes: it holds
+only a link to the launcher, and $RELEASE is the launcher's own folder.
 
 - A block after a sentence that ends with "as `FILE`:" is saved in that file.
 - In a `console` block, a line that begins with "$ " is a command for bash, and a backslash at its
   end continues it. The lines below it must be all that it prints.
-- "…" stands for any part of a line, or alone for any number of lines. Numbers may differ, but
-  those of `simulate`, which is repeatable, only by what another processor or JDK changes.
+- "…" stands for any part of a line, or alone for any number of lines. Figures must be equal, or
+  within the margins of figures.py.
 - After `<!-- test: background -->`, the command keeps running once it has printed what is shown.
   A later `console` block without a command shows what it has printed when it ends, and after
   `<!-- test: interrupt -->` it is ended with Ctrl+C first.
@@ -16,26 +17,24 @@ A page is followed from top to bottom, in an empty folder that looks like an unp
 
 from __future__ import annotations
 
-import math
 import re
+import shlex
 import signal
 from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
+from figures import NUMBER, REAL, SIMULATED, Margins, margin_of
 from launcher import LAUNCHER, ROOT, Command
 from machines import Machine
 
 CHAT_GUIDE = ROOT / "docs/guides/fine-tune-a-chat-model.md"
-#: What the guides use besides the launcher. A release archive must have all of it.
-CHECKOUT = ["conf", "docs", "python"]
-#: The share by which a number of a simulation may differ from the page's.
-TOLERANCE = 0.05
+#: An unpacked archive in `dev/nightly guides`, and otherwise the checkout.
+RELEASE = Path(LAUNCHER).resolve().parent
 
 BLOCK = re.compile(r"^(.*)\n+```(\w*)\n((?s:.*?))^```$", re.MULTILINE)
 #: Whether a wait is long enough to be reported depends on the machine.
 WAIT = re.compile(r" +waiting +for .* so far\)$")
-NUMBER = re.compile(r"\d+(?:[.,]\d+)*")
 
 
 @dataclass(frozen=True)
@@ -54,22 +53,21 @@ def calls(block: str) -> Iterator[Call]:
         yield Call(typed[2], lines[1:], typed[1]) if typed else Call("", lines)
 
 
-def same_line(shown: str, printed: str, exact: bool) -> bool:
+def same_line(shown: str, printed: str, margins: Margins) -> bool:
     """Columns move with the numbers in them, so all runs of spaces count as one."""
+    shown = " ".join(shown.split())
     pattern = ".*".join(
         f"({NUMBER.pattern})".join(map(re.escape, NUMBER.split(piece)))
-        for piece in " ".join(shown.split()).split("…")
+        for piece in shown.split("…")
     )
     match = re.fullmatch(pattern, " ".join(printed.split()))
-    if match is None or not exact:
-        return match is not None
-    return all(
-        math.isclose(float(a.replace(",", "")), float(b.replace(",", "")), rel_tol=TOLERANCE)
-        for a, b in zip(NUMBER.findall(shown), match.groups())
+    return match is not None and all(
+        margin_of(figure, margins).allows(figure[0], seen)
+        for figure, seen in zip(NUMBER.finditer(shown), match.groups())
     )
 
 
-def difference(shown: list[str], output: str, exact: bool = False) -> str | None:
+def difference(shown: list[str], output: str, margins: Margins = REAL) -> str | None:
     """Where the output first differs from the lines shown; None if it fits them."""
     printed = [line for line in output.splitlines() if line.strip() and not WAIT.match(line)]
     positions = {0}  # How many printed lines the shown lines so far can stand for.
@@ -78,17 +76,16 @@ def difference(shown: list[str], output: str, exact: bool = False) -> str | None
             positions = set(range(min(positions), len(printed) + 1))
         else:
             positions = {
-                i + 1 for i in positions if i < len(printed) and same_line(line, printed[i], exact)
+                i + 1 for i in positions
+                if i < len(printed) and same_line(line, printed[i], margins)
             }
         if not positions:
-            return f"shown but not printed there: {line}"
+            return f"not printed there, or with a figure beyond its margin: {line}"
     return None if len(printed) in positions else f"not shown: {printed[max(positions)]}"
 
 
 def _furnish(folder: Path) -> None:
     (folder / "estafette").symlink_to(LAUNCHER)
-    for name in CHECKOUT:
-        (folder / name).symlink_to(ROOT / name)
 
 
 class Reader:
@@ -96,23 +93,25 @@ class Reader:
 
     def __init__(self, folder: Path) -> None:
         self._logs = folder
-        self.checkout = folder / "estafette"
-        self.checkout.mkdir()
-        _furnish(self.checkout)
+        self.folder = folder / "empty"
+        self.folder.mkdir()
+        _furnish(self.folder)
         self._machines: dict[str, Machine] = {}
         self.commands: list[Command] = []
         self._background: list[Command] = []
+        self._differences: list[str] = []
 
     def sit_at(self, *machines: Machine) -> None:
-        """Gives each machine a checkout, for the commands whose prompt has its name."""
+        """Gives each machine the launcher, for the commands whose prompt has its name."""
         for machine in machines:
             _furnish(machine.folder)
             self._machines[machine.name] = machine
 
     def follow(self, page: str) -> None:
+        """Goes on after a difference, so that one run shows all that the page must change."""
         for before, language, text in BLOCK.findall(page):
             if name := re.search(r" as `(\S+)`:$", before):
-                file = self.checkout / name[1]
+                file = self.folder / name[1]
                 file.parent.mkdir(parents=True, exist_ok=True)
                 file.write_text(text)
             elif before == "<!-- test: background -->":
@@ -125,17 +124,18 @@ class Reader:
             elif language == "console":
                 for call in calls(text):
                     self._finish(call)
+        assert not self._differences, "\n".join(self._differences)
         assert not self._background, "the page does not show how its background command ends"
 
     def _start(self, call: Call) -> Command:
         # One pipe for both streams keeps their lines in the order in which a terminal shows them.
         printed = re.findall(r"\best1\w{80,}", "".join(c.stdout for c in self.commands))
         typed = call.command.replace("est1…", printed[-1]) if printed else call.command
-        arguments = ["bash", "-c", f"exec 2>&1; {typed}"]
+        arguments = ["bash", "-c", f"exec 2>&1; RELEASE={shlex.quote(str(RELEASE))}; {typed}"]
         log = self._logs / f"command-{len(self.commands)}"
         self.commands.append(
             self._machines[call.machine].start_program(*arguments) if call.machine
-            else Command(arguments, self.checkout, log)
+            else Command(arguments, self.folder, log)
         )
         return self.commands[-1]
 
@@ -146,8 +146,9 @@ class Reader:
 
     def _finish(self, call: Call, status: int | None = 0) -> None:
         command = (self._start(call) if call.command else self._background.pop()).wait(status)
-        wrong = difference(call.shown, command.stdout, "./estafette simulate " in call.command)
-        assert not wrong, f"{wrong}\n{command}"
+        margins = SIMULATED if "./estafette simulate " in call.command else REAL
+        if wrong := difference(call.shown, command.stdout, margins):
+            self._differences.append(f"{wrong}\n{command}")
 
     def close(self) -> None:
         for command in self.commands:

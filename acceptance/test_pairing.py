@@ -18,9 +18,8 @@ import pytest
 import homes
 import impostor
 import samples
-from guides import Reader
 from joining import join_line
-from launcher import ROOT, Command, settings
+from launcher import Command, settings
 from machines import Machine, Network
 from pretrained import Pretrained
 from runs import RunFolder
@@ -537,17 +536,3 @@ def test_a_machine_gets_no_test_split_of_plain_text(network: Network) -> None:
     samples.write_text(folder / "test.txt", seed=8)
     desktop.train(*SHORT, "--machines", "--data", folder).wait()
     assert [file.stat().st_size for file in laptop.home.glob(".cache/**/test.txt")] == [0]
-
-
-@pytest.mark.nightly
-def test_the_guide_on_waiting_machines(network: Network, reader: Reader) -> None:
-    reader.sit_at(network.add("desktop"), network.add("laptop"))
-    reader.follow((ROOT / "docs/guides/keep-machines-waiting.md").read_text())
-
-
-@pytest.mark.nightly
-def test_the_guide_on_a_friend(network: Network, reader: Reader) -> None:
-    you, friend = (network.add(name, behind_router=True) for name in ("you", "friend"))
-    homes.serve_ssh(network.add("vps"), you, friend)
-    reader.sit_at(you, friend)
-    reader.follow((ROOT / "docs/guides/train-with-a-friend.md").read_text())

@@ -25,7 +25,7 @@ def test_the_chat_guide_gives_adapters_that_improve_the_model_in_peft(
 ) -> None:
     monkeypatch.delenv("ESTAFETTE_OPTS")  # This run has exactly the flags that users get.
     reader.follow(CHAT_GUIDE.read_text())  # It ends with the answer of llama.cpp.
-    run = RunFolder(reader.checkout / "runs/orders")
+    run = RunFolder(reader.folder / "runs/orders")
 
     tuned = oracle.load(Path(NAME), run.model())
     with tuned.disable_adapter():
