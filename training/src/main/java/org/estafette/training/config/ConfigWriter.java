@@ -18,9 +18,16 @@ public final class ConfigWriter {
   /** Begins the comment that says why a run has a value. */
   private static final String WHY = "Why: ";
 
+  /** The keys and sections added since release 0.4.0, whose standby refuses a folder with them. */
+  private static final List<String> RECENT =
+      List.of(ROOT + "rewards", ROOT + "data.problems", ROOT + "evaluation.answer-tokens");
+
   private ConfigWriter() {}
 
-  /** Every key, with the reasons for the values that were chosen or given. */
+  /**
+   * Every key, with the reasons for the values that were chosen or given. The recent keys are left
+   * out if all of them have their defaults.
+   */
   public static String render(RunConfig config) {
     Settings settings = lasting(config);
     Config all = settings.tree();
@@ -29,7 +36,19 @@ public final class ConfigWriter {
         all = all.withValue(ROOT + setting.key(), withReason(setting));
       }
     }
-    return render(all);
+    return render(withoutUnusedRecentKeys(all));
+  }
+
+  /** A resume loses nothing by this: the defaults must also suit the folders of 0.4.0. */
+  private static Config withoutUnusedRecentKeys(Config all) {
+    Config rest = all;
+    for (String path : RECENT) {
+      if (!all.hasPath(path) || !all.getValue(path).equals(Reference.CONFIG.getValue(path))) {
+        return all;
+      }
+      rest = rest.withoutPath(path);
+    }
+    return rest;
   }
 
   private static ConfigValue withReason(Setting setting) {

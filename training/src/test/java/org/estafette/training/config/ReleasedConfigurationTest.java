@@ -131,6 +131,30 @@ final class ReleasedConfigurationTest {
         .isEqualTo(config.source().withoutPath("estafette.tuning"));
   }
 
+  @Test
+  void aStandbyOfTheFourthReleaseShouldKnowEveryKeyOfAPlainRun() throws IOException {
+    Config known =
+        ConfigFactory.parseString(Files.readString(Releases.FOLDER.resolve("4bfdb558/keys.list")));
+    Config written =
+        ConfigFactory.parseString(ConfigWriter.render(ConfigReader.read(null, Map.of())));
+
+    assertThat(written.entrySet())
+        .extracting(Map.Entry::getKey)
+        .as("A new key belongs into ConfigWriter.RECENT.")
+        .isNotEmpty()
+        .allMatch(known::hasPath);
+    assertThat(written.hasPath("estafette.rewards")).as("an empty section").isFalse();
+  }
+
+  @Test
+  void aRunThatUsesARecentKeyShouldRecordAllOfThem() {
+    RunConfig config = ConfigReader.read(null, Map.of("evaluation.answer-tokens", "7"));
+    Config written = ConfigFactory.parseString(ConfigWriter.render(config));
+
+    assertThat(written.getInt("estafette.evaluation.answer-tokens")).isEqualTo(7);
+    assertThat(written.hasPath("estafette.rewards.group")).isTrue();
+  }
+
   /** The release left sizes to the HOCON library. */
   @ParameterizedTest
   @ValueSource(
