@@ -35,6 +35,8 @@ RELEASE = Path(LAUNCHER).resolve().parent
 BLOCK = re.compile(r"^(.*)\n+```(\w*)\n((?s:.*?))^```$", re.MULTILINE)
 #: Whether a wait is long enough to be reported depends on the machine.
 WAIT = re.compile(r" +waiting +for .* so far\)$")
+#: In seconds. Some guides train a real model for minutes, and share the cores with another test.
+TIMEOUT = 900
 
 
 @dataclass(frozen=True)
@@ -145,7 +147,8 @@ class Reader:
         self._background.append(command)
 
     def _finish(self, call: Call, status: int | None = 0) -> None:
-        command = (self._start(call) if call.command else self._background.pop()).wait(status)
+        command = self._start(call) if call.command else self._background.pop()
+        command.wait(status, TIMEOUT)
         margins = SIMULATED if "./estafette simulate " in call.command else REAL
         if wrong := difference(call.shown, command.stdout, margins):
             self._differences.append(f"{wrong}\n{command}")
