@@ -501,7 +501,7 @@ def test_an_engine_that_is_out_of_memory_saves_it(
     needs = ["passes", "recomputation", *(["q8_0"] if rounded else [])]
     train = host(memory_needs=needs).run(*tune.train)
     assert_says(train, "memory    has run out", "activations are recomputed")
-    assert ("rounded to q8_0" in train.screen) == rounded and "q4_0" not in train.screen
+    assert ("quantized to q8_0" in train.screen) == rounded and "q4_0" not in train.screen
     tune.assert_whole(train, 0.02 if rounded else TOLERANCE)
     assert tune.run.summary()["worker_restarts"] == 0
 
@@ -512,7 +512,7 @@ def test_a_run_that_never_has_enough_memory_ends_and_is_resumed(
 ) -> None:
     machine = host(memory_needs=["more"])
     train = machine.run(*tune.train, status=UNFINISHED)
-    assert_says(train, "out of memory with every saving", "--context")
+    assert_says(train, "out of memory despite all savings", "--context")
     machine.faulty.set()
     machine.run(*tune.resume)
     tune.assert_whole(train)

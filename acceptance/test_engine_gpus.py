@@ -121,4 +121,4 @@ def test_the_self_test_reports_on_a_model_that_does_not_fit(with_cards: Machines
     report = doctor.wait(status=1, timeout=600).screen
     for row in "planned memory .* on a GPU", "peak on GPU", "precision +float32", "BAD +training":
         assert re.search(row, report), report
-    assert "out of memory with every saving" in report and str(samples.STORIES) not in report
+    assert "out of memory despite all savings" in report and str(samples.STORIES) not in report

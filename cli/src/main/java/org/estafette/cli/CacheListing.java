@@ -117,7 +117,8 @@ record CacheListing(
       lines.add("an engine is not counted, and only `estafette cache clean engine` removes it");
     }
     if (bytes > boundBytes && !entries.stream().filter(Entry::bounded).allMatch(Entry::inUse)) {
-      lines.add("the next run that adds to it removes what is unused, as `cache clean` does now");
+      lines.add(
+          "the next run that adds to the cache removes what is unused, as `cache clean` does now");
     }
     lines.add("neither bounded nor cleaned:");
     notBounded.forEach(other -> lines.add("  " + other.path() + ": " + other.what()));

@@ -383,7 +383,8 @@ final class DoctorCommand implements Callable<Integer> {
       print(
           gpu ? "note" : "ok",
           "engine",
-          "auto takes the built-in one; `estafette engine install` gets PyTorch, for "
+          "--engine auto uses the built-in engine; `estafette engine install` gets"
+              + " PyTorch, for "
               + (gpu ? "the GPU and " : "")
               + "further families of models");
       return;
@@ -393,9 +394,10 @@ final class DoctorCommand implements Callable<Integer> {
         "engine",
         pythons.getFirst().describe()
             + (gpu
-                ? "; auto takes it for a pretrained model, if it proves itself on the GPU"
-                : "; without a GPU, auto takes it only for families that the built-in engine"
-                    + " lacks"));
+                ? "; --engine auto uses PyTorch for a pretrained model, if it passes an"
+                    + " accuracy check on the GPU"
+                : "; without a GPU, --engine auto uses PyTorch only for model families that"
+                    + " the built-in engine lacks"));
   }
 
   private void data() {

@@ -51,7 +51,7 @@ final class EngineCommand implements Callable<Integer> {
                 ? "not installed; `estafette engine install` installs it"
                 : "runs in "
                     + usable.getFirst().path()
-                    + (usable.size() > 1 ? ", or in the next that can use the GPU" : "")));
+                    + (usable.size() > 1 ? ", or in the next Python that can use the GPU" : "")));
     return ExitStatus.OK.code();
   }
 

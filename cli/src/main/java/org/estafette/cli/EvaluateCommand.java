@@ -367,7 +367,9 @@ final class EvaluateCommand implements Callable<Integer> {
       throw new ConfigException(
           "--diagnostic with "
               + run
-              + (checkpoint == null ? ", which is no run" : ", which your own script has trained")
+              + (checkpoint == null
+                  ? ", which is not a run folder"
+                  : ", which your own script has trained")
               + " (expected the folder or a checkpoint of a run that Estafette has trained"
               + " itself)");
     }
@@ -430,7 +432,7 @@ final class EvaluateCommand implements Callable<Integer> {
     if (data == null || !described) {
       throw new ConfigException(
           location
-              + " was trained by your own script, and only that has its "
+              + " was trained by your own script, and only that script has its "
               + (described
                   ? "validation data (expected --data with a text to evaluate on)"
                   : "model's code (expected a language model of transformers or PEFT); evaluate"
@@ -462,9 +464,11 @@ final class EvaluateCommand implements Callable<Integer> {
     PretrainedModel model = PretrainedModel.open(Request.of(given), location, base.folder);
     Settings defaults =
         (heldOut == null ? Settings.NONE : heldOut.settings(model.folder()))
-            .withDerived("inner.optimizer", "sgd", "a measurement needs no moments")
+            .withDerived("inner.optimizer", "sgd", "evaluation needs no optimizer state")
             .withDerived(
-                "model.recompute", true, "a measurement needs the activations of one block");
+                "model.recompute",
+                true,
+                "evaluation needs the activations of only one block at a time");
     RunConfig config = model.addTo(Request.of(settings(defaults))).resolve();
     model.checkTokenizer(config);
     boolean all = heldOut == null;

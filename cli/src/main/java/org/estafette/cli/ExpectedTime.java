@@ -110,10 +110,10 @@ final class ExpectedTime {
       return Optional.of("no worker trains on this machine");
     }
     if (size(parts, "num_experts_per_tok") > 0) {
-      return Optional.of("a trial cannot tell the speed of a mixture of experts");
+      return Optional.of("a short benchmark cannot predict the speed of a mixture of experts");
     }
     return width(parts) == 0 || TokenCost.matricesOf(parts.model().spec().base()) == 0
-        ? Optional.of("a trial can only tell the speed of a transformer")
+        ? Optional.of("a short benchmark can only predict the speed of a transformer")
         : Optional.empty();
   }
 
@@ -183,11 +183,11 @@ final class ExpectedTime {
       speed = engine.tokensPerSecond(model) * model.cost().multiplyAdds(0);
     } catch (RuntimeException e) {
       // The run may work all the same, and says best what is wrong if it does not.
-      LOG.warn("the trial of speed failed", e);
-      return Estimate.unknown("a trial failed: " + e.getMessage());
+      LOG.warn("the benchmark failed", e);
+      return Estimate.unknown("the benchmark failed: " + e.getMessage());
     }
     if (Double.isNaN(speed)) {
-      return Estimate.unknown("the speed of a trial did not settle; the machine may be busy");
+      return Estimate.unknown("the benchmark's speed did not settle; the machine may be busy");
     }
     // Workers on one GPU or in one process take turns.
     double together =
@@ -198,11 +198,13 @@ final class ExpectedTime {
         true,
         "about "
             + NumberFormats.roughDuration(START_SECONDS + ofToken * tokens() / speed / together)
-            + " for the whole run on this machine, by a short trial"
+            + " for the whole run on this machine, from a short benchmark"
             + (answers == null
                 ? "; "
                 : ", if answers have " + Math.round(answers.answer()) + " tokens; ")
-            + (gpus > 0 ? "on a GPU that is only a rough guess" : "it may be half or twice that"));
+            + (gpus > 0
+                ? "on a GPU that is only a rough guess"
+                : "the run may take half or twice as long"));
   }
 
   private record Estimate(boolean known, String text) {

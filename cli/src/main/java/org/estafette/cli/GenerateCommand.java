@@ -379,8 +379,8 @@ final class GenerateCommand implements Callable<Integer> {
     if (chat && read == text.length && read + answer.length > context) {
       tell(
           Notice.caution(
-              "the answer has outgrown the context, and lost sight of the prompt's"
-                  + " beginning"));
+              "prompt and answer exceeded the context, so the model no longer saw the"
+                  + " prompt's beginning"));
     }
     if (speed) {
       System.err.println("  speed     " + timed.describe());

@@ -104,7 +104,7 @@ final class HyperparameterOptions {
                 + key
                 + " (expected only one of the two"
                 + (option.startsWith("--batch")
-                    ? "; to compute a step in parts, add --set model.accumulate=PARTS to --batch)"
+                    ? "; for gradient accumulation, add --set model.accumulate=PARTS to --batch)"
                     : ")"));
       }
     }

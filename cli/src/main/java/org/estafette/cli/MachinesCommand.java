@@ -44,7 +44,8 @@ final class MachinesCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     PairedMachines paired = PairedMachines.in(PairedMachines.folder()).orElse(null);
     if (paired == null || (paired.machines().isEmpty() && paired.lines().isEmpty())) {
-      System.out.println("no machine is paired; `estafette machines invite` prints a line for one");
+      System.out.println(
+          "no machine is paired; `estafette machines invite` prints the command that pairs one");
       if (paired != null) {
         printExpired(paired);
       }
@@ -61,7 +62,8 @@ final class MachinesCommand implements Callable<Integer> {
         .filter(line -> seen.containsKey(line.id()))
         .forEach(line -> rows.add(row("(not paired)", seen.get(line.id()), line.id())));
     if (rows.size() == 1) {
-      System.out.println("  no machine has come yet; each pairs itself at its first run");
+      System.out.println(
+          "  no machine has connected yet; a machine is paired when it joins its first run");
     } else {
       TextTable.aligned(rows, rows.getFirst().size()).forEach(r -> System.out.println("  " + r));
     }
@@ -102,7 +104,7 @@ final class MachinesCommand implements Callable<Integer> {
               + (line.expires() == null ? "" : " until " + InviteCommand.time(line.expires()))
               + "; `estafette machines remove "
               + line.id()
-              + "` ends that");
+              + "` revokes the line");
     }
   }
 
@@ -195,9 +197,10 @@ final class MachinesCommand implements Callable<Integer> {
       }
       out.deliver(line);
       System.out.println(
-          "            run that once on each machine; they then join every `train --machines`");
+          "            run that command once on each machine; the machines then join"
+              + " every `train --machines`");
       System.out.println(
-          "            keep it secret: `estafette machines remove " + line.id() + "` ends it");
+          "            keep it secret: `estafette machines remove " + line.id() + "` revokes it");
       if (expiry != null) {
         System.out.println(
             "  expires   "

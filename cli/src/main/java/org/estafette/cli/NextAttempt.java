@@ -56,7 +56,7 @@ final class NextAttempt {
           ? new Decision(
               Duration.ofSeconds(Supervisor.backoffSeconds(losses, 2)),
               Notice.of(Label.WAITING, "for this run or the next"))
-          : later("the cause above to pass");
+          : later("the problem above to clear");
     }
     if (isCrash(status)) {
       // The system also kills a process when other programs take the memory for a while.

@@ -38,11 +38,11 @@ final class SettingNotes {
       if (!kept.isEmpty()) {
         notes.add(
             Notice.note(
-                "model.lora.rank without --lora lacks its defaults for "
+                "model.lora.rank alone does not apply the defaults of --lora for "
                     + kept
                     + "; --rank "
                     + config.model().lora().orElseThrow().rank()
-                    + " has them"));
+                    + " applies them"));
       }
     }
     if (config.settings().givenBy(OPTIMIZER).isUser()

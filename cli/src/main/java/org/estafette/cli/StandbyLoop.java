@@ -72,7 +72,7 @@ final class StandbyLoop {
 
     String address = host.equals("auto") ? LocalAddress.towards(at) : host;
     String why = "a standby has addresses of its own";
-    String own = "a machine runs only the functions that its own user names";
+    String own = "a machine runs only reward functions that are named on that machine";
     Settings overrides =
         settings
             .withOption("--host", "cluster.host", address)

@@ -268,8 +268,9 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
     if (machines && !invite && (host != null || port != null)) {
       throw new ConfigException(
           (host != null ? "--host" : "--port")
-              + " with --machines (expected it after `estafette machines invite`, as their line"
-              + " says where they dial); the cluster's own are cluster.host and cluster.port");
+              + " with --machines (expected it after `estafette machines invite`, because"
+              + " paired machines connect to the address in their invitation); the"
+              + " cluster's own are cluster.host and cluster.port");
     }
     PrintStream out = options.json ? System.err : System.out;
     if (!explained.isEmpty()) {
@@ -429,7 +430,8 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
     if (program.given() || options.json) {
       throw new ConfigException(
           program.given()
-              ? "--dry-run with a program of your own (expected none: only it knows its model)"
+              ? "--dry-run with a program of your own (expected none: only the program"
+                  + " knows its model)"
               : "--dry-run with --json (expected only one of them: there is no summary)");
     }
     Runnable endDryRun = UserCache.beginDryRun();

@@ -108,7 +108,7 @@ final class ExplainTest {
     RunFolder.createAt(dir.resolve("run")).writeConfig(rewritten);
     assertThat(rewritten).containsOnlyOnce(BY_WIDTH);
     assertThat(explain("--resume --explain inner.rate"))
-        .containsSubsequence("0.0014", "the begun run", BY_WIDTH);
+        .containsSubsequence("0.0014", "the run's saved settings", BY_WIDTH);
     assertThat(ConfigWriter.render(ConfigReader.read(folder.config(), Map.of())))
         .as("a copy is the user's file")
         .doesNotContain(BY_WIDTH);

@@ -258,7 +258,8 @@ final class HyperparameterOptionsTest {
       assertThat(parts.overview().mainFacts())
           .containsEntry(
               "adapters",
-              "LoRA of rank 4 and alpha 64 on all matrices of the blocks; also the rows of </s>")
+              "LoRA of rank 4 and alpha 64 on all matrices of the blocks; also the"
+                  + " embeddings of </s>")
           .containsEntry("training", "adamw at rate 0.0002")
           .doesNotContainKey("strategy");
       assertThat(parts.overview().mainFacts().get("step"))

@@ -74,7 +74,7 @@ final class OrdinaryInputTest {
     for (String header : List.of("prompt,completion", "id,text")) {
       assertThatThrownBy(() -> begin(model, csv(header, "a,<extra> N is it")))
           .hasMessageContainingAll(
-              "rows for 512, and the data uses <extra>", "resize_token_embeddings");
+              "embeddings for 512, and the data uses <extra>", "resize_token_embeddings");
     }
   }
 

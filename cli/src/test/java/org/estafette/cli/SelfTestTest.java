@@ -105,7 +105,7 @@ final class SelfTestTest {
           .containsPattern("note engine .*`estafette engine install`");
       machine.equip(Card.RTX_4060);
       assertThat(InProcessCli.call("doctor").out())
-          .containsPattern("ok +engine .*torch 2.16.*auto takes it for a pretrained model");
+          .containsPattern("ok +engine .*torch 2.16.*auto uses PyTorch for a pretrained model");
       assertThat(machine.starts()).isZero();
     }
   }

@@ -85,7 +85,9 @@ final class MachineSetupTest {
   @Test
   void aDryRunListsTheTimeAndTheMemoryAndLeavesNoFolder() {
     assertThat(run(DRY + " --threads 3 --set compute.memory=1000GB"))
-        .contains("  compute   1 worker with 3 threads: threads share a large model's work")
+        .contains(
+            "  compute   1 worker with 3 threads: one worker's threads share one copy of a"
+                + " large model")
         .containsPattern(
             "  time      (about [0-9.,]+ (h|min) for the whole run|unknown .* did not settle)")
         .containsPattern("MB  worker +activations")
@@ -104,7 +106,7 @@ final class MachineSetupTest {
     String untuned = " --set tuning=off --set model.batch=8 --set model.recompute=false";
     long between = (megabytes(untuned) + megabytes(untuned + " --workers 1")) / 2;
     String limited = DRY + untuned + " --set compute.memory=" + between + "MB";
-    assertThat(planned(limited)).contains("in 1 shard", ": more do not fit into memory");
+    assertThat(planned(limited)).contains("in 1 shard", ": more workers do not fit into memory");
     InProcessCli.Result refused = call(limited + " --workers 2");
     assertThat(refused.status()).isEqualTo(ExitStatus.USAGE.code());
     assertThat(refused.err()).contains("of compute.memory); it would fit with --workers 1");
@@ -144,7 +146,7 @@ final class MachineSetupTest {
     assertThat(planned(chain)).contains("stages.schedule = stash").doesNotContain("is flush");
     assertThat(planned(limited))
         .contains("is short, so stages.schedule is flush", "adamw")
-        .doesNotContain("nadam", "rounded");
+        .doesNotContain("nadam", "quantized");
     String invited = chain + " --set gateway.enabled=true";
     assertThat(planned(invited)).contains("stages.schedule = stash");
     assertThat(planned(invited + " --set data.pack-tokens=64"))
@@ -162,7 +164,7 @@ final class MachineSetupTest {
                 + " --set model.batch=1 --set evaluation.batches=1 --set evaluation.sample=0"
                 + " --set channel.term=512KiB --set akka.loglevel=WARNING"
                 + " --set akka.cluster.singleton.hand-over-retry-interval=200ms");
-    assertThat(out).contains("muon at rate 0.01,").doesNotContain("trial");
+    assertThat(out).contains("muon at rate 0.01,").doesNotContain("benchmark");
     RunConfig recorded = ConfigReader.recorded(dir.resolve("run/config.conf"));
     assertThat(recorded.workers().count()).isOne();
     assertThat(recorded.exchange().codec().name()).isEqualTo("none");

@@ -148,7 +148,7 @@ final class PretrainedCommandsTest {
     InProcessCli.Result result = InProcessCli.call(dir, "train", "--model", odd.toString());
     assertThat(result.status()).isEqualTo(ExitStatus.CHECKPOINT.code());
     assertThat(result.err())
-        .contains("config.json: t5 is an encoder-decoder (expected a causal language model); take");
+        .contains("config.json: t5 is an encoder-decoder (expected a causal language model); use");
     Files.writeString(odd.resolve("config.json"), "{\"model_type\": \"gpt2\"}");
     Files.writeString(odd.resolve("pytorch_model.bin"), "");
     result = InProcessCli.call(dir, "generate", odd.toString());

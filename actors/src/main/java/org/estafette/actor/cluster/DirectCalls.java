@@ -39,8 +39,8 @@ final class DirectCalls {
   /** How long the process behind an open port may take to answer, which can be busy or starting. */
   static final Duration PATIENCE = Duration.ofSeconds(3);
 
-  private static final String NO_TCP = "this machine cannot be reached from there";
-  private static final String NO_UDP = "UDP packets from there do not reach this machine";
+  private static final String NO_TCP = "the coordinator cannot reach this machine";
+  private static final String NO_UDP = "UDP packets from the coordinator do not reach this machine";
   private static final JsonMapper JSON =
       JsonMapper.builder().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
 

@@ -33,7 +33,7 @@ final class FailureReport {
   private static String reason(WorkerRole.Plan plan, Throwable why) {
     boolean bringsData = DATA.stream().flatMap(plan.overrides()::in).findAny().isPresent();
     if (bringsData && !(why instanceof JoinException)) {
-      return "only its own screen says why, as the reason may quote the data that it brings";
+      return "the reason is shown only on that node, because it may quote the node's own data";
     }
     String reason =
         PlainCause.of(why).orElse(Objects.requireNonNullElse(why.getMessage(), why.toString()));

@@ -121,8 +121,8 @@ public final class JoinCheck {
       report(
           true,
           own.network().security().keys().isEmpty()
-              ? "the run has none either"
-              : "the run accepts them");
+              ? "neither this node nor the run uses keys"
+              : "the run accepts this node's keys");
       step = "route";
       MemberRoute.Found route = MemberRoute.find(system, run, plan.access().route(), own);
       report(true, route.text());
@@ -183,7 +183,7 @@ public final class JoinCheck {
       String how =
           work instanceof NodeStage
               ? "this machine can be a stage: "
-              : "it loads on this machine: ";
+              : "the model loads on this machine: ";
       report(true, how + work.facts("").hardware());
     }
   }

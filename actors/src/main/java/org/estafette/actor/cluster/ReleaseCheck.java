@@ -77,9 +77,13 @@ final class ReleaseCheck implements Services.Call {
       if (request.length == 0 && trainsRows) {
         tell(
             caller,
-            "cannot join, as its release trains no rows of tokens" + UPGRADE + "that machine");
+            "cannot join, as its release cannot train token embeddings with LoRA"
+                + UPGRADE
+                + "that machine");
         throw new IOException(
-            "this run trains rows of tokens, which this release cannot" + UPGRADE + "this node");
+            "this run trains token embeddings with LoRA, which this release cannot"
+                + UPGRADE
+                + "this node");
       }
       return offer.answer(caller, request);
     };

@@ -32,7 +32,8 @@ final class TensorTrial {
     String tensor = "a tensor of " + (TensorChannel.TRIAL_BYTES >> 20) + " MiB";
     try (TensorChannel channel = TensorChannel.open(config, new NoParticipants())) {
       if (PacketSize.isEarlierRelease(run)) {
-        return "not tried from there to here, which the coordinator's release cannot do";
+        return "not tried from the coordinator to this node, which the coordinator's release cannot"
+            + " do";
       }
       channel
           .trial(run.server(), channel.endpoint().advertised(own.network().channel().advertise()))

@@ -98,7 +98,7 @@ final class DialException extends IOException {
       return other(
           "its certificate is not trusted ("
               + said
-              + "); SSL_CERT_FILE can name a further authority");
+              + "); SSL_CERT_FILE can name a file with more CA certificates");
     } else if (has(e, HttpConnectTimeoutException.class)) {
       return new DialException(
           Kind.TIMEOUT,

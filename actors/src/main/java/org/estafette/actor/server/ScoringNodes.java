@@ -171,12 +171,12 @@ final class ScoringNodes implements NodeScorer.Nodes {
         !able.isEmpty()
             ? "it has failed on every node, and the log says why"
             : finished
-                ? "no node that can do it is left"
+                ? "no node that can validate is left"
                 : servesData
-                    ? "no node can do it (expected one of this release, without a program of its"
-                        + " own)"
-                    : "no node can do it (expected one of this release with a copy of the run's"
-                        + " data, which this machine keeps to itself)";
+                    ? "no node can validate (expected one of this release, without a"
+                        + " program of its own)"
+                    : "no node can validate (expected one of this release with a copy of"
+                        + " the run's data, which this machine keeps to itself)";
     return last
         ? "the final model is not possible, so it cannot become the best checkpoint: "
             + why

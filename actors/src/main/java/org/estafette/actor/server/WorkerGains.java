@@ -36,10 +36,10 @@ final class WorkerGains {
       String why = whyUnused.apply(worker.id());
       if (!why.isEmpty()) {
         if (unused.add(worker)) {
-          monitor.note(at, worker.id(), "the run goes on without it, because " + why);
+          monitor.note(at, worker.id(), "the run goes on without this worker, because " + why);
         }
       } else if (unused.remove(worker)) {
-        monitor.note(at, worker.id(), "the run uses it again");
+        monitor.note(at, worker.id(), "the run uses this worker again");
       } else if (!announced.contains(worker) && !monitor.isLocal(worker.id())) {
         announce(at, worker);
       }
@@ -63,6 +63,6 @@ final class WorkerGains {
             : sooner.equals(later)
                 ? ", " + Math.round(100 * (1 - ratio)) + " % sooner than without it"
                 : " instead of " + later;
-    monitor.note(at, worker.id(), "with it the run should end in about " + sooner + gain);
+    monitor.note(at, worker.id(), "with this worker the run should end in about " + sooner + gain);
   }
 }

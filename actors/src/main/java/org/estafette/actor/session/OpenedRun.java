@@ -122,7 +122,9 @@ public record OpenedRun(
                 first,
                 data,
                 found.withDerived(
-                    "stages.schedule", "flush", "memory may be too short for stash")));
+                    "stages.schedule",
+                    "flush",
+                    "stages.schedule = stash may need too much memory")));
   }
 
   private OpenedRun on(UnaryOperator<RunConfig> device) {

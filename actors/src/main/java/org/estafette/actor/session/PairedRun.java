@@ -36,9 +36,10 @@ public final class PairedRun {
                 new ConfigException(
                     "--machines, but "
                         + PairedMachines.folder()
-                        + " has no paired machine and no line that is still valid (expected one);"
-                        + " `estafette machines invite` prints the line for them, and --set"
-                        + " gateway.machines=false resumes a run without"));
+                        + " has no paired machine and no valid invitation to pair one"
+                        + " (expected one); `estafette machines invite` prints an"
+                        + " invitation, and --set gateway.machines=false resumes a run"
+                        + " without paired machines"));
     try {
       Planner.plan(config, Facts.of(Circumstance.GUEST, Circumstance.OPEN_LENGTH));
     } catch (ConfigException e) {

@@ -41,7 +41,7 @@ final class FailureReportTest {
   void shouldNotQuoteItsOwnData() {
     assertThat(report(Map.of("data.path", "notes.csv"), "notes.csv has the column diagnosis"))
         .doesNotContain("notes", "diagnosis")
-        .contains("its own screen");
+        .contains("shown only on that node");
   }
 
   @Test
@@ -59,7 +59,7 @@ final class FailureReportTest {
       assertThat(failure).hasMessageContaining("/opt/secret");
       Throwable wrapped = new IllegalStateException(failure.getMessage(), failure);
       assertThat(FailureReport.of("", invited(Map.of()), wrapped).reason())
-          .isEqualTo("the engine cannot be started; only its own screen has the details");
+          .isEqualTo("the engine cannot be started; the details are shown only on that node");
     }
   }
 

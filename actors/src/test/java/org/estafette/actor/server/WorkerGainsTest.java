@@ -60,7 +60,8 @@ final class WorkerGainsTest {
     join(false);
     train(100, "");
     assertThat(notes)
-        .containsExactly("worker-1: with it the run should end in about 4 min instead of 8 min");
+        .containsExactly(
+            "worker-1: with this worker the run should end in about 4 min instead of 8 min");
   }
 
   @Test
@@ -78,7 +79,7 @@ final class WorkerGainsTest {
     train(10, "");
     assertThat(notes)
         .containsExactly(
-            "worker-1: the run goes on without it, because it is slow",
-            "worker-1: the run uses it again");
+            "worker-1: the run goes on without this worker, because it is slow",
+            "worker-1: the run uses this worker again");
   }
 }

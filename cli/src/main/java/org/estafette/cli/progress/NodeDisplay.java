@@ -182,8 +182,8 @@ public final class NodeDisplay implements WorkerListener, AutoCloseable {
                 + "; "
                 + PlainText.line(r.detail(), PlainText.REASON));
         message(
-            "            Its work does not count while this lasts. Check this machine and its"
-                + " settings.");
+            "            The worker's updates are discarded meanwhile. Check this machine"
+                + " and its settings.");
       }
     }
   }
@@ -197,8 +197,8 @@ public final class NodeDisplay implements WorkerListener, AutoCloseable {
               + ", because "
               + PlainText.line(why, PlainText.REASON));
       message(
-          "            Nothing is broken. It trains again if it gets faster, or if the others leave"
-              + " or slow down.");
+          "            Nothing is broken. The worker trains again if it gets faster, or"
+              + " if the others leave or slow down.");
     }
   }
 

@@ -97,8 +97,8 @@ final class NodeDisplayTest {
     assertThat(screen().subList(1, 4))
         .containsExactly(
             "  refused   worker-2: the update's norm is much larger than usual; norm=912",
-            "            Its work does not count while this lasts. Check this machine and its"
-                + " settings.",
+            "            The worker's updates are discarded meanwhile. Check this machine"
+                + " and its settings.",
             "  accepted  the server takes the pushes of worker-2 again");
     assertThat(screen().get(4)).endsWith("; the server refused 2 rounds");
   }

@@ -51,8 +51,8 @@ final class BadRecords {
     }
     message.append(
         count == 1
-            ? "; mend this record, or leave it out"
-            : "\n  mend these "
+            ? "; fix this record, or leave it out"
+            : "\n  fix these "
                 + first.size()
                 + (count > MAX_LISTED ? " and further" : "")
                 + " records, or leave them out");

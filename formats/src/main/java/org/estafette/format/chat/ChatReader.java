@@ -261,8 +261,8 @@ public final class ChatReader {
     boolean preference = read.shape() == ChatShape.PREFERENCE;
     if (!shapes.isEmpty() && preference != isPaired()) {
       return (preference
-              ? "this is a preference, unlike those before"
-              : "this is no preference, unlike those before")
+              ? "this record is a preference pair, unlike those before"
+              : "this record is not a preference pair, unlike those before")
           + " (expected \"chosen\" and \"rejected\" in all records or in none)";
     }
     boolean plain = read.content() instanceof ChatRecord.Untemplated;
@@ -365,7 +365,7 @@ public final class ChatReader {
     }
     if (untemplated && tokenizer.origin() == ChatTokenizer.Origin.MODEL) {
       lines.add(
-          Notice.caution("the model has a chat template, and these records are not put into it"));
+          Notice.caution("the model has a chat template, but it is not applied to these records"));
     }
     count(
         withUsualNames,
@@ -375,7 +375,7 @@ public final class ChatReader {
       lines.add(
           Notice.of(
               Label.CHATS,
-              (names.problems() ? "fields that only a function gets: " : "unused fields: ")
+              (names.problems() ? "fields passed only to reward functions: " : "unused fields: ")
                   + VisibleText.listed(unusedFields)));
     }
     if (!restored.isEmpty()) {
@@ -383,8 +383,8 @@ public final class ChatReader {
           Notice.note(
               "the chat template leaves out "
                   + VisibleText.listed(restored)
-                  + " once a chat goes on; each answer is learned as the model will be asked for"
-                  + " it"));
+                  + " in earlier turns; each answer is trained with the prompt that it gets"
+                  + " at inference"));
     }
     count(
         divided,

@@ -217,7 +217,7 @@ public final class ChatData implements AutoCloseable {
               String.format(
                   Locale.ROOT,
                   "%,d of %,d validation examples are also in the training data, so the"
-                      + " validation loss is too good; remove them from one of the two",
+                      + " validation loss is too optimistic; remove them from one of the two",
                   copies,
                   examples.validation().size() / sides)));
     }
@@ -365,8 +365,7 @@ public final class ChatData implements AutoCloseable {
     request.progress().on(corpus.size(), corpus.size(), tally.records());
     corpus.notices().forEach(this::report);
     if (!skipped.isEmpty()) {
-      report(
-          Notice.of(Label.FILES, "leaving out what holds no chats: " + SplitFiles.listed(skipped)));
+      report(Notice.of(Label.FILES, "skipping files without chats: " + SplitFiles.listed(skipped)));
     }
     if (bytes[0] >= byteLimit) {
       report(Notice.of(Label.CHATS, "read only the first records, limited by data.max-bytes"));

@@ -58,8 +58,8 @@ record SplitSlice(String split, long from, long to, Unit unit) {
   private static IOException malformed(String text) {
     return new ModelFileException(
         text
-            + " is no slice (expected whole numbers, as in train[:1000] or train[100:200], or whole"
-            + " percentages up to 100, as in train[-10%:])");
+            + " is not a valid slice (expected whole numbers, as in train[:1000] or"
+            + " train[100:200], or whole percentages up to 100, as in train[-10%:])");
   }
 
   boolean isWhole() {

@@ -171,7 +171,8 @@ final class GgufTokenizer {
     for (JsonNode token : added) {
       String text = token.path("content").asText();
       if (vocabulary.id(text).isEmpty()) {
-        cautions.accept("the model has no row for " + token.path("content") + "; it is left out");
+        cautions.accept(
+            "the model has no embedding for " + token.path("content") + "; it is left out");
       } else if (token.path("rstrip").asBoolean() != (strips && !UNSTRIPPED.contains(text))
           || token.path("lstrip").asBoolean()
           || token.path("single_word").asBoolean()) {

@@ -93,13 +93,13 @@ final class LlamaConversion {
               Locale.ROOT,
               longContext
                   ? "with a context above %1$,d tokens, llama.cpp %3$s"
-                  : "the file has a context of %,d tokens in place of %,d, since llama.cpp %s;"
-                      + " --long-context keeps the whole",
+                  : "the file has a context of %,d tokens in place of %,d, since llama.cpp"
+                      + " %s; --long-context keeps the full context",
               context,
               positions,
               context == window
                   ? "has no sliding window for this family"
-                  : "would rotate short texts like long ones in a larger context"));
+                  : "would apply long-context RoPE scaling to short texts too"));
     }
   }
 

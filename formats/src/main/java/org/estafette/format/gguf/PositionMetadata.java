@@ -54,7 +54,7 @@ final class PositionMetadata {
       }
     }
     if (local.size() > 1 || global.size() > 1) {
-      throw refusal(target, "has no rotation for each block", "the same RoPE settings for all");
+      throw refusal(target, "has no RoPE settings per layer", "the same RoPE settings for all");
     }
     out.put("rope.dimension_count", width);
     global.forEach(this::putRotation);

@@ -274,7 +274,7 @@ final class HubHttp implements AutoCloseable {
           case SSLHandshakeException tls ->
               "no trusted connection ("
                   + tls.getMessage()
-                  + "); SSL_CERT_FILE can name a further authority";
+                  + "); SSL_CERT_FILE can name a file with more CA certificates";
           case ConnectException connect -> isUnknownHost(e) ? "unknown host" : "no connection";
           default -> String.valueOf(e.getMessage());
         };

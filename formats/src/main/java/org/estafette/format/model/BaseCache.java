@@ -88,7 +88,9 @@ final class BaseCache {
       CacheFiles.makeOnce(
           file,
           check,
-          () -> notices.accept(Notice.of(Label.BASE, "waiting for another process to convert it")),
+          () ->
+              notices.accept(
+                  Notice.of(Label.BASE, "waiting for another process to convert the base model")),
           _ -> convert(file, conversion));
       try (FileChannel in = FileChannel.open(file)) {
         return in.map(
@@ -132,7 +134,9 @@ final class BaseCache {
       notices.accept(Notice.caution(file + " is incomplete, and is written again"));
     }
     notices.accept(
-        Notice.of(Label.BASE, "converting it to " + conversion.format() + ", once, into " + file));
+        Notice.of(
+            Label.BASE,
+            "converting the base model to " + conversion.format() + ", once, into " + file));
     CacheFiles.write(
         file,
         part -> {

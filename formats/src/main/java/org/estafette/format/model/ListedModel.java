@@ -71,7 +71,7 @@ final class ListedModel {
             .or(() -> matrices().max(Comparator.comparing(name -> shape(name).getFirst())))
             .orElseThrow(() ->
                 new IllegalArgumentException(
-                    "its weights have no token table (expected model.embed_tokens.weight)"));
+                    "its weights have no embedding matrix (expected model.embed_tokens.weight)"));
   }
 
   private static ConfigJson textOf(ConfigJson config) {

@@ -342,7 +342,7 @@ public final class ModelArchitecture {
       int rows = layout().get(table()).shape().getFirst();
       if (tokens != rows) {
         throw new IllegalArgumentException(
-            "the adapter's token table has "
+            "the adapter's embedding matrix has "
                 + tokens
                 + " rows (expected "
                 + rows

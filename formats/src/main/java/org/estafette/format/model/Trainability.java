@@ -5,8 +5,7 @@ import java.util.stream.Stream;
 
 /** Refuses the models that no engine can train, from their config.json alone. */
 final class Trainability {
-  private static final String INSTEAD =
-      "; take a model that continues a text, such as Qwen/Qwen3-0.6B";
+  private static final String INSTEAD = "; use a text-generation model, such as Qwen/Qwen3-0.6B";
 
   private Trainability() {}
 
@@ -24,9 +23,10 @@ final class Trainability {
       throw new IllegalArgumentException(
           "model_type="
               + c.string("model_type", "")
-              + " needs the code that auto_map names, and Estafette runs no code of a model"
-              + " (expected a family that transformers has); take a version of the model for"
-              + " transformers, whose name often ends in -hf, or train it with your own script");
+              + " needs the code that auto_map names, and Estafette has no"
+              + " trust_remote_code (expected a family that transformers has); take a"
+              + " version of the model for transformers, whose name often ends in -hf, or"
+              + " train it with your own script");
     }
     checkUnquantized(c);
     checkUnquantized(c.section("text_config"));

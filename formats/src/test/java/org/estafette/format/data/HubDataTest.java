@@ -243,8 +243,8 @@ final class HubDataTest {
     publishLetters();
     assertRefused("org/set:train[10:]", "within the split's 10 records");
     assertRefused("org/set:train[:1%]", "the slice of train is empty");
-    assertRefused("org/set:train[:0.5%]", "train[:0.5%] is no slice");
-    assertRefused("org/set:train[5]", "train[5] is no slice");
+    assertRefused("org/set:train[:0.5%]", "train[:0.5%] is not a valid slice");
+    assertRefused("org/set:train[5]", "train[5] is not a valid slice");
     assertRefused("org/set[:5]", "name it as in org/set:train[:5]");
   }
 }

@@ -231,6 +231,6 @@ final class GgufModelTest {
     Samples.set(
         dir.resolve("tokenizer_config.json"),
         "'added_tokens_decoder': {'512': {'content': '<extra>', 'special': false}}");
-    assertThat(open().cautions()).anyMatch(line -> line.contains("no row for \"<extra>\""));
+    assertThat(open().cautions()).anyMatch(line -> line.contains("no embedding for \"<extra>\""));
   }
 }

@@ -170,7 +170,7 @@ class DirectTrialTest {
   void aPortThatOnlyRepeatsTheTokenProvesNothing() throws IOException {
     byte[] token = new byte[32];
     assertThat(join("always", greeting(token), tensors.port(), token).refusal())
-        .isEqualTo("this machine cannot be reached from there");
+        .isEqualTo("the coordinator cannot reach this machine");
   }
 
   @Test
@@ -178,7 +178,7 @@ class DirectTrialTest {
     byte[] token = {1};
     try (ProbeResponder deaf = ProbeResponder.open("127.0.0.1", 0, RUN + 1)) {
       assertThat(join("always", greeting(DirectCalls.proof(token)), deaf.port(), token).refusal())
-          .startsWith("UDP packets from there");
+          .startsWith("UDP packets from the coordinator");
     }
   }
 

@@ -213,9 +213,9 @@ public record FineTuneResult(
   /** The {@link #warning} about the result, and those about the answers. */
   public List<String> warnings() {
     String unended =
-        "The model does not end its held-out answer, so it will write on when it is served. Train"
-            + " for longer, or start from an instruct model, and check with `data show` that each"
-            + " answer ends with a token that is learned.";
+        "The model does not end its held-out answer, so it will not stop generating when"
+            + " it is served. Train for longer, or start from an instruct model, and check with"
+            + " `data show` that each answer ends with a token that is learned.";
     String empty = "The model's held-out answer is empty. " + ScoreWarnings.ADVICE_IF_EMPTY;
     boolean counted = score != null && score.after() != null && score.after().empty() > 0;
     boolean silent =
@@ -306,7 +306,7 @@ public record FineTuneResult(
         + cause
         + (last.value() < first.low()
             ? ": its score has fallen. Lower --lr or raise --batch."
-            : ". If the reward has risen, train for longer. If not, see in the report whether good"
-                + " answers get more than bad ones.");
+            : ". If the reward has risen, train for longer. If not, see in the report"
+                + " whether good answers get higher rewards than bad ones.");
   }
 }

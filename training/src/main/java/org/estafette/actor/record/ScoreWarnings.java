@@ -49,12 +49,12 @@ public final class ScoreWarnings {
     }
     add(
         TaskScore::unmarked,
-        "that have no mark",
+        "that have no score",
         "The function returned None, NaN or inf for them, so the score leaves them out.");
     add(
         TaskScore::minusInfinity,
-        "that have no mark but -inf",
-        "They count as wrong in a share, and make a mean reward -inf.");
+        "that scored -inf",
+        "They count as wrong in an accuracy, and make a mean reward -inf.");
     if (!scores.isEmpty() && scores.getLast().score().leftOut() > 0) {
       sentences.add(
           String.format(

@@ -23,7 +23,7 @@ final class BatchRules {
                   PARTS,
                   _ -> true,
                   _ -> 1,
-                  "with --batch, the run finds anew how much of a step fits into memory")));
+                  "with --batch, gradient accumulation is chosen again to fit into memory")));
 
   private BatchRules() {}
 

@@ -85,7 +85,7 @@ public final class Explanation {
       case RULE -> setting.isTuned() ? "a rule of tuning" : "a rule";
       case FILE -> "the file (" + origin.description() + ")";
       case SET, OPTION -> "the command line (" + origin.description() + ")";
-      case BEGUN_RUN -> "the begun run (" + origin.description() + ")";
+      case BEGUN_RUN -> "the run's saved settings (" + origin.description() + ")";
       case COORDINATOR -> "the coordinator";
     };
   }

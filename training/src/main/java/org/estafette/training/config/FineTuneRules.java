@@ -36,7 +36,7 @@ final class FineTuneRules {
               "data.rules",
               4,
               run -> !run.model().builtIn(),
-              "earlier rules may not know this model's tokenizer"),
+              "earlier versions of data.rules may not support this model's tokenizer"),
           // Without a file it is on anyway, and by name it would change what a count means.
           choose(
               "tuning",

@@ -23,9 +23,9 @@ final class MachineRules {
   private static final double SELDOM = 0.03;
 
   private static final String ALONE =
-      "a lone worker learns the same in long rounds, which need no compression or overlap";
+      "a single worker seldom needs to synchronize, so it needs no compression or overlap";
   private static final String UNTIL_JOINED =
-      "the only worker has long rounds until another machine joins";
+      "the only worker seldom synchronizes until another machine joins";
 
   private static final List<Rule> NEW_RUN =
       List.of(

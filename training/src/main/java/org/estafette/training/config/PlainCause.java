@@ -10,7 +10,7 @@ public final class PlainCause extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   private PlainCause(String cause) {
-    super(cause + "; only its own screen has the details", null, false, false);
+    super(cause + "; the details are shown only on that node", null, false, false);
   }
 
   /** Gives an error its plain cause, and leaves its type, message and causes as they are. */

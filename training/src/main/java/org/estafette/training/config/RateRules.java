@@ -46,7 +46,9 @@ final class RateRules {
               factor(
                   RateRules::gainOfNeighbours,
                   "neighbours average their steps, where a server would add them up"),
-              factor(RateRules::shareOfLoss, "this loss needs another rate than cross-entropy")));
+              factor(
+                  RateRules::shareOfLoss,
+                  "this loss needs a different learning rate from cross-entropy")));
 
   /** Tuning applies it once it has chosen the optimizer, if the rate is still open. */
   static final Rule MUON =
@@ -54,7 +56,7 @@ final class RateRules {
               RATE,
               TuningRules::tunesMuon,
               RateRules::muonRate,
-              "higher with more workers, lower for wider models")
+              "the learning rate rises with more workers and falls for wider models")
           .listed();
 
   /** A rate of {@code scale} / width, because wider models need less. */

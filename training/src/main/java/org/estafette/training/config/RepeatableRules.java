@@ -17,12 +17,17 @@ final class RepeatableRules {
   private static final List<Reopening> FIXED =
       List.of(CODEC, OVERLAP, new Reopening(SCHEDULE, "fixed", "by-cost"));
 
-  private static final String REPEATS = "a lone worker with rewards repeats and resumes exactly";
+  private static final String REPEATS =
+      "fixed rounds keep GRPO on a single worker reproducible, also after --resume";
 
   private static final List<Rule> ALONE =
       Stream.concat(
               Stream.of(
-                  choose(COUNT, 4, run -> !hasAdapters(run), "all weights take long to exchange")),
+                  choose(
+                      COUNT,
+                      4,
+                      run -> !hasAdapters(run),
+                      "full fine-tuning exchanges all weights, which is slow")),
               FIXED.stream()
                   .map(choice -> choose(choice.key(), choice.alone(), _ -> true, REPEATS)))
           .toList();

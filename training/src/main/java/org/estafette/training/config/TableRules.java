@@ -16,7 +16,7 @@ final class TableRules {
 
   private static final String OF_TABLE = "the default for a table";
   private static final String FIXED_ROUNDS =
-      "with steps this cheap, rounds by cost would be so long that a run had only a few";
+      "steps on a table are so fast that by-cost would synchronize only a few times in a run";
 
   static final List<Rule> ALL =
       Rule.when(

@@ -35,12 +35,13 @@ final class TuningRules {
 
   static final String FASTEST_PRECISION = "a fine-tune takes the fastest precision of each device";
 
-  private static final String FEW_STEPS = "workers that merge often learn more from each step";
+  private static final String FEW_STEPS =
+      "workers that synchronize often learn more from each step";
   private static final String SHORT_AS_POSSIBLE =
-      "short rounds learn best, so they are as short as the network allows";
+      "workers learn best if they synchronize as often as the network allows";
   private static final String STALE_GRADIENTS =
-      "makes up for the stale gradients of this stages.schedule";
-  private static final String WHOLE_STEPS = "keeps few steps in the chain at a time";
+      "this optimizer corrects for the stale gradients of this stages.schedule";
+  private static final String WHOLE_STEPS = "few steps should be in the pipeline at a time";
 
   private static final List<Rule> SHORT_ROUNDS =
       List.of(
@@ -62,12 +63,12 @@ final class TuningRules {
           keep(
                   COUNT,
                   run -> run.onCommandLine("inner.state") && resets(run),
-                  "moments that are reset need rounds this long")
+                  "an optimizer whose state is reset every round needs this many local steps")
               .listed(),
           keep(
                   COUNT,
                   run -> run.asksFor("local-steps.least") && isAsync(run),
-                  "leaves room above local-steps.least")
+                  "the number of local steps needs room above local-steps.least")
               .listed(),
           keep(SCHEDULE, TuningRules::isPrivate, "the noise is planned for equal rounds").listed(),
           keep(
@@ -80,7 +81,7 @@ final class TuningRules {
           keep(
                   SCHEDULE,
                   run -> run.meantForDefault(COUNT) && !run.onCommandLine("local-steps.share"),
-                  "keeps your local-steps.count, which by-cost would raise on slow links")
+                  "by-cost would raise your local-steps.count on slow links")
               .listed());
 
   private static final List<Rule> OPTIMIZER =
@@ -96,10 +97,14 @@ final class TuningRules {
                   TuningRules::resetsTooOftenForMuon,
                   "Muon needs rounds of inner.period steps if its state is reset")
               .listed(),
-          choose("inner.optimizer", "muon", run -> true, "needs at most half of AdamW's steps")
+          choose("inner.optimizer", "muon", run -> true, "Muon needs at most half of AdamW's steps")
               .listed(),
           RateRules.MUON,
-          choose("inner.momentum", 0.9, TuningRules::tunesMuon, "suits Muon in short rounds")
+          choose(
+                  "inner.momentum",
+                  0.9,
+                  TuningRules::tunesMuon,
+                  "this momentum suits Muon with few local steps")
               .detail(),
           choose(
                   "inner.beta1",
@@ -118,7 +123,7 @@ final class TuningRules {
                       run.asksFor("outer.aggregation.rule")
                           && !run.is("outer.aggregation.rule", "mean")
                           && isAsync(run),
-                  "collects the pushes that outer.aggregation.rule combines")
+                  "FedBuff collects the updates that outer.aggregation.rule combines")
               .listed(),
           keep(
                   "outer.rule",
@@ -128,13 +133,17 @@ final class TuningRules {
                               .anyMatch(run::asksFor),
                   "sgd would not use what you set in outer")
               .listed(),
-          choose("outer.rule", "sgd", Draft::hasServer, "momentum overshoots in rounds this short")
+          choose(
+                  "outer.rule",
+                  "sgd",
+                  Draft::hasServer,
+                  "outer momentum overshoots with so few local steps")
               .listed(),
           compute(
                   "outer.rate",
                   run -> outerMomentum(run) > 1 - 1 / GAIN && !run.onCommandLine("outer.weight"),
                   run -> twoDigits(GAIN * (1 - outerMomentum(run))),
-                  "a higher one would overshoot with this much momentum")
+                  "a higher outer learning rate would overshoot with this much momentum")
               .listed(),
           keep(
                   "outer.weight",
@@ -150,12 +159,12 @@ final class TuningRules {
                   "outer.weight",
                   "by-speed",
                   TuningRules::answersEachPush,
-                  "more workers make a step better, not longer")
+                  "the workers' updates are averaged, weighted by their speed")
               .listed(),
           keep(
                   "grace.window",
                   RewardRules::hasRewards,
-                  "steps with rewards vary too much to wait for one")
+                  "GRPO steps vary too much in duration for workers to wait for each other")
               .detail(),
           choose(
                   "grace.window",
@@ -192,14 +201,18 @@ final class TuningRules {
           keep(
                   "exchange.codec",
                   run -> run.values().get(PrivacySection.MASKED),
-                  "masked pushes cannot be compressed")
+                  "secure aggregation cannot use compressed updates")
               .listed(),
           keep(
                   "exchange.codec",
                   TuningRules::mayHavePhases,
                   "this optimizer's vectors may not be compressed")
               .detail(),
-          choose("exchange.codec", "auto", Draft::hasServer, "compresses only on slow links")
+          choose(
+                  "exchange.codec",
+                  "auto",
+                  Draft::hasServer,
+                  "updates are compressed only on slow links")
               .listed(),
           keep(
                   "exchange.overlap",
@@ -210,7 +223,11 @@ final class TuningRules {
                           && !run.is("grace.window", "slack"),
                   "overlap would make pushes staler, and staleness.max refuse more of them")
               .listed(),
-          choose("exchange.overlap", "auto", TuningRules::isAsync, "overlaps only on slow links")
+          choose(
+                  "exchange.overlap",
+                  "auto",
+                  TuningRules::isAsync,
+                  "communication overlaps training only on slow links")
               .detail(),
           choose(
                   "local-steps.use-all",
@@ -226,7 +243,8 @@ final class TuningRules {
                   "exchange.step-ahead",
                   Draft::hasServer,
                   TuningRules::stepAhead,
-                  "with more workers, one's unsent steps predict the mean less well")
+                  "with more workers, one worker's unsent update predicts the mean update"
+                      + " less well")
               .detail());
 
   /** A fine-tune has few steps, so each of them must count, whichever worker takes it. */
@@ -236,7 +254,8 @@ final class TuningRules {
                   COUNT,
                   1,
                   TuningRules::isFineTuning,
-                  "a fine-tune has few steps, so each is shared as soon as the link allows")
+                  "a fine-tune has few steps, so workers synchronize as often as the link"
+                      + " allows")
               .detail(),
           choose("compute.precision", "auto", TuningRules::isFineTuning, FASTEST_PRECISION)
               .detail(),
@@ -244,13 +263,14 @@ final class TuningRules {
                   "schedule.scaling",
                   2,
                   TuningRules::scalesRate,
-                  "more workers take longer steps, which are averaged")
+                  "the learning rate grows with the number of workers, whose updates are"
+                      + " averaged")
               .listed(),
           choose(
                   "outer.weight",
                   "by-speed",
                   run -> scalesRate(run) && run.values().get(ScheduleSection.SCALING) > 1,
-                  "the steps are averaged, as schedule.scaling makes them longer")
+                  "updates are averaged, because schedule.scaling raises the learning rate")
               .detail(),
           choose(
                   "outer.weight",
@@ -262,14 +282,14 @@ final class TuningRules {
                   "inner.beta1",
                   0.4,
                   run -> isFineTuning(run) && usesAdamW(run),
-                  "a worker's momentum spans its own last steps, during which the others moved as"
-                      + " well")
+                  "a worker's momentum goes stale quickly when other workers update the"
+                      + " model too")
               .detail(),
           choose(
                   "schedule.floor",
                   0,
                   run -> isFineTuning(run) && run.is("schedule.kind", "cosine"),
-                  "a fine-tune ends best at a rate of 0")
+                  "a fine-tune ends best with the learning rate decayed to 0")
               .detail());
 
   private static final Rule OPTIMIZER_OF_SCHEDULE =
@@ -299,7 +319,7 @@ final class TuningRules {
                   "stages.schedule",
                   "stash",
                   TuningRules::pipelinesSteps,
-                  "the steps are too small to cut, so the stages work on different ones")
+                  "a step has too few micro-batches to fill the pipeline, so steps overlap")
               .listed(),
           INSTEAD_OF_ADAMW,
           choose("stages.micro-batch", 1, TuningRules::stashesSteps, WHOLE_STEPS).detail(),
@@ -309,13 +329,13 @@ final class TuningRules {
                   COUNT,
                   TuningRules::stashesSteps,
                   run -> Math.clamp(steps(run) / 4, FULL_PIPELINE, 32),
-                  "filling and draining the chain takes whole steps, once a round")
+                  "filling and draining the pipeline costs several steps in every round")
               .listed(),
           choose(
                   "inner.beta1",
                   0.6,
                   run -> stashesSteps(run) && run.is("inner.optimizer", "nadam"),
-                  "a gradient that comes late acts like more momentum")
+                  "a stale gradient acts like more momentum")
               .detail(),
           // It replaces only AdamW, which Muon beats by far more than stale gradients cost.
           compute(
@@ -330,7 +350,7 @@ final class TuningRules {
                   COUNT,
                   8,
                   run -> hasStages(run) && run.workers() == 1,
-                  "a chain fills, drains and sends its parameters around once a round")
+                  "the pipeline fills, drains and synchronizes its parameters once a round")
               .listed(),
           choose(
                   "channel.term",
@@ -341,7 +361,7 @@ final class TuningRules {
           keep(
                   "exchange.overlap",
                   TuningRules::hasStages,
-                  "a chain cannot train while it sends its parameters around")
+                  "a pipeline cannot train while it synchronizes its parameters")
               .detail());
 
   /** After the rules that choose the length of a round. */
@@ -352,7 +372,7 @@ final class TuningRules {
                   run -> regions(run).servers() && countsTokens(run),
                   run ->
                       regions(run).pushesFor(steps(run), run.values().get(LocalStepsSection.COUNT)),
-                  "regions that seldom meet in a run end at a higher loss")
+                  "regions that seldom synchronize end at a higher loss")
               .listed());
 
   static final List<Rule> ALL =

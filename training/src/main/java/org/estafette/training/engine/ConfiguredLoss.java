@@ -170,8 +170,7 @@ public final class ConfiguredLoss {
   /** What the initial parameters take that the loss has asked for. */
   Footprint footprint() {
     long elements = references.stream().mapToLong(Float32Vector::length).sum();
-    return Footprint.of(
-        "loss", "the model that the run began with", Footprint.Place.HOST, Float.BYTES * elements);
+    return Footprint.of("loss", "reference model", Footprint.Place.HOST, Float.BYTES * elements);
   }
 
   /**

@@ -257,7 +257,7 @@ public class JavaEngine implements Engine {
             .plus(
                 Footprint.of(
                     WORKER,
-                    "keys and values of the answers",
+                    "KV cache of the answers",
                     Place.DEVICE,
                     Float.BYTES * models.cacheElements()));
     long vector = Float.BYTES * setup.model().layout().length();
@@ -288,8 +288,7 @@ public class JavaEngine implements Engine {
       }
       return DeviceValidator.footprint(VALIDATION, devices.of(0), probe)
           .plus(
-              Footprint.of(
-                  VALIDATION, "keys and values of a sample", Place.DEVICE, Float.BYTES * cache));
+              Footprint.of(VALIDATION, "KV cache of a sample", Place.DEVICE, Float.BYTES * cache));
     }
   }
 

@@ -58,11 +58,11 @@ public final class Feed {
     this.curriculum = order instanceof Curriculum chosen ? chosen : null;
 
     if (curriculum != null && ChosenSamples.of(dataset).isEmpty()) {
-      throw ignored(config, "data.order", "whose samples have no numbers (expected shuffled)");
+      throw ignored(config, "data.order", "whose samples cannot be indexed (expected shuffled)");
     }
     boolean arranged = !(order instanceof ShuffledOrder) && curriculum == null;
     if (arranged && !countsEpochs(dataset)) {
-      throw ignored(config, "data.order", "whose samples have no numbers (expected shuffled)");
+      throw ignored(config, "data.order", "whose samples cannot be indexed (expected shuffled)");
     }
     if (order.comparesLengths() && dataset instanceof IndexedDataset) {
       throw ignored(config, "data.order", "whose samples are equally long (expected chats)");

@@ -34,8 +34,8 @@ public final class ResumedEpochs {
     }
     if (now.epochs().off()) {
       throw new ConfigException(
-          "--resume with epochs = off: the run began by epochs (expected --epochs N or --tokens N"
-              + " alone)");
+          "--resume with epochs = off: the run's length was set in epochs (expected"
+              + " --epochs N or --tokens N alone)");
     }
     long size = before.data().size();
     if (asksForEpochs(before, now)
@@ -48,14 +48,14 @@ public final class ResumedEpochs {
     }
     if (asksForEpochs(before, now)) {
       throw new ConfigException(
-          "--resume with --epochs: the run began by tokens, so it has no record of the samples"
-              + " that it has seen (expected --tokens N)");
+          "--resume with --epochs: the run's length was set in tokens, so it has no"
+              + " record of the samples that it has seen (expected --tokens N)");
     }
     return byTokens(now);
   }
 
   private static RunConfig byTokens(RunConfig config) {
-    return config.withDerived("epochs", "off", "the run began by tokens");
+    return config.withDerived("epochs", "off", "the run's length was set in tokens");
   }
 
   /** Whether a resume sets the length in epochs. As in a new run, tokens replace a file's. */

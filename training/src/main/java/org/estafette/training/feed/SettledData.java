@@ -83,8 +83,8 @@ public record SettledData(RunConfig config, Dataset dataset, @Nullable RunData r
           .notices()
           .accept(
               Notice.caution(
-                  "the run goes by epochs, so each step on this node's data takes the place"
-                      + " of one on the run's, whose samples are left out"));
+                  "the run's length is set in epochs, so each step on this node's data"
+                      + " takes the place of one on the run's, whose samples are left out"));
     }
     return new SettledData(config, dataset, run);
   }
@@ -228,8 +228,8 @@ public record SettledData(RunConfig config, Dataset dataset, @Nullable RunData r
       throw new ConfigException(
           String.format(
               Locale.ROOT,
-              "estafette.epochs = %s with data of kind %s, whose samples have no numbers (expected"
-                  + " the run's length as --tokens N)",
+              "estafette.epochs = %s with data of kind %s, whose samples cannot be"
+                  + " indexed (expected the run's length as --tokens N)",
               config.source().getAnyRef("estafette.epochs"),
               config.data().kind().name()));
     }

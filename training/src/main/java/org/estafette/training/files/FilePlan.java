@@ -172,7 +172,7 @@ final class FilePlan {
     }
     if (part == Part.VALIDATION && ownData()) {
       set(part.key, String.valueOf(TextOptions.DEFAULT_VALIDATION_FRACTION));
-      String text = "a share of this node's own data stands in for " + run;
+      String text = "a share of this node's own data is held out in place of " + run;
       return new Step(part, Action.UNCHECKED, text, listed, found);
     }
     if (listed.offer() != Offer.SERVED) {

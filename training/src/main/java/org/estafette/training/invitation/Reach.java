@@ -88,7 +88,8 @@ public final class Reach {
       return gateway + " is in this machine's VPN (" + tunnel.get().device() + ")";
     }
     if (shared.isPresent()) {
-      return gateway + " is in this machine's network, unless another home has the same numbers";
+      return gateway
+          + " is in this machine's network, unless another network uses the same address range";
     }
     return MachineAddresses.isShared(ip)
         ? gateway + " is in a VPN such as Tailscale, which this machine must join"

@@ -65,7 +65,7 @@ public record EngineChoice(Want want, String reason, String wayOut) {
         .filter(refusal -> refusal.concerns(EngineKind.TORCH))
         .findFirst()
         .map(refusal ->
-            (refusal.other() == null ? "a run cannot have " : "PyTorch does not go with ")
+            (refusal.other() == null ? "a run cannot have " : "PyTorch cannot be used with ")
                 + refusal.against(EngineKind.TORCH, config));
   }
 
@@ -136,6 +136,6 @@ public record EngineChoice(Want want, String reason, String wayOut) {
 
   /** The end of a refusal: how to do without PyTorch, if that is possible. */
   public String without() {
-    return wayOut.isEmpty() ? "" : "; " + wayOut + " computes without it";
+    return wayOut.isEmpty() ? "" : "; " + wayOut + " runs without PyTorch";
   }
 }

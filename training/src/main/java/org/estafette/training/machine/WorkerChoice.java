@@ -32,7 +32,7 @@ public record WorkerChoice(int count, String reason) {
   /** More workers make a step better, but each of them still needs enough steps. */
   private static final int STEPS_OF_EACH = 400;
 
-  private static final String ONE_GPU = "a GPU needs no more";
+  private static final String ONE_GPU = "one worker is enough for a GPU";
   private static final String EACH_DEVICE = "one for each device";
 
   /** Settings that are about several workers, or about a certain number of them. */
@@ -92,7 +92,7 @@ public record WorkerChoice(int count, String reason) {
 
   /** As many as fit into memory. */
   public static WorkerChoice byMemory(int count) {
-    return new WorkerChoice(count, "more do not fit into memory");
+    return new WorkerChoice(count, "more workers do not fit into memory");
   }
 
   /** Whether the run would be another one with another number of workers. */
@@ -161,16 +161,16 @@ public record WorkerChoice(int count, String reason) {
       return new WorkerChoice(1, "the cores share their matrix units");
     }
     if (isLarge(config)) {
-      return new WorkerChoice(1, "threads share a large model's work without copies of it");
+      return new WorkerChoice(1, "one worker's threads share one copy of a large model");
     }
     int room = Math.max(1, machine.processors() / Math.max(1, config.device().threads()));
     return room <= most
         ? new WorkerChoice(
             room,
             room == 1
-                ? "there are no cores for a second"
+                ? "there are no cores for a second worker"
                 : "a small model gains more from workers than from threads")
-        : new WorkerChoice(Math.max(1, most), "more workers would not pay in this run");
+        : new WorkerChoice(Math.max(1, most), "more workers would not speed up this run");
   }
 
   /** The most workers that the run as a whole has use for. */

@@ -140,7 +140,7 @@ public final class WorkerDevices implements AutoCloseable {
   }
 
   private static IllegalArgumentException refusal(String cause) {
-    return new IllegalArgumentException(cause + "; --device cpu computes without it");
+    return new IllegalArgumentException(cause + "; --device cpu uses the CPU instead");
   }
 
   /**

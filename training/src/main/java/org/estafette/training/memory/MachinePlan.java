@@ -48,8 +48,7 @@ public record MachinePlan(
       return settings.withDerived(
           "exchange.overlap",
           false,
-          "what a chain sends around between two rounds looks like a slow exchange, but cannot"
-              + " overlap");
+          "a pipeline cannot train while it synchronizes its parameters");
     }
     return settings;
   }

@@ -145,7 +145,7 @@ public record MemoryFit(Function<RunSize, MemoryNeed> needs, MemoryNeed room) {
       changes.add("activations are recomputed in the backward pass (model.recompute)");
     }
     if (!size.base().equals(wanted.base())) {
-      changes.add("the frozen model is rounded to " + size.base().orElseThrow() + " (model.base)");
+      changes.add("the base model is quantized to " + size.base().orElseThrow() + " (model.base)");
     }
     return String.join("; ", changes);
   }

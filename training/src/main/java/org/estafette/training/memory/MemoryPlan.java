@@ -249,8 +249,8 @@ public final class MemoryPlan {
   public static Footprint jvms(Machine machine, int count, int threads, long parameters) {
     long scratch = Math.min(THREAD_SCRATCH, parameters);
     Footprint jvm =
-        Footprint.of("JVM", "data, tokenizer and all that is loaded", Place.HOST, machine.held())
-            .plus(Footprint.of("JVM", "code and buffers still to come", Place.HOST, JVM_LATER))
+        Footprint.of("JVM", "data, tokenizer and loaded code", Place.HOST, machine.held())
+            .plus(Footprint.of("JVM", "reserve for code and buffers", Place.HOST, JVM_LATER))
             .plus(Footprint.of("JVM", "libraries", Place.FILE, ProcessMemory.LIBRARIES));
     return inJvms(jvm, count)
         .plus(Footprint.of("threads", "scratch space", Place.HOST, threads * scratch));
@@ -293,7 +293,7 @@ public final class MemoryPlan {
       text.append(
           String.format(
               Locale.ROOT,
-              "; as it is, a model of about %,d million parameters would fit",
+              "; with these settings, a model of about %,d million parameters would fit",
               parameters / 1_000_000));
     } else if (options.isEmpty()) {
       boolean limited = config.device().memory() > 0;

@@ -100,7 +100,7 @@ public final class AdapterSettings {
                 Label.TOKENS,
                 "the base model has never learned "
                     + names(tokens, data.tokenizer())
-                    + ", so the run trains such rows too"));
+                    + ", so the run also trains the embeddings of such tokens"));
       }
     } else if (!ends.contains(form.head()) && (automatic || !config.typed(TOKENS))) {
       caution(
@@ -110,14 +110,15 @@ public final class AdapterSettings {
     put(
         TOKENS,
         tokens.stream().map(String::valueOf).collect(Collectors.joining(", ")),
-        "the tokens whose rows are trained, by default those that the base has never learned");
+        "the tokens whose embeddings are trained, by default those that the base has"
+            + " never learned");
     // peft adapts the token table or the output matrix without changing the other.
     ModelArchitecture adapted = ends.isEmpty() ? form : form.untied();
     if (!adapted.layout().equals(form.layout())) {
       put(
           "model.pretrained.config",
           adapted.text(),
-          "an adapter on the token table or the output matrix unties them");
+          "an adapter on embed_tokens or lm_head unties their weights");
     }
     boolean plain = tokens.isEmpty() && ends.isEmpty();
     String text = plain ? "" : AdapterConfig.of(lora, adapted, modules(), tokens).text();
@@ -167,8 +168,8 @@ public final class AdapterSettings {
           Notice.caution(
               "the base model has never learned "
                   + names(left, data.tokenizer())
-                  + " and this run does not train such rows, so answers may break off or never end;"
-                  + " "
+                  + " and this run does not train the embeddings of such tokens, so answers"
+                  + " may break off or never end; "
                   + remedy));
     }
   }

@@ -38,11 +38,11 @@ public final class AnswerLimit {
       return new AnswerLimit(
           expected -> expected + Math.max(3, expected / 4),
           true,
-          "since a longer one cannot be exact");
+          "since a longer answer cannot match exactly");
     }
     if (Set.of("exact", "json", "tool-call").containsAll(scores)) {
       return new AnswerLimit(
-          expected -> 2 * expected + 16, false, "which leaves room for another layout");
+          expected -> 2 * expected + 16, false, "which leaves room for different formatting");
     }
     return new AnswerLimit(
         expected -> Math.clamp(2L * expected, 256, 512), false, "which leaves room to reason");

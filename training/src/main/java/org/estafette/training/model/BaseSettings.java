@@ -88,7 +88,9 @@ public final class BaseSettings {
       }
       settings =
           settings.withDerived(
-              DIGEST, digests.text(), "nodes and a resumed run check their files against it");
+              DIGEST,
+              digests.text(),
+              "nodes and a resumed run check their files against these checksums");
     }
     return settings;
   }
@@ -161,7 +163,8 @@ public final class BaseSettings {
     if (initIsTheAdapter(m, HubModel.folder(init))) {
       adapter = ModelFolder.open(init).adapters();
       settings = settings.withDerived(ADAPTER, text(init), OF_ADAPTER);
-      settings = settings.withDerived(TOKENIZER, tokenizer(config), "it stays with the adapter");
+      settings =
+          settings.withDerived(TOKENIZER, tokenizer(config), "the adapter keeps its tokenizer");
     } else if (!m.adapter().isEmpty() && !resumed) {
       adapter = ModelFolder.open(Path.of(m.adapter()), init).adapters();
     }

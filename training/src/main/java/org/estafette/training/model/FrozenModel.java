@@ -104,7 +104,8 @@ public record FrozenModel(
             .isPresent()) {
       notices.accept(
           Notice.caution(
-              "no effect in this run: model.lora.tokens (a trained adapter keeps its rows)"));
+              "no effect in this run: model.lora.tokens (a trained adapter keeps its"
+                  + " trainable tokens)"));
     }
     return new FrozenModel(
         adapter,

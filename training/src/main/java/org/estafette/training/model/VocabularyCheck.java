@@ -43,7 +43,7 @@ public final class VocabularyCheck {
     String sizes =
         String.format(
             Locale.ROOT,
-            "the tokenizer has %,d tokens, but the model has rows for %,d",
+            "the tokenizer has %,d tokens, but the model has embeddings for %,d",
             tokenizer.vocabulary(),
             rows);
     List<Integer> surplus = IntStream.range(rows, tokenizer.vocabulary()).boxed().toList();
@@ -62,10 +62,11 @@ public final class VocabularyCheck {
         sizes
             + ", and the data uses "
             + AdapterSettings.names(lacking, tokenizer)
-            + " (expected only tokens that have a row); "
+            + " (expected only tokens that have an embedding); "
             + (own
-                ? "keep such tokens out of the data and the chat template, or add rows in Python"
-                    + " with model.resize_token_embeddings(len(tokenizer)) and save the model"
+                ? "keep such tokens out of the data and the chat template, or add"
+                    + " embeddings in Python with model.resize_token_embeddings(len(tokenizer))"
+                    + " and save the model"
                 : "use the model's own tokenizer"));
   }
 
@@ -78,8 +79,8 @@ public final class VocabularyCheck {
       throw new ConfigException(
           "the prompt has "
               + AdapterSettings.names(lacking, tokenizer)
-              + ", which only the tokenizer knows (expected tokens for which the model has a row);"
-              + " keep such tokens out of the prompt and the chat template");
+              + ", which only the tokenizer knows (expected tokens for which the model has"
+              + " an embedding); keep such tokens out of the prompt and the chat template");
     }
   }
 

@@ -132,7 +132,7 @@ final class Limits {
     Facts.Model model = plan.facts().model();
     return when(
             config.model().init().isEmpty(),
-            "--reward without --model (expected a model that sometimes answers rightly already)")
+            "--reward without --model (expected a model that already gets some answers right)")
         .or(() ->
             when(
                 data != null && data.preferences(),

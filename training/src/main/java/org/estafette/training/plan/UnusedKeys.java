@@ -65,7 +65,7 @@ public final class UnusedKeys {
           new Rule("rewards.", "--reward", c -> c.rewards().enabled()),
           new Rule(
               "evaluation.batches",
-              "a validation loss, which --reward has not",
+              "a validation loss, which --reward does not compute",
               c -> !c.rewards().enabled()),
           new Rule("model.context", "text or chats", c -> !hasRows(c)),
           new Rule(

@@ -119,7 +119,9 @@ public final class EngineInstall {
                   + " https://aka.ms/vs/17/release/vc_redist.x64.exe"));
     }
     if (isOverridden()) {
-      lines.add(Notice.caution("it is not used while " + EnginePython.VARIABLE + " is set"));
+      lines.add(
+          Notice.caution(
+              "this installation is not used while " + EnginePython.VARIABLE + " is set"));
     }
     lines.add(Notice.of(Label.FOLDER, folder.path().toString()));
     if (!folder.isComplete()) {
@@ -219,7 +221,9 @@ public final class EngineInstall {
           e);
     }
     Runnable waiting =
-        () -> listener.line(Notice.of(Label.WAITING, "for another process that installs it"));
+        () ->
+            listener.line(
+                Notice.of(Label.WAITING, "for another process that is installing the engine"));
     try (Flock _ = CacheLock.await(folder.setup().resolve("lock"), waiting)) {
       if (!isInstalled()) {
         install(listener);
@@ -294,7 +298,7 @@ public final class EngineInstall {
       listener.line(
           Notice.of(
               Label.PYTHON,
-              "taking the system's, because the download has failed ("
+              "using the system's Python, because the download has failed ("
                   + reason.replaceFirst("(?i)^(caused by|cause|error|hint): ", "")
                   + ")"));
     }

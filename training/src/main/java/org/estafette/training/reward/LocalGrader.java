@@ -85,9 +85,8 @@ final class LocalGrader implements Grader {
       throw Rewards.fatal(
           "a reward keeps failing for all answers\n"
               + grades.failure()
-              + "\n"
-              + "Correct it, or raise rewards.timeout if it is only slow, and continue with"
-              + " --resume.");
+              + "\nFix the reward function, or raise rewards.timeout if it is only slow,"
+              + " and continue with --resume.");
     }
     return grades;
   }
@@ -158,7 +157,9 @@ final class LocalGrader implements Grader {
       notices.accept(
           Notice.of(
               Label.FUNCTION,
-              printed <= SHOWN_LINES ? line : "its further output is only in the log"));
+              printed <= SHOWN_LINES
+                  ? line
+                  : "further output of the reward function is only in the log"));
     }
   }
 }

@@ -87,7 +87,7 @@ public final class RunRewards implements RewardTask {
       notices.accept(
           Notice.of(
               Label.REWARD,
-              "the coordinator judges this node's answers"
+              "the coordinator computes the rewards of this node's answers"
                   + (config.rewards().functions().isEmpty()
                       ? ""
                       : ", so --reward is not used here")));
@@ -96,7 +96,7 @@ public final class RunRewards implements RewardTask {
         notices.accept(
             Notice.of(
                 Label.REWARD,
-                "this node sends no answers and judges them itself, because " + kept));
+                "this node sends no answers and computes their rewards itself, because " + kept));
       }
       this.grader =
           new LocalGrader(

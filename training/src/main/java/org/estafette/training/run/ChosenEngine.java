@@ -48,7 +48,7 @@ record ChosenEngine(
       }
       this.torch = null;
       if (!choice.reason().isEmpty()) {
-        notices.accept(Notice.note("the built-in engine computes, because " + choice.reason()));
+        notices.accept(Notice.note("the built-in engine is used, because " + choice.reason()));
       }
       // Programs may use GPUs that we cannot open.
       boolean programs = EngineKind.of(config) == EngineKind.SCRIPT;
@@ -114,7 +114,8 @@ record ChosenEngine(
   RunConfig settle(RunConfig config) {
     if (torch != null) {
       return config.with(
-          Settings.NONE.withTemporary("device", torch.names(), "PyTorch has proved itself there"));
+          Settings.NONE.withTemporary(
+              "device", torch.names(), "PyTorch passed the accuracy check on this device"));
     }
     return optional
         ? config.with(

@@ -147,10 +147,10 @@ public final class MachinePlanner {
           .notices()
           .accept(
               Notice.caution(
-                  "other workers may have a more exact frozen model, and validations on this"
-                      + " node use the rounded one; `train --set model.base="
+                  "other workers may have a more precise base model, and this node"
+                      + " validates with the quantized one; `train --set model.base="
                       + size.base().orElseThrow()
-                      + "` gives all the same"));
+                      + "` gives all workers the same format"));
     }
     if (whole.streams(size)) {
       inputs

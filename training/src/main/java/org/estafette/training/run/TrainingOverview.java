@@ -155,7 +155,7 @@ public final class TrainingOverview {
     List<Integer> tokens = model.spec().adapters().orElseThrow().tokens();
     return tokens.isEmpty()
         ? ""
-        : "; also the rows of " + AdapterSettings.names(tokens, dataset.tokenizer());
+        : "; also the embeddings of " + AdapterSettings.names(tokens, dataset.tokenizer());
   }
 
   /** Packed examples make a step much larger than users of other trainers expect of a batch. */

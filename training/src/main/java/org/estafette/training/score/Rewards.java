@@ -59,8 +59,8 @@ public final class Rewards implements Judge {
       throw new ConfigException(
           "the run rewards answers with "
               + shown
-              + ", and a machine runs only the functions that its own user names (expected a copy"
-              + " of that file here); add --reward "
+              + ", and a machine runs only reward functions that are named on that machine"
+              + " (expected a copy of that file here); add --reward "
               + shown);
     }
     if (found.size() > 1) {

@@ -217,7 +217,7 @@ final class EngineInstallTest {
         .hasMessageContainingAll("no answer for --managed", "UV_PYTHON_INSTALL_MIRROR");
     Files.delete(none);
     run();
-    assertThat(lines).anyMatch(line -> line.contains("taking the system's"));
+    assertThat(lines).anyMatch(line -> line.contains("using the system's Python"));
   }
 
   @Test

@@ -181,7 +181,7 @@ final class EngineChoiceTest {
     machine.equip(RTX_4060.with(fault));
     for (int run = 0; run < 2; run++) {
       assertThat(choose(Role.TRAIN).device()).isEqualTo(ON_4060);
-      assertThat(notices).singleElement().asString().contains("does without fused attention");
+      assertThat(notices).singleElement().asString().contains("runs without fused attention");
       assertThat(machine.starts()).isEqualTo(firstStarts + run);
     }
   }
@@ -364,7 +364,7 @@ final class EngineChoiceTest {
         .filteredOn(n -> n.startsWith("caution"))
         .singleElement()
         .asString()
-        .contains("model.base=q8_0", "validations on this node");
+        .contains("model.base=q8_0", "this node validates");
     StageFacts facts = new StageFacts(151936, 1, new WorkerNeed(8 * GB, 0, GB), GB / 2);
     assertThat(StageParts.isNeeded(outcome.config(), facts)).isFalse();
 
@@ -442,7 +442,7 @@ final class EngineChoiceTest {
     assertThat(notices)
         .anyMatch(n ->
             n.startsWith(
-                "note      the built-in engine computes, because PyTorch does not go with "
+                "note      the built-in engine is used, because PyTorch cannot be used with "
                     + inWords))
         .anyMatch(n -> n.contains("4060 (8 GB) is not used"))
         .noneMatch(n -> n.contains(INSTALL) || n.contains("--engine"));
@@ -465,7 +465,7 @@ final class EngineChoiceTest {
   @Test
   void settingsFromAnotherMachineShouldBeRefusedWithTheOptionsThatHelp() throws IOException {
     assertThatThrownBy(() -> choose(Role.NODE, "engine=torch", "device=mps"))
-        .hasMessageContainingAll(INSTALL, "; --engine auto --device auto computes without it");
+        .hasMessageContainingAll(INSTALL, "; --engine auto --device auto runs without PyTorch");
     machine.equip();
     assertThatThrownBy(() -> choose(Role.NODE, "device=mps"))
         .hasMessageContainingAll("has only cpu", "--device auto");

@@ -161,7 +161,7 @@ final class MemoryPlanTest {
         RunConfig node =
             ConfigReader.joined(ConfigWriter.renderForNodes(placed.config()), Settings.NONE);
         assertThat(node.source().getString("estafette.model.base")).isEqualTo(format);
-        assertThat(notices.stream().anyMatch(line -> line.contains("rounded to " + format)))
+        assertThat(notices.stream().anyMatch(line -> line.contains("quantized to " + format)))
             .isEqualTo(room != PLENTY);
         room = placed.memory().orElseThrow().bytes() - 1;
       }
@@ -272,9 +272,9 @@ final class MemoryPlanTest {
             () -> placed(huge, placement(1, false, Saving.values()), cpu(8_000_000_000L)))
         .isInstanceOf(ConfigException.class)
         .hasMessageMatching(
-            "1 worker and the server need at least [0-9,.]+ GB of memory \\(expected at most the"
-                + " 8.00 GB available\\); as it is, a model of about \\d+ million parameters would"
-                + " fit");
+            "1 worker and the server need at least [0-9,.]+ GB of memory \\(expected at"
+                + " most the 8.00 GB available\\); with these settings, a model of about \\d+"
+                + " million parameters would fit");
   }
 
   @Test

@@ -68,7 +68,7 @@ final class OwnDataTest {
               Notices.asLines(notices::add))) {
         assertThat(own.budget().steps()).isEqualTo(steps);
         assertThat(loss(own, 1, 0)).isPositive();
-        assertThat(notices).anyMatch(line -> line.contains("the run goes by epochs"));
+        assertThat(notices).anyMatch(line -> line.contains("the run's length is set in epochs"));
       }
     }
   }

@@ -173,7 +173,7 @@ final class JudgeTest {
     TaskScore rewards = score(1, 3, Double.NaN);
     assertThat(rewards.answers()).isEqualTo(2);
     assertThat(rewards.high()).isCloseTo(2 + 1.96, within(1e-3));
-    assertThat(ScoreWarnings.of(rewards)).singleElement().asString().contains("no mark: 1 of 3");
+    assertThat(ScoreWarnings.of(rewards)).singleElement().asString().contains("no score: 1 of 3");
   }
 
   @Test

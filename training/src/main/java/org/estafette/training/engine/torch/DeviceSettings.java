@@ -50,9 +50,10 @@ record DeviceSettings(Optional<TorchDevices.Proved> proved, List<String> faults,
     List<String> faults = new ArrayList<>(without.faults);
     faults.addFirst(
         subject(device)
-            + "does without "
+            + "runs without "
             + device.optionsInWords()
-            + ", with which it has failed its proof (`estafette doctor --self-test` tries again)");
+            + ", with which it failed the accuracy check (`estafette doctor --self-test`"
+            + " tries again)");
     return new DeviceSettings(without.proved, faults, without.lost);
   }
 

@@ -148,13 +148,12 @@ final class TorchMemory {
                 Footprint.of("base", "a copy for faster sampling", Place.DEVICE, prepackedBytes()))
             .plus(Footprint.of("base", "more while it loads", Place.HOST, loading))
             .plus(Footprint.of(ENGINE, "activations", Place.DEVICE, activations))
-            .plus(
-                Footprint.of(ENGINE, "keys and values of sampled answers", Place.DEVICE, sampling))
+            .plus(Footprint.of(ENGINE, "KV cache of sampled answers", Place.DEVICE, sampling))
             .plus(Footprint.of("loss", "the engine's reference model", Place.DEVICE, reference));
     return new Engine.Memory(
         shared,
         shared,
-        Footprint.of("loss", "the model that the run began with", Place.HOST, reference),
+        Footprint.of("loss", "reference model", Place.HOST, reference),
         Footprint.of("worker", "vectors in the engine", Place.DEVICE, workerVectors * vector)
             .plus(Footprint.of(ENGINE, "Python for further devices", Place.HOST, further))
             .plus(inJava),

@@ -122,7 +122,7 @@ public final class TorchSearch implements AutoCloseable {
       throw PlainCause.attach(
           new ConfigException(
               missing
-                  ? e.getMessage() + "\n  PyTorch may use it, but " + pythons.whyNone()
+                  ? e.getMessage() + "\n  PyTorch may support this device, but " + pythons.whyNone()
                   : refusal(),
               e),
           "no engine can use the device that it has chosen");
@@ -134,8 +134,8 @@ public final class TorchSearch implements AutoCloseable {
       notices.accept(
           onCpu
               ? Notice.caution(
-                  "the CPU computes and not the " + String.join(" or the ", gpus) + why)
-              : Notice.note("the built-in engine computes" + why));
+                  "the model runs on the CPU and not on the " + String.join(" or the ", gpus) + why)
+              : Notice.note("the built-in engine is used" + why));
     }
     caution(onCpu ? "the CPU" : "the built-in engine");
     return devices;

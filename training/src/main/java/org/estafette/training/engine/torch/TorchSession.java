@@ -191,7 +191,7 @@ final class TorchSession implements AutoCloseable {
           notices.accept(
               Notice.note(
                   unused.size()
-                      + " tensors have no part in the model's text, such as "
+                      + " tensors of the model are not used for text, such as "
                       + unused.getFirst()));
         }
         return;
@@ -213,7 +213,7 @@ final class TorchSession implements AutoCloseable {
                   : "a shorter --context, a smaller model.base,";
       throw new DeviceMemoryException(
           device.describe()
-              + " is out of memory with every saving (expected "
+              + " is out of memory despite all savings (expected "
               + remedy
               + " or a device with more memory): "
               + cause.getMessage());
@@ -221,10 +221,10 @@ final class TorchSession implements AutoCloseable {
     notices.accept(
         Notice.caution(
             device.describe()
-                + " is out of memory, so it computes with the frozen model rounded to "
+                + " is out of memory, so it computes with the base model quantized to "
                 + task.smaller().get(roundings++)
-                + ", also when it validates, which shifts those losses; --set model.base has all"
-                + " workers do so"));
+                + ", also when it validates, which shifts those losses; --set model.base"
+                + " gives all workers the same format"));
   }
 
   private JsonNode ask(
@@ -296,7 +296,7 @@ final class TorchSession implements AutoCloseable {
       notices.accept(
           Notice.of(
               Label.MEMORY,
-              "has run out, so a step is made of passes of up to "
+              "has run out, so gradients are accumulated over micro-batches of up to "
                   + now.tokens()
                   + " tokens"
                   + (now.recompute() ? ", and activations are recomputed" : "")));

@@ -235,7 +235,7 @@ public final class StageMemoryPlan {
     String remedy =
         hosts == 0 || !need(own).fits(room)
             ? config.model().lora().isEmpty() && !config.model().init().isEmpty()
-                ? "the server holds all that is trained, so train adapters, with --lora"
+                ? "the server holds all trainable parameters, so train adapters, with --lora"
                 : "the run needs a coordinator with more memory"
             : hosts == 1
                 ? "leave all stages to other machines, with --nodes-only"
