@@ -77,7 +77,7 @@ final class AdmissionGuard {
     this.missingGradients =
         rewards != null && sharedData && comparesNorms() ? new MissingGradients() : null;
     this.bindsRounds = sharedData || model.needsRound();
-    this.mayStartStill = server.rate() instanceof ScaledRate || server.hasRewards();
+    this.mayStartStill = server.rate() instanceof ScaledRate || rewards != null;
     this.normalized = server.stepScale() == StepScale.NORMALIZED;
     this.history =
         normalized
@@ -280,8 +280,11 @@ final class AdmissionGuard {
     }
     size = new PushSize(slot, wholeNorm(push, squared), steps, worker.round().rate());
     inconclusive = rewards != null && push.report().withoutGradient();
+    // Problems of a worker's own may be easier or harder, so it is compared with nobody.
     String missing =
-        missingGradients == null ? null : missingGradients.check(push.header(), push.report());
+        missingGradients == null || workers.hasOwnData(worker)
+            ? null
+            : missingGradients.check(push.header(), push.report());
     if (missing != null && workers.anyTrusted(other -> other != worker)) {
       return new Outcome.Refused(Refusal.ONLY_ZEROS, missing);
     }
@@ -298,11 +301,10 @@ final class AdmissionGuard {
     return inconclusive && workers.anyTrusted(_ -> true);
   }
 
-  /** See {@link Server#ownData}. */
-  void ownData(PeerId worker, boolean own) {
+  /** Gives a new start to a worker that may have been repaired. */
+  void forgetMissingGradients(PeerId worker) {
     if (missingGradients != null) {
-      missingGradients.forget(worker); // It has just registered.
-      missingGradients.ownData(worker, own);
+      missingGradients.forget(worker);
     }
   }
 
@@ -334,7 +336,7 @@ final class AdmissionGuard {
     worker.standing.accepted();
     accepted++;
     acceptedBeforeRefusals.merge(worker.id(), 1L, Long::sum);
-    if (missingGradients != null) {
+    if (missingGradients != null && !workers.hasOwnData(worker)) {
       missingGradients.accepted(push.header(), push.report());
     }
     if (inconclusive) {
@@ -374,9 +376,7 @@ final class AdmissionGuard {
       return Release.NOT_IN_QUARANTINE;
     }
     worker.standing.release();
-    if (missingGradients != null) {
-      missingGradients.forget(id);
-    }
+    forgetMissingGradients(id);
     effects.decided(new Decision.Released(id, 0, by));
     return Release.DONE;
   }

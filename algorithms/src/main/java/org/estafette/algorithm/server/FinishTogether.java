@@ -23,13 +23,13 @@ final class FinishTogether extends AsyncSharing {
   /** The fastest worker's steps that an exchange may last before short rounds become too stale. */
   private final double longestExchange;
 
-  FinishTogether(ServerPlan plan, KnownWorkers workers, SharedSteps budget) {
+  FinishTogether(
+      ServerPlan plan, KnownWorkers workers, SharedSteps budget, double longestExchange) {
     super(
         workers, budget, new SlowWorkers(plan.localSteps(), workers, !plan.localSteps().usesAll()));
     this.deliveries = new Deliveries(workers);
     this.grace = plan.grace();
-    this.longestExchange =
-        plan.hasRewards() ? RewardWeighting.FULL_WEIGHT_AGE : Double.POSITIVE_INFINITY;
+    this.longestExchange = longestExchange;
   }
 
   /**

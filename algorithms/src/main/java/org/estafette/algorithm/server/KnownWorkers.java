@@ -5,9 +5,11 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.estafette.algorithm.PeerId;
 import org.estafette.memory.Coverage;
@@ -23,6 +25,9 @@ final class KnownWorkers {
   private final Map<Integer, KnownWorker> index = new HashMap<>();
 
   private final Map<KnownWorker, Coverage> coverages = new IdentityHashMap<>();
+
+  /** Announced before a worker's first pull, and so before it is known. */
+  private final Set<PeerId> withOwnData = new HashSet<>();
 
   /** The number of workers that cover only some of the parameters. */
   private int partial;
@@ -57,6 +62,19 @@ final class KnownWorkers {
   /** Whether a live worker is not suspect, and meets the condition. */
   boolean anyTrusted(Predicate<KnownWorker> condition) {
     return any(w -> w.live() && !w.standing.suspect() && condition.test(w));
+  }
+
+  /** See {@link Server#ownData}. */
+  void ownData(PeerId worker, boolean own) {
+    if (own) {
+      withOwnData.add(worker);
+    } else {
+      withOwnData.remove(worker);
+    }
+  }
+
+  boolean hasOwnData(KnownWorker worker) {
+    return withOwnData.contains(worker.id());
   }
 
   void covers(KnownWorker worker, Coverage coverage) {

@@ -1,9 +1,7 @@
 package org.estafette.algorithm.server;
 
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
-import java.util.Set;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.RoundReport;
@@ -22,7 +20,6 @@ final class MissingGradients {
   private static final double SIGNIFICANCE = 1e-6;
 
   private final Map<PeerId, Streak> streaks = new HashMap<>();
-  private final Set<PeerId> withOwnData = new HashSet<>();
 
   /** A worker's consecutive rounds without a gradient, and what the others did meanwhile. */
   private static final class Streak {
@@ -46,23 +43,13 @@ final class MissingGradients {
     }
   }
 
-  /** Problems of a worker's own may be easier or harder, so it is compared with nobody. */
-  void ownData(PeerId worker, boolean own) {
-    if (own) {
-      withOwnData.add(worker);
-    } else {
-      withOwnData.remove(worker);
-    }
-  }
-
-  /** Gives a new start to a worker that may have been repaired. */
   void forget(PeerId worker) {
     streaks.remove(worker);
   }
 
   /** Records a round, and says why it should have had a gradient; null if it need not. */
   @Nullable String check(Header push, RoundReport report) {
-    if (!report.withoutGradient() || withOwnData.contains(push.sender())) {
+    if (!report.withoutGradient()) {
       streaks.remove(push.sender());
       return null;
     }
@@ -79,9 +66,6 @@ final class MissingGradients {
 
   /** Records a round with which the other workers are compared. */
   void accepted(Header push, RoundReport report) {
-    if (withOwnData.contains(push.sender())) {
-      return;
-    }
     for (Map.Entry<PeerId, Streak> entry : streaks.entrySet()) {
       Streak streak = entry.getValue();
       // An older model may have had more to learn.

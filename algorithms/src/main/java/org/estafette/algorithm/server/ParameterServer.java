@@ -345,8 +345,8 @@ public final class ParameterServer extends AbstractServer {
 
   @Override
   public void ownData(PeerId worker, boolean own) {
-    guard.ownData(worker, own);
-    sharing.slowWorkers.ownData(worker, own);
+    workers.ownData(worker, own);
+    guard.forgetMissingGradients(worker); // It has just registered.
   }
 
   @Override

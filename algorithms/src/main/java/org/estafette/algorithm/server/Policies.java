@@ -16,19 +16,39 @@ import org.jspecify.annotations.Nullable;
 record Policies<S extends StepSharing>(
     KnownWorkers workers, StepBudget budget, S sharing, PushWeighting weighting) {
 
+  /** What the steps of a run learn from. */
+  private enum StepKind {
+    EXAMPLES(StepEstimate.LATEST, Double.POSITIVE_INFINITY),
+    REWARDS(StepEstimate.SMOOTHED, RewardWeighting.FULL_WEIGHT_AGE);
+
+    final StepEstimate estimate;
+    final double longestExchange;
+
+    StepKind(StepEstimate estimate, double longestExchange) {
+      this.estimate = estimate;
+      this.longestExchange = longestExchange;
+    }
+
+    static StepKind of(ServerPlan plan) {
+      return plan.guard().rewards() == null ? EXAMPLES : REWARDS;
+    }
+  }
+
   static Policies<AsyncSharing> asynchronous(ServerPlan plan) {
-    KnownWorkers workers = new KnownWorkers(StepEstimate.of(plan));
+    StepKind steps = StepKind.of(plan);
+    KnownWorkers workers = new KnownWorkers(steps.estimate);
     StepBudget budget = budgetOf(plan, workers);
     AsyncSharing sharing =
         switch (budget) {
           case OwnSteps own -> new FirstComeFirstServed(plan.localSteps(), workers, own);
-          case SharedSteps shared -> new FinishTogether(plan, workers, shared);
+          case SharedSteps shared ->
+              new FinishTogether(plan, workers, shared, steps.longestExchange);
         };
     PushWeighting weighting = weightingOf(plan, workers);
     if (weighting instanceof PushWeighting.BySpeed && plan.rate() instanceof ScaledRate rate) {
       weighting =
           new PushWeighting.ByShareOfSteps(workers.active, budget, sharing.slowWorkers, rate);
-    } else if (weighting instanceof PushWeighting.BySteps && plan.hasRewards()) {
+    } else if (weighting instanceof PushWeighting.BySteps && steps == StepKind.REWARDS) {
       weighting = new RewardWeighting(workers.active, budget, sharing.slowWorkers);
     }
     return new Policies<>(workers, budget, sharing, weighting);
@@ -38,7 +58,7 @@ record Policies<S extends StepSharing>(
    * @param phased the outer optimizer, if a round takes several exchanges
    */
   static Policies<SyncSharing> synchronous(ServerPlan plan, @Nullable PhasedOuter phased) {
-    KnownWorkers workers = new KnownWorkers(StepEstimate.of(plan));
+    KnownWorkers workers = new KnownWorkers(StepKind.of(plan).estimate);
     StepBudget budget = budgetOf(plan, workers);
     return new Policies<>(
         workers, budget, new SyncSharing(workers, budget, phased), weightingOf(plan, workers));

@@ -416,7 +416,8 @@ public final class RoundCoordinator extends AbstractServer {
 
   @Override
   public void ownData(PeerId worker, boolean own) {
-    guard.ownData(worker, own);
+    workers.ownData(worker, own);
+    guard.forgetMissingGradients(worker); // It has just registered.
   }
 
   @Override

@@ -294,8 +294,4 @@ public record ServerPlan(
       throw new IllegalArgumentException("budget=" + budget + " local steps (expected >= 1)");
     }
   }
-
-  boolean hasRewards() {
-    return guard.rewards() != null;
-  }
 }

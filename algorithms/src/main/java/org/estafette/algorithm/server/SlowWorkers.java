@@ -1,10 +1,7 @@
 package org.estafette.algorithm.server;
 
 import java.util.Arrays;
-import java.util.HashSet;
 import java.util.Locale;
-import java.util.Set;
-import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.pace.LocalSteps;
 import org.estafette.algorithm.server.Activity.Voided;
 
@@ -70,7 +67,7 @@ final class SlowWorkers {
   private final KnownWorkers workers;
   private final LocalSteps schedule;
   final boolean enabled;
-  private final Set<PeerId> withOwnData = new HashSet<>();
+
   private double reviewedAt;
 
   /** The trusted workers' rates in ascending order, and the sum of the rates from each one on. */
@@ -84,18 +81,9 @@ final class SlowWorkers {
     this.enabled = enabled;
   }
 
-  /** Nobody can train in the place of such a worker. */
-  void ownData(PeerId worker, boolean own) {
-    if (own) {
-      withOwnData.add(worker);
-    } else {
-      withOwnData.remove(worker);
-    }
-  }
-
-  /** Whether the run can do without the worker's steps. */
+  /** Whether the run can do without the worker's steps. Nobody else has a worker's own data. */
   boolean mayWait(KnownWorker worker) {
-    return enabled && !withOwnData.contains(worker.id());
+    return enabled && !workers.hasOwnData(worker);
   }
 
   /** Decides anew who is set aside. */

@@ -19,10 +19,6 @@ enum StepEstimate {
   /** A larger change is a cold start or a pause, which is soon to be forgotten. */
   private static final double USUAL_FACTOR = 3;
 
-  static StepEstimate of(ServerPlan plan) {
-    return plan.hasRewards() ? SMOOTHED : LATEST;
-  }
-
   /**
    * The seconds of a step after this round.
    *

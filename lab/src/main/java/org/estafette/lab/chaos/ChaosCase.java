@@ -108,22 +108,15 @@ record ChaosCase(
         CounterRandom.below(key, 0, 2) == 0
             ? ""
             : codecs.get((int) CounterRandom.below(key, 1, codecs.size())).methodInfo().name();
-    return new ChaosCase(
-        seed,
-        workers,
-        synchronous,
-        timeout,
-        grace,
-        secondsPerUpdate,
-        saveEvery,
-        faults,
-        overlap,
-        drawn,
-        task);
+    return with(drawn, task);
   }
 
   /** The same faults in a run with rewards. */
   ChaosCase withRewards() {
+    return with(codec, Task.REWARDS);
+  }
+
+  private ChaosCase with(String otherCodec, Task otherTask) {
     return new ChaosCase(
         seed,
         workers,
@@ -134,8 +127,8 @@ record ChaosCase(
         saveEvery,
         faults,
         overlap,
-        codec,
-        Task.REWARDS);
+        otherCodec,
+        otherTask);
   }
 
   boolean byEpochs() {
