@@ -86,20 +86,21 @@ final class NodeTotals {
   String plain(String waiting) {
     return String.format(
         Locale.ROOT,
-        "%9s  rounds %,d  steps %,d  %s  sent %s  received %s%s%s",
+        "%9s  rounds %,d  steps %,d%s  sent %s  received %s%s%s",
         NumberFormats.duration(seconds),
         rounds,
         steps,
-        rewards.isEmpty()
-            ? "loss "
-                + NumberFormats.loss(loss)
-                + "  tokens/s "
-                + NumberFormats.count(tokensPerSecond)
-            : RewardText.line(rewards, "  "),
+        steps == 0 ? "" : "  " + figures(),
         NumberFormats.bytes(sent),
         NumberFormats.bytes(received),
         refused == 0 ? "" : "  refused " + refused,
         waiting.isEmpty() ? "" : "  " + waiting);
+  }
+
+  private String figures() {
+    return rewards.isEmpty()
+        ? "loss " + NumberFormats.loss(loss) + "  tokens/s " + NumberFormats.count(tokensPerSecond)
+        : RewardText.line(rewards, "  ");
   }
 
   String summary() {

@@ -165,4 +165,9 @@ final class NodeDisplayTest {
     display.close();
     assertThat(bytes.size()).isZero();
   }
+
+  @Test
+  void shouldLogNoFiguresBeforeTheFirstStep() {
+    assertThat(new NodeTotals().plain("")).contains("steps 0  sent");
+  }
 }

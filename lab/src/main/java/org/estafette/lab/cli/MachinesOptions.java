@@ -47,7 +47,9 @@ final class MachinesOptions {
   @Option(
       names = "--seeds",
       paramLabel = "N",
-      description = "For machines and rewards: how many seeds, from --seed on. Default: 3 and 8.")
+      description =
+          "For machines and rewards: how many seeds, from --seed on. Default: 3 for"
+              + " machines and 8 for rewards, or 1 and 2 with --quick.")
   @Nullable Integer seeds;
 
   @Option(
