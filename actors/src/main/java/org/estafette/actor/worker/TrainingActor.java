@@ -112,6 +112,7 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
             .rewards()
             .map(rewards -> rewards.connect(setup.index(), sampled))
             .orElse((_, _) -> {});
+    setup.parts().rewards().ifPresent(r -> thread.excludeWait(() -> r.idleNanos(setup.index())));
     setup.threads().start(thread);
     this.server = new ServerRegistration(context, timers, setup);
     this.slot = new WorkerSlot(setup, thread, faults, context.getSelf()::tell);

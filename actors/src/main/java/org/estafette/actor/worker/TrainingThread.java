@@ -7,6 +7,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.algorithm.train.LocalTrainer;
@@ -94,6 +95,7 @@ final class TrainingThread extends Thread {
   private boolean ended;
   private long stepsTaken;
   private Optional<OptimizerSnapshot> snapshot = Optional.empty();
+  private LongSupplier idleNanos = () -> 0;
 
   /** A task that arrived during an overlapped round, to be done next. */
   private @Nullable Task upcoming;
@@ -121,6 +123,14 @@ final class TrainingThread extends Thread {
   /** Shares the inner optimizer's state with checkpoints. Call it before the thread starts. */
   void shareState(OptimizerSnapshot with) {
     snapshot = Optional.of(with);
+  }
+
+  /**
+   * Leaves a wait that each round has once out of its time, so that it counts as a cost of the
+   * exchange. Call it before the thread starts.
+   */
+  void excludeWait(LongSupplier nanos) {
+    idleNanos = nanos;
   }
 
   /**
@@ -497,7 +507,7 @@ final class TrainingThread extends Thread {
     double end() {
       waitAfterStep();
       report(); // The push may take long, or wait for those of slower workers.
-      return (System.nanoTime() - began - pausedNanos) / 1e9;
+      return (System.nanoTime() - began - pausedNanos - idleNanos.getAsLong()) / 1e9;
     }
 
     private void waitAfterStep() {

@@ -68,6 +68,24 @@ final class TrainingThreadTest {
   }
 
   @Test
+  void anExcludedWaitShouldBeTakenOffTheTimeOfARound() throws Exception {
+    LinkedBlockingQueue<WorkerMessage> heard = new LinkedBlockingQueue<>();
+    TrainingThread own =
+        new TrainingThread(
+            "idle", Slow::new, pool::lease, new WorkerFaults(null, () -> {}), heard::add);
+    own.excludeWait(() -> Long.MAX_VALUE / 2);
+    own.start();
+    steps.release(100); // The usual thread takes some too.
+    own.train(1, 1, order(0), null, lease(0), List.of());
+    assertThat(heard.take()).isInstanceOf(WorkerMessage.Ready.class);
+    WorkerMessage.RoundDone done = (WorkerMessage.RoundDone) heard.take();
+    done.delta().close();
+    own.end();
+    own.join();
+    assertThat(done.seconds()).isNegative();
+  }
+
+  @Test
   void aThreadShouldEndWithinAStepThatChecksForCancellation() throws Exception {
     LinkedBlockingQueue<WorkerMessage> heard = new LinkedBlockingQueue<>();
     Semaphore inStep = new Semaphore(0);

@@ -133,6 +133,25 @@ class OverlappedOrdersTest {
     }
   }
 
+  /** A node waits like that for the rewards of its last step. A step takes 0.5 s. */
+  @ParameterizedTest
+  @CsvSource({"false, 0.05, 1", "false, 0.45, 4", "true, 0.05, 1", "true, 0.35, 4", "true, 0.5, 8"})
+  void aWaitThatOverlapCannotHideShouldLengthenRoundsWithinBounds(
+      boolean overlap, double wait, int longest) {
+    ServerPlan plan = ServerRig.bySpeed(10_000, new LocalSteps.ByCost(1, 0.3), GraceWindow.NONE);
+    try (ServerRig rig =
+        new ServerRig(
+            new ParameterServer(
+                plan.withOverlap(overlap), Float64Vector.zeros(ServerRig.DIMENSION), outer()))) {
+      rig.start(1);
+      for (int sequence = 2; sequence < 40; sequence++) {
+        rig.now += 0.5 * of(rig, 0).order().steps() + wait;
+        rig.give(rig.push(0, sequence, 0.1));
+        assertThat(of(rig, 0).order().steps()).isBetween(sequence < 20 ? 1 : longest / 2, longest);
+      }
+    }
+  }
+
   /** Pushes a round whose steps took 10 ms each. */
   private static void pushQuickly(ServerRig rig, int slot, int sequence) {
     int steps = of(rig, slot).order().steps();

@@ -19,6 +19,14 @@ interface Grader {
     return false;
   }
 
+  /** Waits at most so long for the last step of a round, after which there is nothing to sample. */
+  default void idle(List<SampledGroup> step, long nanos) {}
+
+  /** How long {@link #idle} has waited in this round. */
+  default long idleNanos() {
+    return 0;
+  }
+
   /**
    * The rewards of groups that were submitted.
    *

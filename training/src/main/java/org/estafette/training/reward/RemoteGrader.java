@@ -26,6 +26,7 @@ final class RemoteGrader implements Grader {
   private final Consumer<SampledGroup> coordinator;
   private final Map<Long, SampledGroup> pending = new HashMap<>();
   private final Map<Long, List<Double>> arrived = new HashMap<>();
+  private long idleNanos;
 
   RemoteGrader(Consumer<SampledGroup> coordinator) {
     this.coordinator = coordinator;
@@ -52,6 +53,7 @@ final class RemoteGrader implements Grader {
   public synchronized void beginRound() {
     pending.clear();
     arrived.clear();
+    idleNanos = 0;
   }
 
   @Override
@@ -72,6 +74,17 @@ final class RemoteGrader implements Grader {
   @Override
   public boolean isLate(List<SampledGroup> step, long nanos) {
     return !await(step, nanos);
+  }
+
+  @Override
+  public synchronized void idle(List<SampledGroup> step, long nanos) {
+    long began = System.nanoTime();
+    idleNanos = await(step, nanos) ? System.nanoTime() - began : nanos;
+  }
+
+  @Override
+  public synchronized long idleNanos() {
+    return idleNanos;
   }
 
   @Override

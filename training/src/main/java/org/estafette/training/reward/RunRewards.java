@@ -200,6 +200,14 @@ public final class RunRewards implements RewardTask {
     return remote::receive;
   }
 
+  /**
+   * The wait for rewards at the end of a connected worker's latest round, as far as a further step
+   * would have filled it.
+   */
+  public long idleNanos(int worker) {
+    return Objects.requireNonNull(connected.get(worker)).idleNanos();
+  }
+
   /** Whether even nodes with the run's data send no answers. */
   public boolean nodesKeepAnswers() {
     return nodesKeepAnswers;

@@ -24,7 +24,7 @@ final class WorkerRollouts implements Rollouts {
   /** A wait of this share of the time for sampling is preferred to stale answers. */
   private static final double PATIENCE = 0.02;
 
-  private record Sampled(List<SampledGroup> groups, List<Completion> answers) {}
+  private record Sampled(List<SampledGroup> groups, List<Completion> answers, long nanos) {}
 
   private final RunConfig config;
   private final Problems problems;
@@ -68,16 +68,20 @@ final class WorkerRollouts implements Rollouts {
     long began = System.nanoTime();
     Sampled now = ahead != null ? ahead : sample(model, shard, step);
     long patience = (long) (PATIENCE * (System.nanoTime() - began));
-    ahead =
-        step + 1 < endOfRound && grader.isLate(now.groups(), patience)
-            ? sample(model, shard, step + 1)
-            : null;
+    ahead = null;
+    if (step + 1 >= endOfRound) {
+      // Sampling ahead hides no more than it takes, so longer rounds would not save the rest.
+      grader.idle(now.groups(), now.nanos());
+    } else if (grader.isLate(now.groups(), patience)) {
+      ahead = sample(model, shard, step + 1);
+    }
     return now.groups().isEmpty()
         ? new Step(List.of(), Map.of())
         : monitor.add(now.groups(), now.answers(), grader.grade(now.groups()));
   }
 
   private Sampled sample(Sampler model, int shard, long step) {
+    long began = System.nanoTime();
     source.fill(batch, shard, step);
     int[] chosen =
         IntStream.range(0, batch.size())
@@ -86,7 +90,7 @@ final class WorkerRollouts implements Rollouts {
             .map(at -> batch.inputs()[at])
             .toArray();
     if (chosen.length == 0) {
-      return new Sampled(List.of(), List.of());
+      return new Sampled(List.of(), List.of(), 0);
     }
     int each = config.rewards().group();
     long ofRun = numbers.ownData() ? step : step * numbers.shards() + shard;
@@ -105,7 +109,7 @@ final class WorkerRollouts implements Rollouts {
                 submit(ofRun, chosen[i], Arrays.asList(answers).subList(i * each, (i + 1) * each));
           }
         });
-    return new Sampled(List.of(finished), List.of(answers));
+    return new Sampled(List.of(finished), List.of(answers), System.nanoTime() - began);
   }
 
   private List<Sampler.Draw> draws(int[] chosen, long seed) {

@@ -330,6 +330,23 @@ final class RunRewardsTest {
   }
 
   @Test
+  void theWaitAtTheEndOfARoundShouldCountAsIdleOnlyAsFarAsSamplingCouldFillIt() throws Exception {
+    Run node = new Run(new DataUse.Joined(), BARE, "my.py:ids", "rewards.functions", "[]");
+    BlockingQueue<SampledGroup> sent = new LinkedBlockingQueue<>();
+    var graded = node.rewards.connect(0, sent::add);
+    Rollouts rollouts = node.rewards.rollouts(0);
+    rollouts.beginRound(1);
+    var step = CompletableFuture.supplyAsync(() -> rollouts.collect(node.sampler("a"), 0, 0));
+    assertThat(sent.take()).isEqualTo(sent.take());
+    long untilRepeated = node.rewards.idleNanos(0);
+    graded.accept(0L, Collections.nCopies(4, 5.0));
+    assertThat(step.get().figures()).containsEntry("reward", 5.0);
+    assertThat(node.rewards.idleNanos(0)).isPositive().isEqualTo(untilRepeated);
+    rollouts.beginRound(2);
+    assertThat(node.rewards.idleNanos(0)).isZero();
+  }
+
+  @Test
   void theCoordinatorShouldCheckTheBuiltInRewardsOfANode() throws Exception {
     Run node = new Run(new DataUse.Joined(), SUM, "exact");
     List<SampledGroup> sent = new ArrayList<>();
