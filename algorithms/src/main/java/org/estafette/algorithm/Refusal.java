@@ -45,7 +45,9 @@ public enum Refusal {
   /** In a run with rewards, the worker has sent invalid answers or claimed wrong rewards. */
   BAD_ANSWERS("the worker's answers or rewards are not valid"),
   /** In a run with rewards, the push is beyond the bound on staleness, and must not come again. */
-  EXPIRED("the update was learned from the answers of a model that is too old");
+  EXPIRED("the update was learned from the answers of a model that is too old"),
+  /** In a run with rewards, the worker's pushes keep undoing those of others that agree. */
+  WRONG_DIRECTION("the worker's updates point against those of the other workers");
 
   private final String sentence;
 
@@ -64,7 +66,8 @@ public enum Refusal {
    */
   public boolean badContent() {
     return switch (this) {
-      case UNKNOWN_VERSION, WRONG_SHAPE, NOT_FINITE, NORM_TOO_LARGE, ONLY_ZEROS -> true;
+      case UNKNOWN_VERSION, WRONG_SHAPE, NOT_FINITE, NORM_TOO_LARGE, ONLY_ZEROS, WRONG_DIRECTION ->
+          true;
       default -> false;
     };
   }
@@ -72,7 +75,7 @@ public enum Refusal {
   /** Whether it shows that the worker's training has gone wrong. */
   public boolean badTraining() {
     return switch (this) {
-      case NOT_FINITE, NORM_TOO_LARGE, ONLY_ZEROS, DIVERGED -> true;
+      case NOT_FINITE, NORM_TOO_LARGE, ONLY_ZEROS, WRONG_DIRECTION, DIVERGED -> true;
       default -> false;
     };
   }

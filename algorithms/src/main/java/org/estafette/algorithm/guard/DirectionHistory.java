@@ -162,6 +162,23 @@ final class DirectionHistory {
     return nearest;
   }
 
+  /** Sums the normalized means of all other workers, however few pushes they have. */
+  void sumOfOthers(int slot, double[] into) {
+    Arrays.fill(into, 0);
+    for (int other = 0; other < means.length; other++) {
+      Mean mean = means[other];
+      if (other != slot && mean != null && mean.length > 0) {
+        for (int i = 0; i < into.length; i++) {
+          into[i] += mean.values[i] / mean.length;
+        }
+      }
+    }
+  }
+
+  CoordinateSample sample() {
+    return sample;
+  }
+
   /** Workers besides the one that pushed last. */
   int others() {
     return summed - 1;

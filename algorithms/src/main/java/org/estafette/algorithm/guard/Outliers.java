@@ -37,7 +37,7 @@ public final class Outliers {
   private static final double ALONG = 0.1;
 
   /** Standard errors needed for significance: in few dimensions, directions align by chance. */
-  private static final double STANDARD_ERRORS = 2;
+  static final double STANDARD_ERRORS = 2;
 
   /** Multiples of the typical norm at which a push starts and stops counting as oversized. */
   static final double LONG = 5;
@@ -133,8 +133,7 @@ public final class Outliers {
   private boolean direction(int slot, Worker worker) {
     double cosine = directions.cosine();
     double error = STANDARD_ERRORS * directions.error();
-    boolean agreed = directions.agreement() > AGREED + error / Math.sqrt(directions.pairs());
-    boolean against = agreed && cosine < AGAINST - error;
+    boolean against = othersAgree(directions) && cosine < AGAINST - error;
     boolean with = cosine > NOT_AGAINST;
     if (against || worker.direction.on() && !with) {
       boolean alone = directions.nearest(slot) < ALONG + error;
@@ -142,6 +141,12 @@ public final class Outliers {
       with = !alone;
     }
     return worker.direction.next(against, with);
+  }
+
+  /** Whether the workers besides the last sender have a direction in common. */
+  static boolean othersAgree(DirectionHistory directions) {
+    double error = STANDARD_ERRORS * directions.error();
+    return directions.agreement() > AGREED + error / Math.sqrt(directions.pairs());
   }
 
   private boolean length(Worker worker, double ratio) {

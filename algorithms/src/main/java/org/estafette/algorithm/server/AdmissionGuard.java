@@ -17,6 +17,7 @@ import org.estafette.algorithm.codec.Encoding;
 import org.estafette.algorithm.guard.GuardPlan;
 import org.estafette.algorithm.guard.GuardState;
 import org.estafette.algorithm.guard.NormHistory;
+import org.estafette.algorithm.guard.OpposingPushes;
 import org.estafette.algorithm.guard.Outliers;
 import org.estafette.algorithm.guard.PushSize;
 import org.estafette.algorithm.guard.Standing;
@@ -42,6 +43,7 @@ final class AdmissionGuard {
   private final @Nullable Outliers outliers;
   private final GuardPlan.@Nullable Rewards rewards;
   private final @Nullable MissingGradients missingGradients;
+  private final @Nullable OpposingPushes opposingPushes;
   private final HeldBackSteps heldBack = new HeldBackSteps();
 
   /** Whether steps that leave the parameters as they were are a sign of a broken worker. */
@@ -76,6 +78,10 @@ final class AdmissionGuard {
     this.rewards = plan.rewards();
     this.missingGradients =
         rewards != null && sharedData && comparesNorms() ? new MissingGradients() : null;
+    this.opposingPushes =
+        missingGradients != null && plan.outliers()
+            ? new OpposingPushes(model.parameters().length(), server.seed())
+            : null;
     this.bindsRounds = sharedData || model.needsRound();
     this.mayStartStill = server.rate() instanceof ScaledRate || rewards != null;
     this.normalized = server.stepScale() == StepScale.NORMALIZED;
@@ -293,7 +299,21 @@ final class AdmissionGuard {
           Refusal.ONLY_ZEROS, "round " + push.header().round() + " has changed no parameter");
     }
     String tooLarge = history.tooLarge(size, model.parameters());
-    return tooLarge == null ? null : new Outcome.Refused(Refusal.NORM_TOO_LARGE, tooLarge);
+    if (tooLarge != null) {
+      return new Outcome.Refused(Refusal.NORM_TOO_LARGE, tooLarge);
+    }
+    String opposing =
+        opposingPushes != null && sharesGradient(push, worker)
+            ? opposingPushes.check(slot, delta)
+            : null;
+    return opposing != null && workers.anyTrusted(other -> other != worker)
+        ? new Outcome.Refused(Refusal.WRONG_DIRECTION, opposing)
+        : null;
+  }
+
+  /** Whether the push that was checked last estimates the same gradient as the others'. */
+  private boolean sharesGradient(PseudoGradient push, KnownWorker worker) {
+    return !inconclusive && push.report().coverage().isAll() && !workers.hasOwnData(worker);
   }
 
   /** Whether the last push leaves a probation as it is. The last worker must be able to end it. */
@@ -302,9 +322,12 @@ final class AdmissionGuard {
   }
 
   /** Gives a new start to a worker that may have been repaired. */
-  void forgetMissingGradients(PeerId worker) {
+  void forgetEvidence(PeerId worker) {
     if (missingGradients != null) {
       missingGradients.forget(worker);
+    }
+    if (opposingPushes != null) {
+      opposingPushes.forget(worker.slot());
     }
   }
 
@@ -346,12 +369,19 @@ final class AdmissionGuard {
     history.accepted(size);
     // Pushes of other parameters point elsewhere by design.
     if (outliers != null && push.report().coverage().isAll()) {
-      Outliers.Finding found = outliers.accepted(worker.id().slot(), push.delta().vector(), ratio);
-      if (found != null) {
-        effects.decided(new Decision.Outlier(worker.id(), found.marked(), found.reason()));
-      }
+      report(worker, outliers.accepted(worker.id().slot(), push.delta().vector(), ratio), effects);
+    }
+    if (opposingPushes != null && sharesGradient(push, worker)) {
+      report(worker, opposingPushes.accepted(worker.id().slot(), push.delta().vector()), effects);
     }
     return factor;
+  }
+
+  private static void report(
+      KnownWorker worker, Outliers.@Nullable Finding found, Effects effects) {
+    if (found != null) {
+      effects.decided(new Decision.Outlier(worker.id(), found.marked(), found.reason()));
+    }
   }
 
   /** Removes a worker that left or was quarantined from the outlier statistics. */
@@ -359,6 +389,9 @@ final class AdmissionGuard {
     history.gone(worker.id().slot());
     if (outliers != null) {
       outliers.gone(worker.id().slot());
+    }
+    if (opposingPushes != null) {
+      opposingPushes.gone(worker.id().slot());
     }
   }
 
@@ -376,7 +409,7 @@ final class AdmissionGuard {
       return Release.NOT_IN_QUARANTINE;
     }
     worker.standing.release();
-    forgetMissingGradients(id);
+    forgetEvidence(id);
     effects.decided(new Decision.Released(id, 0, by));
     return Release.DONE;
   }

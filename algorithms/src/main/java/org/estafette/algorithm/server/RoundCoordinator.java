@@ -417,7 +417,7 @@ public final class RoundCoordinator extends AbstractServer {
   @Override
   public void ownData(PeerId worker, boolean own) {
     workers.ownData(worker, own);
-    guard.forgetMissingGradients(worker); // It has just registered.
+    guard.forgetEvidence(worker); // It has just registered.
   }
 
   @Override

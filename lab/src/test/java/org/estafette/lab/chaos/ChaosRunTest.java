@@ -85,7 +85,7 @@ class ChaosRunTest {
       assertThat(v.good()).as("%s", v).isTrue();
       assertThat(v.refused())
           .as("%s", v)
-          .doesNotContainKeys(Refusal.NORM_TOO_LARGE, Refusal.ONLY_ZEROS);
+          .doesNotContainKeys(Refusal.NORM_TOO_LARGE, Refusal.ONLY_ZEROS, Refusal.WRONG_DIRECTION);
     }
   }
 

@@ -1,0 +1,158 @@
+package org.estafette.algorithm.guard;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import org.estafette.memory.FlatVector;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds a worker whose pushes undo the others' in a run with rewards, where a single push is nearly
+ * orthogonal to all others.
+ *
+ * <p>Workers with the same problems estimate the same gradient, so an honest push should not lean
+ * against the others' recent direction. A sequential test bets on each push that it does, and
+ * starts anew when it has lost its gains (CUSUM). If no bet is favourable, Ville's inequality puts
+ * false alarms at least {@link #ODDS} pushes apart on average. Momentum would let one lucky
+ * gradient win several bets, so only the part of a push that is orthogonal to the previous one
+ * counts.
+ */
+public final class OpposingPushes {
+  /** The factor by which the bets must have multiplied their capital. */
+  private static final double ODDS = 1e4;
+
+  /** The share of the capital in a bet. It affects the delay, but not the bound on false alarms. */
+  private static final double STAKE = 0.7;
+
+  /** What rounding may leave of a push that only repeats the previous one. */
+  private static final double ROUNDING = 1e-6;
+
+  private final DirectionHistory directions;
+  private final CoordinateSample sample;
+  private final double[] push;
+  private final double[] others;
+  private final Map<Integer, Worker> workers = new HashMap<>();
+
+  private static final class Worker {
+    /** The previous push, normalized. */
+    final double[] previous;
+
+    double capital = 1;
+
+    // Since the test last started anew.
+    int pushes;
+    int opposing;
+
+    boolean outvoted;
+    boolean marked;
+
+    Worker(int size) {
+      previous = new double[size];
+    }
+
+    void bet(double outcome) {
+      // The upper limit lets a repaired worker return in bounded time.
+      capital = Math.clamp(capital * (1 - STAKE * outcome), 1, ODDS * ODDS);
+      pushes++;
+      opposing += outcome < 0 ? 1 : 0;
+      if (capital == 1) {
+        restart();
+      }
+    }
+
+    void restart() {
+      capital = 1;
+      pushes = 0;
+      opposing = 0;
+      outvoted = false;
+    }
+
+    String evidence() {
+      return opposing
+          + " of its last "
+          + pushes
+          + " pushes pointed against the rest of the run (expected at most half)";
+    }
+  }
+
+  /** For pushes of {@code length} elements. */
+  public OpposingPushes(long length, long seed) {
+    directions = new DirectionHistory(length, seed);
+    sample = directions.sample();
+    push = new double[sample.size()];
+    others = new double[sample.size()];
+  }
+
+  /** Tests a finite push, and says why it should be refused; null if it should not. */
+  public @Nullable String check(int slot, FlatVector delta) {
+    Worker worker = workers.computeIfAbsent(slot, _ -> new Worker(push.length));
+    double norm = sample.read(delta, push);
+    if (norm > 0) {
+      double repeated = dot(push, worker.previous);
+      for (int i = 0; i < push.length; i++) {
+        double value = push[i];
+        push[i] -= repeated * worker.previous[i];
+        worker.previous[i] = value / norm;
+      }
+      directions.sumOfOthers(slot, others);
+      double rest = Math.sqrt(dot(push, push));
+      double cosine = dot(push, others) / (rest * Math.sqrt(dot(others, others)));
+      if (rest > ROUNDING * norm && Double.isFinite(cosine)) {
+        // A cosine within the error of the sample counts only in part.
+        worker.bet(Math.clamp(cosine / (Outliers.STANDARD_ERRORS * directions.error()), -1, 1));
+      }
+    }
+    return worker.outvoted ? worker.evidence() : null;
+  }
+
+  /**
+   * Records a checked push as accepted. Later ones are refused only if the others agree among
+   * themselves, since an honest worker also opposes a faulty one.
+   *
+   * @return a change of the mark that stands in for refusals among two workers; null for none
+   */
+  public Outliers.@Nullable Finding accepted(int slot, FlatVector delta) {
+    Worker worker = Objects.requireNonNull(workers.get(slot));
+    boolean hasMajority = directions.add(slot, delta);
+    if (worker.marked && worker.pushes == 0) {
+      worker.marked = false;
+      return new Outliers.Finding(false, "its pushes no longer point against the rest of the run");
+    }
+    if (worker.capital < ODDS) {
+      return null;
+    }
+    if (hasMajority && Outliers.othersAgree(directions)) {
+      worker.outvoted = true;
+      directions.forget(slot);
+      // What speaks against the others may only be that they opposed this worker.
+      workers.values().stream().filter(w -> !w.outvoted).forEach(Worker::restart);
+    } else if (!hasMajority && !worker.marked) {
+      worker.marked = true;
+      return new Outliers.Finding(
+          true, worker.evidence() + "; of two workers, either may be wrong");
+    }
+    return null;
+  }
+
+  /** Stops comparing the others with a worker that has left or is in quarantine. */
+  public void gone(int slot) {
+    directions.forget(slot);
+  }
+
+  /** Gives a new start to a worker that may have been repaired. */
+  public void forget(int slot) {
+    directions.forget(slot);
+    Worker worker = workers.get(slot);
+    if (worker != null) {
+      worker.restart();
+    }
+  }
+
+  private static double dot(double[] a, double[] b) {
+    double sum = 0;
+    for (int i = 0; i < a.length; i++) {
+      sum += a[i] * b[i];
+    }
+    return sum;
+  }
+}
