@@ -30,6 +30,9 @@ final class Diagnosis {
    */
   private static final int WINDOW = 8;
 
+  /** Runs that go on to learn have had half as many equal groups in a row. */
+  private static final int STALLED_GROUPS = 48;
+
   private static final int SHOWN_CHARACTERS = 160;
 
   private enum Finding {
@@ -38,7 +41,8 @@ final class Diagnosis {
     COLLAPSED,
     CUT_OFF,
     SAME_REWARD,
-    EQUAL_GROUPS
+    EQUAL_GROUPS,
+    STALLED
   }
 
   private record Seen(Answer answer, double reward) {}
@@ -50,6 +54,11 @@ final class Diagnosis {
   private final Deque<List<Seen>> window = new ArrayDeque<>();
   private long groups;
   private boolean taught;
+
+  // Since the last group whose rewards differed.
+  private long equalGroups;
+  private long rewardedGroups;
+  private long stuckGroups;
 
   /**
    * @param full the reward of an answer that is right by all scores
@@ -90,6 +99,7 @@ final class Diagnosis {
         && told.add(Finding.START)) {
       notices.accept(Notice.of(Label.REWARD, start(rewards)));
     }
+    checkExploration(group, answers);
     if (groups >= WINDOW) {
       List<Answer> all = seen.stream().map(Seen::answer).toList();
       checkAnswers(all);
@@ -146,6 +156,37 @@ final class Diagnosis {
     }
   }
 
+  /** A model can settle on a rule that is right for only some problems, and never try another. */
+  private void checkExploration(Group group, List<Answer> answers) {
+    if (!taught || group.rewardsDiffer()) {
+      equalGroups = 0;
+      rewardedGroups = 0;
+      stuckGroups = 0;
+      return;
+    }
+    double reward = group.rewards()[0];
+    int[] first = answers.getFirst().tokens();
+    equalGroups++;
+    if (reward > 0) {
+      rewardedGroups++;
+    } else if (reward <= 0 && answers.stream().allMatch(a -> Arrays.equals(a.tokens(), first))) {
+      stuckGroups++;
+    }
+    if (equalGroups >= STALLED_GROUPS && rewardedGroups > 0 && 4 * stuckGroups >= equalGroups) {
+      caution(
+          Finding.STALLED,
+          () ->
+              String.format(
+                  Locale.ROOT,
+                  "the model has stopped exploring: the last %,d problems taught nothing, and for"
+                      + " %,d of them it only repeated one wrong answer\n"
+                      + "if the score stays where it is, start again with a larger --batch or"
+                      + " another --seed",
+                  equalGroups,
+                  stuckGroups));
+    }
+  }
+
   private void checkRewards(List<Answer> all, double[] rewards) {
     double first = rewards[0];
     if (Arrays.stream(rewards).allMatch(reward -> reward == first)) {
@@ -173,7 +214,7 @@ final class Diagnosis {
     return (reward == 0
             ? "no answer has got a reward in " + all.size() + " tries"
             : "all " + all.size() + " answers have got the reward " + reward)
-        + ", so nothing is learned. In "
+        + ", so nothing has been learned yet. In "
         + VisibleText.of(shown.question().place())
         + ":"
         + "\n  answer    "

@@ -302,6 +302,20 @@ final class RunRewardsTest {
   }
 
   @Test
+  void itShouldTellAModelThatIsStuckFromOneThatStillTries() throws IOException {
+    Run run = new Run(SUM, "exact");
+    for (String second : List.of("9", "8")) {
+      assertThat(told).doesNotContain("stopped exploring");
+      run.step("7", "8");
+      for (int i = 0; i < 30; i++) {
+        run.step("7");
+        run.step("8", second);
+      }
+    }
+    assertThat(told).containsOnlyOnce("the last 48 problems taught nothing, and for 24 of them");
+  }
+
+  @Test
   void aFailureShouldLeaveTheOtherGroupsWhole() throws IOException {
     Run run = new Run(BARE, "my.py:share", "model.batch", "2");
     Rollouts.Step step = run.step("a", "4", "4", "4", "4", "8", "4", "8");
