@@ -123,10 +123,8 @@ public final class OpposingPushes {
     }
     if (hasMajority && Outliers.othersAgree(directions)) {
       worker.outvoted = true;
-      directions.forget(slot);
-      // What speaks against the others may only be that they opposed this worker.
-      workers.values().stream().filter(w -> !w.outvoted).forEach(Worker::restart);
-    } else if (!hasMajority && !worker.marked) {
+      withdraw(slot);
+    } else if (!hasMajority && !worker.marked && !worker.outvoted) {
       worker.marked = true;
       return new Outliers.Finding(
           true, worker.evidence() + "; of two workers, either may be wrong");
@@ -136,12 +134,26 @@ public final class OpposingPushes {
 
   /** Stops comparing the others with a worker that has left or is in quarantine. */
   public void gone(int slot) {
+    if (workers.containsKey(slot)) {
+      withdraw(slot);
+    }
+  }
+
+  /** What speaks against the others may only be that they opposed this worker. */
+  private void withdraw(int slot) {
     directions.forget(slot);
+    workers.values().stream().filter(w -> !w.outvoted).forEach(Worker::restart);
+  }
+
+  /** Whether the worker's latest finding has marked it. */
+  public boolean isMarked(int slot) {
+    Worker worker = workers.get(slot);
+    return worker != null && worker.marked;
   }
 
   /** Gives a new start to a worker that may have been repaired. */
   public void forget(int slot) {
-    directions.forget(slot);
+    gone(slot);
     Worker worker = workers.get(slot);
     if (worker != null) {
       worker.restart();

@@ -326,7 +326,9 @@ final class AdmissionGuard {
     if (missingGradients != null) {
       missingGradients.forget(worker);
     }
-    if (opposingPushes != null) {
+    // In quarantine, only its pushes can show that it no longer opposes the others.
+    KnownWorker known = workers.find(worker);
+    if (opposingPushes != null && known != null && !known.standing.quarantined()) {
       opposingPushes.forget(worker.slot());
     }
   }
@@ -377,9 +379,14 @@ final class AdmissionGuard {
     return factor;
   }
 
-  private static void report(
-      KnownWorker worker, Outliers.@Nullable Finding found, Effects effects) {
-    if (found != null) {
+  private boolean isMarked(int slot) {
+    return (opposingPushes != null && opposingPushes.isMarked(slot))
+        || (outliers != null && outliers.isMarked(slot));
+  }
+
+  /** Both tests share one flag, which stays while either marks the worker. */
+  private void report(KnownWorker worker, Outliers.@Nullable Finding found, Effects effects) {
+    if (found != null && (found.marked() || !isMarked(worker.id().slot()))) {
       effects.decided(new Decision.Outlier(worker.id(), found.marked(), found.reason()));
     }
   }

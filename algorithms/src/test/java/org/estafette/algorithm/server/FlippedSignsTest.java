@@ -72,6 +72,8 @@ class FlippedSignsTest {
     assertThat(rig.effects.decisions(Decision.Quarantined.class))
         .extracting(q -> q.worker().slot(), Decision.Quarantined::reason)
         .containsExactly(tuple(FLIPPED, Refusal.WRONG_DIRECTION));
+    rig.server.ownData(PeerId.worker(FLIPPED), false); // Registering again repairs nothing.
+    train(10, SIGNAL, 0.4, -1);
     assertThat(rig.effects.decisions(Decision.Released.class)).isEmpty();
     train(40, SIGNAL, 0.4, 1);
     assertThat(rig.effects.decisions(Decision.Released.class)).hasSize(1);
@@ -86,6 +88,17 @@ class FlippedSignsTest {
         .extracting(Decision.Outlier::marked)
         .containsExactly(true, true, false, false);
     assertThat(rig.effects.decisions(Decision.Refused.class)).isEmpty();
+  }
+
+  @Test
+  void replacingOneOfTwoWorkersShouldClearBoth() {
+    start(2);
+    train(60, SIGNAL, 0.4, -1);
+    rig.server.ownData(PeerId.worker(FLIPPED), false);
+    train(4, SIGNAL, 0.4, 1);
+    assertThat(rig.effects.decisions(Decision.Outlier.class))
+        .extracting(Decision.Outlier::marked)
+        .containsExactly(true, true, false, false);
   }
 
   @Test

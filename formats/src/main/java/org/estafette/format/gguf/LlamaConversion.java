@@ -99,7 +99,7 @@ final class LlamaConversion {
               positions,
               context == window
                   ? "has no sliding window for this family"
-                  : "would apply long-context RoPE scaling to short texts too"));
+                  : "would apply long-context RoPE scaling to short texts in a larger context"));
     }
   }
 
