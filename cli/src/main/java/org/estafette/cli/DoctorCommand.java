@@ -340,8 +340,14 @@ final class DoctorCommand implements Callable<Integer> {
   }
 
   private void gemmProviders() {
+    boolean found = false;
     for (GemmProvider p : GemmProviders.all()) {
-      report(p.available() || !p.name().equals("java"), p.name(), p.reason());
+      if (p.available() || p.name().equals("java")) {
+        report(p.available(), p.name(), p.reason());
+      } else {
+        print("note", p.name(), found ? "not available, and not needed here." : p.reason());
+      }
+      found |= p.available();
       Optional.ofNullable(p.gemm())
           .flatMap(GemmBfloat16::of)
           .ifPresent(mixed -> report(true, "bfloat16", mixed.description() + "."));
