@@ -213,9 +213,9 @@ public record FineTuneResult(
   /** The {@link #warning} about the result, and those about the answers. */
   public List<String> warnings() {
     String unended =
-        "The model does not end its held-out answer, so it will not stop generating when"
-            + " it is served. Train for longer, or start from an instruct model, and check with"
-            + " `data show` that each answer ends with a token that is learned.";
+        "The model does not end its held-out answer, so it may not stop"
+            + " generating when it is served. Train for longer, or start from an instruct model,"
+            + " and check with `data show` that each answer ends with a token that is learned.";
     String empty = "The model's held-out answer is empty. " + ScoreWarnings.ADVICE_IF_EMPTY;
     boolean counted = score != null && score.after() != null && score.after().empty() > 0;
     boolean silent =
@@ -277,8 +277,9 @@ public record FineTuneResult(
     return lower(before, after)
         ? "The model got no better: its validation loss has risen. Lower --lr or train for"
             + " fewer epochs, and check that the validation data resembles the training data."
-        : "The model got no better: its validation loss has hardly changed. Train for more epochs"
-            + " or raise --lr, unless the model knew the task already.";
+        : "The model got no better: its validation loss has hardly changed. If you have set --lr,"
+            + " try its default. Otherwise train for more epochs or raise --lr, unless the model"
+            + " knew the task already.";
   }
 
   private @Nullable String warningOfScore() {

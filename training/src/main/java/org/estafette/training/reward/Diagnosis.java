@@ -47,6 +47,7 @@ final class Diagnosis {
 
   private record Seen(Answer answer, double reward) {}
 
+  private final List<String> functions;
   private final double full;
   private final boolean limitSuffices;
   private final Consumer<Notice> notices;
@@ -61,10 +62,12 @@ final class Diagnosis {
   private long stuckGroups;
 
   /**
+   * @param functions the rewards that are the user's own code
    * @param full the reward of an answer that is right by all scores
    * @param limitSuffices whether an answer that is cut off would have been wrong anyway
    */
-  Diagnosis(double full, boolean limitSuffices, Consumer<Notice> notices) {
+  Diagnosis(List<String> functions, double full, boolean limitSuffices, Consumer<Notice> notices) {
+    this.functions = functions;
     this.full = full;
     this.limitSuffices = limitSuffices;
     this.notices = notices;
@@ -208,7 +211,7 @@ final class Diagnosis {
     }
   }
 
-  private static String unrewarded(List<Answer> all, double reward) {
+  private String unrewarded(List<Answer> all, double reward) {
     Answer shown = all.stream().filter(Answer::ended).findFirst().orElse(all.getFirst());
     String expected = shown.expected().shown();
     return (reward == 0
@@ -224,9 +227,19 @@ final class Diagnosis {
         + Rewards.moreLenient(all)
             .map(score -> "\n--reward " + score + " finds some of them right")
             .orElse("")
+        + adviceOnFunctions()
         + "\n"
         + "try a worked example in the prompt, a reward for partial success, a larger --group, or a"
         + " fine-tune on examples first";
+  }
+
+  /** A function that compares a text with a number or a message raises no error in Python. */
+  private String adviceOnFunctions() {
+    return functions.isEmpty()
+        ? ""
+        : "\ncheck that "
+            + PlainText.line(String.join(" or ", functions), SHOWN_CHARACTERS)
+            + " rewards a right answer: print its arguments, and compare their types";
   }
 
   /** With both ends of a long text, since the result often comes last. */

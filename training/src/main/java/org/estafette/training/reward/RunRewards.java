@@ -18,6 +18,7 @@ import org.estafette.format.chat.VisibleText;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
 import org.estafette.training.config.EvaluationSection;
+import org.estafette.training.config.RewardsSection;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.feed.DataUse;
 import org.estafette.training.feed.Feed;
@@ -82,7 +83,12 @@ public final class RunRewards implements RewardTask {
     boolean node = use instanceof DataUse.Joined || use instanceof DataUse.Own;
     this.nodesKeepAnswers = !kept.isEmpty();
     this.sends = node && kept.isEmpty();
-    if (sends && config.rewards().scores().stream().anyMatch(EvaluationSection::isReward)) {
+    List<String> functions =
+        config.rewards().scores().stream()
+            .filter(EvaluationSection::isReward)
+            .map(RewardsSection::nameOf)
+            .toList();
+    if (sends && !functions.isEmpty()) {
       this.grader = null;
       notices.accept(
           Notice.of(
@@ -118,7 +124,7 @@ public final class RunRewards implements RewardTask {
     this.monitor =
         new AnswerMonitor(
             problems,
-            new Diagnosis(full, limitSuffices, sends ? _ -> {} : notices),
+            new Diagnosis(functions, full, limitSuffices, sends ? _ -> {} : notices),
             new RecentFigures(steps, size.problems()));
     describeLimit(cramped, notices);
   }

@@ -292,7 +292,10 @@ final class RunRewardsTest {
         .doesNotContain("caution");
     assertThat(new Run(SUM, "exact").diagnosis("It is 7.", "8"))
         .containsOnlyOnce("no answer has got")
-        .contains("\"It is 7.\"", "expected  \"7\"", "--reward number");
+        .contains("\"It is 7.\"", "expected  \"7\"", "--reward number")
+        .doesNotContain("print its arguments");
+    assertThat(new Run(BARE, "my.py:number").diagnosis("0", "0.0"))
+        .contains("check that my.py:number rewards a right answer");
     assertThat(new Run(SUM, "exact").diagnosis("7"))
         .contains("right already")
         .doesNotContain("collapsed");
