@@ -48,7 +48,9 @@ def test_a_node_that_computes_garbage_stays_out_and_both_screens_name_it(
     # The schedule begins at rate 0, where no machine can do harm.
     assert len([push for push in run.pushes() if push["worker"] == worker]) <= 1
     assert [doubt["worker"] for doubt in run.summary()["doubts"]] == [worker]
-    assert re.search(f"doubt +{worker} .*(norm_too_large|not_finite|diverged)", train.screen)
+    # The doubt names the latest refusal, and a worker that has overflowed may push zeros.
+    reasons = "norm_too_large|not_finite|diverged|only_zeros"
+    assert re.search(f"doubt +{worker} .*({reasons})", train.screen)
     assert re.search(f"refused +{worker}: ", bad.screen)
     assert "refused" not in good.screen
 
