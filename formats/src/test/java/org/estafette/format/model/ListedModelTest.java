@@ -164,7 +164,7 @@ final class ListedModelTest {
           'model_type': 'bert', 'architectures': ['BertForMaskedLM'] | names BertForMaskedLM
           'model_type': 'bert', 'architectures': ['BertModel'] | names BertModel
           'model_type': 'gemma3_text', 'use_bidirectional_attention': true | a causal language
-          'model_type': 'own', 'auto_map': {'AutoConfig': 'a.B'} | runs no code of a model
+          'model_type': 'own', 'auto_map': {'AutoConfig': 'a.B'} | has no trust_remote_code
           'model_type': 'qwen3_5', 'quantization_config': {'quant_method': 'fp8'} | for fp8
           'model_type': 'llama', 'quantization_config': {'load_in_4bit': true} | quantized from
           'model_type': 'qwen3', 'quantization': {'bits': 4} | quantized from
