@@ -237,7 +237,7 @@ final class HyperparameterOptionsTest {
       textBlock =
           """
           --model MODEL --set model.lora.rank=4           | inner.rate, model.lora.alpha, model.lora.targets; --rank 4
-          --model MODEL --set model.lora.rank=4 --lr 0.01 | defaults for model.lora.alpha, model
+          --model MODEL --set model.lora.rank=4 --lr 0.01 | --lora for model.lora.alpha, model
           --model MODEL --set inner.optimizer=muon        | muon gets the learning rate that was chosen for AdamW
           @/muon.conf                                     | muon gets the learning rate that was chosen for AdamW
           --model MODEL --context 9999                    | longer than the 512 that the model was made for
