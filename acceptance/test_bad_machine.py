@@ -48,9 +48,12 @@ def test_a_node_that_computes_garbage_stays_out_and_both_screens_name_it(
     # The schedule begins at rate 0, where no machine can do harm.
     assert len([push for push in run.pushes() if push["worker"] == worker]) <= 1
     assert [doubt["worker"] for doubt in run.summary()["doubts"]] == [worker]
-    # The doubt names the latest refusal, and a worker that has overflowed may push zeros.
-    reasons = "norm_too_large|not_finite|diverged|only_zeros"
-    assert re.search(f"doubt +{worker} .*({reasons})", train.screen)
+    refusals = [m for m in run.metrics() if m.get("outcome") == "refused" and m["worker"] == worker]
+    reasons = [m["reason"].split(":")[0] for m in refusals]
+    assert reasons[0] in ("norm_too_large", "not_finite", "diverged")
+    # The doubt names a later refusal, and only a worker that has overflowed may push zeros by then.
+    named = "norm_too_large|not_finite|diverged" + ("|only_zeros" if rate == 1e38 else "")
+    assert re.search(f"doubt +{worker} .*({named})", train.screen)
     assert re.search(f"refused +{worker}: ", bad.screen)
     assert "refused" not in good.screen
 
