@@ -30,7 +30,7 @@ final class BinQuantizerVector {
       for (int i = half; i < BLOCK; i += BinQuantizer.SUMS) {
         FloatVector v = load(x + 4L * i);
         VectorMask<Float> above = v.compare(VectorOperators.GE, limit);
-        sum = sum.add(FloatVector.zero(FLOATS).blend(v, above));
+        sum = FloatVector.zero(FLOATS).blend(v, above).add(sum);
         count += above.trueCount();
       }
       sum.intoArray(sums, half);

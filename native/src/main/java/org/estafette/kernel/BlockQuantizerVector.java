@@ -46,7 +46,7 @@ final class BlockQuantizerVector {
     IntVector largest = IntVector.zero(INTS);
     for (int i = 0; i < BLOCK; i += WIDTH) {
       IntVector bits = IntVector.fromMemorySegment(INTS, RawMemory.ALL, x + 4L * i, ORDER);
-      largest = largest.max(bits.and(0x7fffffff));
+      largest = bits.and(0x7fffffff).max(largest);
     }
     return largest.reduceLanes(VectorOperators.MAX);
   }
@@ -87,11 +87,11 @@ final class BlockQuantizerVector {
       FloatVector v = load(x + 4L * i);
       IntVector level = toInt(v.mul(inverse));
       lost =
-          lost.or(
-              toFloat(level)
-                  .mul(scale)
-                  .reinterpretAsInts()
-                  .lanewise(VectorOperators.XOR, v.reinterpretAsInts()));
+          toFloat(level)
+              .mul(scale)
+              .reinterpretAsInts()
+              .lanewise(VectorOperators.XOR, v.reinterpretAsInts())
+              .or(lost);
       if (bits == 8) {
         WeightLanes.storeBytes(level, to + i);
       } else {

@@ -29,7 +29,7 @@ final class TopKVector {
       }
       IntVector bits = load(x + 4L * i).reinterpretAsInts().and(0x7fffffff);
       bits.intoArray(magnitudes, i);
-      largest = largest.max(bits);
+      largest = bits.max(largest);
     }
     return largest.reduceLanes(VectorOperators.MAX);
   }
@@ -41,7 +41,7 @@ final class TopKVector {
     for (int i = 0; i < n; i += WIDTH) {
       // Neither is negative, so the difference does not overflow.
       IntVector sign = bound.sub(IntVector.fromArray(INTS, magnitudes, i));
-      found = found.add(sign.lanewise(VectorOperators.LSHR, 31));
+      found = sign.lanewise(VectorOperators.LSHR, 31).add(found);
     }
     return found.reduceLanes(VectorOperators.ADD);
   }

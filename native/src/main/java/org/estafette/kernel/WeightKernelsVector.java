@@ -258,7 +258,7 @@ final class WeightKernelsVector {
     for (long at = from, end = from + 4L * n; at < end; at += 4 * BLOCK, block += Q8_BYTES) {
       IntVector largest = IntVector.zero(INTS);
       for (int j = 0; j < BLOCK; j += L) {
-        largest = largest.max(load(at + 4L * j).reinterpretAsInts().and(~SIGN));
+        largest = load(at + 4L * j).reinterpretAsInts().and(~SIGN).max(largest);
       }
       float d = Float.intBitsToFloat(largest.reduceLanes(MAX)) / 127;
       RawMemory.ALL.set(ValueLayout.JAVA_SHORT_UNALIGNED, block, Float.floatToFloat16(d));
@@ -293,8 +293,8 @@ final class WeightKernelsVector {
     IntVector negatives = IntVector.zero(INTS);
     for (int j = 0; j < BLOCK; j += L) {
       IntVector bits = load(block + 4L * j).reinterpretAsInts();
-      positives = positives.max(bits);
-      negatives = negatives.max(bits.lanewise(XOR, SIGN));
+      positives = bits.max(positives);
+      negatives = bits.lanewise(XOR, SIGN).max(negatives);
     }
     int positive = positives.reduceLanes(MAX);
     int negative = negatives.reduceLanes(MAX);

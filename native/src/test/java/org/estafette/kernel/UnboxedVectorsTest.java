@@ -43,10 +43,6 @@ class UnboxedVectorsTest {
     long x = MEMORY.address();
     long y = x + 4L * N;
     long out = y + 4L * N;
-    long packed = out + 4L * N;
-    BinQuantizer bins = BinQuantizer.of(2);
-    MemorySegment binned = MEMORY.asSlice(packed - x, bins.bytes(N));
-    TopK topK = new TopK(N, 32, TopK.Levels.MEANS);
     RowKernels rows = RowKernels.best();
     Windows tiles = Windows.tiles(16, 16, 7, 2);
     return Stream.of(
@@ -56,7 +52,18 @@ class UnboxedVectorsTest {
         kernel("GELU", () -> rows.biasGelu(out, y, x, N / 64, 64)),
         kernel("softmax", () -> rows.causalSoftmax(out, 19, N / 19, 19, 19, 1)),
         kernel("dot", () -> Lanes.set(out, (float) OuterKernels.best().dot(x, y, N))),
-        kernel("finite", () -> Lanes.set(out, OuterKernels.best().isFinite(x, N) ? 1 : 0)),
+        kernel("finite", () -> Lanes.set(out, OuterKernels.best().isFinite(x, N) ? 1 : 0)));
+  }
+
+  static Stream<Named<Runnable>> quantizers() {
+    long x = MEMORY.address();
+    long y = x + 4L * N;
+    long out = y + 4L * N;
+    long packed = out + 4L * N;
+    BinQuantizer bins = BinQuantizer.of(2);
+    MemorySegment binned = MEMORY.asSlice(packed - x, bins.bytes(N));
+    TopK topK = new TopK(N, 32, TopK.Levels.MEANS);
+    return Stream.of(
         kernel("random rounding", () -> BlockQuantizer.of(8).quantize(x, N, 1)),
         // Before the next two: the JIT inlines less in a branch that it has found to be rare.
         kernel(
@@ -98,6 +105,17 @@ class UnboxedVectorsTest {
   @ParameterizedTest(name = "{0}")
   @MethodSource("kernels")
   void aCompiledKernelKeepsItsVectorsInRegistersAndGivesTheSameBits(Runnable kernel) {
+    assertUnboxed(kernel);
+  }
+
+  /** dev/nightly repeats this test without type profiles, which a busy JIT may not have in time. */
+  @ParameterizedTest(name = "{0}")
+  @MethodSource("quantizers")
+  void aCompiledQuantizerKeepsItsVectorsInRegistersAndGivesTheSameBits(Runnable quantizer) {
+    assertUnboxed(quantizer);
+  }
+
+  private static void assertUnboxed(Runnable kernel) {
     assertThat(BlockQuantizer.VECTORIZED).as("the kernels use vectors").isTrue();
     MemorySegment input =
         MemorySegment.ofArray(
