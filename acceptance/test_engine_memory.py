@@ -1,4 +1,4 @@
-"""The PyTorch engine's memory plan at real sizes. With -s, it prints the tables of the manual."""
+"""The PyTorch engine's memory plan at real sizes. With -rP, it prints the manual's tables."""
 
 from __future__ import annotations
 
