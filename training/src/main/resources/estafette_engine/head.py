@@ -55,6 +55,10 @@ class Head:
             return torch.tanh(logits * (self.scale / self.cap)) * self.cap
         return logits if self.scale == 1 else logits * self.scale
 
+    def _cap_slope(self, capped: Tensor) -> Tensor | None:
+        """The cap's derivative at these finished logits; None without a cap."""
+        return None if self.cap is None else 1 - (capped / self.cap).square_()
+
     def _chunks(self, rows: int) -> list[tuple[int, Stored, Tensor | None]]:
         """Parts of the vocabulary: the first token of each, its weights and its biases."""
         weight = frozen.weight_of(self.layer)
@@ -87,7 +91,7 @@ class Head:
 
     def log_probabilities(self, hidden: Tensor, targets: Tensor) -> Tensor:
         trained = Rows.of(self.layer) or any(p.requires_grad for p in self.layer.parameters())
-        if torch.is_grad_enabled() and (trained or self.cap is not None):
+        if torch.is_grad_enabled() and trained:
             return self._recomputed(hidden, targets)
         with torch.no_grad():
             values, slopes = self._in_one_pass(hidden, targets)
@@ -109,16 +113,19 @@ class Head:
             inside = index.clamp(0, logits.shape[1] - 1)
             chosen = logits.gather(1, inside).where(inside == index, chosen)
             before, largest = largest, largest.maximum(logits.amax(1, keepdim=True))
+            slope = None if mixed is None else self._cap_slope(logits)
             shares, decay = logits.sub_(largest).exp_(), (before - largest).exp()
             shares.scatter_(1, inside, shares.gather(1, inside).where(inside != index, 0))
             others.mul_(decay).add_(shares.sum(1, keepdim=True))
             if mixed is not None:
-                mixed.mul_(decay).add_(shares @ weight)
+                mixed.mul_(decay).add_((shares if slope is None else shares.mul_(slope)) @ weight)
         total = others + (chosen - largest).exp()
         values = (chosen - largest - total.log())[:, 0]
         if mixed is None:
             return values, None
         own = frozen.weight_of(self.layer).map(lambda part: part[targets]).expand(torch.float32)
+        if (slope := self._cap_slope(chosen)) is not None:
+            own = own * slope
         return values, (own * others - mixed) * (self.scale / total)
 
     def _recomputed(self, hidden: Tensor, targets: Tensor) -> Tensor:
