@@ -58,24 +58,16 @@ def test_an_arm64_node_and_an_x86_coordinator_finish_a_lora_run(
 ) -> None:
     run = RunFolder(estafette.folder / "run")
     chats = samples.write_chats(estafette.folder / "chats.jsonl")
+    # In synchronous rounds the slow node cannot be left behind.
     train = estafette.start(
         "train", "--plain", "--out", run.path, "--model", samples.STORIES, "--data", chats,
-        "--lora", "--workers", 1, "--port", 0, "--tokens", 10_000 * 96,
+        "--lora", "--workers", 1, "--port", 0, "--tokens", 16 * 96,
         *settings(COMMON | PATIENT | {
             "strategy": "sync", "workers.await-nodes": 2, "workers.timeout": "10m",
             "model.batch": 1, "model.context": 96, "exchange.codec": "8-bit",
-            "management.writes": "true",
         }),
     )
     node = arm.start(*join_line(train), "--plain", "--workers", 1, *settings(PATIENT))
-    # Synchronous rounds wait for a worker only once it has asked for the model. A short run
-    # could end before that, so the budget is set after the node's first push.
-    node.until(lambda: any(push["worker"] == "worker-1" for push in run.pushes()),
-               "it has pushed", TIMEOUT)
-    estafette.run("pause", "--run", run.path)
-    trained = sum(push["tokens"] for push in run.pushes())
-    estafette.run("change", f"tokens={trained + 16 * 96}", "--run", run.path)
-    estafette.run("resume", "--run", run.path)
     node.wait(timeout=TIMEOUT)
     train.wait()
     print(train.screen, node.screen)

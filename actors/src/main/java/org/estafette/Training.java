@@ -139,7 +139,7 @@ public final class Training implements AutoCloseable {
       } finally {
         listeners.shutdown();
       }
-      Summary summary = record.finish(ended.checkpoint());
+      Summary summary = record.finish(ended.checkpoint(), ended.finished());
       while (!listeners.awaitTermination(1, TimeUnit.MINUTES)) {
         config.report("waiting for a listener that has not returned from its last call");
       }

@@ -3,8 +3,10 @@ package org.estafette.simulation;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.estafette.algorithm.Decision;
+import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.Event;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.peer.Peer;
@@ -165,6 +167,11 @@ public final class PeerSimulator extends Simulator<Peer> {
       throw new IllegalStateException("no live worker in slot " + slot + " at t=" + now);
     }
     return nodes.get(slot).setup().participant();
+  }
+
+  /** Acts for a worker in an event of its own, or for the coordinator if it is the server. */
+  public void call(double at, PeerId who, Consumer<Effects> call) {
+    schedule(at, who, node(who).incarnation, new ScheduledEvent.Call(call));
   }
 
   private List<Peer> peers() {

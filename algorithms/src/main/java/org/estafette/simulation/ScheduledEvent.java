@@ -1,5 +1,7 @@
 package org.estafette.simulation;
 
+import java.util.function.Consumer;
+import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.Message;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.train.TrainOrder;
@@ -52,6 +54,9 @@ public record ScheduledEvent(double time, long sequence, PeerId target, int life
 
   /** The server's state is saved. */
   public record Save() implements What {}
+
+  /** A message of the coordinator of a run without a server arrives, which is never saved. */
+  record Call(Consumer<Effects> call) implements What {}
 
   @Override
   public int compareTo(ScheduledEvent other) {

@@ -12,6 +12,7 @@ import org.estafette.algorithm.MergedPush;
 import org.estafette.algorithm.Participant;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Update;
+import org.estafette.algorithm.View;
 import org.estafette.algorithm.server.RegionServer;
 import org.estafette.algorithm.server.ScheduleState;
 import org.estafette.algorithm.server.Server;
@@ -195,6 +196,29 @@ public final class ServerSimulator extends Simulator<ServerWorker> {
       saved = live.with(copies).holdingModel();
     }
     schedule(now + setup.saveEvery(), PeerId.SERVER, 0, new ScheduledEvent.Save());
+  }
+
+  /**
+   * Goes on from a server's state with new workers, as a cluster does. Call it before the start.
+   */
+  public void continueFrom(ServerState state) {
+    server.restore(state);
+    saved = state;
+    generation = state.generation() + 1;
+    for (WorkerRecord r : state.workers()) {
+      if (r.slot() < nodes.size()) {
+        nodes.get(r.slot()).incarnation = r.incarnation();
+      }
+    }
+  }
+
+  /** At the end of a run, applies the pushes of an open round, whose steps count already. */
+  public void closeRound() {
+    if (serverNode.live && !server.atRest()) {
+      View nobody =
+          new View(PeerId.SERVER, serverNode.incarnation, generation, Collections.emptySortedSet());
+      deliver(serverNode, new Event.PeersChanged(nobody, now));
+    }
   }
 
   /** The current server. */

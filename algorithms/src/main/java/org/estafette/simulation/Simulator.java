@@ -156,6 +156,7 @@ public abstract sealed class Simulator<P extends Participant> implements AutoClo
       }
       case ScheduledEvent.Membership m -> announceMembers(node);
       case ScheduledEvent.Save s -> save();
+      case ScheduledEvent.Call c -> c.call().accept(node);
       case ScheduledEvent.Mishap m ->
           throw new IllegalStateException("faults are handled before dispatch");
     }
@@ -253,6 +254,11 @@ public abstract sealed class Simulator<P extends Participant> implements AutoClo
     listener.decided(now, who, decision);
   }
 
+  /** Ends a worker after this event; a replacement follows unless the downtime is infinite. */
+  public final void remove(PeerId who, double downtime) {
+    schedule(now, who, node(who).incarnation, new ScheduledEvent.Death(downtime));
+  }
+
   final void die(PeerId who, double downtime) {
     SimulatedNode<P> node = node(who);
     if (!node.live) {
@@ -263,6 +269,7 @@ public abstract sealed class Simulator<P extends Participant> implements AutoClo
     participant(node).close();
     if (!node.id.isServer()) {
       announceDeath();
+      listener.died(now, who);
     }
     if (Double.isFinite(downtime)) {
       schedule(now + downtime, node.id, 0, new ScheduledEvent.Rebirth());

@@ -16,7 +16,7 @@ import org.estafette.training.record.RewardText;
 import org.estafette.training.record.RewardedAnswer;
 import org.jspecify.annotations.Nullable;
 
-/** Prints what a fine-tune has achieved: answers and losses before and after, and any warning. */
+/** Prints what a fine-tune has achieved: answers and losses before and after. */
 final class FineTunePrinter {
   private static final int SHOWN_CHARACTERS = 300;
 
@@ -54,7 +54,6 @@ final class FineTunePrinter {
       metrics(out, scores.after(), " after");
       out.println("  score     " + scores);
     }
-    warnings(out, result.warnings());
   }
 
   /** Prints what a reward function has given to {@code log_metric}. */

@@ -88,7 +88,7 @@ final class ServerOutput {
    * @throws RunFailedException if the run has neither finished nor been stopped
    */
   int end(RunResult ended, Summary summary, String resumeWith) throws IOException {
-    SummaryPrinter.print(out, folder, config, summary, ended.checkpoint(), ended.finished());
+    SummaryPrinter.print(out, folder, config, summary, ended.checkpoint());
     // Steps of examples may fall a few tokens short of the budget; only privacy ends a run early.
     boolean complete = ended.finished() && !Privacy.of(config).contains(Privacy.NOISE);
     if (ended.checkpoint() != null && !complete && summary.tokens() < config.tokens()) {

@@ -155,15 +155,15 @@ final class SimulateCommand implements Callable<Integer> {
       run.reportBusyShares();
       Path checkpoint;
       if (run.cannotResume()) {
-        run.endFaults();
+        run.end();
         checkpoint = checkpoints.write(run.model(), monitor.counters());
       } else {
         run.runToRest();
         checkpoint = save(checkpoints, run);
       }
       display.close();
-      Summary summary = record.finish(checkpoint);
-      SummaryPrinter.print(out, folder, config, summary, checkpoint, run.finished());
+      Summary summary = record.finish(checkpoint, run.finished());
+      SummaryPrinter.print(out, folder, config, summary, checkpoint);
       if (options.json) {
         System.out.println(summary.toJson());
       }

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.estafette.actor.record.AnswerShares;
@@ -14,6 +15,7 @@ import org.estafette.actor.record.Exchanges;
 import org.estafette.actor.record.FineTuneResult;
 import org.estafette.actor.record.PrivacySpent;
 import org.estafette.actor.record.Summary;
+import org.estafette.actor.record.Verdict;
 import org.estafette.actor.record.WorkerDoubt;
 import org.estafette.actor.record.WorkerLosses;
 import org.estafette.format.model.ModelFolder;
@@ -21,8 +23,6 @@ import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
 import org.estafette.platform.Platform;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.plan.EngineKind;
-import org.estafette.training.plan.Privacy;
 import org.estafette.training.plan.SharedModelKind;
 import org.estafette.training.record.NumberFormats;
 import org.estafette.training.record.RewardText;
@@ -36,16 +36,8 @@ final class SummaryPrinter {
 
   private SummaryPrinter() {}
 
-  /**
-   * @param finished whether the run has ended by itself; nobody expects all tokens of another
-   */
   static void print(
-      PrintStream out,
-      RunFolder folder,
-      RunConfig config,
-      Summary s,
-      @Nullable Path checkpoint,
-      boolean finished) {
+      PrintStream out, RunFolder folder, RunConfig config, Summary s, @Nullable Path checkpoint) {
     out.println();
     headline(out, s);
     if (s.coreLoss() != null) {
@@ -58,7 +50,7 @@ final class SummaryPrinter {
       exchanges(out, s, e);
     }
     shares(out, s);
-    otherData(out, s);
+
     fairnessAndPrivacy(out, s);
     if (s.workerRestarts() > 0) {
       out.printf(
@@ -73,9 +65,7 @@ final class SummaryPrinter {
           s.wasted().steps(),
           s.wasted().tokens());
     }
-    if (finished) {
-      otherLength(out, config, s);
-    }
+
     for (WorkerDoubt doubt : s.doubts()) {
       out.println("  doubt     " + doubt.finding());
       out.println("            " + doubt.advice(folder.path().toString()));
@@ -84,12 +74,17 @@ final class SummaryPrinter {
     if (fineTune != null) {
       FineTunePrinter.print(out, fineTune);
     }
+    Verdict verdict = Objects.requireNonNull(s.verdict());
+    FineTunePrinter.warnings(out, verdict.warnings());
     out.println("  report    " + folder.report());
     if (checkpoint == null) {
       return;
     }
     out.println("  model     " + checkpoint);
-    FineTuneResult.Best best = fineTune == null ? null : fineTune.best();
+    FineTuneResult.Best best =
+        fineTune == null || verdict.recommended() == Verdict.Recommended.NONE
+            ? null
+            : fineTune.best();
     if (best != null && best.score() != null) {
       out.printf(
           Locale.ROOT,
@@ -104,9 +99,11 @@ final class SummaryPrinter {
           folder.best(),
           best.loss(),
           best.tokens());
+    } else if (verdict.recommended() == Verdict.Recommended.BEST) {
+      out.println("  best      " + folder.best());
     }
-    if (ModelFolder.is(checkpoint)) {
-      Path model = fineTune != null && fineTune.worsened() ? folder.best() : checkpoint;
+    if (ModelFolder.is(checkpoint) && verdict.recommended() != Verdict.Recommended.NONE) {
+      Path model = verdict.recommended() == Verdict.Recommended.BEST ? folder.best() : checkpoint;
       nextCommands(out, config, model, fineTune != null && fineTune.chat());
     }
   }
@@ -134,48 +131,6 @@ final class SummaryPrinter {
             ? "not measured"
             : String.format(Locale.ROOT, "%.3f", s.finalLoss()),
         validation(s.validationLoss(), s.validationAccuracy()));
-  }
-
-  /** Says if the run has not kept its length. Rounding to whole steps is not worth a line. */
-  private static void otherLength(PrintStream out, RunConfig config, Summary s) {
-    Long planned = s.plannedTokens();
-    Long steps = s.steps();
-    if (planned == null || steps == null) {
-      return;
-    }
-    long more = s.tokens() - planned;
-    // Steps of examples differ in size, so the last one may be larger than the mean.
-    long rounding = Math.max(2 * s.tokens() / Math.max(1, steps), planned / 100);
-    // A run by epochs has counted its steps, so whatever is missing is a part of the data.
-    boolean counted = !config.epochs().off() && !config.withoutServer();
-    if (more < rounding && more >= (counted ? 0 : -rounding)) {
-      return;
-    }
-    out.println(
-        Notice.caution(
-                String.format(
-                    Locale.ROOT,
-                    "trained on %,d tokens instead of the planned %,d%s",
-                    s.tokens(),
-                    planned,
-                    more > 0 ? whyLonger(config) : whyShorter(config)))
-            .indented());
-  }
-
-  private static String whyLonger(RunConfig config) {
-    return config.withoutServer()
-        ? ": without a server only whole rounds are trained; a lower local-steps.count comes closer"
-        : "";
-  }
-
-  private static String whyShorter(RunConfig config) {
-    if (Privacy.of(config).contains(Privacy.NOISE)) {
-      return ": the privacy budget does not cover another round";
-    }
-    if (EngineKind.of(config) == EngineKind.SCRIPT) {
-      return ": your program ended, or ran out of data";
-    }
-    return config.epochs().off() ? "" : ", so a part of the data was left out";
   }
 
   private static void nextCommands(PrintStream out, RunConfig config, Path model, boolean chat) {
@@ -256,28 +211,6 @@ final class SummaryPrinter {
                     steps != null && all < steps
                         ? String.format(Locale.ROOT, " of the last %,d", all)
                         : "")));
-  }
-
-  private static void otherData(PrintStream out, Summary s) {
-    Map<String, Long> hosts = s.otherDataSteps();
-    Long all = s.steps();
-    if (hosts.isEmpty() || all == null) {
-      return;
-    }
-    // A run that has gone back to a checkpoint has counted some steps twice.
-    long other = Math.min(all, hosts.values().stream().mapToLong(Long::longValue).sum());
-    out.println(
-        Notice.caution(
-                String.format(
-                    Locale.ROOT,
-                    "%,d of %,d steps (%s) were not on the run's data, but on the --data of %s",
-                    other,
-                    all,
-                    NumberFormats.percent((double) other / all),
-                    hosts.size() > LISTED_WORKERS
-                        ? hosts.size() + " machines"
-                        : String.join(", ", hosts.keySet())))
-            .indented());
   }
 
   private static void fairnessAndPrivacy(PrintStream out, Summary s) {

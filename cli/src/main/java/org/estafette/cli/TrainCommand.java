@@ -601,7 +601,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
         output.withdraw();
       }
       display.close();
-      return output.end(ended, run.finish(ended.checkpoint()), resumeWith);
+      return output.end(ended, run.finish(ended.checkpoint(), ended.finished()), resumeWith);
     }
   }
 

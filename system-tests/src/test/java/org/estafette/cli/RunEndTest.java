@@ -16,6 +16,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.estafette.actor.record.Summary;
+import org.estafette.actor.record.Verdict;
 import org.estafette.actor.session.RecordedRun;
 import org.estafette.actor.session.Resumption;
 import org.estafette.algorithm.Decision;
@@ -91,18 +92,26 @@ final class RunEndTest {
   }
 
   @Test
-  void aRunByEpochsShouldSayThatItLeftDataOut() throws IOException {
-    simulate("tokens", "3200");
-    Path file = folder().summary();
-    Files.writeString(
-        file, Files.readString(file).replace("\"tokens\" : 3200", "\"tokens\" : 3190"));
-    RunConfig config =
-        ConfigReader.recorded(folder().config(), ConfigReader.set(Map.of("epochs", "1")));
-    ByteArrayOutputStream said = new ByteArrayOutputStream();
-    PrintStream out = new PrintStream(said, true, StandardCharsets.UTF_8);
-    SummaryPrinter.print(out, folder(), config, Summary.read(file), null, true);
-    assertThat(said.toString(StandardCharsets.UTF_8))
-        .contains("3,190 tokens instead of the planned 3,200, so a part of the data was left out");
+  void aRunFromScratchThatDivergesShouldSaySoEverywhereAndRecommendNothing() throws IOException {
+    String said = simulate("inner.rate", "3", "tokens", "3200", "evaluation.every", "0.2");
+
+    assertThat(said)
+        .containsSubsequence(
+            "warning   the run is diverging", "warning   The model is worse than at the start")
+        .doesNotContain(" generate ");
+    Verdict verdict = Summary.read(folder().summary()).verdict();
+    assertThat(verdict.recommended()).isEqualTo(Verdict.Recommended.NONE);
+    assertThat(verdict.findings())
+        .extracting(Verdict.Finding::kind)
+        .containsExactly("worse-than-start");
+    assertThat(folder().report()).content().contains("The model is worse than at the start");
+  }
+
+  @Test
+  void aGoodRunShouldHaveNoFindings() throws IOException {
+    assertThat(simulate("tokens", "3200")).contains(" generate ").doesNotContain("warning");
+    assertThat(Summary.read(folder().summary()).verdict())
+        .isEqualTo(new Verdict(Verdict.Recommended.LAST, List.of()));
   }
 
   @Test
@@ -116,7 +125,7 @@ final class RunEndTest {
       Resumption from = Resumption.read(folder(), checkpoints, parts.budget(), _ -> {});
       try (RecordedRun run =
           RecordedRun.open(folder(), parts, checkpoints, from, _ -> {}, _ -> {})) {
-        assertThat(run.finish(null).finalLoss()).isEqualTo(before);
+        assertThat(run.finish(null, false).finalLoss()).isEqualTo(before);
       }
     }
   }
@@ -186,7 +195,7 @@ final class RunEndTest {
         run.monitor().resume(96, 3, 1);
         push(run.monitor(), 0, "mini", false, 15);
         push(run.monitor(), 1, "laptop", true, 2);
-        run.finish(null);
+        run.finish(null, false);
       }
       Summary summary = Summary.read(folder.summary());
       ByteArrayOutputStream said = new ByteArrayOutputStream();
@@ -195,8 +204,7 @@ final class RunEndTest {
           folder,
           parts.config(),
           summary,
-          null,
-          false);
+          null);
 
       assertThat(summary.otherDataSteps()).isEqualTo(Map.of("laptop", 5L));
       assertThat(said.toString(StandardCharsets.UTF_8))

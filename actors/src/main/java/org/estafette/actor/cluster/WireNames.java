@@ -48,6 +48,7 @@ final class WireNames {
           entry("estafette.ServerKeys", WorkerMessage.Keys.class),
           entry("estafette.Telemetry", ServerMessage.Telemetry.class),
           entry("estafette.OutOfData", ServerMessage.OutOfData.class),
+          entry("estafette.Leaving", ServerMessage.Leaving.class),
           entry("estafette.ModelReceived", ServerMessage.ModelReceived.class),
           entry("estafette.NodeFailed", ServerMessage.NodeFailed.class),
           entry("estafette.LinkReport", ServerMessage.LinkReport.class),
@@ -80,6 +81,8 @@ final class WireNames {
           entry("estafette.ContinueText", WorkerMessage.ContinueText.class),
           entry("estafette.UnloadScorer", WorkerMessage.UnloadScorer.class),
           entry("estafette.SetPace", WorkerMessage.SetPace.class),
+          entry("estafette.Deal", WorkerMessage.Deal.class),
+          entry("estafette.MayLeave", WorkerMessage.MayLeave.class),
           entry(
               "org.estafette.actor.node.WorkerMessage$Admitted",
               WorkerMessage.PeerRegistered.class),

@@ -12,12 +12,18 @@ import org.estafette.training.record.PlainText;
  * @param ownData whether it trains on data of its own, and not on the run's
  * @param validates whether the worker answers {@link WorkerMessage.ForScorer}; false from releases
  *     that do not say
+ * @param takesDeals whether it understands {@link WorkerMessage.Deal}; likewise
  */
 public record NodeFacts(
-    String host, String hardware, String route, boolean ownData, boolean validates) {
+    String host,
+    String hardware,
+    String route,
+    boolean ownData,
+    boolean validates,
+    boolean takesDeals) {
   /** Of somebody who does not validate. */
   public NodeFacts(String host, String hardware, String route, boolean ownData) {
-    this(host, hardware, route, ownData, false);
+    this(host, hardware, route, ownData, false, true);
   }
 
   public NodeFacts {
@@ -28,11 +34,11 @@ public record NodeFacts(
 
   /** These facts with a remark after the route, such as the worker's region. */
   public NodeFacts noting(String remark) {
-    return new NodeFacts(host, hardware, route + ", " + remark, ownData, validates);
+    return new NodeFacts(host, hardware, route + ", " + remark, ownData, validates, takesDeals);
   }
 
   /** These facts for the worker that validates if the coordinator cannot. */
   public NodeFacts validating() {
-    return new NodeFacts(host, hardware, route, ownData, true);
+    return new NodeFacts(host, hardware, route, ownData, true, takesDeals);
   }
 }

@@ -15,6 +15,7 @@ import org.estafette.algorithm.Header;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.Update;
+import org.estafette.algorithm.peer.RoundReceipt;
 import org.estafette.channel.Endpoint;
 import org.estafette.device.DeviceUse;
 import org.estafette.fault.FaultEvent;
@@ -191,6 +192,7 @@ public sealed interface ServerMessage {
    * {@link org.estafette.algorithm.Decision.Mixed}, from a worker without a server.
    *
    * @param superseded messages that its mailbox has replaced by newer ones since its last report
+   * @param receipt null from releases that send none
    */
   record Mixed(
       int slot,
@@ -205,7 +207,12 @@ public sealed interface ServerMessage {
       int held,
       double mass,
       double spread,
-      long superseded)
+      long superseded,
+      @Nullable RoundReceipt receipt)
+      implements ServerMessage, ControlMessage {}
+
+  /** See {@link org.estafette.algorithm.peer.PeerLedger#leaving}. */
+  record Leaving(int slot, int incarnation, boolean idle, long sequence)
       implements ServerMessage, ControlMessage {}
 
   /** A worker without a server refused a neighbour's message. */

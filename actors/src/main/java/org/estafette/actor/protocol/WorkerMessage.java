@@ -11,6 +11,7 @@ import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.Update;
 import org.estafette.algorithm.model.Sampling;
 import org.estafette.algorithm.model.Score;
+import org.estafette.algorithm.peer.DealtRound;
 import org.estafette.algorithm.train.TrainedRound;
 import org.estafette.channel.Endpoint;
 import org.estafette.memory.Lease;
@@ -50,6 +51,8 @@ public sealed interface WorkerMessage {
    * @param stepsBefore local steps that each worker took in the resumed part of the run
    * @param first source of its initial parameters
    * @param telemetry whether the run actor understands {@link ServerMessage.Telemetry}
+   * @param coordinates whether it sends {@link Deal} and answers {@link ServerMessage.Leaving};
+   *     false from releases that do not
    */
   record PeerRegistered(
       int slot,
@@ -57,8 +60,16 @@ public sealed interface WorkerMessage {
       @JsonProperty("registrar") Endpoint runActor,
       long stepsBefore,
       First first,
-      boolean telemetry)
+      boolean telemetry,
+      boolean coordinates)
       implements WorkerMessage, ControlMessage {}
+
+  /** See {@link org.estafette.algorithm.peer.CoordinatedPeer#deal}. */
+  record Deal(int incarnation, List<DealtRound> rounds, boolean reminder)
+      implements WorkerMessage, ControlMessage {}
+
+  /** The answer to {@link ServerMessage.Leaving}: the run has the worker's work. */
+  record MayLeave() implements WorkerMessage, ControlMessage {}
 
   /** {@link org.estafette.algorithm.KeyMessage} from the server. */
   record Keys(

@@ -3,14 +3,17 @@ package org.estafette.actor.server;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.TimerScheduler;
 import java.time.Duration;
-import java.util.Arrays;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.SequencedMap;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.estafette.actor.control.PausableTimers;
 import org.estafette.actor.control.RegisteredWorker;
@@ -23,10 +26,12 @@ import org.estafette.algorithm.NeighbourModel;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.Update;
+import org.estafette.algorithm.peer.DealtRound;
+import org.estafette.algorithm.peer.PeerLedger;
 import org.estafette.algorithm.peer.PeerPaces;
+import org.estafette.algorithm.peer.PeerProgress;
 import org.estafette.algorithm.peer.RoundPace;
 import org.estafette.algorithm.server.ServerState;
-import org.estafette.algorithm.server.WorkerRecord;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
 import org.estafette.memory.VectorPool;
@@ -54,7 +59,19 @@ final class MeanModel implements ModelSource {
   private final WorkerRegistry workers;
   private final PeerGroup peers;
   private final PeerPaces paces;
+  private final PeerLedger ledger;
+  private final ModuleDriver.Run run;
   private final Map<Integer, Long> rounds = new HashMap<>();
+
+  /** Rounds that ended after the run did. They count only if the final mean holds them. */
+  private final List<ServerMessage.Mixed> lateRounds = new ArrayList<>();
+
+  /** Workers that may leave as soon as the final mean is taken. */
+  private final Set<PeerId> leavingAtEnd = new HashSet<>();
+
+  /** Workers that must join again, to get the last mean. */
+  private final Deque<RegisteredWorker> stranded = new ArrayDeque<>();
+
   private long lastRequestId;
   private long budget;
   private boolean finished;
@@ -67,10 +84,13 @@ final class MeanModel implements ModelSource {
   private double longestRound;
 
   /** The round from which the final parameters are taken; later rounds do not count. */
-  private long lastRound = -1;
+  private long lastRound;
 
   /** Whether workers have completed rounds since they answered. */
   private boolean outdated = true;
+
+  /** Whether the mean that is being taken may soon be the only copy of the model. */
+  private boolean handingIn;
 
   /** Whether any worker had parameters when they were asked last. */
   private boolean answered;
@@ -83,13 +103,16 @@ final class MeanModel implements ModelSource {
       TimerScheduler<ServerMessage> timers,
       PausableTimers<ServerMessage> pausable,
       RunActor.Setup setup,
-      WorkerRegistry workers) {
+      WorkerRegistry workers,
+      ModuleDriver.Run run) {
     this.context = context;
     this.pausable = pausable;
     this.setup = setup;
     this.config = setup.config();
     this.monitor = setup.log().monitor();
     this.workers = workers;
+    this.run = run;
+    this.ledger = setup.parts().peers().newLedger(setup.start().resume(), new ToWorkers());
     this.peers =
         new PeerGroup(
             context,
@@ -101,9 +124,12 @@ final class MeanModel implements ModelSource {
             config,
             monitor,
             setup.start().resume(),
-            workers);
+            workers,
+            ledger);
     this.paces = setup.parts().peers().newPaces();
     this.budget = setup.budget().steps();
+    // A run that was killed during its last validation has no steps left to deal.
+    this.finished = setup.budget().byEpochs() && ledger.inMean().steps() >= budget;
     ServerState resume = setup.start().resume();
     if (resume != null) {
       FlatVector saved = Objects.requireNonNull(resume.vectors().get(ServerState.PARAMETERS));
@@ -115,8 +141,37 @@ final class MeanModel implements ModelSource {
   }
 
   @Override
-  public void start() {
-    peers.open();
+  public void start() {}
+
+  @Override
+  public void holdStart(boolean hold) {
+    peers.holdStart(hold);
+  }
+
+  @Override
+  public void advance() {
+    if (ending != null) {
+      return;
+    }
+    if (!ledger.leaving().isEmpty() && pausable.paused()) {
+      dropUnlessImmediate();
+    }
+    if (collection == null && ledger.settle(pausable.paused(), now())) {
+      handingIn = true;
+      gather(false, true);
+    }
+    while (!stranded.isEmpty()) {
+      RegisteredWorker worker = stranded.remove();
+      run.sendAway(worker, "it joins again, to go on from the workers' mean");
+      worker.actor().tell(new WorkerMessage.RegisterAgain());
+    }
+  }
+
+  @Override
+  public void tick() {
+    if (ending == null) {
+      ledger.tick(now());
+    }
   }
 
   // Workers.
@@ -133,14 +188,20 @@ final class MeanModel implements ModelSource {
 
   @Override
   public void left(RegisteredWorker worker) {
+    left(worker, false);
+  }
+
+  @Override
+  public void left(RegisteredWorker worker, boolean orderly) {
     rounds.remove(worker.id().slot());
     paces.left(worker.id());
-    if (ending == null) {
-      peers.left(worker);
-    }
     if (collection != null) {
       collection.skip(worker.id().slot(), worker.incarnation());
       closeCollection();
+    }
+    if (ending == null) {
+      peers.left(worker);
+      ledger.left(worker.id(), orderly, now());
     }
   }
 
@@ -178,6 +239,7 @@ final class MeanModel implements ModelSource {
   public void on(ServerMessage message) {
     switch (message) {
       case ServerMessage.Mixed m -> onMixed(m);
+      case ServerMessage.Leaving m -> onLeaving(m);
       case ServerMessage.NeighbourRefused m -> onRefused(m);
       case ServerMessage.Rewired m -> onRewired(m);
       case ServerMessage.Deliver m -> onParameters(m.update());
@@ -195,30 +257,60 @@ final class MeanModel implements ModelSource {
   }
 
   private void onMixed(ServerMessage.Mixed m) {
-    PeerId worker = PeerId.worker(m.slot());
-    boolean counts = ending == null || m.round() <= lastRound;
-    if (!counts || !workers.holds(worker, m.incarnation())) {
+    if (ended() || !workers.holds(PeerId.worker(m.slot()), m.incarnation())) {
       return;
     }
-    rounds.put(m.slot(), m.round());
-    longestRound = Math.max(m.seconds(), 0.9 * longestRound);
-    outdated = true;
-    monitor.superseded(m.superseded());
+    rounds.merge(m.slot(), m.round(), Math::max);
+    if (ending == null) {
+      count(m);
+    } else {
+      lateRounds.add(m);
+    }
+    closeCollection();
+  }
+
+  private void count(ServerMessage.Mixed m) {
+    PeerId worker = PeerId.worker(m.slot());
     RoundReport report =
         new RoundReport(m.steps(), m.tokens(), m.seconds(), m.meanLoss(), m.shard());
-    decided(
-        new Decision.Mixed(worker, report, m.round(), m.fresh(), m.held(), m.mass(), m.spread()));
-    finished = budgetExhausted();
+    Decision.Mixed round =
+        new Decision.Mixed(worker, report, m.round(), m.fresh(), m.held(), m.mass(), m.spread());
+    monitor.superseded(m.superseded());
+    if (!ledger.finished(round, m.receipt(), now())) {
+      return;
+    }
+    longestRound = Math.max(m.seconds(), 0.9 * longestRound);
+    outdated = true;
+    decided(round);
+    finished = monitor.now().localSteps() >= budget;
     paces.finished(worker, report, workers.all().size(), now()).forEach(this::tell);
   }
 
-  private void tell(PeerId worker, RoundPace pace) {
+  private void onLeaving(ServerMessage.Leaving m) {
+    PeerId worker = PeerId.worker(m.slot());
+    if (!workers.holds(worker, m.incarnation())) {
+      return;
+    }
+    if (ending == null) {
+      dropUnlessImmediate();
+      ledger.leaving(worker, m.idle(), m.sequence(), now());
+    } else if (ended()) {
+      tell(worker, new WorkerMessage.MayLeave());
+    } else {
+      leavingAtEnd.add(worker);
+    }
+  }
+
+  private void tell(PeerId worker, WorkerMessage message) {
     RegisteredWorker to = workers.find(worker);
     if (to != null) {
-      long reached = monitor.now().localSteps();
-      to.actor()
-          .tell(new WorkerMessage.SetPace(pace.steps(), pace.length(), pace.stride(), reached));
+      to.actor().tell(message);
     }
+  }
+
+  private void tell(PeerId worker, RoundPace pace) {
+    long reached = monitor.now().localSteps();
+    tell(worker, new WorkerMessage.SetPace(pace.steps(), pace.length(), pace.stride(), reached));
   }
 
   private void onRefused(ServerMessage.NeighbourRefused m) {
@@ -258,9 +350,10 @@ final class MeanModel implements ModelSource {
   private void onTimer(String timer) {
     pausable.fired(timer);
     if (timer.equals(GATHER) && collection != null) {
-      context.getLog().warn("no parameters received from slots {}", collection.missing());
-      collection.skipMissing();
-      closeCollection();
+      if (!collection.missing().isEmpty()) {
+        context.getLog().warn("no parameters received from slots {}", collection.missing());
+      }
+      takeMean(collection);
     } else if (ending == null) {
       peers.onTimer(timer);
     }
@@ -270,22 +363,33 @@ final class MeanModel implements ModelSource {
 
   @Override
   public @Nullable ServerState current(boolean now) {
-    if (now && pausable.paused() && collection != null && collection.awaitsRound()) {
-      collection.close(); // A round that is paused does not end.
-      collection = null;
+    if (now && pausable.paused()) {
+      dropUnlessImmediate();
     }
     if (outdated && collection == null) {
       gather(false, false);
     }
-    return !outdated && answered ? state : null;
+    return outdated ? null : state;
+  }
+
+  /** Gives up a request that waits for a round, which may not come in time. */
+  private void dropUnlessImmediate() {
+    if (collection != null && collection.awaitsRound()) {
+      dropCollection();
+    }
+  }
+
+  private void dropCollection() {
+    if (collection != null) {
+      collection.close();
+      collection = null;
+    }
   }
 
   @Override
   public boolean settle() {
-    if (collection != null && collection.awaitsRound()) {
-      collection.close(); // That round will not come.
-      collection = null;
-    }
+    dropUnlessImmediate();
+    outdated |= answered && ledger.inMean().rounds() != monitor.now().version();
     if (outdated && collection == null) {
       gather(false, true);
     }
@@ -302,13 +406,21 @@ final class MeanModel implements ModelSource {
    */
   private void gather(boolean last, boolean idle) {
     boolean stopped = last && !(ending instanceof RunEnd.Finished);
-    boolean now = idle || stopped || pausable.paused() || ConfiguredPeers.asynchronous(config);
-    ParameterCollection c = new ParameterCollection(++lastRequestId, !now, workers.all());
+    boolean now =
+        idle
+            || !ledger.leaving().isEmpty()
+            || stopped
+            || pausable.paused()
+            || ConfiguredPeers.asynchronous(config);
+    List<RegisteredWorker> asked =
+        workers.all().stream().filter(w -> !peers.started() || ledger.has(w.id())).toList();
+    ledger.beginMean();
+    ParameterCollection c = new ParameterCollection(++lastRequestId, !now, asked);
     collection = c;
     long newest = rounds.values().stream().mapToLong(Long::longValue).max().orElse(0);
     long common = last ? newest : newest + 1;
-    lastRound = last && !now ? newest : -1;
-    for (RegisteredWorker w : workers.all()) {
+    lastRound = stopped ? Long.MAX_VALUE : now ? -1 : newest;
+    for (RegisteredWorker w : asked) {
       long reached = rounds.getOrDefault(w.id().slot(), newest);
       long round = now ? 0 : Math.min(common, reached + 2);
       w.actor().tell(new WorkerMessage.ParametersWanted(c.id(), round));
@@ -328,30 +440,62 @@ final class MeanModel implements ModelSource {
     }
   }
 
-  /** Computes the mean once all answers have arrived. */
+  /** Takes the mean once all answers have arrived, and the reports of the rounds in them. */
   private void closeCollection() {
-    ParameterCollection complete = collection;
-    if (complete == null || !complete.missing().isEmpty()) {
-      return;
+    if (collection != null
+        && collection.missing().isEmpty()
+        && collection.answered().entrySet().stream()
+            .allMatch(e -> reported(e.getKey(), e.getValue()))) {
+      takeMean(collection);
     }
+  }
+
+  /**
+   * Reports and parameters take different routes. Earlier releases may name a round that they
+   * skipped.
+   */
+  private boolean reported(PeerId id, long round) {
+    RegisteredWorker worker = workers.find(id);
+    return worker == null
+        || !workers.takesDeals(worker)
+        || rounds.getOrDefault(id.slot(), 0L) >= round;
+  }
+
+  private void takeMean(ParameterCollection from) {
     collection = null;
-    outdated = false;
     pausable.cancel(GATHER);
-    if (ending != null) {
-      lastRound = -1;
-      if (setup.parts().engine().scores()) {
-        workers.dismiss(ending.reason());
-      }
-      if (ending instanceof RunEnd.Finished) {
-        RunMonitor.Snapshot now = monitor.now();
-        decided(new Decision.Finished(now.version(), now.localSteps(), now.tokens()));
+    for (ServerMessage.Mixed m : lateRounds) {
+      if (m.round()
+          <= Math.min(lastRound, from.answered().getOrDefault(PeerId.worker(m.slot()), 0L))) {
+        count(m);
       }
     }
-    ParameterMean.Result result = complete.result();
+    outdated = false;
+    PeerProgress progress = ledger.endMean(from.answered());
+    ParameterMean.Result result = from.result();
     answered = result != null;
     if (result != null) {
       monitor.consensus(now(), result.consensus());
+      monitor.gaps().inMean(progress);
       setMean(result.mean());
+      if (handingIn && ending == null) {
+        run.save(new CompletableFuture<>());
+      }
+    }
+    handingIn = false;
+    if (ending != null) {
+      endWith(progress, ending);
+    }
+  }
+
+  private void endWith(PeerProgress progress, RunEnd end) {
+    monitor.goBackToMean(now(), progress);
+    if (setup.parts().engine().scores()) {
+      workers.dismiss(end.reason());
+    }
+    leavingAtEnd.forEach(worker -> tell(worker, new WorkerMessage.MayLeave()));
+    if (end instanceof RunEnd.Finished) {
+      decided(new Decision.Finished(progress.rounds(), progress.steps(), progress.tokens()));
     }
   }
 
@@ -361,32 +505,16 @@ final class MeanModel implements ModelSource {
       mean.close();
     }
     mean = parameters;
-    RunMonitor.Snapshot now = monitor.now();
-    SequencedMap<String, FlatVector> vectors = new LinkedHashMap<>();
-    vectors.put(ServerState.PARAMETERS, parameters.vector());
-    long[] progress = new long[setup.parts().dataset().shards()];
-    Arrays.fill(progress, now.localSteps() / config.workers().count());
-    List<WorkerRecord> records =
-        workers.incarnations().entrySet().stream()
-            .map(e ->
-                new WorkerRecord(
-                    e.getKey(), e.getValue(), 0, 0, Double.NaN, 0, false, false, 0, 0, 0))
-            .toList();
     state =
-        new ServerState(
-            ServerState.SCHEMA,
-            peers.generation(),
-            now.version(),
-            0,
-            now.localSteps(),
-            now.tokens(),
-            0,
-            budgetExhausted(),
-            progress,
-            records,
-            List.of(),
-            Double.NaN,
-            vectors);
+        setup
+            .parts()
+            .peers()
+            .state(
+                parameters.vector(),
+                ledger.inMean(),
+                budget,
+                peers.generation(),
+                workers.incarnations());
   }
 
   @Override
@@ -395,10 +523,6 @@ final class MeanModel implements ModelSource {
   }
 
   // Budget and end.
-
-  private boolean budgetExhausted() {
-    return monitor.now().localSteps() >= budget;
-  }
 
   @Override
   public boolean finished() {
@@ -414,6 +538,7 @@ final class MeanModel implements ModelSource {
   @Override
   public void budget(long tokens) {
     budget = setup.budget().steps(tokens);
+    ledger.budget(budget, now());
   }
 
   @Override
@@ -431,10 +556,8 @@ final class MeanModel implements ModelSource {
   @Override
   public void end(RunEnd end) {
     ending = end;
-    if (collection != null) {
-      collection.close();
-      collection = null;
-    }
+    leavingAtEnd.addAll(ledger.leaving());
+    dropCollection();
     if (peers.started()) {
       gather(true, false);
     } else {
@@ -470,5 +593,30 @@ final class MeanModel implements ModelSource {
 
   private double now() {
     return setup.log().clock().getAsDouble();
+  }
+
+  private final class ToWorkers implements PeerLedger.Workers {
+    @Override
+    public void deal(PeerId worker, List<DealtRound> dealt, boolean reminder) {
+      RegisteredWorker to = workers.find(worker);
+      if (to != null) {
+        to.actor().tell(new WorkerMessage.Deal(to.incarnation(), dealt, reminder));
+      }
+    }
+
+    @Override
+    public void release(PeerId worker) {
+      tell(worker, new WorkerMessage.MayLeave());
+    }
+
+    @Override
+    public void goBack(PeerProgress to, List<PeerId> joining) {
+      dropCollection();
+      outdated = false;
+      if (monitor.goBackToMean(now(), to)) {
+        run.wentBack();
+      }
+      joining.stream().map(workers::find).filter(Objects::nonNull).forEach(stranded::add);
+    }
   }
 }

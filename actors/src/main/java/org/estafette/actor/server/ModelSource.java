@@ -68,6 +68,14 @@ interface ModelSource extends AutoCloseable {
   /** A worker has left, or was lost. It is no longer in the registry. */
   void left(RegisteredWorker worker);
 
+  /** The same for a source to which it matters whether the worker left on purpose. */
+  default void left(RegisteredWorker worker, boolean orderly) {
+    left(worker);
+  }
+
+  /** Keeps a first common round from beginning while the run waits for nodes, or lets it begin. */
+  default void holdStart(boolean hold) {}
+
   /** Handles a message that the {@link RunActor} does not handle itself. Owns the updates in it. */
   void on(ServerMessage message);
 

@@ -7,6 +7,7 @@ import java.util.Set;
 import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.NeighbourModel;
+import org.estafette.algorithm.PeerId;
 import org.jspecify.annotations.Nullable;
 
 /** Collects the parameters of all workers that were asked for them. */
@@ -14,6 +15,7 @@ final class ParameterCollection implements AutoCloseable {
   private final long id;
   private final boolean awaitsRound;
   private final Map<Integer, Integer> missing = new HashMap<>();
+  private final Map<PeerId, Long> answered = new HashMap<>();
   private final ParameterMean mean = new ParameterMean();
 
   /**
@@ -41,6 +43,7 @@ final class ParameterCollection implements AutoCloseable {
       return false;
     }
     mean.add(answer.parameters());
+    answered.put(h.sender(), h.round());
     return true;
   }
 
@@ -49,13 +52,14 @@ final class ParameterCollection implements AutoCloseable {
     missing.remove(slot, incarnation);
   }
 
-  void skipMissing() {
-    missing.clear();
-  }
-
   /** Slots of workers that have not answered yet. */
   Set<Integer> missing() {
     return missing.keySet();
+  }
+
+  /** The workers that have answered, each with the last round that it had reported. */
+  Map<PeerId, Long> answered() {
+    return answered;
   }
 
   /** The mean of the answers; null if there were none. */

@@ -6,9 +6,11 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.TimerScheduler;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.DoubleSupplier;
 import org.estafette.actor.control.PausableTimers;
 import org.estafette.actor.control.RegisteredWorker;
@@ -19,6 +21,7 @@ import org.estafette.algorithm.GlobalModel;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.Outcome;
 import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.peer.PeerLedger;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.memory.Lease;
 import org.estafette.training.config.RunConfig;
@@ -45,12 +48,14 @@ final class PeerGroup {
   private final RunConfig config;
   private final RunMonitor monitor;
   private final WorkerRegistry workers;
+  private final PeerLedger ledger;
   private final Map<Integer, WorkerMessage.PeerRegistered> welcomes = new HashMap<>();
   private final Map<Address, List<ActorRef<WorkerMessage>>> unreachable = new HashMap<>();
   private long generation;
   private long sequence;
   private long stepsBefore;
   private boolean started;
+  private boolean held;
 
   PeerGroup(
       ActorContext<ServerMessage> context,
@@ -62,7 +67,8 @@ final class PeerGroup {
       RunConfig config,
       RunMonitor monitor,
       @Nullable ServerState resume,
-      WorkerRegistry workers) {
+      WorkerRegistry workers,
+      PeerLedger ledger) {
     this.context = context;
     this.timers = timers;
     this.pausable = pausable;
@@ -72,9 +78,9 @@ final class PeerGroup {
     this.config = config;
     this.monitor = monitor;
     this.workers = workers;
+    this.ledger = ledger;
     if (resume != null) {
       generation = resume.generation();
-      stepsBefore = resume.localSteps() / config.workers().count();
     }
   }
 
@@ -88,10 +94,16 @@ final class PeerGroup {
     return started;
   }
 
-  /** Waits for all workers, but not longer than {@code workers.timeout}. */
-  void open() {
-    double seconds = config.workers().timeout().toNanos() / 1e9;
-    pausable.start(START, new ServerMessage.TimerDue(START), seconds);
+  /** While the run waits for further nodes, the workers do not begin, even if all are there. */
+  void holdStart(boolean hold) {
+    held = hold;
+    startIfComplete();
+  }
+
+  private void startIfComplete() {
+    if (!started && !held && workers.all().size() >= config.workers().count()) {
+      start();
+    }
   }
 
   void onTimer(String timer) {
@@ -110,6 +122,18 @@ final class PeerGroup {
     started = true;
     pausable.cancel(START);
     publish(false);
+    enter(workers.all());
+  }
+
+  private void enter(Collection<RegisteredWorker> joined) {
+    List<PeerLedger.Member> members = new ArrayList<>();
+    for (RegisteredWorker w : joined) {
+      WorkerMessage.First first = Objects.requireNonNull(welcomes.get(w.id().slot())).first();
+      members.add(
+          new PeerLedger.Member(
+              w.id(), first != WorkerMessage.First.NEIGHBOUR, workers.takesDeals(w)));
+    }
+    ledger.joined(members, clock.getAsDouble());
   }
 
   /**
@@ -134,17 +158,21 @@ final class PeerGroup {
   }
 
   private WorkerMessage.PeerRegistered firstWelcome(RegisteredWorker worker, boolean hasMean) {
-    boolean alone = workers.all().size() == 1;
-    if (started && alone) {
-      // All other workers are gone, so their progress since the last mean is lost.
-      stepsBefore = monitor.now().localSteps() / config.workers().count();
+    if (!ledger.hasHolder()) {
+      stepsBefore = ledger.inMean().steps() / config.workers().count();
     }
     WorkerMessage.First parameters =
-        started && !alone
+        ledger.hasHolder()
             ? WorkerMessage.First.NEIGHBOUR
             : hasMean ? WorkerMessage.First.SENT : WorkerMessage.First.SEED;
     return new WorkerMessage.PeerRegistered(
-        worker.id().slot(), worker.incarnation(), port.endpoint(), stepsBefore, parameters, true);
+        worker.id().slot(),
+        worker.incarnation(),
+        port.endpoint(),
+        stepsBefore,
+        parameters,
+        true,
+        true);
   }
 
   private void send(Lease mean, RegisteredWorker worker) {
@@ -165,13 +193,19 @@ final class PeerGroup {
     record(new Decision.Joined(worker.id(), worker.incarnation()));
     if (started) {
       publish(false);
-    } else if (workers.all().size() >= config.workers().count()) {
-      start();
+      enter(List.of(worker));
+      return;
     }
+    if (workers.all().size() == 1) {
+      // The wait for the others begins with the first, however late that comes.
+      pausable.start(
+          START, new ServerMessage.TimerDue(START), config.workers().timeout().toNanos() / 1e9);
+    }
+    startIfComplete();
   }
 
   void left(RegisteredWorker worker) {
-    int stepsLost = started ? config.localSteps().count() : 0;
+    int stepsLost = ledger.has(worker.id()) ? config.localSteps().count() : 0;
     record(new Decision.Left(worker.id(), worker.incarnation(), stepsLost));
     if (started) {
       publish(true);

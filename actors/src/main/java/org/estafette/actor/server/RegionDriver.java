@@ -412,6 +412,7 @@ final class RegionDriver implements ModelSource {
       region.waitingWorkers.values().forEach(w -> w.registration().worker().tell(over));
       // A run that was resumed at its end has admitted nobody.
       if (!region.pushed && admitted != null) {
+        setup.log().monitor().gaps().awaited(List.of(List.of(region.id)), 0);
         log.warn(
             "region {} has pushed nothing since the run started or resumed, so the model has not"
                 + " learned from its shards; workers.await-nodes waits for its nodes, and a lower"

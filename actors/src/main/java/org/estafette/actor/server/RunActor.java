@@ -52,6 +52,7 @@ import org.estafette.training.run.StateCheckpoints;
 import org.estafette.training.score.Rewards;
 import org.estafette.training.transport.TensorPort;
 import org.estafette.training.transport.UpdateSink;
+import org.estafette.training.validation.RunJudge;
 import org.estafette.training.validation.Validator;
 import org.jspecify.annotations.Nullable;
 
@@ -207,7 +208,8 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     timers.startTimerWithFixedDelay(new ServerMessage.PingDue(), LinkMonitor.INTERVAL);
     this.model =
         switch (setup.parts().exchange()) {
-          case DecentralizedExchange _ -> new MeanModel(context, timers, pausable, setup, workers);
+          case DecentralizedExchange _ ->
+              new MeanModel(context, timers, pausable, setup, workers, new ForSources());
           case PathExchange paths when paths.servers() > 0 ->
               new ModuleDriver(context, timers, pausable, setup, paths, workers, new ForSources());
           case HierarchicalExchange regions ->
@@ -255,6 +257,9 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     this.gate =
         new StartGate(
             pauses,
+            workers,
+            model,
+            monitor.gaps(),
             setup.config().workers().awaitNodes(),
             setup.config().network().gateway().awaitsMachines());
     this.waits =
@@ -282,7 +287,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     }
     return parts.engine().scores()
         ? new Evaluator(Validator.of(parts, setup.checkpoints(), true, monitor.activity()::set), io)
-        : new WorkerEvaluator(requests, workers);
+        : new WorkerEvaluator(requests, workers, setup.checkpoints(), io);
   }
 
   @Override
@@ -320,6 +325,10 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
         pauses.tell(workers.find(PeerId.worker(m.slot())));
         model.on(m);
       }
+      case ServerMessage.PullRequest m -> {
+        model.on(m);
+        gate.ready(new PeerId(m.slot()), m.incarnation());
+      }
       case ServerMessage.Register m -> register(m);
       case ServerMessage.DescribeRun m -> m.replyTo().tell(description());
       case ServerMessage.Command m -> command(m);
@@ -336,7 +345,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
         nodes.on(m);
         monitor.failedToJoin(m.host(), m.reason());
       }
-      case ServerMessage.MachinesJoined m -> gate.machinesJoined(workers.all());
+      case ServerMessage.MachinesJoined m -> gate.machinesJoined();
       case ServerMessage.PingDue m -> {
         links.pingAll(model::whyUnused);
         model.tick();
@@ -375,6 +384,9 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
 
   /** After each message: starts any work that has become due. */
   private void runDueWork() {
+    if (ending == null) {
+      gate.advance();
+    }
     model.advance();
     setup.checkpoints().optimizerSnapshot().ifPresent(s -> s.serve(monitor.now().localSteps()));
     if (ending == null) {
@@ -464,6 +476,8 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     }
     if (m.facts() == null) {
       workers.markOlder(worker);
+    } else if (m.facts().takesDeals()) {
+      workers.markTakingDeals(worker);
     }
     getContext().unwatch(m.worker()); // It may have waited as an earlier incarnation.
     getContext().watchWith(m.worker(), new ServerMessage.Gone(worker.id(), worker.incarnation()));
@@ -481,7 +495,9 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     model.welcome(worker);
     pauses.tell(worker);
     model.joined(worker);
-    gate.joined(workers.all(), RegisteredWorker::endpoint);
+    if (setup.config().withoutServer()) {
+      gate.ready(worker.id(), worker.incarnation()); // Its neighbours will wait for it.
+    }
     if (m.facts() != null) {
       links.joined(worker);
     }
@@ -558,10 +574,10 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     monitor.departs(worker.id(), cause.text(), cause.orderly());
     pauses.gone(worker.id());
     setup.faults().left(worker.id(), worker.incarnation());
-    model.left(worker);
+    model.left(worker, cause.orderly());
   }
 
-  /** What the run does for module servers and regions, whose workers come and go with them. */
+  /** What the run does for sources that send workers away, or go back to an earlier model. */
   private final class ForSources implements ModuleDriver.Run {
     @Override
     public void register(ServerMessage.Register registration) {
@@ -736,6 +752,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     // First, because a validation may take long, or hang with the machine that computes it.
     if (!checkpoints.inProgress() && !savedLast && last != null) {
       savedLast = true;
+      monitor.gaps().saved(last.localSteps());
       checkpoints.write(last);
     }
     if (validatesLast()) {
@@ -755,8 +772,13 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
       over = true;
       workers.dismissAll(end.reason());
       setup.hosts().end(end.reason());
+      RunResult result = checkpoints.result(end);
+      log.live()
+          .judged(
+              RunJudge.judge(
+                  setup.parts(), monitor, result.finished(), result.checkpoint() != null));
       setup.log().live().ended(end.reason());
-      setup.ending().result().complete(checkpoints.result(end));
+      setup.ending().result().complete(result);
     }
   }
 

@@ -28,6 +28,7 @@ import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.Update;
 import org.estafette.algorithm.View;
 import org.estafette.algorithm.path.ModuleStore;
+import org.estafette.algorithm.server.RoundCoordinator;
 import org.estafette.algorithm.server.Server;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.algorithm.server.WorkerRecord;
@@ -156,6 +157,14 @@ final class ServerDriver implements ModelSource {
             generation);
     setup.port().history().serving(generation, server.version(), setup.parts().budget().byEpochs());
     tell(new Event.Started(view(), now()));
+  }
+
+  @Override
+  public void holdStart(boolean hold) {
+    RoundCoordinator.holdStart(server, hold);
+    if (!hold) {
+      peersChanged();
+    }
   }
 
   @Override

@@ -1,75 +1,119 @@
 package org.estafette.actor.server;
 
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.estafette.actor.control.PauseController;
 import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.protocol.ServerMessage;
+import org.estafette.algorithm.PeerId;
+import org.estafette.training.monitor.WorkGaps;
 
 /**
- * Keeps a run paused until {@code workers.await-nodes} nodes have joined, and with {@code
+ * Keeps a run paused until {@code workers.await-nodes} nodes are ready, and with {@code
  * gateway.await-machines} the paired machines too. A short run would otherwise be over before a
  * site has added its data. As any pause, a command can end it.
+ *
+ * <p>A worker is ready once it has asked for the model, because only then do rounds wait for it.
  */
 final class StartGate {
   private final PauseController pauses;
+  private final WorkerRegistry workers;
+  private final ModelSource model;
+  private final WorkGaps gaps;
   private final int nodes;
   private final String name;
-  private long present;
-  private boolean awaitsNodes;
+  private final Set<RegisteredWorker> ready = new HashSet<>();
   private boolean awaitsMachines;
+  private boolean closed;
 
-  StartGate(PauseController pauses, int nodes, boolean machines) {
+  StartGate(
+      PauseController pauses,
+      WorkerRegistry workers,
+      ModelSource model,
+      WorkGaps gaps,
+      int nodes,
+      boolean machines) {
     this.pauses = pauses;
-    this.nodes = nodes;
-    this.awaitsNodes = nodes > 1;
+    this.workers = workers;
+    this.model = model;
+    this.gaps = gaps;
+    this.nodes = nodes > 1 ? nodes : 0;
     this.awaitsMachines = machines;
     this.name =
-        awaitsNodes
+        nodes > 1
             ? "the wait for " + nodes + " nodes (workers.await-nodes)"
             : "the wait for the paired machines (gateway.await-machines)";
-    if (awaitsNodes || awaitsMachines) {
+    this.closed = nodes > 1 || machines;
+    if (closed) {
       pauses.pause(new ServerMessage.Pause(name, new CompletableFuture<>()), List.of());
+      model.holdStart(true);
     }
   }
 
-  /**
-   * A worker has joined.
-   *
-   * @param node tells the nodes of the workers apart
-   */
-  void joined(Collection<RegisteredWorker> workers, Function<RegisteredWorker, ?> node) {
-    if (!awaitsNodes) {
+  void ready(PeerId worker, int incarnation) {
+    if (closed && workers.holds(worker, incarnation)) {
+      ready.add(workers.find(worker));
+    }
+  }
+
+  void machinesJoined() {
+    awaitsMachines = false;
+  }
+
+  /** Call it after each message. */
+  void advance() {
+    if (!closed) {
       return;
     }
-    present = workers.stream().map(node).distinct().count();
-    if (present >= nodes) {
-      awaitsNodes = false;
-      open(workers);
+    Collection<List<PeerId>> present = byNode();
+    if (pauses.pausedBy(name)) {
+      if (awaitsMachines || present.size() < nodes || !unready().isEmpty()) {
+        return;
+      }
+      pauses.resume(
+          new ServerMessage.Resume("the last node", new CompletableFuture<>()), workers.all());
     }
+    closed = false;
+    ready.clear();
+    gaps.awaited(present, Math.max(0, nodes - present.size()));
+    model.holdStart(false);
   }
 
-  /** The nodes that it lacks, after "waiting for". The gateway names the paired machines. */
+  private Collection<List<PeerId>> byNode() {
+    return workers.all().stream()
+        .collect(
+            Collectors.groupingBy(
+                RegisteredWorker::endpoint,
+                Collectors.mapping(RegisteredWorker::id, Collectors.toList())))
+        .values();
+  }
+
+  private List<PeerId> unready() {
+    return workers.all().stream()
+        .filter(w -> !ready.contains(w))
+        .map(RegisteredWorker::id)
+        .toList();
+  }
+
+  /** What it lacks, after "waiting for". The gateway names the paired machines. */
   String awaited() {
-    return awaitsNodes && pauses.pausedBy(name)
-        ? "more nodes to join: the run has "
-            + present
-            + " of "
-            + nodes
-            + " (workers.await-nodes); `estafette resume` begins without the others"
-        : "";
-  }
-
-  void machinesJoined(Collection<RegisteredWorker> workers) {
-    awaitsMachines = false;
-    open(workers);
-  }
-
-  private void open(Collection<RegisteredWorker> workers) {
-    if (!awaitsNodes && !awaitsMachines && pauses.pausedBy(name)) {
-      pauses.resume(new ServerMessage.Resume("the last node", new CompletableFuture<>()), workers);
+    if (!closed) {
+      return "";
     }
+    int present = byNode().size();
+    if (present < nodes) {
+      return "more nodes to join: the run has "
+          + present
+          + " of "
+          + nodes
+          + " (workers.await-nodes); `estafette resume` begins without the others";
+    }
+    return unready().isEmpty()
+        ? ""
+        : unready().getFirst() + " to ask for the model; `estafette resume` begins without it";
   }
 }

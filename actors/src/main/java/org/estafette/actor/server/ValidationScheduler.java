@@ -162,6 +162,7 @@ final class ValidationScheduler implements AutoCloseable {
     } else if (m.failure().isEmpty()) {
       context.getLog().debug("no worker can validate");
     } else {
+      monitor.lossWatch().validationFailed();
       context.getLog().error("validation failed, training continues: {}", m.failure());
     }
   }

@@ -5,17 +5,23 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.protocol.ModelPurpose;
 import org.estafette.actor.protocol.ServerMessage;
+import org.estafette.actor.record.Trend;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.model.Score;
 import org.estafette.memory.Lease;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.monitor.Validation;
+import org.estafette.training.run.StateCheckpoints;
+import org.estafette.training.validation.LowestLoss;
+import org.estafette.training.validation.ModelAt;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +32,8 @@ import org.jspecify.annotations.Nullable;
 final class WorkerEvaluator implements ModelEvaluator {
   private final WorkerRequests requests;
   private final WorkerRegistry workers;
+  private final LowestLoss lowest;
+  private final Executor io;
   private final Set<RegisteredWorker> withoutData = new HashSet<>();
 
   /** The last request to each worker. */
@@ -34,7 +42,10 @@ final class WorkerEvaluator implements ModelEvaluator {
   /** Those of the pending request. */
   private @Nullable Lease pending;
 
-  WorkerEvaluator(WorkerRequests requests, WorkerRegistry workers) {
+  WorkerEvaluator(
+      WorkerRequests requests, WorkerRegistry workers, StateCheckpoints checkpoints, Executor io) {
+    this.lowest = new LowestLoss(checkpoints, Trend.Start.SCRIPT);
+    this.io = io;
     this.requests = requests;
     this.workers = workers;
   }
@@ -44,7 +55,19 @@ final class WorkerEvaluator implements ModelEvaluator {
       Lease parameters, long version, long tokens, RunConfig config, boolean last) {
     CompletableFuture<@Nullable Validation> result = new CompletableFuture<>();
     ask(parameters, result);
-    return result;
+    // A result leaves the lease open, since the model may be the best so far.
+    return result.thenApplyAsync(
+        measured -> {
+          if (measured == null) {
+            return null;
+          }
+          try (parameters) {
+            ModelAt model = new ModelAt(parameters.vector(), version, tokens);
+            return measured.with(
+                lowest.compare(model, Objects.requireNonNull(measured.score()), 0, null, last));
+          }
+        },
+        io);
   }
 
   private void ask(Lease parameters, CompletableFuture<@Nullable Validation> result) {
@@ -78,7 +101,6 @@ final class WorkerEvaluator implements ModelEvaluator {
       parameters.close();
       result.completeExceptionally(new IllegalStateException(m.failure()));
     } else if (m.measured()) {
-      parameters.close();
       result.complete(new Validation(new Score(m.loss(), m.accuracy()), null));
     } else {
       withoutData.add(worker);

@@ -40,6 +40,7 @@ final class WorkerRegistry {
   private final WaitingWorkers waiting = new WaitingWorkers();
   private final Set<PeerId> wantingModel = new HashSet<>();
   private final Set<PeerId> older = new HashSet<>();
+  private final Set<PeerId> takingDeals = new HashSet<>();
   private final Newest<ActorRef<WorkerMessage>> replaced = new Newest<>(REMEMBERED, actor -> {});
   private final int incarnationOffset;
 
@@ -72,6 +73,7 @@ final class WorkerRegistry {
     waiting.registered(worker.id());
     wantingModel.remove(worker.id());
     older.remove(worker.id());
+    takingDeals.remove(worker.id());
     return worker;
   }
 
@@ -95,6 +97,15 @@ final class WorkerRegistry {
   /** Notes that the worker runs an older release. */
   void markOlder(RegisteredWorker worker) {
     older.add(worker.id());
+  }
+
+  /** Notes that the worker understands {@link WorkerMessage.Deal}. */
+  void markTakingDeals(RegisteredWorker worker) {
+    takingDeals.add(worker.id());
+  }
+
+  boolean takesDeals(RegisteredWorker worker) {
+    return takingDeals.contains(worker.id());
   }
 
   boolean isOlder(RegisteredWorker worker) {

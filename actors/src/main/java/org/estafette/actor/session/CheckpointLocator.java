@@ -46,7 +46,7 @@ public final class CheckpointLocator {
     if (!Files.isDirectory(store) && path.endsWith(RunFolder.BEST)) {
       throw new CheckpointException(
           path
-              + " does not exist (expected the best checkpoint, which only a fine-tune keeps, from"
+              + " does not exist (expected the best checkpoint, which a run keeps from"
               + " its first validation on); name the run folder for its last checkpoint");
     }
     if (!Files.isDirectory(store)) {

@@ -30,6 +30,7 @@ import org.estafette.training.record.tensorboard.TensorBoard;
 import org.estafette.training.reward.RunRewards;
 import org.estafette.training.run.RunParts;
 import org.estafette.training.run.StateCheckpoints;
+import org.estafette.training.validation.RunJudge;
 import org.jspecify.annotations.Nullable;
 
 /** Records a run in its folder: metrics while it runs, summary and report at the end. */
@@ -186,8 +187,9 @@ public final class RecordedRun implements AutoCloseable {
    * Writes summary.json and report.html at the end of the run.
    *
    * @param checkpoint the last one; null if there is none
+   * @param finished whether the run has ended by itself
    */
-  public Summary finish(@Nullable Path checkpoint) throws IOException {
+  public Summary finish(@Nullable Path checkpoint, boolean finished) throws IOException {
     metrics.sync();
     RunConfig config = parts.config();
     RunMonitor.Snapshot end = monitor.now();
@@ -240,7 +242,8 @@ public final class RecordedRun implements AutoCloseable {
             end.localSteps(),
             doubts,
             monitor.workerSteps(),
-            monitor.otherDataSteps());
+            monitor.otherDataSteps(),
+            RunJudge.judge(parts, monitor, finished, checkpoint != null));
     folder.writeSummary(summary);
     Report.write(folder);
     return summary;

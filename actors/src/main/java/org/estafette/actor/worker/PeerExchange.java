@@ -30,13 +30,13 @@ import org.estafette.algorithm.Pull;
 import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.Update;
 import org.estafette.algorithm.View;
+import org.estafette.algorithm.peer.CoordinatedPeer;
 import org.estafette.algorithm.peer.Peer;
 import org.estafette.algorithm.peer.RoundPace;
-import org.estafette.algorithm.train.TrainOrder;
+import org.estafette.algorithm.peer.RoundReceipt;
 import org.estafette.channel.Endpoint;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Lease;
-import org.estafette.training.config.RunConfig;
 import org.estafette.training.transport.UpdateSink;
 import org.estafette.training.wire.Payloads;
 import org.jspecify.annotations.Nullable;
@@ -64,8 +64,8 @@ final class PeerExchange implements WorkerExchange {
   private WorkerMessage.@Nullable LiveWorkers liveWorkers;
   private WorkerMessage.@Nullable ParametersWanted wanted;
   private @Nullable Lease resumed;
-  private @Nullable Peer peer;
-  private boolean hasParameters;
+  private WorkerMessage.@Nullable Deal deal;
+  private @Nullable CoordinatedPeer peer;
 
   PeerExchange(
       ActorContext<WorkerMessage> context,
@@ -106,6 +106,7 @@ final class PeerExchange implements WorkerExchange {
       case WorkerMessage.PeerRegistered m -> onRegistered(m);
       case WorkerMessage.LiveWorkers m -> onLiveWorkers(m);
       case WorkerMessage.SetPace m -> onPace(m);
+      case WorkerMessage.Deal m -> onDeal(m);
       case WorkerMessage.NeighbourPull m -> onPull(m);
       case WorkerMessage.ParametersWanted m -> onWanted(m);
       case WorkerMessage.ParametersNotSent m -> onParametersNotSent(m);
@@ -164,7 +165,18 @@ final class PeerExchange implements WorkerExchange {
   private void onPace(WorkerMessage.SetPace m) {
     WorkerMessage.PeerRegistered a = registered;
     if (peer != null && a != null) {
-      peer.pace(new RoundPace(m.steps(), m.length(), m.stride()), m.reached() - positionBefore(a));
+      peer.pace(
+          new RoundPace(m.steps(), m.length(), m.stride()),
+          m.reached() - setup.parts().peers().positionAfter(a.stepsBefore()));
+    }
+  }
+
+  private void onDeal(WorkerMessage.Deal m) {
+    if (m.incarnation() == slot.incarnation()) {
+      deal = m;
+      if (peer != null) {
+        peer.deal(m.rounds(), m.reminder(), effects);
+      }
     }
   }
 
@@ -202,7 +214,16 @@ final class PeerExchange implements WorkerExchange {
         setup
             .parts()
             .peers()
-            .newPeer(setup.run(), initialParameters(), a.first() == WorkerMessage.First.NEIGHBOUR);
+            .newPeer(
+                setup.run(),
+                initialParameters(),
+                a.first() == WorkerMessage.First.NEIGHBOUR,
+                a.stepsBefore(),
+                a.coordinates(),
+                new ToLedger(a.slot()));
+    if (deal != null) {
+      onDeal(deal);
+    }
     onEvent(new Event.Started(view(n), clock.getAsDouble()));
   }
 
@@ -289,31 +310,18 @@ final class PeerExchange implements WorkerExchange {
     effects.decided(steps);
   }
 
-  /** Nobody answers a round here, so there is nothing to wait for. */
+  /** The run actor says when the others have its work, or takes the model itself. */
   @Override
-  public boolean submitsBeforeLeaving() {
-    return false;
-  }
-
-  /**
-   * In a resumed run the participant counts rounds from 0, while data and schedule continue where
-   * they were.
-   */
-  private TrainOrder inRun(TrainOrder order) {
-    WorkerMessage.PeerRegistered a = Objects.requireNonNull(registered);
-    hasParameters = true; // A worker that trains has valid parameters.
-    return new TrainOrder(
-        order.steps(),
-        Math.floorMod(order.shard(), setup.parts().feed().shards()),
-        order.shardStep() + a.stepsBefore() + setup.parts().feed().firstStepOfPeer(order.shard()),
-        order.scheduleStep() + positionBefore(a),
-        order.scheduleStride());
-  }
-
-  /** Where in the learning-rate schedule the resumed part ended. */
-  private double positionBefore(WorkerMessage.PeerRegistered a) {
-    RunConfig config = setup.config();
-    return a.stepsBefore() * (config.schedule().perShard() ? 1.0 : config.workers().count());
+  public boolean beginLeaving(Departure why) {
+    if (peer == null
+        || !peer.hasModel()
+        || registered == null
+        || !registered.coordinates()
+        || !server.registered()) {
+      return false;
+    }
+    peer.leave(why == Departure.TRAINER_ENDED, effects);
+    return true;
   }
 
   private void answerWanted() {
@@ -323,8 +331,8 @@ final class PeerExchange implements WorkerExchange {
     if (w == null || a == null || self == null) {
       return;
     }
-    Peer p = peer;
-    if (p == null || !hasParameters) {
+    CoordinatedPeer p = peer;
+    if (p == null || !p.hasModel()) {
       // Until it has synchronized with its neighbours, its parameters must not enter the mean.
       server.tell(new ServerMessage.NoParameters(self.slot(), slot.incarnation(), w.id()));
       wanted = null;
@@ -337,7 +345,8 @@ final class PeerExchange implements WorkerExchange {
     Lease copy = setup.port().lease();
     copy.vector().copyFrom(p.parameters());
     Header header =
-        new Header(setup.run(), self, slot.incarnation(), w.id(), generation, w.id(), p.round());
+        new Header(
+            setup.run(), self, slot.incarnation(), w.id(), generation, w.id(), p.reportedRound());
     ActorRef<WorkerMessage> me = context.getSelf();
     setup
         .port()
@@ -363,7 +372,7 @@ final class PeerExchange implements WorkerExchange {
       resumed = null;
     }
     wanted = null;
-    hasParameters = false;
+    deal = null;
   }
 
   @Override
@@ -372,27 +381,46 @@ final class PeerExchange implements WorkerExchange {
     sink.close();
   }
 
+  private final class ToLedger implements CoordinatedPeer.Reports {
+    private final int self;
+
+    ToLedger(int self) {
+      this.self = self;
+    }
+
+    @Override
+    public void finished(Decision.Mixed m, RoundReceipt receipt) {
+      long superseded = mailbox == null ? 0 : mailbox.superseded() - supersededReported;
+      supersededReported += superseded;
+      RoundReport r = m.report();
+      server.tell(
+          new ServerMessage.Mixed(
+              self,
+              slot.incarnation(),
+              m.round(),
+              r.steps(),
+              r.tokens(),
+              r.seconds(),
+              r.meanLoss(),
+              r.shard(),
+              m.fresh(),
+              m.held(),
+              m.mass(),
+              m.spread(),
+              superseded,
+              receipt));
+    }
+
+    @Override
+    public void leaving(boolean idle, long sequence) {
+      server.tell(new ServerMessage.Leaving(self, slot.incarnation(), idle, sequence));
+    }
+  }
+
   /** Sends the participant's messages to its neighbours, and its decisions to the run actor. */
   private final class ToNeighbours extends ForwardingEffects {
     ToNeighbours(Effects local) {
       super(local);
-    }
-
-    @Override
-    public void train(long round, TrainOrder order) {
-      super.train(round, inRun(order));
-    }
-
-    @Override
-    public void train(long round, TrainOrder order, TrainOrder overlapped) {
-      super.train(round, inRun(order), inRun(overlapped));
-    }
-
-    /** Calls of {@code endOverlap} arrive here too. */
-    @Override
-    @SuppressWarnings("deprecation")
-    public void rebase(long round, @Nullable TrainOrder overlapped) {
-      super.rebase(round, overlapped == null ? null : inRun(overlapped));
     }
 
     @Override
@@ -438,7 +466,6 @@ final class PeerExchange implements WorkerExchange {
     public void decided(Decision decision) {
       int self = Objects.requireNonNull(slot.id()).slot();
       switch (decision) {
-        case Decision.Mixed m -> server.tell(mixed(self, m));
         case Decision.Refused r -> server.tell(refused(self, r));
         case Decision.Rewired r ->
             server.tell(
@@ -450,26 +477,6 @@ final class PeerExchange implements WorkerExchange {
         default -> {}
       }
       super.decided(decision);
-    }
-
-    private ServerMessage mixed(int self, Decision.Mixed m) {
-      long superseded = mailbox == null ? 0 : mailbox.superseded() - supersededReported;
-      supersededReported += superseded;
-      RoundReport r = m.report();
-      return new ServerMessage.Mixed(
-          self,
-          slot.incarnation(),
-          m.round(),
-          r.steps(),
-          r.tokens(),
-          r.seconds(),
-          r.meanLoss(),
-          r.shard(),
-          m.fresh(),
-          m.held(),
-          m.mass(),
-          m.spread(),
-          superseded);
     }
 
     private ServerMessage refused(int self, Decision.Refused r) {

@@ -253,8 +253,8 @@ final class ServerExchange implements WorkerExchange {
 
   /** A round in progress is finished and pushed, and its answer awaited, before leaving. */
   @Override
-  public boolean submitsBeforeLeaving() {
-    return participant != null && local.roundUnderWay();
+  public boolean beginLeaving(Departure why) {
+    return why == Departure.WHILE_TRAINING && participant != null && local.roundUnderWay();
   }
 
   @Override

@@ -172,13 +172,21 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
         return onRunOver(m);
       }
       case WorkerMessage.Stop m -> {
-        return onStop();
+        return leave(
+            pausable.paused()
+                ? WorkerExchange.Departure.WHILE_PAUSED
+                : WorkerExchange.Departure.WHILE_TRAINING);
+      }
+      case WorkerMessage.MayLeave m -> {
+        deregister(null);
+        return Behaviors.stopped();
       }
       case WorkerMessage.TrainingFailed m -> {
         return onFailure(m);
       }
-      case WorkerMessage.RegisterAgain m when leaving && inRegion -> {
-        deregister(null); // The server that would answer its last push is gone.
+      case WorkerMessage.RegisterAgain m
+          when leaving && (inRegion || exchange instanceof PeerExchange) -> {
+        deregister(null); // Nobody would take its last round.
         return Behaviors.stopped();
       }
       case WorkerMessage.Replaced m ->
@@ -209,8 +217,7 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
       case WorkerMessage.Ready m -> server.ready(thread.wantsModel());
       case WorkerMessage.OutOfData m -> {
         if (leaving || !modelPromised || self == null) {
-          deregister(null);
-          return Behaviors.stopped();
+          return leave(WorkerExchange.Departure.TRAINER_ENDED);
         }
         local.roundOver();
         server.tell(new ServerMessage.OutOfData(self.slot(), slot.incarnation(), m.epochs()));
@@ -222,7 +229,7 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
         }
       }
       case WorkerMessage.Arrived m -> {
-        if (leaving) {
+        if (leaving && exchange instanceof ServerExchange) {
           m.update().discard(); // The last push has been answered.
           deregister(null);
           return Behaviors.stopped();
@@ -270,8 +277,7 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
   private Behavior<WorkerMessage> onFailure(WorkerMessage.TrainingFailed m) {
     ProcessFailure process = ProcessFailure.in(m.cause());
     if (process != null && process.orderly()) {
-      deregister(null);
-      return Behaviors.stopped();
+      return leave(WorkerExchange.Departure.TRAINER_ENDED);
     }
     deregister(m.what().lines().findFirst().orElse("")); // The others see a single line.
     if (m.cause() instanceof ChainLostException) {
@@ -399,9 +405,8 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
     return Behaviors.stopped();
   }
 
-  private Behavior<WorkerMessage> onStop() {
-    // During a pause no round ends, so there is nothing to wait for.
-    leaving = !pausable.paused() && exchange.submitsBeforeLeaving();
+  private Behavior<WorkerMessage> leave(WorkerExchange.Departure why) {
+    leaving = exchange.beginLeaving(why);
     if (leaving) {
       thread.giveUp("the worker is leaving");
       return this;

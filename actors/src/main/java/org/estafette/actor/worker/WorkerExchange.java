@@ -24,8 +24,15 @@ sealed interface WorkerExchange permits ServerExchange, PeerExchange {
   /** Registers as a new incarnation, after the run has stopped counting on this one. */
   void registerAgain();
 
-  /** Whether the worker should wait for the answer to its current round before it leaves. */
-  boolean submitsBeforeLeaving();
+  /** When a worker leaves on purpose. */
+  enum Departure {
+    WHILE_TRAINING,
+    WHILE_PAUSED,
+    TRAINER_ENDED
+  }
+
+  /** Begins to hand in the worker's work; false if there is nothing to wait for. */
+  boolean beginLeaving(Departure why);
 
   /** Releases everything that it holds, when the actor stops. */
   void close();

@@ -15,6 +15,8 @@ import java.util.UUID;
 import java.util.stream.IntStream;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.model.Sampling;
+import org.estafette.algorithm.peer.DealtRound;
+import org.estafette.algorithm.peer.RoundReceipt;
 import org.estafette.channel.Endpoint;
 import org.estafette.device.DeviceUse;
 import org.estafette.training.config.ConfigReader;
@@ -109,8 +111,12 @@ final class ControlMessagesTest {
         new WorkerMessage.Registered(3, 2, 7, sharedOnly, List.of("8-bit/1", "top-k/3"), true),
         new WorkerMessage.Registered(3, 2, 7, sharedOnly, null, false),
         new WorkerMessage.RunOver("finished"),
-        new ServerMessage.Mixed(3, 2, 9, 20, 640, 0.5, 2.5, 3, 2, 1, 4, 0.1, 5),
-        new ServerMessage.Mixed(0, 1, 1, 1, 1, 0, Double.NaN, 0, 0, 0, 1, Double.NaN, 0),
+        new ServerMessage.Mixed(
+            3, 2, 9, 20, 640, 0.5, 2.5, 3, 2, 1, 4, 0.1, 5, new RoundReceipt(7, 8, Map.of(1, 9L))),
+        new ServerMessage.Leaving(3, 2, true, 8),
+        new WorkerMessage.Deal(2, List.of(new DealtRound(7, 3, 40, 20)), true),
+        new WorkerMessage.MayLeave(),
+        new ServerMessage.Mixed(0, 1, 1, 1, 1, 0, Double.NaN, 0, 0, 0, 1, Double.NaN, 0, null),
         new ServerMessage.NeighbourRefused(1, 2, 3, 4, 5, 6, 7, 8, Refusal.OLD_EPOCH, "epoch=6"),
         new ServerMessage.Rewired(1, 2, 3, List.of(0, 4)),
         new ServerMessage.Telemetry(
@@ -124,7 +130,8 @@ final class ControlMessagesTest {
             new ServerMessage.OpenRound(7, 3, 1536, Double.NaN, 512),
             Map.of("reward/mean", -0.25)),
         new ServerMessage.NoParameters(1, 2, 3),
-        new WorkerMessage.PeerRegistered(1, 2, both, 400, WorkerMessage.First.NEIGHBOUR, true),
+        new WorkerMessage.PeerRegistered(
+            1, 2, both, 400, WorkerMessage.First.NEIGHBOUR, true, true),
         new WorkerMessage.LiveWorkers(
             3,
             List.of(

@@ -13,9 +13,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SequencedMap;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.estafette.actor.cluster.LiveRunFactory;
 import org.estafette.actor.cluster.NodeActorSystem;
@@ -26,10 +29,13 @@ import org.estafette.actor.protocol.NodeFacts;
 import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
+import org.estafette.algorithm.Assignment;
 import org.estafette.algorithm.ExchangeTag;
+import org.estafette.algorithm.GlobalModel;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.NeighbourModel;
 import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.peer.RoundReceipt;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
@@ -51,7 +57,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The actor of a run without a server, with two fake workers. */
+/** How the actor of a run begins and ends, mostly without a server, with two fake workers. */
 @Timeout(60)
 final class MeanModelTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
@@ -187,6 +193,85 @@ final class MeanModelTest {
     assertThat(current.awaited(WorkerMessage.LiveWorkers.class).live())
         .extracting(WorkerMessage.Address::readsPrefixes)
         .containsExactly(false, true);
+  }
+
+  @Test
+  void theWaitForTheOthersShouldBeginWithTheFirstWorker() throws Exception {
+    reopen("strategy", "relay", "workers.count", "2", "workers.timeout", "1s");
+    ActorRef<ServerMessage> runActor = runActor(null);
+    TestProbe.create(system).expectNoMessage(Duration.ofMillis(1500));
+
+    assertThat(new PlayedWorker(runActor, "late").awaited(WorkerMessage.LiveWorkers.class).live())
+        .hasSize(1);
+  }
+
+  private void reopen(String... keys) throws Exception {
+    parts.close();
+    parts = TinyRuns.parts(TinyRuns.text(dir), keys);
+  }
+
+  @Test
+  void theLastWorkersShouldHandInTheModelBeforeTheyLeave() throws Exception {
+    ActorRef<ServerMessage> runActor = runActor(null);
+    List<PlayedWorker> both =
+        List.of(new PlayedWorker(runActor, "one"), new PlayedWorker(runActor, "two"));
+    for (int slot = 0; slot < 2; slot++) {
+      runActor.tell(
+          new ServerMessage.Mixed(
+              slot, 1, 1, 5, 160, 1, 2, slot, 0, 1, 1, 0, 0, new RoundReceipt(0, 0, Map.of())));
+      runActor.tell(new ServerMessage.Leaving(slot, 1, true, 0));
+    }
+    both.forEach(PlayedWorker::answers);
+    both.forEach(worker -> worker.awaited(WorkerMessage.MayLeave.class));
+
+    PlayedWorker next = new PlayedWorker(runActor, "next");
+    assertThat(next.admitted.first()).isEqualTo(WorkerMessage.First.SENT);
+    assertThat(next.admitted.stepsBefore()).isEqualTo(5);
+    runActor.tell(new ServerMessage.StopRun(RunEnd.INTERRUPTED));
+    next.answersWithNothing();
+    assertThat(CheckpointStore.open(result.get(20, TimeUnit.SECONDS).checkpoint()).attributes())
+        .containsEntry("tokens", 320);
+  }
+
+  @Test
+  void theFirstSynchronousRoundShouldWaitUntilAnAwaitedNodeHasPulled() throws Exception {
+    reopen("strategy", "sync", "workers.count", "1", "workers.await-nodes", "2", "tokens", "320");
+    ActorRef<ServerMessage> runActor = runActor(null);
+    BlockingQueue<Integer> steps = new LinkedBlockingQueue<>();
+    try (TensorPort site =
+        new TensorPort(
+            ChannelSettings.own(parts.config(), run, "site-" + Long.toHexString(run)),
+            "",
+            null,
+            parts.exchange().payloads(),
+            PortPlan.holding(8),
+            lost -> {})) {
+      List<TensorPort> nodes = List.of(port, site);
+      for (int slot = 0; slot < 2; slot++) {
+        nodes
+            .get(slot)
+            .register(
+                PeerId.worker(slot),
+                update -> {
+                  Assignment round = ((GlobalModel) update).assignment();
+                  update.discard();
+                  steps.add(round == null ? 0 : round.order().steps());
+                });
+        runActor.tell(
+            new ServerMessage.Register(
+                "node-" + slot,
+                TestProbe.<WorkerMessage>create(system).getRef(),
+                nodes.get(slot).endpoint(),
+                false));
+      }
+      for (int slot = 0; slot < 2; slot++) {
+        runActor.tell(
+            new ServerMessage.PullRequest(run, slot, 1, 1, 1, 0, Double.NaN, 0, List.of()));
+      }
+
+      assertThat(steps.poll(20, TimeUnit.SECONDS)).isPositive();
+      assertThat(steps.poll(20, TimeUnit.SECONDS)).isPositive();
+    }
   }
 
   @Test

@@ -109,4 +109,13 @@ public interface PeerProvider extends MethodProvider {
       return plan.pace();
     }
   }
+
+  /**
+   * Whether one message gives a neighbour all that a worker has learned. If not, a missed message
+   * loses work, and a worker that leaves hands in its work through a mean of all workers, from
+   * which the others then start anew.
+   */
+  default boolean sendsWholeModels() {
+    return true;
+  }
 }

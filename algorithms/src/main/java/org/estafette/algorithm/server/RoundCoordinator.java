@@ -71,6 +71,7 @@ public final class RoundCoordinator extends AbstractServer {
 
   private boolean running;
   private boolean awaitingQuorum = true;
+  private boolean held;
 
   /** A coordinator that averages the pushes. */
   public RoundCoordinator(
@@ -291,7 +292,7 @@ public final class RoundCoordinator extends AbstractServer {
       close(effects);
     }
     int needed = awaitingQuorum ? Math.max(1, quorum) : 1;
-    if (running || finished || workers.all().size() < needed) {
+    if (held || running || finished || workers.all().size() < needed) {
       return;
     }
     if (workers.all().stream().filter(KnownWorker::waiting).count() >= needed) {
@@ -305,6 +306,16 @@ public final class RoundCoordinator extends AbstractServer {
    */
   public void requireSeveralWorkers() {
     sharing.splitEvenly();
+  }
+
+  /**
+   * Keeps a synchronous server from beginning a round while further workers are awaited, or lets
+   * it; other servers have no common rounds. Send {@code PeersChanged} after letting it.
+   */
+  public static void holdStart(Server server, boolean hold) {
+    if (ForwardingServer.innermost(server) instanceof RoundCoordinator rounds) {
+      rounds.held = hold;
+    }
   }
 
   /** Aborts a multi-exchange round that cannot continue. */

@@ -8,7 +8,7 @@ import java.util.TreeMap;
  * The steps of a shard that all workers share. Steps that come back, because their round was lost,
  * refused or cut short, are handed out again before any new ones.
  */
-final class StepQueue {
+public final class StepQueue {
   /** The number of steps that came back, by the first of them. */
   private final TreeMap<Long, Integer> returned = new TreeMap<>();
 
@@ -16,12 +16,12 @@ final class StepQueue {
   private long fresh;
 
   /** The step with which the next round begins. */
-  long next() {
+  public long next() {
     return returned.isEmpty() ? fresh : returned.firstKey();
   }
 
   /** The same for a worker that leaves the steps that came back to others. */
-  long nextFresh() {
+  public long nextFresh() {
     return fresh;
   }
 
@@ -35,7 +35,7 @@ final class StepQueue {
    *
    * @param start {@link #next} or {@link #nextFresh}
    */
-  int take(long start, int wanted) {
+  public int take(long start, int wanted) {
     Integer there = returned.remove(start);
     if (there == null) {
       fresh += wanted;
@@ -51,7 +51,7 @@ final class StepQueue {
    *
    * @param refused whether they must stay apart from the steps that were never handed out
    */
-  void giveBack(long start, int steps, boolean refused) {
+  public void giveBack(long start, int steps, boolean refused) {
     if (steps == 0) {
       return;
     }
@@ -72,14 +72,14 @@ final class StepQueue {
   }
 
   /** The steps that wait to be handed out again. */
-  List<OpenSteps> returned() {
+  public List<OpenSteps> returned() {
     return returned.entrySet().stream()
         .map(e -> new OpenSteps(e.getKey(), e.getValue(), OpenSteps.NOBODY))
         .toList();
   }
 
   /** Begins anew, with that many first steps handed out. */
-  void restore(long handedOut) {
+  public void restore(long handedOut) {
     returned.clear();
     fresh = handedOut;
   }

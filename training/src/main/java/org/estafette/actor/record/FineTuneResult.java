@@ -3,7 +3,6 @@ package org.estafette.actor.record;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -46,9 +45,6 @@ public record FineTuneResult(
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Rewards rewards) {
   /** Losses that differ by a smaller factor count as equal. */
   public static final double NOTICEABLE = 1.02;
-
-  /** So do those that differ by less than this, which matters near 0. */
-  private static final double TINY = 0.001;
 
   /**
    * The checkpoint with the lowest validation loss or, with rewards, the highest score.
@@ -184,20 +180,16 @@ public record FineTuneResult(
 
   /** The best checkpoint if it has learned something; otherwise null. */
   public @Nullable Best usefulBest() {
-    if (best != null && best.score() != null && score != null && score.before() != null) {
-      return best.score().value() > score.before().value() ? best : null;
-    }
-    return best != null && (before == null || lower(best.loss(), before)) ? best : null;
+    return trend().usefulBest();
+  }
+
+  private Trend trend() {
+    return Trend.of(this, score, Trend.Chance.UNTESTED);
   }
 
   /** Whether the final model is worse than an earlier one that had learned something. */
   public boolean worsened() {
-    Best useful = usefulBest();
-    if (useful != null && useful.score() != null && score != null && score.after() != null) {
-      // The highest of many scores on few problems is partly luck.
-      return score.after().value() < useful.score().low();
-    }
-    return complete && after != null && useful != null && lower(useful.loss(), after);
+    return trend().worsened();
   }
 
   /** Whether its loss has {@link #worsened}, and no worker is to blame. */
@@ -206,12 +198,13 @@ public record FineTuneResult(
     return worsened() && doubted == null && rewards == null;
   }
 
-  private static boolean lower(double loss, double than) {
-    return Double.isNaN(than) || loss * NOTICEABLE + TINY < than;
-  }
-
   /** The {@link #warning} about the result, and those about the answers. */
   public List<String> warnings() {
+    return Stream.concat(Stream.ofNullable(warning()), answerWarnings().stream()).toList();
+  }
+
+  /** The warnings about answers that do not end, are empty, or have no score. */
+  public List<String> answerWarnings() {
     String unended =
         "The model does not end its held-out answer, so it may not stop"
             + " generating when it is served. Train for longer, or start from an instruct model,"
@@ -225,7 +218,7 @@ public record FineTuneResult(
             && answer != null
             && answer.matches("[\\s…]*");
     return Stream.concat(
-            Stream.of(warning(), endless ? unended : null, silent && !counted ? empty : null),
+            Stream.of(endless ? unended : null, silent && !counted ? empty : null),
             warningsOfAnswers().stream())
         .filter(Objects::nonNull)
         .toList();
@@ -242,72 +235,24 @@ public record FineTuneResult(
         .warnings();
   }
 
-  /** What went wrong and what to do about it; null if the model has improved to the end. */
+  /**
+   * What went wrong and what to do about it; null if the model has improved to the end. The run's
+   * {@link Verdict} says more, and knows which differences are within chance.
+   */
   @JsonProperty(access = JsonProperty.Access.READ_ONLY)
   public @Nullable String warning() {
-    if (rewards != null) {
-      return warningOfScore();
-    }
-    if (overfitted() && best != null) {
-      return String.format(
-          Locale.ROOT,
-          "The model has overfitted: its validation loss was %.3f after %,d tokens and then rose to"
-              + " %.3f. Use the best checkpoint instead of the last. Next time, train for fewer"
-              + " epochs, on more data, or with a lower --lr.",
-          best.loss(),
-          best.tokens(),
-          after);
-    }
-    if (worsened() && best != null) {
-      return String.format(
-          Locale.ROOT,
-          "The model has become worse, perhaps because of %s: its validation loss was %.3f after"
-              + " %,d tokens and then rose to %.3f. Use the best checkpoint instead of the last.",
-          doubted,
-          best.loss(),
-          best.tokens(),
-          after);
-    }
-    if (!complete || before == null || after == null || lower(after, before)) {
-      return null;
-    }
-    if (doubted != null) {
-      return "The model got no better, perhaps because of " + doubted + ". Train again without it.";
-    }
-    return lower(before, after)
-        ? "The model got no better: its validation loss has risen. Lower --lr or train for"
-            + " fewer epochs, and check that the validation data resembles the training data."
-        : "The model got no better: its validation loss has hardly changed. If you have set --lr,"
-            + " try its default. Otherwise train for more epochs or raise --lr, unless the model"
-            + " knew the task already.";
-  }
-
-  private @Nullable String warningOfScore() {
     TaskScore first = score == null ? null : score.before();
     TaskScore last = score == null ? null : score.after();
-    String cause = doubted == null ? "" : ", perhaps because of " + doubted;
-    if (worsened() && best != null) {
-      return "The model has become worse"
-          + cause
-          + ": its held-out score was "
-          + TaskScores.shown(best.score(), last)
-          + " and then fell to "
-          + TaskScores.shown(last, best.score())
-          + ". Use the best checkpoint instead of the last. Next time, lower --lr or raise"
-          + " --batch.";
-    }
-    if (first == null
-        || last == null
-        || last.value() > first.value()
-        || (last.share() && last.value() == 1)) {
-      return null;
-    }
-    return "The model got no better on "
-        + measuredOn
-        + cause
-        + (last.value() < first.low()
-            ? ": its score has fallen. Lower --lr or raise --batch."
-            : ". If the reward has risen, train for longer. If not, see in the report"
-                + " whether good answers get higher rewards than bad ones.");
+    boolean smallFall =
+        first != null
+            && last != null
+            && last.value() < first.value()
+            && last.value() >= first.low();
+    return Trend.of(this, rewards == null ? null : score, new Trend.Chance(false, smallFall))
+        .findings(doubted)
+        .stream()
+        .map(Verdict.Finding::text)
+        .findFirst()
+        .orElse(null);
   }
 }

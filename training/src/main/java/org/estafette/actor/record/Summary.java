@@ -56,6 +56,7 @@ import org.jspecify.annotations.Nullable;
  *     earlier release wrote the summary
  * @param otherDataSteps the local steps of the whole run that nodes took on data of their own, by
  *     host name; empty if there were none, or if an earlier release wrote the summary
+ * @param verdict on the run; null if an earlier release wrote the summary
  */
 @API(status = API.Status.STABLE)
 public record Summary(
@@ -92,7 +93,8 @@ public record Summary(
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long steps,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<WorkerDoubt> doubts,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, Long> workerSteps,
-    @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, Long> otherDataSteps) {
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, Long> otherDataSteps,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Verdict verdict) {
   /** For a run from scratch. */
   public Summary(
       String strategy,
@@ -291,6 +293,80 @@ public record Summary(
         doubts,
         workerSteps,
         Map.of());
+  }
+
+  /** Without the verdict. */
+  public Summary(
+      String strategy,
+      int workers,
+      int localSteps,
+      long tokens,
+      double seconds,
+      double tokensPerSecond,
+      double finalLoss,
+      @Nullable Double validationLoss,
+      @Nullable Double validationAccuracy,
+      Pushes pushes,
+      Staleness staleness,
+      double gain,
+      @Nullable String checkpoint,
+      long seed,
+      long modelVersion,
+      int workerRestarts,
+      @Nullable Exchanges exchanges,
+      @Nullable DiscardedWork wasted,
+      @Nullable WorkerLosses workerLosses,
+      @Nullable PrivacySpent privacy,
+      SortedMap<String, String> versions,
+      String jdk,
+      MachineInfo machine,
+      @Nullable FineTuneResult fineTune,
+      @Nullable Long estimatedMemoryBytes,
+      @Nullable Long peakMemoryBytes,
+      @Nullable Map<String, WorkerLink> links,
+      @Nullable Double coreLoss,
+      @Nullable Double coreAccuracy,
+      @Nullable Long plannedTokens,
+      @Nullable Long steps,
+      List<WorkerDoubt> doubts,
+      Map<String, Long> workerSteps,
+      Map<String, Long> otherDataSteps) {
+    this(
+        strategy,
+        workers,
+        localSteps,
+        tokens,
+        seconds,
+        tokensPerSecond,
+        finalLoss,
+        validationLoss,
+        validationAccuracy,
+        pushes,
+        staleness,
+        gain,
+        checkpoint,
+        seed,
+        modelVersion,
+        workerRestarts,
+        exchanges,
+        wasted,
+        workerLosses,
+        privacy,
+        versions,
+        jdk,
+        machine,
+        fineTune,
+        estimatedMemoryBytes,
+        peakMemoryBytes,
+        links,
+        coreLoss,
+        coreAccuracy,
+        plannedTokens,
+        steps,
+        doubts,
+        workerSteps,
+        otherDataSteps,
+        null);
   }
 
   /** Copies the map, and drops the ε that earlier releases wrote for runs without a server. */

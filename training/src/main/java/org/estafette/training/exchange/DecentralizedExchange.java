@@ -1,16 +1,27 @@
 package org.estafette.training.exchange;
 
+import java.util.Arrays;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
-import org.estafette.algorithm.peer.Peer;
+import org.estafette.algorithm.guard.GuardState;
+import org.estafette.algorithm.peer.CoordinatedPeer;
+import org.estafette.algorithm.peer.PeerLedger;
 import org.estafette.algorithm.peer.PeerPaces;
+import org.estafette.algorithm.peer.PeerProgress;
+import org.estafette.algorithm.server.ServerState;
+import org.estafette.algorithm.server.WorkerRecord;
+import org.estafette.algorithm.train.TrainOrder;
+import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Footprint;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.engine.Engine;
+import org.estafette.training.feed.Feed;
 import org.estafette.training.method.ConfiguredGraph;
 import org.estafette.training.method.ConfiguredPeers;
 import org.estafette.training.plan.FeedKind;
+import org.jspecify.annotations.Nullable;
 
 /** Updates meet among neighbours, by gossip or along a relay tree. */
 public final class DecentralizedExchange extends Exchange {
@@ -31,14 +42,101 @@ public final class DecentralizedExchange extends Exchange {
    * @param first its initial parameters, which it owns from now on
    * @param joins whether the others are training already, so that it copies the parameters of one
    *     of them
+   * @param stepsBefore the steps that each worker had taken when the rounds were last counted from
+   *     0
+   * @param coordinated false if the coordinator is of a release that deals no steps
    */
-  public Peer newPeer(long run, Float32Vector first, boolean joins) {
-    return ConfiguredPeers.worker(config, run, setup().model().trained(), first, joins);
+  public CoordinatedPeer newPeer(
+      long run,
+      Float32Vector first,
+      boolean joins,
+      long stepsBefore,
+      boolean coordinated,
+      CoordinatedPeer.Reports reports) {
+    return new CoordinatedPeer(
+        ConfiguredPeers.worker(config, run, setup().model().trained(), first, joins),
+        coordinated && byEpochs()
+            ? new CoordinatedPeer.Steps.Dealt(setup().feed().shards())
+            : new CoordinatedPeer.Steps.Own(order -> inRun(order, stepsBefore)),
+        reports);
+  }
+
+  private TrainOrder inRun(TrainOrder order, long stepsBefore) {
+    Feed feed = setup().feed();
+    return new TrainOrder(
+        order.steps(),
+        Math.floorMod(order.shard(), feed.shards()),
+        order.shardStep() + stepsBefore + feed.firstStepOfPeer(order.shard()),
+        order.scheduleStep() + positionAfter(stepsBefore),
+        order.scheduleStride());
+  }
+
+  /** The position in the learning-rate schedule after that many steps of each worker. */
+  public double positionAfter(long steps) {
+    return steps * (config.schedule().perShard() ? 1.0 : config.workers().count());
+  }
+
+  private boolean byEpochs() {
+    return setup().plan().feed() == FeedKind.EPOCHS;
+  }
+
+  /** The coordinator's account of a run that goes on from that state, or is new if it is null. */
+  public PeerLedger newLedger(@Nullable ServerState resume, PeerLedger.Workers workers) {
+    PeerProgress start = PeerProgress.of(resume);
+    PeerLedger.HandOver handOver = ConfiguredPeers.handOver(config);
+    Feed feed = setup().feed();
+    return byEpochs()
+        ? PeerLedger.byEpochs(
+            start,
+            ConfiguredPeers.plan(config, 0),
+            feed.shards(),
+            feed.budget().steps(),
+            handOver,
+            workers)
+        : PeerLedger.byTokens(start, handOver, workers);
+  }
+
+  /**
+   * The state that a checkpoint keeps of a mean.
+   *
+   * @param budget the run's present length in steps
+   * @param incarnations the last one of each slot
+   */
+  public ServerState state(
+      FlatVector mean,
+      PeerProgress progress,
+      long budget,
+      long generation,
+      Map<Integer, Integer> incarnations) {
+    long[] shards = new long[setup().feed().dataset().shards()];
+    Arrays.fill(shards, progress.steps() / config.workers().count());
+    List<WorkerRecord> records =
+        incarnations.entrySet().stream()
+            .map(e ->
+                new WorkerRecord(
+                    e.getKey(), e.getValue(), 0, 0, Double.NaN, 0, false, false, 0, 0, 0))
+            .toList();
+    return new ServerState(
+        ServerState.SCHEMA,
+        generation,
+        progress.rounds(),
+        0,
+        progress.steps(),
+        progress.tokens(),
+        0,
+        progress.steps() >= budget,
+        shards,
+        records,
+        List.of(),
+        Double.NaN,
+        new LinkedHashMap<>(Map.of(ServerState.PARAMETERS, mean)),
+        GuardState.NONE,
+        progress.open());
   }
 
   /** Chooses how many local steps each worker takes. */
   public PeerPaces newPaces() {
-    return ConfiguredPeers.paces(config, setup().plan().feed() == FeedKind.EPOCHS);
+    return ConfiguredPeers.paces(config, byEpochs());
   }
 
   @Override

@@ -83,7 +83,7 @@ public final class Feed {
     }
     this.budget =
         run == null
-            ? new StepBudget(config, dataset, shared() ? counted : null, shards())
+            ? new StepBudget(config, dataset, shared() ? counted : null)
             : new StepBudget(config, run);
   }
 
@@ -209,9 +209,9 @@ public final class Feed {
   }
 
   /**
-   * The step of its shard with which a worker begins in a run without a server. One that joins
-   * after all shards are taken shares one. It begins where the shard's owner would end, or the two
-   * would train on the same batches.
+   * The step of its shard with which a worker begins in a run by tokens without a server. One that
+   * joins after all shards are taken shares one. It begins where the shard's owner would end, or
+   * the two would train on the same batches.
    */
   public long firstStepOfPeer(int slot) {
     return kind == FeedKind.PROGRAMS_OWN

@@ -10,7 +10,6 @@ import org.estafette.algorithm.data.ExampleDataset;
 import org.estafette.algorithm.model.ProcessModel;
 import org.estafette.training.config.Epochs;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.method.ConfiguredPeers;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,9 +23,6 @@ public final class StepBudget {
 
   /** The steps that all workers share; null if each has a shard of its own. */
   private final @Nullable CountedEpochs shared;
-
-  /** The shared steps are a multiple of this: workers without a server take whole rounds. */
-  private final int round;
 
   /** Whether batches have padding, whose tokens don't count. */
   private final boolean padded;
@@ -42,17 +38,13 @@ public final class StepBudget {
 
   /**
    * @param shared the steps that all workers share; null if each has a shard of its own
-   * @param shards that rounds can name
    */
-  StepBudget(RunConfig config, Dataset dataset, @Nullable CountedEpochs shared, int shards) {
+  StepBudget(RunConfig config, Dataset dataset, @Nullable CountedEpochs shared) {
     this.tokens = config.tokens();
     this.measuresTokens = config.data().kind().name().equals(ProcessModel.KIND);
     this.batchSize = config.model().stepBatch();
     this.shared = shared;
-    this.round =
-        shared != null && config.withoutServer()
-            ? shards * ConfiguredPeers.plan(config, 0).steps()
-            : 1;
+
     this.padded = dataset instanceof ExampleDataset;
     this.size = shared == null ? 0 : Feed.size(config, dataset);
     if (!measuresTokens) {
@@ -69,7 +61,7 @@ public final class StepBudget {
     this.measuresTokens = false;
     this.batchSize = config.model().stepBatch();
     this.shared = null;
-    this.round = 1;
+
     this.padded = true;
     this.size = 0;
     this.tokensPerStep = Math.nextUp((double) tokens / run.steps()); // Steps are rounded up.
@@ -78,10 +70,9 @@ public final class StepBudget {
 
   /** Counting packs every epoch of examples, so an endless run gets an estimate. */
   private long countSteps(CountedEpochs data, long ofTokens) {
-    return wholeRounds(
-        padded && ofTokens / size > Epochs.MOST
-            ? (long) Math.ceil(ofTokens / tokensPerStep)
-            : data.stepsOfTokens(0, ofTokens, batchSize));
+    return padded && ofTokens / size > Epochs.MOST
+        ? (long) Math.ceil(ofTokens / tokensPerStep)
+        : data.stepsOfTokens(0, ofTokens, batchSize);
   }
 
   /** A batch of tokens is two arrays of ints in the heap. */
@@ -112,14 +103,10 @@ public final class StepBudget {
     return all / steps;
   }
 
-  private long wholeRounds(long steps) {
-    return Math.ceilDiv(steps, round) * round;
-  }
-
   /** The tokens of a run of that many epochs of shared steps. */
   long tokensOfEpochs(double epochs) {
     CountedEpochs data = Objects.requireNonNull(shared);
-    return data.tokens(0, wholeRounds(data.stepsOfEpochs(0, epochs, batchSize)), batchSize);
+    return data.tokens(0, data.stepsOfEpochs(0, epochs, batchSize), batchSize);
   }
 
   /** The tokens of the run's shared steps, which are the fewest that reach its budget. */
@@ -134,7 +121,7 @@ public final class StepBudget {
 
   /** Whether the steps may have a few tokens more or less than the budget. */
   public boolean estimated() {
-    return padded && (shared == null || round > 1);
+    return padded && shared == null;
   }
 
   /** Tokens of the whole run, as configured at its start. */

@@ -10,6 +10,7 @@ import org.estafette.algorithm.method.StrategyKind;
 import org.estafette.algorithm.pace.LocalSteps;
 import org.estafette.algorithm.peer.GraphView;
 import org.estafette.algorithm.peer.Peer;
+import org.estafette.algorithm.peer.PeerLedger;
 import org.estafette.algorithm.peer.PeerPaces;
 import org.estafette.algorithm.peer.PeerPlan;
 import org.estafette.algorithm.peer.PeerPlan.Pace;
@@ -73,6 +74,13 @@ public final class ConfiguredPeers {
   /** Whether workers without a server proceed without waiting for each other. */
   public static boolean asynchronous(RunConfig config) {
     return plan(config, 0).pace() == PeerPlan.Pace.ASYNCHRONOUS;
+  }
+
+  /** How a worker that leaves hands in its work. */
+  public static PeerLedger.HandOver handOver(RunConfig config) {
+    return provider(config).sendsWholeModels()
+        ? PeerLedger.HandOver.TO_NEIGHBOUR
+        : PeerLedger.HandOver.THROUGH_MEAN;
   }
 
   /** The largest number of neighbours of a worker, while no worker is missing. */

@@ -11,6 +11,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
+import org.estafette.actor.record.Verdict;
 import org.estafette.actor.record.WorkerLink;
 import org.estafette.algorithm.PeerId;
 import org.estafette.training.record.Metric;
@@ -84,6 +85,7 @@ public final class LiveRun implements RunView, Consumer<Metric> {
   private String paused = "";
   private String stopping = "";
   private String ended = "";
+  private List<String> verdict = List.of();
   private String checkpointFailed = "";
   private String cluster = "";
   private String awaited = "";
@@ -287,6 +289,11 @@ public final class LiveRun implements RunView, Consumer<Metric> {
     config = effective;
   }
 
+  /** Shows the findings of the verdict, as the first warnings. */
+  public synchronized void judged(Verdict result) {
+    verdict = result.warnings();
+  }
+
   /** The run has ended. */
   public synchronized void ended(String reason) {
     ended = reason;
@@ -373,7 +380,10 @@ public final class LiveRun implements RunView, Consumer<Metric> {
   }
 
   private List<String> warnings(RunState state) {
-    List<String> warnings = new ArrayList<>();
+    List<String> warnings = new ArrayList<>(verdict);
+    if (state != RunState.ENDED) {
+      monitor.lossWatch().warning().ifPresent(warnings::add);
+    }
     if (!checkpointFailed.isEmpty()) {
       warnings.add("the newest checkpoint could not be written: " + checkpointFailed);
     }

@@ -3,6 +3,7 @@ package org.estafette.training.monitor;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
@@ -28,6 +29,7 @@ import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.model.Score;
+import org.estafette.algorithm.peer.PeerProgress;
 import org.estafette.algorithm.train.Figures;
 import org.estafette.device.DeviceUse;
 import org.estafette.fault.FaultEvent;
@@ -65,6 +67,8 @@ public final class RunMonitor {
   private final OpenRounds openRounds = new OpenRounds();
   private final WorkerMachines machines = new WorkerMachines();
   private final OtherDataSteps otherData = new OtherDataSteps();
+  private final WorkGaps gaps = new WorkGaps();
+  private final LossWatch lossWatch = new LossWatch();
   private final WorkerDoubts doubts = new WorkerDoubts(machines);
   private final Forecast forecast = new Forecast(this::isLocal);
   private final Newest<PeerId> departed = new Newest<>(Newest.DEPARTED, this::forget);
@@ -351,6 +355,7 @@ public final class RunMonitor {
     trainedBefore = saved.trainingSeconds();
     counts.resume(saved);
     otherData.restore(saved.otherDataSteps());
+    gaps.restore(saved.gaps());
     participants.resume(saved.restarts());
     exchanges.resume(saved.exchanges());
     doubts.restore(saved.doubts() == null ? List.of() : saved.doubts());
@@ -375,7 +380,8 @@ public final class RunMonitor {
         s.updates().exchanges(),
         s.updates().wasted(),
         doubts.lasting(),
-        otherData.byHost());
+        otherData.byHost(),
+        gaps.lasting());
   }
 
   /** Changes the length of the run. */
@@ -452,6 +458,27 @@ public final class RunMonitor {
     snapshot = takeSnapshot(at);
   }
 
+  /**
+   * The same for a run without a server, if its last mean lacks rounds; returns whether it does.
+   */
+  public boolean goBackToMean(double at, PeerProgress mean) {
+    long lost = localSteps - mean.steps();
+    if (lost > 0) {
+      event(
+          at,
+          Metric.RunKind.NOTE,
+          EventTopic.WARNING.text(
+              String.format(
+                  Locale.ROOT,
+                  "the workers' latest rounds are not in their last mean, so the run goes back from"
+                      + " step %,d to step %,d",
+                  localSteps,
+                  mean.steps())));
+      goBack(at, mean.tokens(), mean.steps(), mean.rounds());
+    }
+    return lost > 0;
+  }
+
   /** Marks a worker from before the resume as still live. */
   public void present(PeerId worker) {
     participants.present(worker);
@@ -461,6 +488,8 @@ public final class RunMonitor {
   /** Records a decision of the server or, in a run without a server, of a worker. */
   public void decided(double at, Decision decision) {
     recordLoss(decision);
+    warnIfDiverging(at);
+    gaps.decided(decision);
     openRounds.decided(decision);
     doubts.decided(decision);
     shares.ifPresent(s -> s.decided(at, decision));
@@ -518,6 +547,7 @@ public final class RunMonitor {
   /** A region's server has applied a push, which the run counts when the region pushes. */
   public void appliedInRegion(double at, Decision.Applied a) {
     recordLoss(a);
+    gaps.decided(a);
     openRounds.decided(a);
     shares.ifPresent(s -> s.decided(at, a));
     otherData.count(machines.machine(a.header().sender()), a.report().steps());
@@ -611,6 +641,7 @@ public final class RunMonitor {
       return; // The round diverged. It is counted, but would make the moving average NaN for ever.
     }
     loss = LossAverage.afterRound(loss, last, report.tokens(), budgetTokens);
+    lossWatch.trained(loss);
     synchronized (losses) {
       losses.merge(
           worker.toString(),
@@ -721,8 +752,16 @@ public final class RunMonitor {
       rewards.validated(result);
     }
     fineTune = result.fineTune();
+    lossWatch.validated(result.trend());
     point(at, result);
+    warnIfDiverging(at);
     snapshot = takeSnapshot(at);
+  }
+
+  private void warnIfDiverging(double at) {
+    lossWatch
+        .news()
+        .ifPresent(text -> event(at, Metric.RunKind.NOTE, EventTopic.WARNING.text(text)));
   }
 
   /**
@@ -804,6 +843,16 @@ public final class RunMonitor {
   /** The workers' machines and links. */
   public WorkerMachines machines() {
     return machines;
+  }
+
+  /** What the model lacks. */
+  public WorkGaps gaps() {
+    return gaps;
+  }
+
+  /** How the model has fared. */
+  public LossWatch lossWatch() {
+    return lossWatch;
   }
 
   /** The workers that may have harmed the run. */

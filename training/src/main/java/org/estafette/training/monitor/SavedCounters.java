@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param doubts workers that may have harmed the run; null or empty for none
  * @param otherDataSteps as {@link RunMonitor#otherDataSteps}. They are saved apart, because earlier
  *     releases refuse counters with a field that they do not know.
+ * @param gaps saved apart too
  */
 public record SavedCounters(
     double seconds,
@@ -36,15 +37,26 @@ public record SavedCounters(
     // Omitted if null, so that releases without this field can still read most checkpoints.
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable DiscardedWork wasted,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable List<WorkerDoubt> doubts,
-    @JsonIgnore Map<String, Long> otherDataSteps) {
+    @JsonIgnore Map<String, Long> otherDataSteps,
+    @JsonIgnore WorkGaps.Lasting gaps) {
   public SavedCounters {
     otherDataSteps = otherDataSteps == null ? Map.of() : otherDataSteps;
+    gaps = gaps == null ? WorkGaps.Lasting.NONE : gaps;
   }
 
-  /** A copy with these steps on other data. */
-  public SavedCounters withOtherData(Map<String, Long> steps) {
+  /** A copy with what is saved apart. */
+  public SavedCounters with(Map<String, Long> steps, WorkGaps.Lasting lasting) {
     return new SavedCounters(
-        seconds, trainingSeconds, pushes, staleness, restarts, exchanges, wasted, doubts, steps);
+        seconds,
+        trainingSeconds,
+        pushes,
+        staleness,
+        restarts,
+        exchanges,
+        wasted,
+        doubts,
+        steps,
+        lasting);
   }
 
   /** A copy whose clocks have gone on to that second. */
@@ -58,6 +70,7 @@ public record SavedCounters(
         exchanges,
         wasted,
         doubts,
-        otherDataSteps);
+        otherDataSteps,
+        gaps);
   }
 }

@@ -4,6 +4,7 @@ import java.util.List;
 import org.estafette.actor.record.FineTuneResult;
 import org.estafette.actor.record.HeldOutQuestion;
 import org.estafette.actor.record.TaskScore;
+import org.estafette.actor.record.Trend;
 import org.estafette.algorithm.model.Score;
 import org.estafette.training.record.RewardedAnswer;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param core the score of the model's core; null if it has none
  * @param heldOut the point of such a run; null for others, and if its score has failed
  * @param answers some of those that were scored for it
+ * @param trend null if the model is not compared with earlier ones
  */
 public record Validation(
     @Nullable Score score,
@@ -26,19 +28,25 @@ public record Validation(
     @Nullable FineTuneResult fineTune,
     @Nullable Score core,
     @Nullable TaskScore heldOut,
-    List<RewardedAnswer> answers) {
+    List<RewardedAnswer> answers,
+    @Nullable Trend trend) {
   /** Of a model without a core. */
   public Validation(
       Score score,
       @Nullable String sample,
       @Nullable HeldOutQuestion question,
       @Nullable FineTuneResult fineTune) {
-    this(score, sample, question, fineTune, null, null, List.of());
+    this(score, sample, question, fineTune, null, null, List.of(), null);
   }
 
   /** The same with the core's score. */
   public Validation withCore(@Nullable Score ofCore) {
-    return new Validation(score, sample, question, fineTune, ofCore, heldOut, answers);
+    return new Validation(score, sample, question, fineTune, ofCore, heldOut, answers, trend);
+  }
+
+  /** The same with a comparison. */
+  public Validation with(Trend compared) {
+    return new Validation(score, sample, question, fineTune, core, heldOut, answers, compared);
   }
 
   /** Without a question, for a run that is not a fine-tune. */

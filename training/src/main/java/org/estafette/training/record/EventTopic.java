@@ -26,6 +26,8 @@ public enum EventTopic {
 
   /** The score that a run with rewards starts from. */
   START("start: ", Label.START),
+  /** Something that harms the model. */
+  WARNING("warning: ", Label.WARNING),
   /** What a run does after Ctrl+C. */
   INTERRUPTED("interrupted: ", Label.NONE),
 

@@ -13,9 +13,11 @@ import java.util.Objects;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.estafette.actor.record.FineTuneResult;
 import org.estafette.actor.record.MachineInfo;
 import org.estafette.actor.record.Pushes;
 import org.estafette.actor.record.Summary;
+import org.estafette.actor.record.Verdict;
 import org.estafette.actor.record.WorkerDoubt;
 import org.estafette.algorithm.reward.RewardFigures;
 import org.jspecify.annotations.Nullable;
@@ -136,6 +138,7 @@ public final class Report {
     if (runs.size() > 1) {
       comparison(page);
     } else {
+      verdict(page, first);
       doubts(page, first);
     }
     charts(page);
@@ -173,6 +176,26 @@ public final class Report {
         + Html.escape(machine.os() + " " + machine.architecture())
         + " · "
         + Html.escape(summary.jdk());
+  }
+
+  private static void verdict(Html page, FolderContents run) {
+    Summary summary = run.summary();
+    Verdict verdict = summary == null ? null : summary.verdict();
+    // Earlier releases have judged only fine-tunes.
+    FineTuneResult fineTune = summary == null ? null : summary.fineTune();
+    List<String> warnings =
+        verdict != null ? verdict.warnings() : fineTune != null ? fineTune.warnings() : List.of();
+    if (warnings.isEmpty()) {
+      return;
+    }
+    page.raw("<section class='card wide'><h2>Verdict</h2>");
+    warnings.forEach(text -> page.raw("<p role=alert><strong>").text(text).raw("</strong></p>"));
+    if (verdict != null && verdict.recommended() == Verdict.Recommended.BEST) {
+      page.raw("<p>Commands take the best checkpoint as <code>")
+          .text(run.name())
+          .raw("/best</code>.</p>");
+    }
+    page.raw("</section>");
   }
 
   private static void doubts(Html page, FolderContents run) {

@@ -1,9 +1,11 @@
 package org.estafette.training.record;
 
+import java.util.Objects;
 import org.estafette.actor.record.FineTuneResult;
 import org.estafette.actor.record.Summary;
+import org.estafette.actor.record.Verdict;
 
-/** The report's verdict on a fine-tune: the result before and after, and the best checkpoint. */
+/** The report's card for a fine-tune: the result before and after, and the best checkpoint. */
 final class ReportFineTune {
   private ReportFineTune() {}
 
@@ -23,7 +25,9 @@ final class ReportFineTune {
           .text(NumberFormats.loss(result.after()))
           .raw(result.complete() ? "." : " so far.");
     }
-    FineTuneResult.Best best = result.best();
+    Verdict verdict = Objects.requireNonNull(summary).verdict();
+    FineTuneResult.Best best =
+        verdict != null && verdict.recommended() == Verdict.Recommended.NONE ? null : result.best();
     if (best != null) {
       page.text(
               best.score() != null
@@ -46,9 +50,7 @@ final class ReportFineTune {
           .text(result.score().toString())
           .raw(". The ranges are 95 % confidence intervals.</p>");
     }
-    for (String warning : result.warnings()) {
-      page.raw("<p role=alert><strong>").text(warning).raw("</strong></p>");
-    }
+
     page.raw("</section>");
   }
 }

@@ -48,7 +48,9 @@ import org.estafette.training.model.ConfiguredModel;
 import org.estafette.training.model.SavedModel;
 import org.estafette.training.model.ScriptFiles;
 import org.estafette.training.monitor.SavedCounters;
+import org.estafette.training.monitor.WorkGaps;
 import org.estafette.training.record.RunFolder;
+import org.estafette.training.text.Json;
 import org.jspecify.annotations.Nullable;
 
 /** Writes a server's or a simulation's state as a checkpoint, and reads it back. */
@@ -59,6 +61,7 @@ public final class StateCheckpoints {
   private static final String SIMULATION_VECTOR = "simulation-";
   private static final String LENGTHS = "simulation_lengths";
   private static final String OTHER_DATA = "other_data_steps";
+  private static final String GAPS = "gaps";
   private static final String DIGESTS = "digests";
   private static final String GENERATION = "epoch";
   private static final ObjectMapper JSON =
@@ -165,6 +168,9 @@ public final class StateCheckpoints {
     if (!counters.otherDataSteps().isEmpty()) {
       b.attribute(OTHER_DATA, counters.otherDataSteps());
     }
+    if (!counters.gaps().equals(WorkGaps.Lasting.NONE)) {
+      b.attribute(GAPS, Json.LINES.convertValue(counters.gaps(), Map.class));
+    }
     if (inner.isPresent()) {
       inner.get().addTo(b, state.localSteps());
     }
@@ -202,6 +208,7 @@ public final class StateCheckpoints {
       throws IOException {
     describeModel(b);
     files.forEach(b::file);
+    scriptFiles.addTo(b);
     b.attribute("tokens", tokens).attribute("vectors", List.of(ServerState.PARAMETERS));
     CheckpointStore best = new CheckpointStore(folder().resolveSibling(RunFolder.BEST), 1);
     best.guard(guard);
@@ -218,10 +225,13 @@ public final class StateCheckpoints {
   public @Nullable SavedCounters counters(StoredCheckpoint checkpoint) throws IOException {
     return checkpoint.files().contains(COUNTERS)
         ? JSON.readValue(checkpoint.file(COUNTERS), SavedCounters.class)
-            .withOtherData(
+            .with(
                 JSON.convertValue(
                     checkpoint.attributes().getOrDefault(OTHER_DATA, Map.of()),
-                    new TypeReference<Map<String, Long>>() {}))
+                    new TypeReference<Map<String, Long>>() {}),
+                Json.LINES.convertValue(
+                    checkpoint.attributes().getOrDefault(GAPS, WorkGaps.Lasting.NONE),
+                    WorkGaps.Lasting.class))
         : null;
   }
 

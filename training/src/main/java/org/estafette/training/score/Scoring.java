@@ -230,11 +230,16 @@ public final class Scoring {
    * @param progress receives the number of answers that are left
    */
   public List<Answer> answers(@Nullable TextGenerator model, IntConsumer progress) {
+    return answers(model, expected.size(), progress);
+  }
+
+  /** The same for the first questions. */
+  public List<Answer> answers(@Nullable TextGenerator model, int first, IntConsumer progress) {
     if (model == null) {
       throw new ConfigException(
           "--score with a model that writes no text (expected a language model)");
     }
-    return writer.write(model, expected, progress);
+    return writer.write(model, expected.subList(0, Math.min(first, expected.size())), progress);
   }
 
   /**

@@ -1,13 +1,12 @@
 package org.estafette.training.simulation;
 
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
-import java.util.SequencedMap;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.DoubleConsumer;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigException;
@@ -17,7 +16,6 @@ import org.estafette.algorithm.codec.PersistentMemory;
 import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.path.Modules;
 import org.estafette.algorithm.peer.Peer;
-import org.estafette.algorithm.peer.PeerPaces;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.random.KeyedNoise;
 import org.estafette.algorithm.server.RegionWorker;
@@ -49,7 +47,6 @@ import org.estafette.simulation.StepTime;
 import org.estafette.training.config.ExchangeSection;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.SimulationSection;
-import org.estafette.training.exchange.CentralExchange;
 import org.estafette.training.exchange.DecentralizedExchange;
 import org.estafette.training.feature.regions.ConfiguredRegions;
 import org.estafette.training.feature.regions.SimulatedRegions;
@@ -104,7 +101,12 @@ public final class SimulatedRun implements AutoCloseable {
   /** They join, and have the slots after the run's own workers. */
   private final List<SimulationSection.Node> nodes;
 
-  private long graph;
+  /** Null with a server. */
+  private final @Nullable SimulatedPeers peers;
+
+  private final @Nullable ServerState resume;
+  private final @Nullable Supplier<LocalTrainer> standIns;
+
   private long nextValidation;
 
   /** Whether a worker has kept training while its push was in flight. */
@@ -140,6 +142,24 @@ public final class SimulatedRun implements AutoCloseable {
       RunMonitor monitor,
       @Nullable StateCheckpoints checkpoints,
       HistoryListener history) {
+    this(parts, monitor, checkpoints, history, null, null);
+  }
+
+  /**
+   * For tests.
+   *
+   * @param resume a {@link #model} from which new workers go on, as those of a cluster do
+   * @param standIns trainers in place of the engine's
+   */
+  SimulatedRun(
+      RunParts parts,
+      RunMonitor monitor,
+      @Nullable StateCheckpoints checkpoints,
+      HistoryListener history,
+      @Nullable ServerState resume,
+      @Nullable Supplier<LocalTrainer> standIns) {
+    this.resume = resume;
+    this.standIns = standIns;
     this.config = parts.config();
     this.history = history;
     this.chains = new SimulatedChain[config.simulation().stages().chains()];
@@ -151,11 +171,10 @@ public final class SimulatedRun implements AutoCloseable {
     this.regions = places.servers();
     this.servers = places.serverSlots();
     this.nodes = config.simulation().nodes();
-    if (!nodes.isEmpty() && (config.withoutServer() || places.count() > 1 || regions != null)) {
+    if (!nodes.isEmpty() && (places.count() > 1 || regions != null)) {
       throw new ConfigException(
-          "estafette.simulation.nodes in a run "
-              + (config.withoutServer() ? "without a server" : "with regions")
-              + " (expected a single server, which the nodes join; use workers.count instead)");
+          "estafette.simulation.nodes in a run with regions (expected a single server, which the"
+              + " nodes join; use workers.count instead)");
     }
     this.pool =
         VectorPool.unbounded("simulation", Precision.FLOAT32, parts.model().layout().length());
@@ -164,11 +183,15 @@ public final class SimulatedRun implements AutoCloseable {
     this.encoders = new PushEncoder[servers + trainers.length];
     this.nextValidation = validationTokens();
 
+    this.peers =
+        parts.exchange() instanceof DecentralizedExchange
+            ? new SimulatedPeers(parts, monitor, resume, this::peerSimulator)
+            : null;
     this.simulator =
-        switch (parts.exchange()) {
-          case DecentralizedExchange peers -> peerSimulator(peers.newPaces());
-          case CentralExchange _ -> serverSimulator();
-        };
+        peers == null
+            ? serverSimulator()
+            : new PeerSimulator(
+                plan(), this::peer, pool::lease, peers, HistoryListener.NONE, monitor::fault);
   }
 
   private ServerSimulator serverSimulator() {
@@ -228,14 +251,8 @@ public final class SimulatedRun implements AutoCloseable {
     monitor.exchanged(simulator.pushBytes(), simulator.answerBytes());
   }
 
-  private PeerSimulator peerSimulator(PeerPaces paces) {
-    return new PeerSimulator(
-        plan(),
-        this::peer,
-        pool::lease,
-        withFigures((at, _, decision) -> decided(at, decision, paces)),
-        HistoryListener.NONE,
-        monitor::fault);
+  private PeerSimulator peerSimulator() {
+    return (PeerSimulator) simulator;
   }
 
   private SimulationPlan plan() {
@@ -243,7 +260,7 @@ public final class SimulatedRun implements AutoCloseable {
     Link link = link(s.latency(), s.bandwidth());
     Links links =
         places.count() == 1
-            ? (from, to) -> linkOf(Math.max(from, to), link)
+            ? (from, to) -> between(from, to, link)
             : (from, to) -> places.of(from) == places.of(to) ? Link.INSTANT : link;
     return new SimulationPlan(
         servers + trainers.length,
@@ -261,6 +278,17 @@ public final class SimulatedRun implements AutoCloseable {
 
   private static Link link(double latency, double bandwidth) {
     return new Link(latency, bandwidth == 0 ? 0 : Float.BYTES / bandwidth);
+  }
+
+  private Link between(int from, int to, Link usual) {
+    Link one = linkOf(Math.max(from, to), usual);
+    if (node(Math.min(from, to)) == null) {
+      return one;
+    }
+    Link other = linkOf(Math.min(from, to), usual);
+    return new Link(
+        Math.max(one.latency(), other.latency()),
+        Math.max(one.secondsPerElement(), other.secondsPerElement()));
   }
 
   private Link linkOf(int slot, Link usual) {
@@ -371,7 +399,7 @@ public final class SimulatedRun implements AutoCloseable {
 
   private SimulatedWorkerParts<Peer> peer(int slot, int incarnation) {
     return new SimulatedWorkerParts<>(
-        parts.peers().newPeer(RUN, parts.model().initialParameters(), incarnation > 1),
+        Objects.requireNonNull(peers).newPeer(slot),
         ConfiguredMailbox.create(config),
         trainer(slot, null),
         stepTime(slot, incarnation));
@@ -382,7 +410,8 @@ public final class SimulatedRun implements AutoCloseable {
     if (former != null) {
       former.close();
     }
-    LocalTrainer trainer = parts.engine().newSimulatedTrainer(slot, encoder);
+    LocalTrainer trainer =
+        standIns == null ? parts.engine().newSimulatedTrainer(slot, encoder) : standIns.get();
     trainers[slot] = trainer;
     return trainer;
   }
@@ -408,52 +437,30 @@ public final class SimulatedRun implements AutoCloseable {
     };
   }
 
-  /** A decision of a worker without a server. */
-  private void decided(double at, Decision decision, PeerPaces paces) {
-    switch (decision) {
-      case Decision.Mixed m -> {
-        monitor.decided(at, m);
-        adaptPaces(at, m, paces);
-      }
-      case Decision.Refused r -> monitor.decided(at, r);
-      case Decision.Rewired r -> {
-        if (r.generation() > graph) {
-          graph = r.generation();
-          monitor.graph(at, graph, false);
-          workers().filter(w -> !simulator.live(w.slot())).forEach(paces::left);
-        }
-        monitor.decided(at, r);
-      }
-      default -> {}
-    }
-  }
-
-  private void adaptPaces(double at, Decision.Mixed m, PeerPaces paces) {
-    PeerSimulator peers = (PeerSimulator) simulator;
-    int live = (int) workers().filter(w -> peers.live(w.slot())).count();
-    long reached = monitor.now().localSteps();
-    paces
-        .finished(m.worker(), m.report(), live, at)
-        .forEach((worker, pace) -> peers.peer(worker.slot()).pace(pace, reached));
-  }
-
-  private Stream<PeerId> workers() {
-    return IntStream.range(0, config.workers().count()).mapToObj(PeerId::worker);
-  }
-
   private long validationTokens() {
     return validator.interval(config);
   }
 
   /** Starts the participants. */
   public void start() {
-    simulator.start();
-    if (simulator instanceof PeerSimulator) {
-      for (int slot = 0; slot < config.workers().count(); slot++) {
-        if (simulator.live(slot)) {
-          monitor.present(PeerId.worker(slot));
-        }
+    if (resume != null) {
+      monitor.resume(resume.tokens(), resume.localSteps(), resume.version());
+      if (peers == null) {
+        simulation().continueFrom(resume.withShards(parts.dataset().shards()));
       }
+    }
+    simulator.start();
+    if (peers != null) {
+      peers.started();
+    }
+  }
+
+  /** Lets a worker go for good. Without a server it hands in its work first; for tests. */
+  void leave(int slot) {
+    if (peers == null) {
+      simulator.remove(PeerId.worker(servers + slot), Double.POSITIVE_INFINITY);
+    } else {
+      peers.leave(PeerId.worker(slot));
     }
   }
 
@@ -523,9 +530,7 @@ public final class SimulatedRun implements AutoCloseable {
   }
 
   private void validate(boolean sample, boolean last) {
-    if (simulator instanceof PeerSimulator p) {
-      monitor.consensus(p.now(), Math.sqrt(p.consensusDistance2()));
-    }
+
     long version = monitor.now().version();
     long tokens = monitor.now().tokens();
     Modules live = parts.paths().isPresent() ? SharedModules.of(server().state()) : null;
@@ -539,10 +544,9 @@ public final class SimulatedRun implements AutoCloseable {
   }
 
   private FlatVector parameters() {
-    return switch (simulator) {
-      case ServerSimulator s -> s.server().parameters();
-      case PeerSimulator p -> p.mean();
-    };
+    return peers == null
+        ? server().parameters()
+        : Objects.requireNonNull(peers.takeMean().vectors().get(ServerState.PARAMETERS));
   }
 
   /** Whether {@link #state} may be called. */
@@ -550,9 +554,13 @@ public final class SimulatedRun implements AutoCloseable {
     return !cannotResume() && simulation().atRest();
   }
 
-  /** The run has ended: reports the effects of faults that are still active. */
-  public void endFaults() {
+  /** Ends a run that {@link #cannotResume}, so that its {@link #model} can be saved. */
+  public void end() {
+    if (peers == null) {
+      simulation().closeRound();
+    }
     simulator.endFaults();
+    monitor.gaps().saved(model().localSteps());
   }
 
   /**
@@ -606,28 +614,7 @@ public final class SimulatedRun implements AutoCloseable {
 
   /** The state from which a cluster could continue. It is not a copy. */
   public ServerState model() {
-    if (simulator instanceof ServerSimulator s) {
-      return s.server().state();
-    }
-    RunMonitor.Snapshot now = monitor.now();
-    SequencedMap<String, FlatVector> vectors = new LinkedHashMap<>();
-    vectors.put(ServerState.PARAMETERS, parameters());
-    long[] progress = new long[parts.dataset().shards()];
-    Arrays.fill(progress, now.localSteps() / config.workers().count());
-    return new ServerState(
-        ServerState.SCHEMA,
-        graph,
-        now.version(),
-        0,
-        now.localSteps(),
-        now.tokens(),
-        0,
-        finished(),
-        progress,
-        List.of(),
-        List.of(),
-        Double.NaN,
-        vectors);
+    return peers == null ? server().state() : peers.takeMean();
   }
 
   /** The virtual time in seconds. */

@@ -15,8 +15,7 @@ import org.estafette.training.text.Json;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The best checkpoint of a fine-tune. It holds its own scores, so the two cannot disagree after a
- * crash.
+ * The best checkpoint of a run. It holds its own scores, so the two cannot disagree after a crash.
  *
  * @param task the score of its answers; null unless that has chosen it
  */

@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.estafette.actor.record.FineTuneResult;
 import org.estafette.actor.record.HeldOutQuestion;
+import org.estafette.actor.record.Trend;
 import org.estafette.algorithm.model.Score;
 import org.estafette.algorithm.train.Scorer;
 import org.estafette.memory.FlatVector;
@@ -63,13 +64,7 @@ final class FineTuneValidator implements Validator {
     this.timed = timed;
     this.file = checkpoints.folder().resolveSibling(ValidationFile.NAME);
     ValidationFile saved = ValidationFile.read(file);
-    this.task =
-        new RunScores(
-            parts,
-            scorer,
-            checkpoints,
-            parts.config().output().evaluation().questions(),
-            saved.task());
+    this.task = new RunScores(parts, scorer, checkpoints, saved.task());
     this.untrained = batches.stillValid(saved.scores());
     if (Objects.equals(saved.question(), samples.question(null))) {
       this.firstSample = saved.sample();
@@ -170,16 +165,18 @@ final class FineTuneValidator implements Validator {
               completeUntrained(count);
               ofCore = scorer.scoreOfCore(now, count);
               if (last && task.isWanted()) {
-                task.measure(now.dense(), true);
+                task.measureFinal(now.dense());
               }
               return own;
             });
     save();
-    return validation(
-            BatchScore.mean(scores, plan.curve()),
-            sample ? latestSample : null,
-            result(scores, count, last))
-        .withCore(ofCore);
+    FineTuneResult result = result(scores, count, last);
+    Trend.Chance chance =
+        new Trend.Chance(
+            PairedTests.lossesWithinChance(untrained, scores), task.changeWithinChance());
+    return validation(BatchScore.mean(scores, plan.curve()), sample ? latestSample : null, result)
+        .withCore(ofCore)
+        .with(Trend.of(result, result.score(), chance));
   }
 
   private @Nullable String sample(

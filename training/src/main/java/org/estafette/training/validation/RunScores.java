@@ -3,6 +3,7 @@ package org.estafette.training.validation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -36,13 +37,38 @@ final class RunScores {
    * A model's score, as it is kept for a resume.
    *
    * @param checksum see {@link Scoring#checksum}
+   * @param marks of the first questions, or of all; empty from earlier releases
    */
-  record Saved(int checksum, TaskScore score) {}
+  record Saved(int checksum, TaskScore score, List<Double> marks) {
+    Saved {
+      marks = Objects.requireNonNullElse(marks, List.of());
+    }
+
+    /** Whether it is higher than another on the questions that both models have answered. */
+    boolean beats(Saved other) {
+      int common = Math.min(marks.size(), other.marks.size());
+      return marks.size() == other.marks.size() || common == 0
+          ? score.value() > other.score.value()
+          : mean(common) > other.mean(common);
+    }
+
+    private double mean(int first) {
+      return marks.stream()
+          .limit(first)
+          .mapToDouble(m -> m)
+          .filter(m -> !Double.isNaN(m))
+          .average()
+          .orElse(Double.NEGATIVE_INFINITY);
+    }
+  }
 
   private static final int SAMPLES = 3;
 
+  /** As a number of questions: all, up to {@code evaluation.questions}. */
+  static final int ALL = Integer.MAX_VALUE;
+
   private final RunParts parts;
-  private final int most;
+
   private final BatchScorer scorer;
   private final Path folder;
 
@@ -55,19 +81,12 @@ final class RunScores {
   private @Nullable String failure;
   private @Nullable Scoring scoring;
   private @Nullable Saved before;
-  private @Nullable TaskScore after;
+  private @Nullable Saved after;
   private List<RewardedAnswer> samples = List.of();
 
-  /**
-   * @param most questions that are asked
-   */
   RunScores(
-      RunParts parts,
-      BatchScorer scorer,
-      StateCheckpoints checkpoints,
-      int most,
-      @Nullable Saved before) {
-    this.most = most;
+      RunParts parts, BatchScorer scorer, StateCheckpoints checkpoints, @Nullable Saved before) {
+
     this.folder = checkpoints.folder().resolveSibling("answers");
     this.secret = checkpoints.ofPrivateRun();
     this.keepsAnswers = !secret && parts.config().output().evaluation().sample() > 0;
@@ -87,7 +106,7 @@ final class RunScores {
         before = null;
         FlatVector parameters = parts.model().initialParameters();
         try {
-          before = measure(questions, parameters, "before.jsonl");
+          before = measure(questions, ALL, parameters, "before.jsonl");
         } finally {
           Pages.release(parameters);
         }
@@ -98,25 +117,33 @@ final class RunScores {
 
   /** Whether a score was measured on the questions that are asked now. */
   boolean isCurrent(@Nullable Saved score) {
-    return score != null && scoring != null && score.checksum() == scoring.checksum();
+    return score != null
+        && scoring != null
+        && score.checksum() == scoring.checksum()
+        && !score.marks().isEmpty();
   }
 
-  /**
-   * The score of a trained model; empty if it has failed.
-   *
-   * @param last whether it is the final model
-   */
-  Optional<Saved> measure(FlatVector parameters, boolean last) {
-    Optional<Saved> measured =
-        attempt(
-            questions -> measure(questions, parameters, last ? "after.jsonl" : "between.jsonl"));
-    after = last ? measured.map(Saved::score).orElse(null) : null;
-    return measured;
+  /** The score of a trained model on the first questions; empty if it has failed. */
+  Optional<Saved> measure(FlatVector parameters, int first) {
+    return attempt(questions -> measure(questions, first, parameters, "between.jsonl"));
   }
 
-  private Saved measure(Scoring questions, FlatVector parameters, String file) {
+  /** The same for the final model, on all questions. */
+  Optional<Saved> measureFinal(FlatVector parameters) {
+    after = attempt(questions -> measure(questions, ALL, parameters, "after.jsonl")).orElse(null);
+    return Optional.ofNullable(after);
+  }
+
+  /** Whether chance could explain how the final model's score differs from the untrained one's. */
+  boolean changeWithinChance() {
+    return before != null
+        && after != null
+        && PairedTests.marksWithinChance(before.marks(), after.marks());
+  }
+
+  private Saved measure(Scoring questions, int first, FlatVector parameters, String file) {
     List<Answer> answers =
-        scorer.with(parameters, loaded -> questions.answers(loaded.generator(), _ -> {}));
+        scorer.with(parameters, loaded -> questions.answers(loaded.generator(), first, _ -> {}));
     keep(Marked.notYet(answers), file);
     Marked marked = questions.mark(answers, line -> output.add(told(line)));
     keep(marked, file);
@@ -124,7 +151,10 @@ final class RunScores {
         IntStream.range(0, keepsAnswers ? Math.min(SAMPLES, answers.size()) : 0)
             .mapToObj(i -> shown(questions, answers.get(i), marked.marks()[i]))
             .toList();
-    return new Saved(questions.checksum(), marked.score(questions.leftOut()));
+    return new Saved(
+        questions.checksum(),
+        marked.score(questions.leftOut()),
+        Arrays.stream(marked.marks()).boxed().toList());
   }
 
   private static RewardedAnswer shown(Scoring questions, Answer answer, double mark) {
@@ -168,7 +198,7 @@ final class RunScores {
                 config.output().evaluation().judge(),
                 config,
                 parts.dataset(),
-                most,
+                config.output().evaluation().questions(),
                 parts.functions(),
                 _ -> {});
       }
@@ -195,7 +225,7 @@ final class RunScores {
     return new TaskScores(
         scoring.name(),
         before == null ? null : before.score(),
-        after,
+        after == null ? null : after.score(),
         List.copyOf(output),
         failure);
   }

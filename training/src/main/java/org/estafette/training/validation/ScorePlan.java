@@ -7,16 +7,18 @@ import org.estafette.training.monitor.ValidationWork;
 import org.estafette.training.run.RunParts;
 
 /**
- * How much a run with rewards validates: one held-out answer for ten that it learns from. All its
- * models answer the same problems, so that their scores can be compared.
+ * How much a run with rewards validates. The untrained and the final model answer all held-out
+ * problems, up to {@code evaluation.questions}. The curve between them costs about one held-out
+ * answer for ten that the run learns from.
  *
- * @param questions held-out problems
+ * @param whole problems before and after
+ * @param curve the first of these, which the models in between answer
  * @param interval training tokens between two validations
  */
-record ScorePlan(int questions, long interval) {
+record ScorePlan(int whole, int curve, long interval) {
   private static final double SHARE = 0.1;
 
-  /** Before and after mean little on fewer problems, so a very short run exceeds its share. */
+  /** A point means little on fewer problems. */
   private static final int FEWEST_QUESTIONS = 16;
 
   /** Beyond so many validations, more problems are worth more than a finer curve. */
@@ -43,11 +45,11 @@ record ScorePlan(int questions, long interval) {
             ? most
             : (int) Math.min(most, Math.max(FEWEST_QUESTIONS, budget / VALIDATIONS));
     if (keys.setsEvery()) {
-      return new ScorePlan(questions, Math.max(1, (long) (keys.every() * tokens)));
+      return new ScorePlan(most, questions, Math.max(1, (long) (keys.every() * tokens)));
     }
     long spans = Math.min((long) (budget / questions) - 1, Math.round(1 / keys.every()));
     // Steps may exceed the run's length a little, which must not set off a validation.
-    return new ScorePlan(questions, spans > 1 ? Math.ceilDiv(tokens, spans) : 2 * tokens);
+    return new ScorePlan(most, questions, spans > 1 ? Math.ceilDiv(tokens, spans) : 2 * tokens);
   }
 
   /**
@@ -56,7 +58,8 @@ record ScorePlan(int questions, long interval) {
   ValidationWork work(RunParts parts, boolean untrained) {
     AnswerCost cost = AnswerCost.of(parts);
     double tokensOfStep = (double) parts.config().tokens() / parts.budget().steps();
-    double each = cost.ofHeldOut(questions) / cost.ofStep() * tokensOfStep;
-    return new ValidationWork(untrained ? each : 0, each, interval, each);
+    double each = cost.ofHeldOut(curve) / cost.ofStep() * tokensOfStep;
+    double all = cost.ofHeldOut(whole) / cost.ofStep() * tokensOfStep;
+    return new ValidationWork(untrained ? all : 0, each, interval, all);
   }
 }

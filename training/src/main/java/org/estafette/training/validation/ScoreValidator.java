@@ -4,11 +4,14 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.estafette.actor.record.FineTuneResult;
 import org.estafette.actor.record.HeldOutQuestion;
 import org.estafette.actor.record.TaskScore;
+import org.estafette.actor.record.TaskScores;
+import org.estafette.actor.record.Trend;
 import org.estafette.actor.record.ValidationTime;
 import org.estafette.algorithm.tokenizer.ChatTurns;
 import org.estafette.memory.FlatVector;
@@ -16,7 +19,6 @@ import org.estafette.memory.Pages;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.monitor.Validation;
 import org.estafette.training.monitor.ValidationWork;
-import org.estafette.training.plan.Measure;
 import org.estafette.training.record.EventTopic;
 import org.estafette.training.record.NumberFormats;
 import org.estafette.training.record.RewardedAnswer;
@@ -41,6 +43,9 @@ final class ScoreValidator implements Validator {
   private final RunScores task;
   private final boolean resumed;
 
+  /** The problems that a model in the middle of the run answers. */
+  private final int curve;
+
   /** The first held-out problem, with the untrained model's answer. */
   private @Nullable HeldOutQuestion question;
 
@@ -59,8 +64,8 @@ final class ScoreValidator implements Validator {
     this.timed = timed;
     this.file = checkpoints.folder().resolveSibling(ValidationFile.NAME);
     ValidationFile saved = ValidationFile.read(file);
-    int questions = ScorePlan.of(parts, parts.config()).questions();
-    this.task = new RunScores(parts, scorer, checkpoints, questions, saved.task());
+    this.curve = ScorePlan.of(parts, parts.config()).curve();
+    this.task = new RunScores(parts, scorer, checkpoints, saved.task());
     this.resumed = saved.task() != null;
     this.question = saved.question();
     if (saved.time() != null) {
@@ -117,23 +122,34 @@ final class ScoreValidator implements Validator {
   @Override
   public synchronized Validation validate(
       ModelAt now, RunConfig config, boolean sample, boolean last) {
-    Optional<RunScores.Saved> score = time.validation(last, () -> task.measure(now.dense(), last));
-    score.ifPresent(measured -> keepIfBest(now, measured));
-    return result(score.orElse(null), task.samples(), last);
+    RunScores.Saved score =
+        time.validation(
+                last,
+                () -> last ? task.measureFinal(now.dense()) : task.measure(now.dense(), curve))
+            .orElse(null);
+    List<RewardedAnswer> answers = task.samples();
+    if (score != null) {
+      keepIfBest(now, score, last);
+    }
+    Validation validation = result(score, answers, last);
+    FineTuneResult result = Objects.requireNonNull(validation.fineTune());
+    TaskScores all = result.score();
+    return score == null || all == null
+        ? validation
+        : validation.with(
+            Trend.of(
+                result,
+                new TaskScores(all.name(), all.before(), score.score()),
+                new Trend.Chance(false, task.changeWithinChance())));
   }
 
-  /** A run that was resumed with another length asks other problems, also of its best model. */
+  /** A resumed run may have other problems or another judge, also for its best model. */
   private void readBest() {
     try {
       BestModel saved = BestModel.read(checkpoints);
       best = saved;
       if (saved != null && !task.isCurrent(saved.task())) {
-        FlatVector parameters = saved.read(parts).dense();
-        try {
-          best = task.measure(parameters, false).map(saved::with).orElse(saved);
-        } finally {
-          Pages.release(parameters);
-        }
+        best = measured(saved, curve).orElse(null);
       }
     } catch (IOException | UncheckedIOException e) {
       best = null;
@@ -141,14 +157,33 @@ final class ScoreValidator implements Validator {
     }
   }
 
-  /** Of two models with the same score, the later one has learned more. */
-  private void keepIfBest(ModelAt now, RunScores.Saved measured) {
-    RunScores.Saved rival = best == null ? null : best.task();
-    if (rival != null && Measure.SCORE.isBetter(rival.score().value(), measured.score().value())) {
-      return;
-    }
+  private Optional<BestModel> measured(BestModel saved, int problems) {
+    FlatVector parameters = saved.read(parts).dense();
     try {
-      best = BestModel.write(checkpoints, now, List.of(), measured);
+      return task.measure(parameters, problems).map(saved::with);
+    } finally {
+      Pages.release(parameters);
+    }
+  }
+
+  /** Of two models with the same score, the later one has learned more. */
+  private boolean bestBeats(RunScores.Saved measured) {
+    return best != null && best.task() != null && best.task().beats(measured);
+  }
+
+  private void keepIfBest(ModelAt now, RunScores.Saved score, boolean last) {
+    try {
+      BestModel rival = best;
+      if (last
+          && rival != null
+          && bestBeats(score)
+          && Objects.requireNonNull(rival.task()).marks().size() < score.marks().size()) {
+        // Its lead on the curve's few problems may be luck.
+        best = time.validation(true, () -> measured(rival, RunScores.ALL)).orElse(rival);
+      }
+      if (!bestBeats(score)) {
+        best = BestModel.write(checkpoints, now, List.of(), score);
+      }
     } catch (IOException | UncheckedIOException e) {
       LOG.error("the best checkpoint is not updated, training continues: {}", e.getMessage());
     }
@@ -176,7 +211,7 @@ final class ScoreValidator implements Validator {
             null,
             task.result(),
             false);
-    return new Validation(null, null, null, result, null, score, answers);
+    return new Validation(null, null, null, result, null, score, answers, null);
   }
 
   @Override

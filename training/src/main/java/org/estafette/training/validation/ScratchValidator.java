@@ -1,13 +1,20 @@
 package org.estafette.training.validation;
 
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
+import org.estafette.actor.record.Trend;
 import org.estafette.algorithm.model.Score;
 import org.estafette.algorithm.train.Scorer;
+import org.estafette.memory.FlatVector;
+import org.estafette.memory.Pages;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.monitor.Validation;
 import org.estafette.training.monitor.ValidationWork;
 import org.estafette.training.run.RunParts;
+import org.estafette.training.run.StateCheckpoints;
 import org.jspecify.annotations.Nullable;
 
 /** Validates a model that is trained from scratch, exactly as {@code evaluation} configures it. */
@@ -16,8 +23,23 @@ final class ScratchValidator implements Validator {
   private final BatchScorer scorer;
   private final SampleWriter samples;
   private final TimeAccount time;
+  private final HeldOutBatches heldOut;
 
-  ScratchValidator(RunParts parts, BatchScorer scorer, SampleWriter samples, TimeAccount time) {
+  /** Null if nothing is kept on disk. */
+  private final @Nullable LowestLoss lowest;
+
+  /** The untrained model's loss, by the number of batches. */
+  private final Map<Integer, Double> untrained = new HashMap<>();
+
+  ScratchValidator(
+      RunParts parts,
+      @Nullable StateCheckpoints checkpoints,
+      HeldOutBatches heldOut,
+      BatchScorer scorer,
+      SampleWriter samples,
+      TimeAccount time) {
+    this.heldOut = heldOut;
+    this.lowest = checkpoints == null ? null : new LowestLoss(checkpoints, Trend.Start.RANDOM);
     this.parts = parts;
     this.time = time;
     this.scorer = scorer;
@@ -42,7 +64,31 @@ final class ScratchValidator implements Validator {
   @Override
   public synchronized Validation validate(
       ModelAt model, RunConfig config, boolean sample, boolean last) {
-    return time.validation(last, () -> measure(model, config, sample));
+    return time.validation(last, () -> compare(model, config, sample, last));
+  }
+
+  private Validation compare(ModelAt model, RunConfig config, boolean sample, boolean last) {
+    if (lowest == null) {
+      return measure(model, config, sample);
+    }
+    int count = Math.min(config.output().evaluation().batches(), scorer.batches());
+    double before = untrained.computeIfAbsent(count, this::untrainedLoss);
+    Validation result = measure(model, config, sample);
+    if (Double.isNaN(before)) {
+      return result; // Nothing is held out.
+    }
+    int data = Objects.hash(count, heldOut.checksum(0));
+    return result.with(
+        lowest.compare(model, Objects.requireNonNull(result.score()), data, before, last));
+  }
+
+  private double untrainedLoss(int batches) {
+    FlatVector parameters = parts.model().initialParameters();
+    try {
+      return scorer.load(parameters).score(batches).loss();
+    } finally {
+      Pages.release(parameters);
+    }
   }
 
   private Validation measure(ModelAt model, RunConfig config, boolean sample) {

@@ -20,8 +20,8 @@ public interface Validator extends AutoCloseable {
   /**
    * The validator that suits a run.
    *
-   * @param checkpoints beside which a fine-tune keeps its best one; null to keep nothing on disk,
-   *     which treats every run like one from scratch
+   * @param checkpoints beside which a run keeps its best one; null to keep nothing on disk, which
+   *     treats every run like one from scratch
    * @param timed whether the run's seconds are real
    * @param activity receives "validating" or "sampling" when that begins, and "" at the end; on any
    *     thread
@@ -53,7 +53,7 @@ public interface Validator extends AutoCloseable {
       return new ScoreValidator(parts, checkpoints, scorer, time, timed);
     }
     return checkpoints == null || config.model().init().isEmpty()
-        ? new ScratchValidator(parts, scorer, samples, time)
+        ? new ScratchValidator(parts, checkpoints, batches, scorer, samples, time)
         : new FineTuneValidator(parts, checkpoints, batches, scorer, samples, time, timed);
   }
 

@@ -225,7 +225,7 @@ final class RunMonitorTest {
     TaskScore start = new TaskScore(0.25, 0.1, 0.5, true, 16, 0);
     monitor.awaitUntrained();
     monitor.stepped(PeerId.worker(0), 9, new UnpushedSteps(1, 10, -0.01, 1));
-    monitor.untrained(2, new Validation(null, null, null, null, null, start, List.of()));
+    monitor.untrained(2, new Validation(null, null, null, null, null, start, List.of(), null));
     monitor.stepped(PeerId.worker(0), 9, new UnpushedSteps(2, 20, -0.01, 3));
     push(monitor, 9, 3, -0.01);
 

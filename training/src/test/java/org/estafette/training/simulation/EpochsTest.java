@@ -172,14 +172,13 @@ final class EpochsTest {
   }
 
   @Test
-  void workersWithoutAServerShouldTakeEqualPartsAndFillUpTheLastRound() throws Exception {
+  void workersWithoutAServerShouldTakeEachExampleOnce() throws Exception {
     Ended ended =
         run(
             UNEQUAL
                 + "epochs=1 strategy=gossip topology.kind=complete local-steps.schedule=by-cost"
                 + " local-steps.count=1");
-    assertThat(Arrays.stream(ended.counts())).isSubsetOf(1L, 2L);
-    assertThat(Arrays.stream(ended.counts()).sum()).isLessThan(Tally.EXAMPLES + 16);
+    assertThat(ended.counts()).containsOnly(1);
     assertThat(ended.now().tokens()).isEqualTo(ended.now().budgetTokens());
   }
 

@@ -16,7 +16,7 @@ final class FaultyRunsSimTest extends FaultyRuns {
     try (SimulatedRun run = new SimulatedRun(parts, monitor)) {
       run.start();
       run.run(() -> false, at -> {});
-      run.endFaults();
+      run.end();
       return new Ended(metrics, monitor.now(), run.server().finished());
     }
   }

@@ -13,17 +13,17 @@ final class ScorePlanTest {
 
   @Test
   void aShortRunShouldValidateOnlyBeforeAndAfter() {
-    assertThat(plan(0.05, 200, 192, 50)).isEqualTo(new ScorePlan(16, 2000));
+    assertThat(plan(0.05, 200, 192, 50)).isEqualTo(new ScorePlan(50, 16, 2000));
   }
 
   @Test
   void aLongerRunShouldWriteATenthMoreAnswers() {
-    assertThat(plan(0.05, 200, 2400, 50)).isEqualTo(new ScorePlan(40, 200));
-    assertThat(plan(0.05, 200, 1_000_000, 500)).isEqualTo(new ScorePlan(200, 50));
+    assertThat(plan(0.05, 200, 2400, 50)).isEqualTo(new ScorePlan(50, 40, 200));
+    assertThat(plan(0.05, 200, 1_000_000, 500)).isEqualTo(new ScorePlan(200, 200, 50));
   }
 
   @Test
   void shouldFollowTheKeys() {
-    assertThat(plan(0.25, 100, 192, 50)).isEqualTo(new ScorePlan(50, 250));
+    assertThat(plan(0.25, 100, 192, 50)).isEqualTo(new ScorePlan(50, 50, 250));
   }
 }

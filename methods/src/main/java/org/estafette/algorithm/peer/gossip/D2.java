@@ -96,6 +96,11 @@ public final class D2 extends AveragingMethod {
     }
 
     @Override
+    public boolean sendsWholeModels() {
+      return false;
+    }
+
+    @Override
     public PeerMethod method(Request request, Layout layout, Precision precision) {
       return new D2(layout.length(), precision, false);
     }
@@ -113,6 +118,11 @@ public final class D2 extends AveragingMethod {
     @Override
     public GraphRequirements graphNeeds() {
       return new GraphRequirements.Averaging(Double.NEGATIVE_INFINITY);
+    }
+
+    @Override
+    public boolean sendsWholeModels() {
+      return false;
     }
 
     @Override

@@ -110,6 +110,11 @@ public final class GradientTracking extends AveragingMethod {
     }
 
     @Override
+    public boolean sendsWholeModels() {
+      return false;
+    }
+
+    @Override
     public PeerMethod method(Request request, Layout layout, Precision precision) {
       return new GradientTracking(layout.length(), precision);
     }

@@ -260,6 +260,11 @@ public final class LessBit implements PeerMethod {
     }
 
     @Override
+    public boolean sendsWholeModels() {
+      return false;
+    }
+
+    @Override
     public PeerMethod method(Request request, Layout layout, Precision precision) {
       return new LessBit(layout.length(), precision, request.get(PARTS), request.get(THETA), false);
     }

@@ -270,6 +270,11 @@ public final class PowerGossip implements PeerMethod {
     }
 
     @Override
+    public boolean sendsWholeModels() {
+      return false;
+    }
+
+    @Override
     public PeerMethod method(Request request, Layout layout, Precision precision) {
       return new PowerGossip(layout, precision, 1, 1, EdgeBasis.seeded(0));
     }

@@ -164,6 +164,11 @@ public final class RelayGrad implements PeerMethod {
     }
 
     @Override
+    public boolean sendsWholeModels() {
+      return false;
+    }
+
+    @Override
     public PeerMethod method(Request request, Layout layout, Precision precision) {
       return new RelayGrad(layout.length(), precision);
     }

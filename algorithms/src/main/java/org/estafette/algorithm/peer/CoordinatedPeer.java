@@ -1,0 +1,325 @@
+package org.estafette.algorithm.peer;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import org.estafette.algorithm.Decision;
+import org.estafette.algorithm.Effects;
+import org.estafette.algorithm.Ending;
+import org.estafette.algorithm.Event;
+import org.estafette.algorithm.ForwardingEffects;
+import org.estafette.algorithm.Header;
+import org.estafette.algorithm.Message;
+import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.train.TrainOrder;
+import org.estafette.algorithm.train.TrainedRound;
+import org.estafette.memory.FlatVector;
+import org.estafette.memory.Lease;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes any {@link Peer} follow the {@link PeerLedger} of its run. By epochs it trains only on the
+ * steps that are dealt to it, and once it is leaving it begins no further steps.
+ *
+ * <p>Its neighbours may still wait for it, or lack its last work. So a worker without steps goes on
+ * with empty rounds, which last as long as its last real one and are not reported.
+ */
+public final class CoordinatedPeer implements Peer {
+  private static final String EMPTY_ROUND = "empty-round";
+  private static final double SHORTEST_EMPTY_SECONDS = 0.02;
+
+  /** Takes the worker's messages to the ledger. */
+  public interface Reports {
+    /** See {@link PeerLedger#finished}. */
+    void finished(Decision.Mixed round, RoundReceipt receipt);
+
+    /** See {@link PeerLedger#leaving}. */
+    void leaving(boolean idle, long sequence);
+  }
+
+  /** Where a worker's steps come from. */
+  public sealed interface Steps {
+    /** The ledger deals them from that many shards. */
+    record Dealt(int shards) implements Steps {}
+
+    /** The worker counts them from 0, and {@code inRun} places them in the data and schedule. */
+    record Own(UnaryOperator<TrainOrder> inRun) implements Steps {}
+  }
+
+  /** A round that is not averaged yet. */
+  private record Trained(boolean empty, long dealt, long sequence) {}
+
+  private record Report(Decision.Mixed round, RoundReceipt receipt) {}
+
+  private final Peer peer;
+  private final Steps steps;
+  private final Reports reports;
+  private final Deque<Trained> trained = new ArrayDeque<>();
+  private final Map<Integer, Long> averaged = new TreeMap<>();
+
+  /** The reports that the ledger may not have received, by the number of their dealt round. */
+  private final Map<Long, Report> unconfirmed = new TreeMap<>();
+
+  /** Null until the ledger has dealt. */
+  private @Nullable List<DealtRound> dealt;
+
+  private long lastDealtDone;
+  private long dealtInTraining;
+
+  /** The round that the peer has asked for last; −1 before the first. */
+  private long asked = -1;
+
+  private Trainer trainer = Trainer.FREE;
+  private long reportedRound;
+  private long sequence;
+  private double seconds = 1;
+  private double rate;
+
+  /** Once it is leaving, messages with a higher sequence number hold all that it has learned. */
+  private long complete = -1;
+
+  private boolean saidIdle;
+
+  private enum Trainer {
+    FREE,
+    AWAITS_STEPS,
+    IN_EMPTY_ROUND,
+    BUSY
+  }
+
+  /** Owns {@code peer} from now on. */
+  public CoordinatedPeer(Peer peer, Steps steps, Reports reports) {
+    this.peer = peer;
+    this.steps = steps;
+    this.reports = reports;
+  }
+
+  @Override
+  public void on(Event event, Effects effects) {
+    switch (event) {
+      case Event.TimerFired e when e.timer().equals(EMPTY_ROUND) -> endEmptyRound(e.at(), effects);
+      case Event.RoundTrained e -> {
+        trainer = e.overlaps() ? Trainer.BUSY : Trainer.FREE;
+        if (e.result().steps() > 0) {
+          trained.add(new Trained(false, dealtInTraining, sequence));
+          lastDealtDone = dealtInTraining;
+          seconds = e.seconds();
+          rate = e.result().rate();
+          complete = leaving() ? sequence : complete;
+        }
+        peer.on(e, new Observed(effects));
+      }
+      case Event.PeersChanged e -> {
+        boolean pending = !trained.isEmpty();
+        peer.on(e, new Observed(effects));
+        // An overlapped worker greets new neighbours with its model from before the round.
+        complete = leaving() && pending ? sequence : complete;
+      }
+      default -> peer.on(event, new Observed(effects));
+    }
+    if (leaving() && !saidIdle && idle()) {
+      sayLeaving();
+    }
+  }
+
+  /**
+   * Takes all its rounds that the ledger has not counted yet; none if no steps are left.
+   *
+   * @param reminder whether to repeat the reports of those that are done
+   */
+  public void deal(List<DealtRound> rounds, boolean reminder, Effects effects) {
+    dealt = rounds;
+    unconfirmed.keySet().retainAll(rounds.stream().map(DealtRound::number).toList());
+    if (reminder) {
+      unconfirmed.values().forEach(r -> reports.finished(r.round(), r.receipt()));
+    }
+    beginRound(effects);
+  }
+
+  /**
+   * Begins no further steps, and tells the ledger, which says when the worker may go.
+   *
+   * @param trainerEnded whether the steps in progress will never be done
+   */
+  public void leave(boolean trainerEnded, Effects effects) {
+    complete = sequence;
+    if (trainerEnded && trainer == Trainer.BUSY) {
+      trainer = Trainer.AWAITS_STEPS;
+    }
+    beginRound(effects);
+    sayLeaving();
+  }
+
+  private boolean leaving() {
+    return complete >= 0;
+  }
+
+  private boolean idle() {
+    return trainer != Trainer.BUSY && trained.stream().allMatch(Trained::empty);
+  }
+
+  private void sayLeaving() {
+    saidIdle = idle();
+    reports.leaving(saidIdle, complete);
+  }
+
+  private void beginRound(Effects effects) {
+    if (trainer != Trainer.AWAITS_STEPS && trainer != Trainer.IN_EMPTY_ROUND) {
+      return;
+    }
+    List<DealtRound> open = leaving() ? List.of() : dealt;
+    if (open == null) {
+      return;
+    }
+    DealtRound next =
+        open.stream().filter(r -> r.number() > lastDealtDone).findFirst().orElse(null);
+    if (next != null && steps instanceof Steps.Dealt(int shards)) {
+      if (trainer == Trainer.IN_EMPTY_ROUND) {
+        effects.cancelTimer(EMPTY_ROUND);
+      }
+      trainer = Trainer.BUSY;
+      dealtInTraining = next.number();
+      double position = (double) next.start() * shards;
+      effects.train(
+          asked, new TrainOrder(next.steps(), next.shard(), next.start(), position, shards));
+    } else if (open.isEmpty() && trainer == Trainer.AWAITS_STEPS) {
+      trainer = Trainer.IN_EMPTY_ROUND;
+      effects.setTimer(EMPTY_ROUND, Math.max(SHORTEST_EMPTY_SECONDS, seconds));
+    }
+  }
+
+  /** To the method this is a step whose gradient is zero. */
+  private void endEmptyRound(double at, Effects effects) {
+    if (trainer != Trainer.IN_EMPTY_ROUND) {
+      return;
+    }
+    trainer = Trainer.FREE;
+    trained.add(new Trained(true, 0, sequence));
+    Lease zero = effects.lease();
+    zero.vector().fill(0);
+    TrainedRound none = new TrainedRound(1, 0, 0, 0, rate);
+    peer.on(new Event.RoundTrained(asked, none, seconds, zero, false, at), new Observed(effects));
+  }
+
+  /** Whether its parameters are the run's; a worker that joins must fetch them first. */
+  public boolean hasModel() {
+    return asked >= 0;
+  }
+
+  /** The last round that it has reported; 0 for none. */
+  public long reportedRound() {
+    return reportedRound;
+  }
+
+  @Override
+  public FlatVector parameters() {
+    return peer.parameters();
+  }
+
+  @Override
+  public long round() {
+    return peer.round();
+  }
+
+  @Override
+  public boolean finished() {
+    return peer.finished();
+  }
+
+  @Override
+  public void pace(RoundPace pace, double reached) {
+    peer.pace(pace, reached);
+  }
+
+  @Override
+  public int waiting() {
+    return peer.waiting();
+  }
+
+  @Override
+  public void close() {
+    peer.close();
+  }
+
+  private final class Observed extends ForwardingEffects {
+    private final Effects driver;
+
+    Observed(Effects driver) {
+      super(driver);
+      this.driver = driver;
+    }
+
+    /** Null unless the worker chooses its steps itself. */
+    private @Nullable TrainOrder inRun(@Nullable TrainOrder order) {
+      return order != null && !leaving() && steps instanceof Steps.Own own
+          ? own.inRun().apply(order)
+          : null;
+    }
+
+    @Override
+    public void train(long round, TrainOrder order) {
+      begin(round, inRun(order), null);
+    }
+
+    @Override
+    public void train(long round, TrainOrder order, TrainOrder overlapped) {
+      begin(round, inRun(order), inRun(overlapped));
+    }
+
+    private void begin(long round, @Nullable TrainOrder order, @Nullable TrainOrder overlapped) {
+      asked = round;
+      trainer = order == null ? Trainer.AWAITS_STEPS : Trainer.BUSY;
+      if (order == null) {
+        beginRound(driver);
+      } else if (overlapped == null) {
+        driver.train(round, order);
+      } else {
+        driver.train(round, order, overlapped);
+      }
+    }
+
+    /** Calls of {@code endOverlap} arrive here too. */
+    @Override
+    @SuppressWarnings("deprecation")
+    public void rebase(long round, @Nullable TrainOrder overlapped) {
+      super.rebase(round, inRun(overlapped));
+    }
+
+    @Override
+    public void send(PeerId to, Message message) {
+      sequence = Math.max(sequence, message.header().sequence());
+      super.send(to, message);
+    }
+
+    @Override
+    public void ended(Header message, Ending ending) {
+      if (ending == Ending.AVERAGED) {
+        averaged.merge(message.sender().slot(), message.sequence(), Math::max);
+      }
+      super.ended(message, ending);
+    }
+
+    @Override
+    public void decided(Decision decision) {
+      if (decision instanceof Decision.Mixed round) {
+        Trained done = Objects.requireNonNullElse(trained.poll(), new Trained(false, 0, sequence));
+        if (done.empty()) {
+          return;
+        }
+        RoundReceipt receipt =
+            new RoundReceipt(done.dealt(), done.sequence(), Map.copyOf(averaged));
+        averaged.clear();
+        reportedRound = round.round();
+        if (done.dealt() != 0) {
+          unconfirmed.put(done.dealt(), new Report(round, receipt));
+        }
+        reports.finished(round, receipt);
+      }
+      super.decided(decision);
+    }
+  }
+}

@@ -1,0 +1,308 @@
+package org.estafette.algorithm.peer;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.estafette.algorithm.Decision;
+import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.RoundReport;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The coordinator's account of a run without a server. It sees to it that the rounds that are
+ * counted are in the mean of the workers' models, and by epochs that each step is taken once.
+ *
+ * <p>A worker may leave once a worker who stays has averaged its last model. If nobody stays, the
+ * coordinator takes the mean first. When the last holder of the model is gone, the run goes back to
+ * the last mean, and so do its counts.
+ */
+public final class PeerLedger {
+  /** Takes the ledger's messages to the workers, and must not call it back. */
+  public interface Workers {
+    /** See {@link CoordinatedPeer#deal}. */
+    void deal(PeerId worker, List<DealtRound> rounds, boolean reminder);
+
+    /** The worker may go. */
+    void release(PeerId worker);
+
+    /**
+     * The run goes on from its last mean.
+     *
+     * @param joining the remaining workers, who must join anew to get it
+     */
+    void goBack(PeerProgress to, List<PeerId> joining);
+  }
+
+  /**
+   * A worker that joins.
+   *
+   * @param hasModel false if it fetches the model from a neighbour
+   * @param coordinated whether it is a {@link CoordinatedPeer}; those of earlier releases are not
+   */
+  public record Member(PeerId id, boolean hasModel, boolean coordinated) {}
+
+  /** How the work of a worker that leaves reaches those who stay. */
+  public enum HandOver {
+    /** With one of its usual messages. */
+    TO_NEIGHBOUR,
+    /** They start anew from the mean of all. */
+    THROUGH_MEAN
+  }
+
+  private record Counted(Decision.Mixed round, List<DealtRound> dealt) {}
+
+  private final HandOver handOver;
+  private final Workers workers;
+  private final Set<PeerId> members = new TreeSet<>();
+  private final ModelHolders holders = new ModelHolders();
+  private final Optional<StepDealer> dealer;
+  private long rounds;
+  private long steps;
+  private long tokens;
+  private PeerProgress inMean;
+
+  /**
+   * Workers who have finished a round, or asked to leave, since they gave their model for a mean.
+   */
+  private final Set<PeerId> aheadOfMean = new TreeSet<>();
+
+  /** Whether a mean was taken since the last worker said that it is leaving. */
+  private boolean secured;
+
+  /** The rounds since a mean was begun; null if none is being taken. */
+  private @Nullable List<Counted> meanwhile;
+
+  private PeerLedger(
+      PeerProgress start, Optional<StepDealer> dealer, HandOver handOver, Workers workers) {
+    this.handOver = handOver;
+    this.workers = workers;
+    this.dealer = dealer;
+    this.inMean = start;
+    restore();
+  }
+
+  /** For workers who each go through a shard of their own. */
+  public static PeerLedger byTokens(PeerProgress start, HandOver handOver, Workers workers) {
+    return new PeerLedger(start, Optional.empty(), handOver, workers);
+  }
+
+  /** For workers who share the first {@code budget} steps of the data. */
+  public static PeerLedger byEpochs(
+      PeerProgress start,
+      PeerPlan plan,
+      int shards,
+      long budget,
+      HandOver handOver,
+      Workers workers) {
+    StepDealer dealer = new StepDealer(plan, new ShardedSteps(shards, budget), workers);
+    return new PeerLedger(start, Optional.of(dealer), handOver, workers);
+  }
+
+  private void restore() {
+    rounds = inMean.rounds();
+    steps = inMean.steps();
+    tokens = inMean.tokens();
+    meanwhile = null;
+    members.clear();
+    holders.restore(inMean);
+    dealer.ifPresent(d -> d.restore(inMean));
+  }
+
+  /** These workers have joined together. */
+  public void joined(List<Member> joined, double at) {
+    joined.forEach(m -> members.add(m.id()));
+    joined.stream().filter(Member::hasModel).forEach(m -> holders.add(m.id()));
+    dealer.ifPresent(
+        d -> d.joined(joined.stream().filter(Member::coordinated).map(Member::id).toList(), at));
+  }
+
+  /** Whether the worker has joined, and has neither left nor been sent away. */
+  public boolean has(PeerId worker) {
+    return members.contains(worker);
+  }
+
+  /** Whether a new worker can fetch the model from a neighbour. */
+  public boolean hasHolder() {
+    return !holders.isEmpty();
+  }
+
+  /**
+   * A worker has finished a round; returns whether it counts.
+   *
+   * @param receipt null from an earlier release
+   */
+  public boolean finished(Decision.Mixed round, @Nullable RoundReceipt receipt, double at) {
+    if (!has(round.worker())) {
+      return false;
+    }
+    RoundReport report = round.report();
+    List<DealtRound> dealt = List.of();
+    if (dealer.isPresent()) {
+      dealt =
+          receipt == null
+              ? dealer.get().replaced(round.worker(), report.steps())
+              : dealer.get().finished(round.worker(), receipt.dealt(), report, at);
+      if (dealt.isEmpty()) {
+        return false;
+      }
+    }
+    aheadOfMean.add(round.worker());
+    rounds++;
+    steps += report.steps();
+    tokens += report.tokens();
+    if (meanwhile != null) {
+      meanwhile.add(new Counted(round, dealt));
+    }
+    holders.finished(round, receipt);
+    releaseRelieved(at);
+    return true;
+  }
+
+  /**
+   * A worker that has the model wants to leave.
+   *
+   * @param idle whether it has reported its last round, or is not to finish it
+   * @param sequence its messages with a higher number hold all that it has learned
+   */
+  public void leaving(PeerId worker, boolean idle, long sequence, double at) {
+    if (!has(worker)) {
+      workers.release(worker);
+      return;
+    }
+    secured &= holders.allLeave();
+    aheadOfMean.add(worker);
+    holders.leaving(worker, idle, sequence);
+    if (idle) {
+      dealer.ifPresent(d -> d.left(worker, at));
+    }
+    releaseRelieved(at);
+  }
+
+  /**
+   * Lets those go who need not wait any longer; returns whether the others wait for a mean. Call it
+   * after each change, unless a mean is being taken.
+   *
+   * @param paused whether no round will end, so that there is no use in waiting for one
+   */
+  public boolean settle(boolean paused, double at) {
+    boolean current = inMean.rounds() == rounds;
+    if (!holders.allLeave()) {
+      secured = false;
+      releaseRelieved(at);
+      return handInThroughMean(
+          paused
+              ? holders.leaving()
+              : handOver == HandOver.THROUGH_MEAN ? holders.readyToGo() : List.of());
+    }
+    if (!paused && !holders.allReadyToGo()) {
+      return !current && !secured; // Their rounds may take longer than they can stay.
+    }
+    if (current) {
+      release(holders.leaving(), at);
+    }
+    return !current;
+  }
+
+  /** Returns whether the last mean lacks rounds of these workers. */
+  private boolean handInThroughMean(List<PeerId> leaving) {
+    if (!Collections.disjoint(leaving, aheadOfMean)) {
+      return true;
+    }
+    if (!leaving.isEmpty()) {
+      leaving.forEach(workers::release);
+      leaving.forEach(members::remove);
+      goBack();
+    }
+    return false;
+  }
+
+  private void releaseRelieved(double at) {
+    if (handOver == HandOver.TO_NEIGHBOUR) {
+      release(holders.relieved(), at);
+    }
+  }
+
+  private void goBack() {
+    List<PeerId> others = List.copyOf(members);
+    restore();
+    workers.goBack(inMean, others);
+  }
+
+  private void release(List<PeerId> leaving, double at) {
+    for (PeerId worker : leaving) {
+      workers.release(worker);
+      left(worker, true, at);
+    }
+  }
+
+  /** The workers who wait to be released. */
+  public List<PeerId> leaving() {
+    return holders.leaving();
+  }
+
+  /** A worker is gone. */
+  public void left(PeerId worker, boolean orderly, double at) {
+    if (!members.remove(worker)) {
+      return;
+    }
+    holders.remove(worker, orderly);
+    dealer.ifPresent(d -> d.left(worker, at));
+    if (holders.isEmpty()) {
+      goBack();
+    }
+  }
+
+  /** The workers are being asked for their models, and go on training. */
+  public void beginMean() {
+    meanwhile = new ArrayList<>();
+    secured = holders.allLeave();
+  }
+
+  /**
+   * The mean is complete; returns the work that is in it.
+   *
+   * @param averaged for each model in it, the last round that its worker had reported; empty if the
+   *     former mean stays
+   */
+  public PeerProgress endMean(Map<PeerId, Long> averaged) {
+    List<Counted> later =
+        Objects.requireNonNull(meanwhile).stream()
+            .filter(c -> c.round().round() > averaged.getOrDefault(c.round().worker(), 0L))
+            .toList();
+    meanwhile = null;
+    if (!averaged.isEmpty()) {
+      aheadOfMean.removeAll(averaged.keySet());
+      later.forEach(c -> aheadOfMean.add(c.round().worker()));
+      List<DealtRound> undone = later.stream().flatMap(c -> c.dealt().stream()).toList();
+      inMean =
+          new PeerProgress(
+              rounds - later.size(),
+              steps - later.stream().mapToLong(c -> c.round().report().steps()).sum(),
+              tokens - later.stream().mapToLong(c -> c.round().report().tokens()).sum(),
+              dealer.map(d -> d.open(undone)).orElse(List.of()),
+              holders.missingFrom(averaged.keySet()),
+              dealer.map(StepDealer::irregular).orElse(0L));
+    }
+    return inMean;
+  }
+
+  /** The work that is in the last mean. */
+  public PeerProgress inMean() {
+    return inMean;
+  }
+
+  /** The run has another length, in steps. */
+  public void budget(long budget, double at) {
+    dealer.ifPresent(d -> d.budget(budget, at));
+  }
+
+  /** Call it every few seconds. */
+  public void tick(double at) {
+    dealer.ifPresent(d -> d.tick(at));
+  }
+}

@@ -1,0 +1,139 @@
+package org.estafette.algorithm.peer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.estafette.algorithm.Decision;
+import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.RoundReport;
+import org.estafette.algorithm.server.OpenSteps;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** What virtual time does not show: messages that are lost or late, and earlier releases. */
+final class PeerLedgerTest implements PeerLedger.Workers {
+  private static final PeerId A = PeerId.worker(0);
+  private static final PeerId B = PeerId.worker(1);
+
+  private final Map<PeerId, List<DealtRound>> hands = new HashMap<>();
+  private final List<String> told = new ArrayList<>();
+  private final PeerLedger ledger =
+      PeerLedger.byEpochs(
+          PeerProgress.of(null),
+          PeerPlan.of(1, 2, 100).withTimeout(10),
+          2,
+          8,
+          PeerLedger.HandOver.TO_NEIGHBOUR,
+          this);
+
+  @Override
+  public void deal(PeerId worker, List<DealtRound> rounds, boolean reminder) {
+    hands.put(worker, rounds);
+  }
+
+  @Override
+  public void release(PeerId worker) {
+    told.add("release " + worker);
+  }
+
+  @Override
+  public void goBack(PeerProgress to, List<PeerId> joining) {
+    told.add("back to " + to.steps() + " " + joining);
+  }
+
+  private void start(boolean secondHasModel, boolean secondIsCoordinated) {
+    ledger.joined(
+        List.of(
+            new PeerLedger.Member(A, true, true),
+            new PeerLedger.Member(B, secondHasModel, secondIsCoordinated)),
+        0);
+  }
+
+  private boolean report(PeerId worker, long round, @Nullable DealtRound dealt) {
+    return ledger.finished(
+        new Decision.Mixed(worker, new RoundReport(2, 20, 1, 1, 0), round, 0, 0, 1, 0),
+        dealt == null ? null : new RoundReceipt(dealt.number(), round, Map.of()),
+        round);
+  }
+
+  private void train(PeerId worker, long round) {
+    assertThat(report(worker, round, hands.get(worker).getFirst())).isTrue();
+  }
+
+  private PeerProgress mean(long roundOfA, long roundOfB) {
+    ledger.beginMean();
+    return ledger.endMean(Map.of(A, roundOfA, B, roundOfB));
+  }
+
+  @Test
+  void aRepeatedReportShouldCountOnce() {
+    start(true, true);
+    DealtRound first = hands.get(A).getFirst();
+    train(A, 1);
+
+    assertThat(report(A, 1, first)).isFalse();
+    assertThat(mean(1, 0).steps()).isEqualTo(2);
+  }
+
+  @Test
+  void aMeanShouldNotCountRoundsThatEndedAfterTheirWorkerAnswered() {
+    start(true, true);
+    ledger.beginMean();
+    train(A, 1);
+    train(B, 1);
+
+    PeerProgress mean = ledger.endMean(Map.of(A, 0L, B, 1L));
+
+    assertThat(mean.tokens()).isEqualTo(20);
+    assertThat(mean.open()).extracting(OpenSteps::start).containsExactly(0L, 2L);
+  }
+
+  @Test
+  void aStuckWorkersStepsShouldGoToAnIdleOneAndBeNamedIfTheyComeAfterAll() {
+    start(true, true);
+    DealtRound stuck = hands.get(B).getFirst();
+    train(A, 1);
+    train(A, 2);
+    ledger.tick(5);
+    assertThat(hands.get(A)).isEmpty();
+
+    ledger.tick(100);
+    train(A, 3);
+    train(A, 4);
+
+    assertThat(report(B, 1, stuck)).isFalse();
+    assertThat(mean(4, 1)).isEqualTo(new PeerProgress(4, 8, 80, List.of(), Set.of(), 2));
+  }
+
+  @Test
+  void aWorkerOfAnEarlierReleaseShouldGetNoDealsAndBeNamed() {
+    start(true, false);
+
+    assertThat(report(B, 1, null)).isTrue();
+    assertThat(hands).containsOnlyKeys(A);
+    assertThat(mean(0, 1).irregularSteps()).isEqualTo(2);
+  }
+
+  @Test
+  void theLastHolderShouldHandInItsModelAtOnceAndAgainAfterItsRound() {
+    start(false, true);
+    train(A, 1);
+    ledger.leaving(A, false, 1, 1);
+    assertThat(ledger.settle(false, 1)).isTrue();
+    mean(1, 0);
+    assertThat(ledger.settle(false, 1)).isFalse();
+
+    train(A, 2);
+    ledger.leaving(A, true, 2, 2);
+    assertThat(ledger.settle(false, 2)).isTrue();
+    assertThat(told).isEmpty();
+    mean(2, 0);
+
+    assertThat(ledger.settle(false, 2)).isFalse();
+    assertThat(told).containsExactly("release worker-0", "back to 4 [worker-1]");
+  }
+}

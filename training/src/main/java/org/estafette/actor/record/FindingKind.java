@@ -1,0 +1,28 @@
+package org.estafette.actor.record;
+
+import java.util.Locale;
+
+/** The kinds of a {@link Verdict}'s findings. Programs read their names, so these stay. */
+public enum FindingKind {
+  WORSE_THAN_START,
+  WORSE_THAN_BEST,
+  NO_GAIN,
+  WITHIN_CHANCE,
+  DIVERGED,
+  NOT_VALIDATED,
+  ANSWERS,
+  STEPS_MISSING,
+  DATA_LEFT_OUT,
+  OTHER_LENGTH,
+  IDLE_MACHINE;
+
+  /** A finding of this kind. */
+  public Verdict.Finding of(String text) {
+    return new Verdict.Finding(key(), text);
+  }
+
+  /** Its name in JSON. */
+  public String key() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+}

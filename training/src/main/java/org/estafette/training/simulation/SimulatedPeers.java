@@ -1,0 +1,234 @@
+package org.estafette.training.simulation;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import org.estafette.algorithm.Decision;
+import org.estafette.algorithm.Effects;
+import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.peer.CoordinatedPeer;
+import org.estafette.algorithm.peer.DealtRound;
+import org.estafette.algorithm.peer.Peer;
+import org.estafette.algorithm.peer.PeerLedger;
+import org.estafette.algorithm.peer.PeerPaces;
+import org.estafette.algorithm.peer.PeerProgress;
+import org.estafette.algorithm.peer.RoundReceipt;
+import org.estafette.algorithm.server.ServerState;
+import org.estafette.algorithm.train.TrainedRound;
+import org.estafette.memory.FlatVector;
+import org.estafette.memory.Float32Vector;
+import org.estafette.simulation.Consensus;
+import org.estafette.simulation.PeerSimulator;
+import org.estafette.simulation.SimulationListener;
+import org.estafette.training.monitor.RunMonitor;
+import org.estafette.training.run.RunParts;
+import org.jspecify.annotations.Nullable;
+
+/** The coordinator of a simulated run without a server. Its messages take no time. */
+final class SimulatedPeers implements SimulationListener, PeerLedger.Workers {
+  private final RunParts parts;
+  private final RunMonitor monitor;
+  private final Supplier<PeerSimulator> simulator;
+  private final PeerLedger ledger;
+  private final PeerPaces paces;
+  private final Consensus consensus;
+  private final Float32Vector mean;
+  private final Map<PeerId, CoordinatedPeer> peers = new TreeMap<>();
+  private final Set<PeerId> leaving = new HashSet<>();
+  private boolean started;
+  private boolean ticking;
+  private long stepsBefore;
+  private long graph;
+
+  /**
+   * @param resume null for a new run
+   */
+  SimulatedPeers(
+      RunParts parts,
+      RunMonitor monitor,
+      @Nullable ServerState resume,
+      Supplier<PeerSimulator> simulator) {
+    this.parts = parts;
+    this.monitor = monitor;
+    this.simulator = simulator;
+    this.ledger = parts.peers().newLedger(resume, this);
+    this.paces = parts.peers().newPaces();
+    this.mean = parts.model().initialParameters();
+    this.consensus = new Consensus(mean);
+    if (resume != null) {
+      mean.copyFrom(Objects.requireNonNull(resume.vectors().get(ServerState.PARAMETERS)));
+    }
+  }
+
+  /** A worker that is about to start. */
+  Peer newPeer(int slot) {
+    PeerId id = PeerId.worker(slot);
+    boolean fetches = ledger.hasHolder();
+    if (!fetches) {
+      stepsBefore = ledger.inMean().steps() / parts.config().workers().count();
+    }
+    Float32Vector first = Float32Vector.allocate(mean.length());
+    first.copyFrom(mean);
+    CoordinatedPeer peer =
+        parts.peers().newPeer(SimulatedRun.RUN, first, fetches, stepsBefore, true, new Reports(id));
+    peers.put(id, peer);
+    monitor.present(id);
+    if (started) {
+      enter(List.of(new PeerLedger.Member(id, !fetches, true)));
+    }
+    return peer;
+  }
+
+  /** The first workers have all started. */
+  void started() {
+    started = true;
+    enter(peers.keySet().stream().map(id -> new PeerLedger.Member(id, true, true)).toList());
+  }
+
+  private void enter(List<PeerLedger.Member> members) {
+    ledger.joined(members, now());
+    if (!ticking && parts.budget().byEpochs()) {
+      scheduleTick();
+    }
+  }
+
+  /** No message of the ledger is lost here, so ticks only serve to find stuck workers. */
+  private void scheduleTick() {
+    ticking = !peers.isEmpty();
+    if (ticking) {
+      double seconds = parts.config().peers().timeout().toNanos() / 1e9;
+      simulator
+          .get()
+          .call(
+              now() + seconds,
+              PeerId.SERVER,
+              _ -> {
+                ledger.tick(now());
+                scheduleTick();
+              });
+    }
+  }
+
+  /** Asks a worker to leave in good order, as a signal does. */
+  void leave(PeerId worker) {
+    tell(
+        worker,
+        (peer, effects) -> {
+          if (peer.hasModel()) {
+            leaving.add(worker);
+            peer.leave(false, effects);
+          } else {
+            release(worker);
+          }
+        });
+  }
+
+  private void tell(PeerId worker, BiConsumer<CoordinatedPeer, Effects> message) {
+    CoordinatedPeer peer = peers.get(worker);
+    if (peer != null) {
+      simulator.get().call(now(), worker, effects -> message.accept(peer, effects));
+    }
+  }
+
+  @Override
+  public void deal(PeerId worker, List<DealtRound> rounds, boolean reminder) {
+    tell(worker, (peer, effects) -> peer.deal(rounds, reminder, effects));
+  }
+
+  @Override
+  public void release(PeerId worker) {
+    simulator.get().remove(worker, Double.POSITIVE_INFINITY);
+  }
+
+  @Override
+  public void goBack(PeerProgress to, List<PeerId> joining) {
+    monitor.goBackToMean(now(), to);
+    joining.forEach(worker ->
+        simulator.get().remove(worker, leaving.contains(worker) ? Double.POSITIVE_INFINITY : 0));
+  }
+
+  @Override
+  public void died(double at, PeerId who) {
+    peers.remove(who);
+    leaving.remove(who);
+    paces.left(who);
+    ledger.left(who, false, at);
+    settle();
+  }
+
+  private void settle() {
+    while (ledger.settle(false, now())) {
+      takeMean();
+    }
+  }
+
+  @Override
+  public void decided(double at, PeerId who, Decision decision) {
+    if (decision instanceof Decision.Rewired r && r.generation() > graph) {
+      graph = r.generation();
+      monitor.graph(at, graph, false);
+    }
+    if (decision instanceof Decision.Rewired || decision instanceof Decision.Refused) {
+      monitor.decided(at, decision);
+    }
+  }
+
+  @Override
+  public void trained(double at, PeerId who, TrainedRound round) {
+    monitor.figures(at, who, round.figures());
+  }
+
+  /** The mean of the workers that have the model, or else the last one. It is not a copy. */
+  ServerState takeMean() {
+    Map<PeerId, Long> rounds = new TreeMap<>();
+    List<FlatVector> models = new ArrayList<>();
+    peers.forEach((id, peer) -> {
+      if (ledger.has(id) && peer.hasModel()) {
+        rounds.put(id, peer.reportedRound());
+        models.add(peer.parameters());
+      }
+    });
+    if (!models.isEmpty()) {
+      monitor.consensus(now(), Math.sqrt(consensus.distance2(models)));
+      mean.copyFrom(consensus.mean(models));
+      ledger.beginMean();
+      monitor.gaps().inMean(ledger.endMean(rounds));
+    }
+    return parts.peers().state(mean, ledger.inMean(), parts.budget().steps(), graph, Map.of());
+  }
+
+  private double now() {
+    return simulator.get().now();
+  }
+
+  private final class Reports implements CoordinatedPeer.Reports {
+    private final PeerId worker;
+
+    Reports(PeerId worker) {
+      this.worker = worker;
+    }
+
+    @Override
+    public void finished(Decision.Mixed round, RoundReceipt receipt) {
+      if (ledger.finished(round, receipt, now())) {
+        monitor.decided(now(), round);
+        double reached = monitor.now().localSteps() - parts.peers().positionAfter(stepsBefore);
+        paces
+            .finished(worker, round.report(), peers.size(), now())
+            .forEach((id, pace) -> Objects.requireNonNull(peers.get(id)).pace(pace, reached));
+      }
+    }
+
+    @Override
+    public void leaving(boolean idle, long sequence) {
+      ledger.leaving(worker, idle, sequence, now());
+      settle();
+    }
+  }
+}

@@ -1,0 +1,73 @@
+package org.estafette.training.validation;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import org.estafette.actor.record.Trend;
+import org.estafette.algorithm.model.Score;
+import org.estafette.training.run.StateCheckpoints;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Keeps the best checkpoint of a run whose validations give one loss each. */
+public final class LowestLoss {
+  private static final Logger LOG = LoggerFactory.getLogger(LowestLoss.class);
+
+  private final StateCheckpoints checkpoints;
+  private final Trend.Start start;
+  private @Nullable BestModel best;
+
+  public LowestLoss(StateCheckpoints checkpoints, Trend.Start start) {
+    this.checkpoints = checkpoints;
+    this.start = start;
+  }
+
+  /**
+   * Compares a model with the earlier ones, and saves it if it is the best.
+   *
+   * @param data a checksum of what it was measured on; losses on other data are forgotten
+   * @param before the loss of the untrained model; null if it is unknown
+   */
+  public synchronized Trend compare(
+      ModelAt model, Score score, int data, @Nullable Double before, boolean last) {
+    best = best == null ? read() : best;
+    if (best != null && (best.scores().isEmpty() || best.scores().getFirst().checksum() != data)) {
+      best = null;
+    }
+    if (Double.isFinite(score.loss()) && (best == null || score.loss() <= loss(best))) {
+      try {
+        best =
+            BestModel.write(
+                checkpoints,
+                model,
+                List.of(new BatchScore(data, score.loss(), score.accuracy(), 1)),
+                null);
+      } catch (IOException | UncheckedIOException e) {
+        LOG.error("the best checkpoint is not updated, training continues: {}", e.getMessage());
+      }
+    }
+    return new Trend(
+        start,
+        before,
+        score.loss(),
+        best == null ? null : best.describe(loss(best)),
+        null,
+        last,
+        "the held-out data",
+        Trend.Chance.UNTESTED);
+  }
+
+  private static double loss(BestModel model) {
+    return model.scores().getFirst().loss();
+  }
+
+  private @Nullable BestModel read() {
+    try {
+      return BestModel.read(checkpoints);
+    } catch (IOException e) {
+      LOG.warn("the best checkpoint cannot be read, and will be replaced: {}", e.getMessage());
+      return null;
+    }
+  }
+}

@@ -1,0 +1,282 @@
+package org.estafette.training.validation;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import org.estafette.actor.record.Exchanges;
+import org.estafette.actor.record.FindingKind;
+import org.estafette.actor.record.FineTuneResult;
+import org.estafette.actor.record.Trend;
+import org.estafette.actor.record.Verdict;
+import org.estafette.actor.record.WorkerDoubt;
+import org.estafette.algorithm.method.StrategyKind;
+import org.estafette.algorithm.peer.PeerLedger;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.feed.Feed;
+import org.estafette.training.method.ConfiguredPeers;
+import org.estafette.training.monitor.LossWatch;
+import org.estafette.training.monitor.RunMonitor;
+import org.estafette.training.monitor.WorkGaps;
+import org.estafette.training.plan.EngineKind;
+import org.estafette.training.plan.ExchangeKind;
+import org.estafette.training.plan.FeedKind;
+import org.estafette.training.plan.Privacy;
+import org.estafette.training.plan.Refinement;
+import org.estafette.training.record.NumberFormats;
+import org.estafette.training.run.RunParts;
+
+/** Gives the verdict at the end of every run, for its last lines, summary, report and dashboard. */
+public final class RunJudge {
+  private static final int NAMED_HOSTS = 8;
+
+  private final RunParts parts;
+  private final RunConfig config;
+  private final RunMonitor monitor;
+  private final RunMonitor.Snapshot end;
+  private final WorkGaps gaps;
+  private final List<Verdict.Finding> findings = new ArrayList<>();
+
+  private RunJudge(RunParts parts, RunMonitor monitor) {
+    this.parts = parts;
+    this.config = parts.config();
+    this.monitor = monitor;
+    this.end = monitor.now();
+    this.gaps = monitor.gaps();
+  }
+
+  /**
+   * @param finished whether the run has ended by itself; nobody expects all the work of another
+   * @param saved whether its last checkpoint is written
+   */
+  public static Verdict judge(RunParts parts, RunMonitor monitor, boolean finished, boolean saved) {
+    RunJudge judge = new RunJudge(parts, monitor);
+    Verdict.Recommended recommended = judge.model(finished);
+    judge.steps(saved);
+    judge.data();
+    if (finished) {
+      judge.length();
+      judge.shards();
+      judge.machines();
+    }
+    return new Verdict(
+        saved || recommended == Verdict.Recommended.BEST ? recommended : Verdict.Recommended.NONE,
+        judge.findings);
+  }
+
+  private void add(FindingKind kind, String format, Object... values) {
+    findings.add(kind.of(String.format(Locale.ROOT, format, values)));
+  }
+
+  private Verdict.Recommended model(boolean finished) {
+    LossWatch watch = monitor.lossWatch();
+    Optional<Trend> trend = watch.trend();
+    String doubted =
+        monitor.doubts().all().stream()
+            .filter(d -> d.goodVersion() != null)
+            .map(WorkerDoubt::name)
+            .reduce((_, later) -> later)
+            .orElse(null);
+    trend.ifPresent(t -> findings.addAll(t.findings(doubted)));
+    Verdict.Recommended recommended =
+        trend.map(Trend::recommended).orElse(Verdict.Recommended.LAST);
+    // Without both validations, only the training loss compares the end with the start.
+    boolean compared = trend.filter(t -> t.complete() && t.before() != null).isPresent();
+    if (!compared && recommended == Verdict.Recommended.LAST && watch.trainingAlarm().isPresent()) {
+      boolean earlier = trend.filter(t -> t.before() != null && t.usefulBest() != null).isPresent();
+      recommended = earlier ? Verdict.Recommended.BEST : Verdict.Recommended.NONE;
+      add(
+          FindingKind.DIVERGED,
+          "The run has diverged: its %s. %s Next time, lower the learning rate.",
+          watch.trainingAlarm().get(),
+          earlier ? "Use the best checkpoint instead of the last." : "Do not use its model.");
+    }
+    if (finished
+        && (watch.lastValidationFailed() || trend.filter(t -> !t.complete()).isPresent())) {
+      add(
+          FindingKind.NOT_VALIDATED,
+          "The final model was not validated, so any held-out figure is that of an earlier one."
+              + " Measure it before you use it.");
+    }
+    FineTuneResult fineTune = monitor.fineTune();
+    if (fineTune != null) {
+      fineTune.answerWarnings().forEach(text -> findings.add(FindingKind.ANSWERS.of(text)));
+    }
+    return recommended;
+  }
+
+  private void steps(boolean saved) {
+    long counted = end.localSteps();
+    long kept = gaps.savedSteps().orElse(counted);
+    if (!saved && counted > 0) {
+      add(
+          FindingKind.STEPS_MISSING,
+          "The model after these %,d steps is not saved. A resume begins at the checkpoint before,"
+              + " if there is one.",
+          counted);
+    } else if (kept < counted) {
+      add(
+          FindingKind.STEPS_MISSING,
+          "The saved model has %,d of the %,d steps that were counted; the others were lost with a"
+              + " server.",
+          kept,
+          counted);
+    }
+    if (hasRegions() && counted > 0) {
+      add(
+          FindingKind.STEPS_MISSING,
+          "The count includes the steps that regions took while their pushes were in flight, which"
+              + " stay in their own models. A higher regions.pushes lowers their share.");
+    }
+    WorkGaps.Lasting lasting = gaps.lasting();
+    if (lasting.divergedSteps() > 0) {
+      add(
+          FindingKind.STEPS_MISSING,
+          "The model lacks %,d of the %,d steps, because their rounds gave NaN or infinity. Lower"
+              + " --lr, and see in the report whose rounds were refused.",
+          lasting.divergedSteps(),
+          counted);
+    }
+    Exchanges exchanges = end.updates().exchanges();
+    // Overlapped workers have no message for their first round.
+    long expected = config.peers().overlap() ? 2L * config.workers().count() : 0;
+    if (exchanges != null
+        && exchanges.held() > expected
+        && config.withoutServer()
+        && ConfiguredPeers.handOver(config) == PeerLedger.HandOver.THROUGH_MEAN) {
+      add(
+          FindingKind.STEPS_MISSING,
+          "Rounds have gone without %,d of their neighbours' messages, and %s does not make up for"
+              + " those, so the model may lack work. Use the default method where workers come and"
+              + " go.",
+          exchanges.held(),
+          config.peers().method().name());
+    }
+    int lost = lasting.lostWorkers();
+    if (lost > 0) {
+      add(
+          FindingKind.STEPS_MISSING,
+          "The model may lack the last rounds of %s, which went without handing in %s work. It has"
+              + " what the neighbours had received.",
+          lost == gaps.lost().size()
+              ? monitor.machines().names(gaps.lost())
+              : lost == 1 ? "a worker" : lost + " workers",
+          lost == 1 ? "its" : "their");
+    }
+  }
+
+  private boolean hasRegions() {
+    return parts.plan().has(ExchangeKind.REGIONS) || parts.plan().has(Refinement.SIMULATED_REGIONS);
+  }
+
+  private void data() {
+    long all = end.localSteps();
+    Map<String, Long> hosts = monitor.otherDataSteps();
+    if (!hosts.isEmpty()) {
+      // A run that has gone back to a checkpoint has counted some steps twice.
+      long other = Math.min(all, hosts.values().stream().mapToLong(Long::longValue).sum());
+      add(
+          FindingKind.DATA_LEFT_OUT,
+          "%,d of %,d steps (%s) were not on the run's data, but on the --data of %s.",
+          other,
+          all,
+          NumberFormats.percent((double) other / all),
+          hosts.size() > NAMED_HOSTS
+              ? hosts.size() + " machines"
+              : String.join(", ", hosts.keySet()));
+    }
+    long irregular = gaps.lasting().irregularSteps();
+    if (irregular > 0) {
+      add(
+          FindingKind.DATA_LEFT_OUT,
+          "Up to %,d steps have repeated samples or left others out: they came from a worker that"
+              + " was given up as stuck, or from one of an earlier release, which chooses its own.",
+          irregular);
+    }
+  }
+
+  /** Rounding to whole steps is not worth a word. */
+  private void length() {
+    long planned = monitor.plannedTokens();
+    long more = end.tokens() - planned;
+    // Steps of examples differ in size, so the last one may be larger than the mean.
+    long rounding = Math.max(2 * end.tokens() / Math.max(1, end.localSteps()), planned / 100);
+    // A run by epochs has counted its steps, so whatever is missing is a part of the data.
+    boolean epochs = !config.epochs().off();
+    if (more >= rounding || more < (epochs ? 0 : -rounding)) {
+      add(
+          epochs && more < 0 ? FindingKind.DATA_LEFT_OUT : FindingKind.OTHER_LENGTH,
+          "The run trained on %,d tokens instead of the planned %,d%s.",
+          end.tokens(),
+          planned,
+          more > 0 ? whyLonger() : whyShorter());
+    }
+  }
+
+  private String whyLonger() {
+    return config.withoutServer() && config.epochs().off()
+        ? ": without a server only whole rounds are trained; a lower local-steps.count comes closer"
+        : "";
+  }
+
+  private String whyShorter() {
+    if (Privacy.of(config).contains(Privacy.NOISE)) {
+      return ": the privacy budget does not cover another round";
+    }
+    if (EngineKind.of(config) == EngineKind.SCRIPT) {
+      return ": your program ended, or ran out of data";
+    }
+    return config.epochs().off() ? "" : ", so a part of the data was left out";
+  }
+
+  /** An unused shard matters if shards differ, or if the run was long enough for all the data. */
+  private void shards() {
+    if (parts.plan().feed() != FeedKind.SHARDS || hasRegions() || end.start().tokensBefore() > 0) {
+      return;
+    }
+    int all = parts.feed().shards();
+    long unused = gaps.unusedShards(all);
+    if (unused > 0
+        && (!config.hasDefault("data.partition")
+            || end.tokens() >= Feed.size(config, parts.dataset()))) {
+      add(
+          FindingKind.DATA_LEFT_OUT,
+          "Nobody has trained on %,d of the data's %,d shards. Lower shards.count, or see to it"
+              + " that each has a worker.",
+          unused,
+          all);
+    }
+  }
+
+  private void machines() {
+    if (end.tokens() == end.start().tokensBefore()) {
+      return; // It was resumed only for its last validation.
+    }
+    String since = end.start().tokensBefore() > 0 ? " since the resume" : "";
+    int workers = config.workers().count();
+    if (!gaps.idle().isEmpty()) {
+      add(
+          FindingKind.IDLE_MACHINE,
+          "The run counted on %s, which added nothing to the model%s. Train for longer, and see the"
+              + " report's events for the cause.",
+          monitor.machines().names(gaps.idle()),
+          since);
+    } else if ((config.withoutServer() || config.strategyKind() == StrategyKind.SYNC)
+        && gaps.contributors() < workers) {
+      add(
+          FindingKind.IDLE_MACHINE,
+          "The run waited for %,d workers, but only %,d added to the model%s.",
+          workers,
+          gaps.contributors(),
+          since);
+    }
+    if (gaps.absentNodes() > 0) {
+      add(
+          FindingKind.IDLE_MACHINE,
+          "The run began without %,d of the %,d nodes that it waited for (workers.await-nodes).",
+          gaps.absentNodes(),
+          config.workers().awaitNodes());
+    }
+  }
+}

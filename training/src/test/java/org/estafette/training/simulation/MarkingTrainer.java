@@ -1,0 +1,119 @@
+package org.estafette.training.simulation;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.estafette.algorithm.data.Batch;
+import org.estafette.algorithm.train.LocalTrainer;
+import org.estafette.algorithm.train.TrainOrder;
+import org.estafette.algorithm.train.TrainedRound;
+import org.estafette.algorithm.train.TrainerState;
+import org.estafette.device.PendingCopy;
+import org.estafette.memory.FlatVector;
+import org.estafette.memory.Precision;
+import org.estafette.training.run.RunParts;
+
+/**
+ * Reads its batches, but in place of learning marks each round in a parameter of its own. A model
+ * thus shows which rounds are in it, whatever their weights.
+ */
+final class MarkingTrainer implements LocalTrainer {
+  /** A round's loss is 1 plus its number in this unit, so that the run's metrics name it. */
+  private static final double UNIT = 1e-6;
+
+  /**
+   * @param examples the tokens of each
+   */
+  record Round(int number, int steps, List<String> examples) {
+    boolean isIn(FlatVector model) {
+      return model.get(number) != 0;
+    }
+  }
+
+  private final RunParts parts;
+  private final List<Round> rounds;
+  private final Batch.Tokens batch;
+  private int number;
+
+  /**
+   * @param rounds of all workers, by number
+   */
+  MarkingTrainer(RunParts parts, List<Round> rounds) {
+    this.parts = parts;
+    this.rounds = rounds;
+    this.batch = (Batch.Tokens) parts.dataset().newBatch(parts.config().model().stepBatch());
+  }
+
+  static int numberOf(double loss) {
+    return (int) Math.round((loss - 1) / UNIT);
+  }
+
+  @Override
+  public TrainedRound train(TrainOrder order, BooleanSupplier interrupted) {
+    List<String> examples = new ArrayList<>();
+    long tokens = 0;
+    int steps = 0;
+    for (; steps < order.steps() && !interrupted.getAsBoolean(); steps++) {
+      parts.feed().batches(0).fill(batch, order.shard(), order.shardStep() + steps);
+      tokens += batch.unpadded();
+      addExamples(examples);
+    }
+    number = rounds.size();
+    rounds.add(new Round(number, steps, examples));
+    return new TrainedRound(steps, tokens, 1 + number * UNIT, 1, 0.1 * steps);
+  }
+
+  private void addExamples(List<String> examples) {
+    int length = batch.inputs().length / batch.size();
+    int start = 0;
+    for (int i = 0; i < batch.inputs().length; i++) {
+      start = i % length == 0 ? i : start;
+      if (batch.targets()[i] == Batch.Tokens.END) {
+        examples.add(Arrays.toString(Arrays.copyOfRange(batch.inputs(), start, i + 1)));
+        start = i + 1;
+      }
+    }
+  }
+
+  @Override
+  public void pseudoGradient(FlatVector into) {
+    into.fill(0);
+    into.set(number, 1);
+  }
+
+  @Override
+  public long dimension() {
+    return parts.model().layout().length();
+  }
+
+  @Override
+  public Precision precision() {
+    return Precision.FLOAT32;
+  }
+
+  @Override
+  public void load(FlatVector parameters) {}
+
+  @Override
+  public void startOverlap() {}
+
+  @Override
+  public PendingCopy startBaseUpload(FlatVector x) {
+    return PendingCopy.DONE;
+  }
+
+  @Override
+  public void endOverlap() {}
+
+  @Override
+  public TrainerState state() {
+    return new TrainerState(0, List.of());
+  }
+
+  @Override
+  public void restore(TrainerState state) {}
+
+  @Override
+  public void close() {}
+}

@@ -1,0 +1,138 @@
+package org.estafette.training.validation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.estafette.actor.record.Trend;
+import org.estafette.actor.record.Verdict;
+import org.estafette.algorithm.Decision;
+import org.estafette.algorithm.Header;
+import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.Refusal;
+import org.estafette.algorithm.RoundReport;
+import org.estafette.algorithm.data.ReadProgress;
+import org.estafette.algorithm.model.Score;
+import org.estafette.memory.FlatVector;
+import org.estafette.training.config.ConfigReader;
+import org.estafette.training.feed.DataUse;
+import org.estafette.training.monitor.RunMonitor;
+import org.estafette.training.record.Metric;
+import org.estafette.training.record.WorkerMachine;
+import org.estafette.training.run.RunBuilder;
+import org.estafette.training.run.RunParts;
+import org.estafette.training.run.StateCheckpoints;
+import org.estafette.training.run.TinyRuns;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class RunJudgeTest {
+  @TempDir Path dir;
+  private final List<Metric> metrics = new ArrayList<>();
+  private final RunMonitor monitor = new RunMonitor(320, metrics::add);
+
+  private void push(int slot, int steps, double loss) {
+    monitor.decided(
+        1,
+        new Decision.Applied(
+            header(slot), new RoundReport(steps, 32L * steps, 1, loss, slot), 0, 1, 1, false));
+  }
+
+  private static Header header(int slot) {
+    return new Header(1, PeerId.worker(slot), 1, 1, 1, 0, 1);
+  }
+
+  private Verdict judge(boolean saved, String... keys) throws IOException {
+    Map<String, String> settings = TinyRuns.settings(TinyRuns.text(dir), keys);
+    settings.remove("tokens");
+    settings.put("workers.count", "2");
+    try (RunParts parts =
+        RunBuilder.open(
+            ConfigReader.read(null, settings), DataUse.NEW, ReadProgress.NONE, _ -> {})) {
+      return RunJudge.judge(parts, monitor, true, saved);
+    }
+  }
+
+  @Test
+  void aRunByEpochsShouldSayThatItLeftDataOut() throws IOException {
+    push(0, 9, 2);
+
+    assertThat(judge(true, "epochs", "1").warnings())
+        .containsExactly(
+            "The run trained on 288 tokens instead of the planned 320, so a part of the data was"
+                + " left out.");
+  }
+
+  @Test
+  void shouldNameAnAwaitedMachineThatAddedNothingAndItsShard() throws IOException {
+    monitor
+        .machines()
+        .registered(PeerId.worker(1), new WorkerMachine("clinic", null, null, true, false));
+    monitor.gaps().awaited(List.of(List.of(PeerId.worker(0)), List.of(PeerId.worker(1))), 0);
+    push(0, 10, 2);
+
+    assertThat(String.join(" ", judge(true, "data.partition", "dirichlet").warnings()))
+        .contains("worker-1 (clinic), which added nothing", "1 of the data's 2 shards");
+  }
+
+  @Test
+  void shouldSayThatRoundsBeganWithoutAWorker() throws IOException {
+    push(0, 10, 2);
+
+    assertThat(judge(true, "strategy", "sync").warnings())
+        .containsExactly("The run waited for 2 workers, but only 1 added to the model.");
+    assertThat(judge(true).warnings()).isEmpty();
+  }
+
+  @Test
+  void shouldNameStepsThatTheSavedModelLacks() throws IOException {
+    monitor.decided(1, new Decision.Refused(header(0), Refusal.DIVERGED, ""));
+    monitor.decided(
+        1,
+        new Decision.Mixed(
+            PeerId.worker(0), new RoundReport(4, 128, 1, Double.NaN, 0), 1, 1, 0, 1, 0));
+    push(1, 6, 2);
+    monitor.gaps().saved(7);
+
+    assertThat(String.join(" ", judge(true).warnings()))
+        .contains("has 7 of the 10 steps", "lacks 4 of the 10 steps");
+    assertThat(judge(false).recommended()).isEqualTo(Verdict.Recommended.NONE);
+  }
+
+  @Test
+  void withoutValidationTheTrainingLossShouldShowDivergenceOnce() throws IOException {
+    for (int round = 0; round < 10; round++) {
+      push(0, 1, 5 + 20 * round);
+    }
+
+    assertThat(metrics)
+        .filteredOn(m -> m instanceof Metric.RunEvent e && e.text().contains("is diverging"))
+        .hasSize(1);
+    Verdict verdict = judge(true);
+    assertThat(verdict.findings()).extracting(Verdict.Finding::kind).containsExactly("diverged");
+    assertThat(verdict.recommended()).isEqualTo(Verdict.Recommended.NONE);
+  }
+
+  @Test
+  void theBestCheckpointOfARunFromScratchShouldOutlastAResume() throws IOException {
+    try (RunParts parts = TinyRuns.parts(TinyRuns.text(dir))) {
+      StateCheckpoints checkpoints = parts.checkpoints(dir.resolve("checkpoints"), 1, "tiny");
+      FlatVector model = parts.model().initialParameters();
+      new LowestLoss(checkpoints, Trend.Start.RANDOM)
+          .compare(new ModelAt(model, 1, 10), Score.of(3), 7, 5.5, false);
+
+      LowestLoss resumed = new LowestLoss(checkpoints, Trend.Start.RANDOM);
+      assertThat(
+              resumed.compare(new ModelAt(model, 2, 20), Score.of(152), 7, 5.5, true).recommended())
+          .isEqualTo(Verdict.Recommended.BEST);
+      assertThat(checkpoints.best().version()).isEqualTo(1);
+      assertThat(
+              resumed.compare(new ModelAt(model, 3, 30), Score.of(4), 8, 5.5, true).recommended())
+          .as("on other data")
+          .isEqualTo(Verdict.Recommended.LAST);
+    }
+  }
+}
