@@ -48,7 +48,7 @@ final class WireNames {
           entry("estafette.ServerKeys", WorkerMessage.Keys.class),
           entry("estafette.Telemetry", ServerMessage.Telemetry.class),
           entry("estafette.OutOfData", ServerMessage.OutOfData.class),
-          entry("estafette.Leaving", ServerMessage.Leaving.class),
+          entry("estafette.WantsToLeave", ServerMessage.WantsToLeave.class),
           entry("estafette.ModelReceived", ServerMessage.ModelReceived.class),
           entry("estafette.NodeFailed", ServerMessage.NodeFailed.class),
           entry("estafette.LinkReport", ServerMessage.LinkReport.class),

@@ -212,7 +212,7 @@ public sealed interface ServerMessage {
       implements ServerMessage, ControlMessage {}
 
   /** See {@link org.estafette.algorithm.peer.PeerLedger#leaving}. */
-  record Leaving(int slot, int incarnation, boolean idle, long sequence)
+  record WantsToLeave(int slot, int incarnation, boolean idle, long sequence)
       implements ServerMessage, ControlMessage {}
 
   /** A worker without a server refused a neighbour's message. */

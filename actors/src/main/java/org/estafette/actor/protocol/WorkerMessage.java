@@ -51,7 +51,7 @@ public sealed interface WorkerMessage {
    * @param stepsBefore local steps that each worker took in the resumed part of the run
    * @param first source of its initial parameters
    * @param telemetry whether the run actor understands {@link ServerMessage.Telemetry}
-   * @param coordinates whether it sends {@link Deal} and answers {@link ServerMessage.Leaving};
+   * @param coordinates whether it sends {@link Deal} and answers {@link ServerMessage.WantsToLeave};
    *     false from releases that do not
    */
   record PeerRegistered(
@@ -68,7 +68,7 @@ public sealed interface WorkerMessage {
   record Deal(int incarnation, List<DealtRound> rounds, boolean reminder)
       implements WorkerMessage, ControlMessage {}
 
-  /** The answer to {@link ServerMessage.Leaving}: the run has the worker's work. */
+  /** The answer to {@link ServerMessage.WantsToLeave}: the run has the worker's work. */
   record MayLeave() implements WorkerMessage, ControlMessage {}
 
   /** {@link org.estafette.algorithm.KeyMessage} from the server. */

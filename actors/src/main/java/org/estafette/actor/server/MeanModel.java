@@ -239,7 +239,7 @@ final class MeanModel implements ModelSource {
   public void on(ServerMessage message) {
     switch (message) {
       case ServerMessage.Mixed m -> onMixed(m);
-      case ServerMessage.Leaving m -> onLeaving(m);
+      case ServerMessage.WantsToLeave m -> onLeaving(m);
       case ServerMessage.NeighbourRefused m -> onRefused(m);
       case ServerMessage.Rewired m -> onRewired(m);
       case ServerMessage.Deliver m -> onParameters(m.update());
@@ -286,7 +286,7 @@ final class MeanModel implements ModelSource {
     paces.finished(worker, report, workers.all().size(), now()).forEach(this::tell);
   }
 
-  private void onLeaving(ServerMessage.Leaving m) {
+  private void onLeaving(ServerMessage.WantsToLeave m) {
     PeerId worker = PeerId.worker(m.slot());
     if (!workers.holds(worker, m.incarnation())) {
       return;

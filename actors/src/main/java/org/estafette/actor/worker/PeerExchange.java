@@ -413,7 +413,7 @@ final class PeerExchange implements WorkerExchange {
 
     @Override
     public void leaving(boolean idle, long sequence) {
-      server.tell(new ServerMessage.Leaving(self, slot.incarnation(), idle, sequence));
+      server.tell(new ServerMessage.WantsToLeave(self, slot.incarnation(), idle, sequence));
     }
   }
 

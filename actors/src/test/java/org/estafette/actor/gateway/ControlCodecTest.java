@@ -41,12 +41,12 @@ final class ControlCodecTest {
             "Sampled",
             "Telemetry",
             "ToNeighbour",
-            "Wasted",
+            "WantsToLeave", "Wasted",
             "WorkerEnded",
             "WorkerPaused");
     assertThat(ControlCodec.FROM_GATEWAY.names())
         .containsExactlyInAnyOrder(
-            "ContinueText",
+            "ContinueText", "Deal",
             "Ended",
             "Graded",
             "HostDropped",
@@ -56,7 +56,7 @@ final class ControlCodecTest {
             "InjectHostFault",
             "Keys",
             "Kill",
-            "MeasureHeldOut",
+            "MayLeave", "MeasureHeldOut",
             "MeasureHostLink",
             "MeasureTokens",
             "ModelPromised",

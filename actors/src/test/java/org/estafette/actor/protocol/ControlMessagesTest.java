@@ -113,7 +113,7 @@ final class ControlMessagesTest {
         new WorkerMessage.RunOver("finished"),
         new ServerMessage.Mixed(
             3, 2, 9, 20, 640, 0.5, 2.5, 3, 2, 1, 4, 0.1, 5, new RoundReceipt(7, 8, Map.of(1, 9L))),
-        new ServerMessage.Leaving(3, 2, true, 8),
+        new ServerMessage.WantsToLeave(3, 2, true, 8),
         new WorkerMessage.Deal(2, List.of(new DealtRound(7, 3, 40, 20)), true),
         new WorkerMessage.MayLeave(),
         new ServerMessage.Mixed(0, 1, 1, 1, 1, 0, Double.NaN, 0, 0, 0, 1, Double.NaN, 0, null),

@@ -219,7 +219,7 @@ final class MeanModelTest {
       runActor.tell(
           new ServerMessage.Mixed(
               slot, 1, 1, 5, 160, 1, 2, slot, 0, 1, 1, 0, 0, new RoundReceipt(0, 0, Map.of())));
-      runActor.tell(new ServerMessage.Leaving(slot, 1, true, 0));
+      runActor.tell(new ServerMessage.WantsToLeave(slot, 1, true, 0));
     }
     both.forEach(PlayedWorker::answers);
     both.forEach(worker -> worker.awaited(WorkerMessage.MayLeave.class));

@@ -22,7 +22,7 @@ final class FineTuneResultTest {
     assertThat(result(1.5, 0.13, 2.0, true).warning()).contains("overfitted");
     assertThat(result(1.5, 0.13, Double.NaN, true).warning()).contains("best checkpoint");
     assertThat(result(1.5, 1.49, 1.49, true).warning()).contains("no better", "raise --lr");
-    assertThat(result(1.5, 1.7, 2.0, true).warning()).contains("no better", "Lower --lr");
+    assertThat(result(1.5, 1.7, 2.0, true).warning()).contains("worse than at the start", "Lower --lr");
   }
 
   @Test
@@ -44,7 +44,7 @@ final class FineTuneResultTest {
         .contains("worker-1 (attic)", "best checkpoint")
         .doesNotContain("overfitted");
     assertThat(result(1.5, 1.7, 12.69, true).doubting("worker-1").warning())
-        .contains("no better", "worker-1");
+        .contains("worse than at the start", "worker-1");
   }
 
   @Test

@@ -1,5 +1,7 @@
 package org.estafette.training.run;
 
+import org.estafette.algorithm.peer.CoordinatedPeer;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
@@ -127,7 +129,7 @@ class WorkerFootprintTest {
       long spare = settings.contains("qg") ? 2 * vector(parts) : 0;
 
       // The port counts the neighbours' messages, which also stay in a method's array of operands.
-      assertThat(peak(parts, o -> o instanceof Lease || o instanceof FlatVector[]))
+      assertThat(peak(parts, o -> o instanceof Lease || o instanceof FlatVector[] || o instanceof CoordinatedPeer.Reports))
           .isBetween(expected - spare, expected);
     }
   }
