@@ -45,6 +45,7 @@ import org.estafette.training.feed.Feed;
 import org.estafette.training.feed.TableSettings;
 import org.estafette.training.model.ChatSettings;
 import org.estafette.training.model.DataSettings;
+import org.estafette.training.model.TrainedTemplate;
 import org.estafette.training.plan.EngineKind;
 import org.estafette.training.run.RunBuilder;
 import org.estafette.training.run.RunParts;
@@ -204,7 +205,9 @@ final class EvaluateCommand implements Callable<Integer> {
               + new HeldOutData(conf.resolveSibling(""), config).advice());
     }
     if (other) {
-      config = forOtherData(config);
+      config = forOtherData(config, checkpoint);
+    } else {
+      ChatSettings.checkFields(config, false);
     }
     try (RunParts parts = open(config, other)) {
       Modules modules = StateCheckpoints.modules(checkpoint, parts);
@@ -381,7 +384,7 @@ final class EvaluateCommand implements Callable<Integer> {
     RunConfig trained = ConfigReader.recorded(conf);
     RunConfig config = ConfigReader.recorded(conf, settingsOfRun(trained));
     boolean other = !config.data().path().equals(trained.data().path());
-    return open(other ? forOtherData(config) : config, other);
+    return open(other ? forOtherData(config, checkpoint) : config, other);
   }
 
   /** A checkpoint as a folder whose weights can be mapped; null if it is none. */
@@ -472,7 +475,7 @@ final class EvaluateCommand implements Callable<Integer> {
     RunConfig config = model.addTo(Request.of(settings(defaults))).resolve();
     model.checkTokenizer(config);
     boolean all = heldOut == null;
-    try (RunParts parts = open(all ? forOtherData(config) : config, all)) {
+    try (RunParts parts = open(all ? forOtherData(config, null) : config, all)) {
       if (Feed.isPreferences(parts.dataset()) && !score.isGiven()) {
         throw new ConfigException(
             "evaluate "
@@ -505,13 +508,18 @@ final class EvaluateCommand implements Callable<Integer> {
   }
 
   /** Reads data as for any other model: by today's rules, and without the limit of a run. */
-  private RunConfig forOtherData(RunConfig config) throws IOException {
+  private RunConfig forOtherData(RunConfig config, @Nullable StoredCheckpoint trained)
+      throws IOException {
     Settings settings = DataSettings.rules(config, true);
     if (!given.has("data.max-bytes") && !config.hasDefault("data.max-bytes")) {
       settings = settings.withDerived("data.max-bytes", "all", OTHER_DATA);
     }
     RunConfig read = config.with(settings);
-    return withChats(score.isGiven() ? read.with(ChatSettings.forScore(read)) : read);
+    if (score.isGiven()) {
+      read = read.with(ChatSettings.forScore(read));
+    }
+    return withChats(
+        trained == null ? read : read.with(TrainedTemplate.forMeasuring(read, trained.folder())));
   }
 
   private long limit(boolean allByDefault) {

@@ -26,6 +26,7 @@ import org.estafette.algorithm.model.TextGenerator;
 import org.estafette.algorithm.model.TextLimits;
 import org.estafette.algorithm.model.lora.LoraModel;
 import org.estafette.algorithm.tokenizer.ByteTokenizer;
+import org.estafette.algorithm.tokenizer.ChatTurns;
 import org.estafette.algorithm.tokenizer.DocumentMarks;
 import org.estafette.algorithm.tokenizer.TokenStream;
 import org.estafette.algorithm.tokenizer.Tokenizer;
@@ -50,6 +51,7 @@ import org.estafette.training.engine.torch.TorchSearch;
 import org.estafette.training.engine.torch.TorchText;
 import org.estafette.training.machine.EngineChoice;
 import org.estafette.training.machine.WorkerDevices;
+import org.estafette.training.model.TrainedTemplate;
 import org.estafette.training.model.VocabularyCheck;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -167,6 +169,7 @@ final class GenerateCommand implements Callable<Integer> {
     int context = folder.form().positions();
     int room = context - Math.min(tokens, context / 4);
     Conversation conversation = chat ? new Conversation(tokenizer, system, room, System.err) : null;
+    checkForm(full.path(), tokenizer);
     boolean bytes = tokenizer instanceof ByteTokenizer;
     String start = prompt.isEmpty() && bytes ? BYTE_PROMPT : prompt;
     int[] text = chat ? new int[0] : beginning(tokenizer, start);
@@ -198,6 +201,20 @@ final class GenerateCommand implements Callable<Integer> {
       }
     }
     out.flush();
+  }
+
+  /** A model that is asked in another form than it has learned seems to have learned nothing. */
+  private void checkForm(Path checkpoint, Tokenizer tokenizer) {
+    if (chat && TrainedTemplate.wasLeftOut(checkpoint)) {
+      tell(
+          Notice.caution(
+              "this model was trained without its chat template; leave out --chat to ask it that"
+                  + " way"));
+    } else if (!chat
+        && TrainedTemplate.wasAllowed(checkpoint)
+        && ChatTurns.hasTemplate(tokenizer)) {
+      tell(Notice.note("this model was trained on chats; add --chat to ask it that way"));
+    }
   }
 
   /** The model on its device. One with paths is loaded when the first prompt has chosen a path. */

@@ -197,6 +197,7 @@ final class ScoreOptions {
     figures.put("empty", result.empty());
     figures.put("unmarked", result.unmarked());
     figures.put("minus_infinity", result.minusInfinity());
+    figures.put("failed", result.failed());
     figures.put("left_out", result.leftOut());
     figures.put("metrics", result.metrics());
     figures.put("answers_file", answers.toString());

@@ -121,6 +121,14 @@ final class ScoreCommandsTest {
                 "--answers",
                 answers.toString()))
         .contains("1 of 2 answers");
+
+    // The base has no chat template, so only the run knows how such problems are to be asked.
+    Path problems =
+        Files.writeString(
+            dir.resolve("problems.jsonl"),
+            "{\"question\": \"What has Tom 0?\", \"answer\": \"A ball.\"}");
+    assertThat(output("--score exact --data " + problems, evaluate)).contains("1 of 1 answers");
+    assertThat(call("--tokens 1", "generate", run.toString()).err()).contains("add --chat");
   }
 
   @Test
@@ -240,6 +248,20 @@ final class ScoreCommandsTest {
         run);
     assertThat(output("--json", "evaluate", run, "--data", chats.toString()))
         .contains("counted_tokens");
+  }
+
+  @Test
+  @Tag("nightly")
+  void aModelThatWasTrainedWithoutATemplateShouldBeAskedWithoutOne() throws Exception {
+    Path data = Files.writeString(dir.resolve("plain.csv"), "prompt,completion\nTom,s\nAnn,a\n");
+    String options = "--plain --workers 1 --epochs 1 --lora --data " + data + " --out " + dir;
+    output(options + "/plain --chat-template none", "simulate", "--model", MODEL);
+    assertThat(output(options + "/further", "simulate", "--model", dir + "/plain"))
+        .contains("as plain text");
+    assertThat(
+            output(
+                "--data " + chats("turns.jsonl", "a"), "data", "show", "--model", dir + "/plain"))
+        .contains("Assistant:");
   }
 
   @Test

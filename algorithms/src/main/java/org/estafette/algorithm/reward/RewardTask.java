@@ -6,7 +6,8 @@ public interface RewardTask {
    * The largest step, for which an engine needs memory.
    *
    * @param group answers to each problem
-   * @param tokens of a prompt and one answer together
+   * @param answerTokens of an answer, unless it turns out to reason
+   * @param tokens of a prompt and one answer together, even if it does
    */
   record Size(int problems, int group, int promptTokens, int answerTokens, int tokens) {}
 

@@ -112,6 +112,19 @@ public final class AnswerParser {
     return parse(parse(prompt, expected).reasoningOpen() ? new int[0] : prompt, answer);
   }
 
+  /** Whether the chat template has a place for reasoning. */
+  public boolean hasReasoningMarkup() {
+    return layout.writesReasoning();
+  }
+
+  /** Whether an unfinished answer has spent tokens on reasoning, or on the markup for it. */
+  public boolean reasons(int[] prompt, int[] answer) {
+    ParsedAnswer parsed = parse(prompt, answer);
+    return parsed.reasoningOpen()
+        || !parsed.reasoning().isEmpty()
+        || layout.isOpeningReasoning(spelled(answer));
+  }
+
   /** The header of such a message is kept, because it names the tool. */
   private boolean isCall(String message) {
     return calls.isPresent() && calls.get().begins(message);

@@ -62,6 +62,10 @@ final class Markup {
     return in(text.stripLeading()).lookingAt();
   }
 
+  boolean startsWith(String text) {
+    return !text.isBlank() && squeezed.startsWith(squeezed(text));
+  }
+
   boolean ends(String text) {
     return !isEmpty() && squeezed(text).endsWith(squeezed);
   }

@@ -97,6 +97,18 @@ final class TurnLayout {
     return new Parts(String.join("\n", reasoning).strip(), open, messages);
   }
 
+  /** Whether a turn begins with the markup that opens reasoning, or stops within it. */
+  boolean isOpeningReasoning(String turn) {
+    return blocks.stream()
+        .map(Block::open)
+        .anyMatch(open -> open.begins(turn) || open.startsWith(turn));
+  }
+
+  /** Whether the template writes reasoning. */
+  boolean writesReasoning() {
+    return blocks.size() > USUAL.size();
+  }
+
   private List<Block> begunIn(String text) {
     return blocks.stream().filter(block -> block.open().begins(text)).toList();
   }

@@ -46,6 +46,8 @@ public final class ChatReader {
   private boolean untemplated;
   private long emptyAnswers;
   private long listedAnswers;
+  private long arrays;
+  private String unreadContext = "";
   private long spelledEnds;
   private long withUsualNames;
   private long records;
@@ -72,7 +74,7 @@ public final class ChatReader {
     this.tokenizer = tokenizer;
     this.encoder = new ChatEncoder(tokenizer, names.formerRules());
     this.names = names;
-    this.usualNames = new FieldNames("", names.formerRules(), names.problems());
+    this.usualNames = names.usual();
     this.context = context;
     this.skipsBad = skipsBad;
     this.bad = new BadRecords(skipsBad);
@@ -139,13 +141,39 @@ public final class ChatReader {
     return read(record) instanceof Read read && examples(record, read).getFirst().answered();
   }
 
+  /** Whether a record can be read. */
+  public boolean isReadable(RawRecord record) {
+    return !(read(record) instanceof Failed);
+  }
+
+  RecordFields fields(RawRecord record) {
+    // Validation data may have another shape than the data whose fields the user has named.
+    boolean usual = names.isGiven() && !record.isChat(names) && record.isChat(usualNames);
+    return new RecordFields(record, usual ? usualNames : names);
+  }
+
+  /** Reads a record without encoding it; empty for a bad one. */
+  Optional<RecordKeys> keys(RecordFields fields) {
+    try {
+      return ChatShape.of(fields)
+          .map(shape -> keys(shape.read(fields, templatesTexts(shape, fields)), fields));
+    } catch (IllegalArgumentException e) {
+      return Optional.empty(); // Encoding it will report it.
+    }
+  }
+
+  private RecordKeys keys(ChatRecord content, RecordFields fields) {
+    return RecordKeys.of(
+        names.problems() && content instanceof ChatRecord.Single(Chat chat)
+            ? new ChatRecord.Single(ChatShape.answered(chat, fields))
+            : content);
+  }
+
   private Outcome read(RawRecord record) {
     if (!record.fault().isEmpty()) {
       return new Failed(VisibleText.of(record.fault()));
     }
-    // Validation data may have another shape than the data whose fields the user has named.
-    boolean usual = names.isGiven() && !record.isChat(names) && record.isChat(usualNames);
-    RecordFields fields = new RecordFields(record, usual ? usualNames : names);
+    RecordFields fields = fields(record);
     ChatShape shape = ChatShape.of(fields).orElse(null);
     if (shape == null) {
       return new Failed(unrecognised(fields));
@@ -192,12 +220,13 @@ public final class ChatReader {
   private List<EncodedRecord> examples(RawRecord record, Read read) {
     String place = record.file() + ", " + record.position();
     List<Example> all = read.encoding().examples();
+    long prompt = keys(read.content(), read.fields()).prompt();
     records++;
     if (read.shape() == ChatShape.PREFERENCE) {
       int[] chosen = all.getFirst().tokens(0, all.getFirst().length());
       int differs = Arrays.mismatch(chosen, all.getLast().tokens(0, all.getLast().length()));
       int alike = names.formerRules() ? 0 : differs < 0 ? chosen.length : differs;
-      return List.of(new EncodedRecord(place, all, true, records, alike));
+      return List.of(new EncodedRecord(place, all, true, records, alike, prompt));
     }
     Chat chat = chat(read.content());
     boolean answered =
@@ -206,7 +235,7 @@ public final class ChatReader {
     List<EncodedRecord> each = new ArrayList<>();
     for (Example example : all) {
       String which = all.size() > 1 ? ", example " + (each.size() + 1) : "";
-      each.add(new EncodedRecord(place + which, List.of(example), answered, records, 0));
+      each.add(new EncodedRecord(place + which, List.of(example), answered, records, 0, prompt));
     }
     return each;
   }
@@ -228,7 +257,7 @@ public final class ChatReader {
             && tokenizer.firstAddedToken(prompt).isPresent();
     return !names.formerRules()
         && !formatted
-        && (origin == ChatTokenizer.Origin.MODEL || fields.mentions("system"));
+        && (origin != ChatTokenizer.Origin.DEFAULT || fields.mentions("system"));
   }
 
   private static @Nullable Chat chat(ChatRecord content) {
@@ -276,7 +305,14 @@ public final class ChatReader {
 
   private void note(Read read) {
     shapes.add(read.shape());
-    listedAnswers += read.fields().alternatives().isEmpty() ? 0 : 1;
+    if (!read.fields().array().isEmpty()) {
+      arrays++;
+    } else if (!read.fields().alternatives().isEmpty()) {
+      listedAnswers++;
+    }
+    if (unreadContext.isEmpty()) {
+      unreadContext = read.fields().unreadContext().orElse("");
+    }
     untemplated |= read.content() instanceof ChatRecord.Untemplated;
     templated |= !(read.content() instanceof ChatRecord.Untemplated);
     if (unusedFields.size() < MAX_NAMES) {
@@ -348,6 +384,7 @@ public final class ChatReader {
                     case MODEL -> ", in the model's chat template";
                     case USER -> ", in the given chat template";
                     case DEFAULT -> ", in a plain chat template, because the model has none";
+                    case LEARNED -> ", in the plain chat template that the model has learned";
                     case NONE -> "";
                   }));
     }
@@ -378,6 +415,14 @@ public final class ChatReader {
               (names.problems() ? "fields passed only to reward functions: " : "unused fields: ")
                   + VisibleText.listed(unusedFields)));
     }
+    if (!unreadContext.isEmpty()) {
+      lines.add(
+          Notice.caution(
+              "the model does not see the field "
+                  + VisibleText.quoted(unreadContext)
+                  + "; to add it to each prompt, give --fields "
+                  + names.optionWith("input", unreadContext)));
+    }
     if (!restored.isEmpty()) {
       lines.add(
           Notice.note(
@@ -406,6 +451,13 @@ public final class ChatReader {
             "records with a list of answers, of which "
                 + (names.problems() ? "" : "the first is learned and ")
                 + "a score accepts any"),
+        lines);
+    count(
+        arrays,
+        Notice.caution(
+            "records with a list of answers, of which "
+                + (names.problems() ? "" : "the first is learned and ")
+                + "a score accepts any, except that json expects the whole array"),
         lines);
     count(
         emptyAnswers,

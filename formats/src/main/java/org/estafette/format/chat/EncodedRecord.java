@@ -13,9 +13,10 @@ import org.estafette.algorithm.data.Example;
  * @param answered whether it has anything to learn, within the context or not
  * @param record the number of the record that it comes from
  * @param alike the tokens with which both sides of a pair begin, if that is checked; otherwise 0
+ * @param prompt a hash that records share if they ask the same
  */
 public record EncodedRecord(
-    String place, List<Example> sides, boolean answered, long record, int alike) {
+    String place, List<Example> sides, boolean answered, long record, int alike, long prompt) {
   /** What becomes of a record. */
   public enum Fate {
     WHOLE,

@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +44,9 @@ public final class FieldNames {
           "tools", List.of("functions"),
           "label", List.of("kto_tag"));
 
+  /** Where verl has the expected answer, whatever other columns its source has left. */
+  private static final String OF_VERL = "reward_model.ground_truth";
+
   /** What data sets of problems call a prompt and its expected answer. */
   private static final Map<String, List<String>> IN_PROBLEMS =
       Map.of(
@@ -76,7 +80,7 @@ public final class FieldNames {
 
   private final Map<String, String> given = new LinkedHashMap<>();
   private final Map<String, List<String>> candidates = new HashMap<>();
-  private final boolean formerRules;
+  private final int rules;
   private final boolean problems;
 
   /**
@@ -85,15 +89,16 @@ public final class FieldNames {
    * @throws IllegalArgumentException if it has another form
    */
   public FieldNames(String option, boolean formerRules) {
-    this(option, formerRules, false);
+    this(option, formerRules ? 1 : 2, false);
   }
 
   /**
+   * @param rules the value of {@code data.chat-rules}
    * @param problems whether each record is one problem, which needs no answer
    */
-  public FieldNames(String option, boolean formerRules, boolean problems) {
+  public FieldNames(String option, int rules, boolean problems) {
     this.problems = problems;
-    this.formerRules = formerRules;
+    this.rules = rules;
     for (String pair : option.isBlank() ? new String[0] : option.split(",", -1)) {
       String[] sides = pair.split("=", 2);
       String usual = sides[0].strip();
@@ -122,7 +127,35 @@ public final class FieldNames {
 
   /** Whether records are read as in runs that began with {@code data.chat-rules = 1}. */
   public boolean formerRules() {
-    return formerRules;
+    return rules < 2;
+  }
+
+  /** Whether a name with dots leads into an object. */
+  boolean followsPaths() {
+    return rules >= 3;
+  }
+
+  /** The same rules without the user's names. */
+  FieldNames usual() {
+    return new FieldNames("", rules, problems);
+  }
+
+  /** The option with one more pair. */
+  String optionWith(String usual, String name) {
+    return given.entrySet().stream().map(pair -> pair + ",").collect(Collectors.joining())
+        + usual
+        + "="
+        + name;
+  }
+
+  /** Whether a field of this name usually holds the text that a question is about. */
+  static boolean isContext(String name) {
+    return CONTEXTS.contains(name.toLowerCase(Locale.ROOT)) || name.equalsIgnoreCase("input");
+  }
+
+  /** The field of the record in which a path begins. */
+  static String outermost(String path) {
+    return path.split("\\.", 2)[0];
   }
 
   /** Whether each record is one problem, which needs no answer. */
@@ -136,6 +169,9 @@ public final class FieldNames {
     OF_RECORD.forEach(usual -> all.addAll(spellings(usual)));
     OCCASIONAL.forEach(usual -> all.addAll(spellings(usual)));
     all.addAll(given.values());
+    if (followsPaths()) {
+      all.addAll(all.stream().map(FieldNames::outermost).toList());
+    }
     return all;
   }
 
@@ -156,7 +192,7 @@ public final class FieldNames {
 
   /** Spreadsheets have their headings in capitals. */
   private List<String> spellings(String usual) {
-    if (formerRules) {
+    if (formerRules()) {
       return OF_RECORD.contains(usual) && !usual.equals("label") ? List.of(usual) : List.of();
     }
     List<String> all = new ArrayList<>(List.of(usual));
@@ -167,6 +203,9 @@ public final class FieldNames {
     for (String name : List.copyOf(all)) {
       all.add(Character.toUpperCase(name.charAt(0)) + name.substring(1));
       all.add(name.toUpperCase(Locale.ROOT));
+    }
+    if (problems && followsPaths() && usual.equals("completion")) {
+      all.addFirst(OF_VERL);
     }
     return all;
   }

@@ -2,36 +2,74 @@ package org.estafette.format.chat;
 
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.estafette.algorithm.data.Example;
-import org.estafette.algorithm.data.Examples;
 import org.estafette.algorithm.random.CounterRandom;
 
 /** Chooses the examples for validation where the data has no files for that. */
 public final class HeldOutExamples {
+  /**
+   * The examples of one record, which are held out together.
+   *
+   * @param prompt as in {@link EncodedRecord}
+   */
+  public record Row(long prompt, List<Example> examples) {}
+
   private HeldOutExamples() {}
+
+  /**
+   * Holds out about a share of the records, with all records of a prompt on one side.
+   *
+   * @param all at least two
+   * @param problems whether a prompt is held out even if it makes up much of the data. Among chats,
+   *     such a prompt is a task, like "Write a poem", which the model would then never learn.
+   */
+  public static BitSet byPrompts(List<Row> all, double share, long seed, boolean problems) {
+    Map<Long, List<Integer>> byPrompt = new LinkedHashMap<>();
+    for (int row : ranked(keys(all, seed))) {
+      byPrompt.computeIfAbsent(all.get(row).prompt(), _ -> new ArrayList<>(1)).add(row);
+    }
+    // Ranked by their first rows, the prompts with many rows would nearly always be held out.
+    List<List<Integer>> prompts = new ArrayList<>(byPrompt.values());
+    if (prompts.size() < all.size()) {
+      long[] others = keys(prompts.stream().map(rows -> all.get(rows.getFirst())).toList(), ~seed);
+      prompts = IntStream.of(ranked(others)).mapToObj(prompts::get).toList();
+    }
+    int wanted = wanted(all.size(), share);
+    long most = Math.min(2L * wanted, all.size() - 1);
+    List<Integer> chosen = new ArrayList<>();
+    for (List<Integer> rows : prompts) {
+      if (chosen.size() < wanted && chosen.size() + rows.size() <= most) {
+        chosen.addAll(rows);
+      }
+    }
+    if (chosen.isEmpty()) {
+      chosen = Collections.min(prompts, Comparator.comparingInt(List::size));
+      if (prompts.size() == 1 || (!problems && chosen.size() > all.size() / 4)) {
+        return byRecords(all, share, seed);
+      }
+    }
+    BitSet heldOut = new BitSet();
+    chosen.forEach(heldOut::set);
+    return heldOut;
+  }
 
   /**
    * Holds out a share of the records, at least one. They are ranked by a hash of their tokens, so
    * that the order of the file does not matter and repeated records stay on one side.
    *
-   * @param all the examples of each of at least two records
+   * @param all at least two
    */
-  public static Examples split(List<List<Example>> all, boolean paired, double share, long seed) {
+  public static BitSet byRecords(List<Row> all, double share, long seed) {
     int records = all.size();
-    long[] keys = new long[records];
-    for (int i = 0; i < records; i++) {
-      keys[i] = key(all.get(i).getFirst(), seed);
-    }
-    int[] ranked =
-        IntStream.range(0, records)
-            .boxed()
-            .sorted(Comparator.comparingLong(i -> keys[i]))
-            .mapToInt(i -> i)
-            .toArray();
-    int wanted = Math.clamp(Math.round(share * records), 1, records - 1);
+    long[] keys = keys(all, seed);
+    int[] ranked = ranked(keys);
+    int wanted = wanted(records, share);
     int end = wanted;
     while (end < records && keys[ranked[end]] == keys[ranked[end - 1]]) {
       end++;
@@ -41,12 +79,38 @@ public final class HeldOutExamples {
     IntStream.of(ranked)
         .limit(end <= 2L * wanted && end < records ? end : wanted)
         .forEach(heldOut::set);
-    List<Example> training = new ArrayList<>();
-    List<Example> validation = new ArrayList<>();
-    for (int i = 0; i < all.size(); i++) {
-      (heldOut.get(i) ? validation : training).addAll(all.get(i));
+    return heldOut;
+  }
+
+  /**
+   * Whether {@link #byRecords} might put copies of a record on both sides, although there are
+   * others.
+   *
+   * @param copies of each record
+   */
+  static boolean mayDivideCopies(int[] copies, double share) {
+    if (copies.length < 2) {
+      return false;
     }
-    return new Examples(training, validation, paired);
+    int records = IntStream.of(copies).sum();
+    int wanted = wanted(records, share);
+    return IntStream.of(copies).anyMatch(count -> count > Math.min(wanted + 1, records - wanted));
+  }
+
+  private static int wanted(int records, double share) {
+    return Math.clamp(Math.round(share * records), 1, records - 1);
+  }
+
+  private static long[] keys(List<Row> all, long seed) {
+    return all.stream().mapToLong(row -> key(row.examples().getFirst(), seed)).toArray();
+  }
+
+  private static int[] ranked(long[] keys) {
+    return IntStream.range(0, keys.length)
+        .boxed()
+        .sorted(Comparator.comparingLong(i -> keys[i]))
+        .mapToInt(i -> i)
+        .toArray();
   }
 
   /** A hash of the tokens. */

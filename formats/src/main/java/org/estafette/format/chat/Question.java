@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.estafette.algorithm.data.Example;
 import org.estafette.format.chat.Chat.Turn;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An answer of a record, and the prompt that a server would write for it.
@@ -19,7 +20,8 @@ import org.estafette.format.chat.Chat.Turn;
  * @param calls the names of the tools in the answer's {@code tool_calls}
  * @param tools those that the chat offers
  * @param alternatives other answers that are right too
- * @param columns the fields of the record that were read
+ * @param array the list of these answers in JSON, if that may itself be the answer; else empty
+ * @param columns of the data, with null where the record has no value
  */
 public record Question(
     String place,
@@ -29,7 +31,8 @@ public record Question(
     List<String> calls,
     List<?> tools,
     List<String> alternatives,
-    Map<String, Object> columns)
+    String array,
+    Map<String, @Nullable Object> columns)
     implements Example.Origin {
   /** Long enough for the whole answer to be marked. */
   private static final int ANY_CONTEXT = 1 << 24;
@@ -49,7 +52,7 @@ public record Question(
 
     if (content instanceof ChatRecord.Untemplated plain) {
       Example example = encoder.encode(plain, ANY_CONTEXT).examples().getFirst();
-      add(record, example, plain.prompt(), List.of(), List.of(), fields.alternatives(), questions);
+      add(record, example, plain.prompt(), List.of(), List.of(), fields, questions);
       return questions;
     }
     Chat chat =
@@ -75,14 +78,7 @@ public record Question(
     ChatEncoder.Encoding encoding;
     if (content instanceof ChatRecord.Untemplated(String prompt, List<String> answers)) {
       encoding = encoder.continued(prompt, answers.getFirst());
-      add(
-          record,
-          encoding.examples().getFirst(),
-          prompt,
-          List.of(),
-          List.of(),
-          fields.alternatives(),
-          found);
+      add(record, encoding.examples().getFirst(), prompt, List.of(), List.of(), fields, found);
     } else {
       Chat chat = ChatShape.answered(((ChatRecord.Single) content).chat(), fields);
       if (chat.turns().size() < 2) {
@@ -98,6 +94,11 @@ public record Question(
   /** The question of an example that was read as a problem. */
   public static Question behind(Example problem) {
     return (Question) Objects.requireNonNull(problem.origin());
+  }
+
+  /** The same question with only this answer. */
+  public Question expecting(int[] other) {
+    return new Question(place, prompt, other, asked, calls, tools, List.of(), "", columns);
   }
 
   private Example example() {
@@ -122,7 +123,7 @@ public record Question(
             : before.turns().stream().map(Turn::fields).toList(),
         calls(turn),
         chat.variables().get("tools") instanceof List<?> tools ? tools : List.of(),
-        fields.alternatives(),
+        fields,
         to);
     return encoding;
   }
@@ -137,7 +138,7 @@ public record Question(
       Object asked,
       List<String> calls,
       List<?> tools,
-      List<String> alternatives,
+      RecordFields fields,
       List<Question> to) {
     int start = example.answerStart();
     if (start > 0) {
@@ -151,8 +152,9 @@ public record Question(
               asked,
               calls,
               tools,
-              alternatives,
-              record.values()));
+              fields.alternatives(),
+              fields.array(),
+              record.columns()));
     }
   }
 

@@ -2,6 +2,7 @@ package org.estafette.format.chat;
 
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A record as it was read.
@@ -11,6 +12,8 @@ import java.util.Map;
  * @param values of those that are {@link FieldNames#wanted} and not null
  * @param cells whether its format knows only text, so that lists are spelled as JSON
  * @param fault why it could not be read; empty if it could
+ * @param columns the values of all its fields for reward functions, if they were asked for
+ * @param typed whether these have their final types, as in Parquet
  */
 public record RawRecord(
     String file,
@@ -18,7 +21,38 @@ public record RawRecord(
     List<String> fields,
     Map<String, Object> values,
     boolean cells,
-    String fault) {
+    String fault,
+    Map<String, @Nullable Object> columns,
+    boolean typed) {
+  /** A record without columns. */
+  public RawRecord(
+      String file,
+      String position,
+      List<String> fields,
+      Map<String, Object> values,
+      boolean cells,
+      String fault) {
+    this(file, position, fields, values, cells, fault, Map.of(), false);
+  }
+
+  public RawRecord withColumns(Map<String, @Nullable Object> others, boolean areTyped) {
+    return new RawRecord(file, position, fields, values, cells, fault, others, areTyped);
+  }
+
+  /**
+   * The value of a field, or of one within it, as in "reward_model.ground_truth"; null for none.
+   */
+  @Nullable Object at(String path) {
+    if (values.containsKey(path) || path.indexOf('.') < 0) {
+      return values.get(path);
+    }
+    Object value = values;
+    for (String name : path.split("\\.", -1)) {
+      value = JsonValues.unpackedCell(value) instanceof Map<?, ?> object ? object.get(name) : null;
+    }
+    return JsonValues.isMissing(value) ? null : value;
+  }
+
   /** Whether it has the fields of a chat, a completion or a preference. */
   public boolean isChat(FieldNames names) {
     return ChatShape.of(new RecordFields(this, names)).isPresent();

@@ -2,8 +2,10 @@ package org.estafette.format.chat;
 
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +15,8 @@ final class RecordFields {
   private final FieldNames names;
   private final Set<String> read = new HashSet<>();
   private List<String> listed = List.of();
+  private String array = "";
+  private boolean followedPath;
 
   RecordFields(RawRecord record, FieldNames names) {
     this.record = record;
@@ -26,18 +30,27 @@ final class RecordFields {
   /** The record's name for a field; null if it has no value for it. */
   @Nullable String name(String usual) {
     for (String name : names.candidates(usual)) {
-      if (record.values().containsKey(name) && !isLookalike(usual, name)) {
+      if (value(name) != null && !isLookalike(usual, name)) {
         return name;
       }
     }
     return null;
   }
 
+  private @Nullable Object value(String name) {
+    return names.followsPaths() ? record.at(name) : record.values().get(name);
+  }
+
+  /** Whether a value was read from within another field. */
+  boolean hasFollowedPath() {
+    return followedPath;
+  }
+
   /** Whether a field only shares its name with a list of Gemini or OpenAI. */
   private boolean isLookalike(String usual, String name) {
     return (usual.equals("messages") || usual.equals("tools"))
         && !name.equals(names.of(usual))
-        && !(unpacked(record.values().get(name)) instanceof List);
+        && !(unpacked(value(name)) instanceof List);
   }
 
   boolean has(String usual) {
@@ -57,12 +70,16 @@ final class RecordFields {
   /** A value, without counting the field as read. */
   @Nullable Object peek(String usual) {
     String name = name(usual);
-    return name == null ? null : record.values().get(name);
+    return name == null ? null : value(name);
   }
 
   @Nullable Object get(String usual) {
     String name = name(usual);
     read.addAll(name == null ? names.candidates(usual) : List.of(name));
+    if (name != null && !record.values().containsKey(name)) {
+      followedPath = true;
+      read.add(FieldNames.outermost(name));
+    }
     return peek(usual);
   }
 
@@ -102,6 +119,7 @@ final class RecordFields {
         && !all.isEmpty()
         && all.stream().allMatch(RecordFields::isPlainAnswer)) {
       listed = all.stream().map(String::valueOf).distinct().toList();
+      array = listed.stream().allMatch(RecordFields::spellsJson) ? "" : JsonValues.dumped(value);
       return listed.getFirst();
     }
     return value;
@@ -123,6 +141,17 @@ final class RecordFields {
         || (value instanceof String
             && !(JsonValues.unpacked(value) instanceof Map<?, ?> map
                 && (map.containsKey("role") || map.containsKey("from"))));
+  }
+
+  /** Nobody wraps JSON in a text unless that text is a whole answer. */
+  private static boolean spellsJson(String text) {
+    return !(JsonValues.unpacked(text) instanceof String)
+        || text.strip().matches("(?s)\".*\"|```.*```");
+  }
+
+  /** As {@link Question#array}. */
+  String array() {
+    return array;
   }
 
   /** Whether {@link #answer} has found a list. */
@@ -158,6 +187,23 @@ final class RecordFields {
   /** The names of all fields, as the data has them. */
   List<String> all() {
     return record.fields();
+  }
+
+  /** An unread field that seems to hold what the question is about, if "input" could take it. */
+  Optional<String> unreadContext() {
+    if (names.named().contains("input")
+        || !(peek(has("prompt") ? "prompt" : "instruction") instanceof String prompt)) {
+      return Optional.empty();
+    }
+    return unread().stream()
+        .filter(FieldNames::isContext)
+        .filter(name ->
+            value(name) instanceof String text
+                ? !prompt.contains(text.strip())
+                : value(name) == null
+                    && !names.problems()
+                    && names.candidates(name.toLowerCase(Locale.ROOT)).isEmpty())
+        .findFirst();
   }
 
   /** The fields that nobody has asked for. */

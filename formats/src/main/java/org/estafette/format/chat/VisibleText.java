@@ -47,7 +47,7 @@ public final class VisibleText {
   }
 
   /** The first names, in quotes. */
-  static String listed(Collection<String> names) {
+  public static String listed(Collection<String> names) {
     return names.stream()
             .limit(MAX_LISTED)
             .map(VisibleText::quoted)

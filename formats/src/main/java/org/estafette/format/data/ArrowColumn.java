@@ -1,16 +1,30 @@
 package org.estafette.format.data;
 
 import java.io.IOException;
+import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import org.apache.arrow.flatbuf.Date;
+import org.apache.arrow.flatbuf.DateUnit;
+import org.apache.arrow.flatbuf.Decimal;
 import org.apache.arrow.flatbuf.Field;
+import org.apache.arrow.flatbuf.FixedSizeList;
 import org.apache.arrow.flatbuf.FloatingPoint;
 import org.apache.arrow.flatbuf.Int;
 import org.apache.arrow.flatbuf.Precision;
+import org.apache.arrow.flatbuf.Timestamp;
 import org.apache.arrow.flatbuf.Type;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +36,10 @@ final class ArrowColumn {
     ByteBuffer read(int index) throws IOException;
   }
 
+  private static final List<ChronoUnit> TIME_UNITS =
+      List.of(ChronoUnit.SECONDS, ChronoUnit.MILLIS, ChronoUnit.MICROS, ChronoUnit.NANOS);
+
+  private final Field field;
   private final String name;
   private final byte type;
 
@@ -39,6 +57,7 @@ final class ArrowColumn {
    * @param firstBuffer how many buffers the columns before it have
    */
   ArrowColumn(Field field, int firstBuffer) {
+    this.field = field;
     this.name = String.valueOf(field.name());
     this.type = field.dictionary() == null ? field.typeType() : Type.NONE;
     this.width =
@@ -106,8 +125,12 @@ final class ArrowColumn {
     }
   }
 
-  /** As {@link Records#value}; null also for what JSON does not have, such as images and dates. */
-  @Nullable Object value(int row) {
+  /**
+   * As {@link Records#value}; null also for what JSON does not have, such as images and dates.
+   *
+   * @param exact as {@link Records#exactValue} instead
+   */
+  @Nullable Object value(int row, boolean exact) {
     if (buffers.length == 0 || (buffers[0].hasRemaining() && !bit(buffers[0], row))) {
       return null;
     }
@@ -119,12 +142,55 @@ final class ArrowColumn {
               offset(row + 1) - offset(row),
               StandardCharsets.UTF_8);
       case Type.Bool -> Boolean.valueOf(bit(buffers[1], row));
-      case Type.Int -> Long.valueOf(integer(row));
+      case Type.Int -> Long.valueOf(exact ? withSign(integer(row)) : integer(row));
       case Type.FloatingPoint -> Double.valueOf(number(row));
-      case Type.List, Type.LargeList -> list(row);
-      case Type.Struct_ -> object(row);
+      case Type.List, Type.LargeList -> list(offset(row), offset(row + 1), exact);
+      case Type.Struct_ -> object(row, exact);
+      default -> exact ? beyondJson(row) : null;
+    };
+  }
+
+  private @Nullable Object beyondJson(int row) {
+    return switch (type) {
+      case Type.Binary, Type.LargeBinary ->
+          bytes(buffers[2], offset(row), offset(row + 1) - offset(row));
+      case Type.FixedSizeList -> {
+        int size = ((FixedSizeList) field.type(new FixedSizeList())).listSize();
+        yield list(row * size, (row + 1) * size, true);
+      }
+      case Type.Date ->
+          ((Date) field.type(new Date())).unit() == DateUnit.DAY
+              ? LocalDate.ofEpochDay(buffers[1].getInt(4 * row))
+              : LocalDate.ofInstant(
+                  Instant.ofEpochMilli(buffers[1].getLong(8 * row)), ZoneOffset.UTC);
+      case Type.Timestamp -> timestamp(row, (Timestamp) field.type(new Timestamp()));
+      case Type.Decimal -> decimal(row, (Decimal) field.type(new Decimal()));
       default -> null;
     };
+  }
+
+  private static byte[] bytes(ByteBuffer from, int start, int length) {
+    Objects.checkFromIndexSize(start, length, from.limit());
+    return Arrays.copyOfRange(from.array(), start, start + length);
+  }
+
+  private Object timestamp(int row, Timestamp kind) {
+    Instant time = Instant.EPOCH.plus(buffers[1].getLong(8 * row), TIME_UNITS.get(kind.unit()));
+    return kind.timezone() == null ? LocalDateTime.ofInstant(time, ZoneOffset.UTC) : time;
+  }
+
+  private BigDecimal decimal(int row, Decimal kind) {
+    int size = kind.bitWidth() / 8;
+    byte[] lowFirst = bytes(buffers[1], row * size, size);
+    byte[] highFirst = new byte[size];
+    for (int i = 0; i < size; i++) {
+      highFirst[i] = lowFirst[size - 1 - i];
+    }
+    return new BigDecimal(new BigInteger(highFirst), kind.scale());
+  }
+
+  private long withSign(long bits) {
+    return ((Int) field.type(new Int())).isSigned() ? bits : bits & (-1L >>> (Long.SIZE - width));
   }
 
   private long integer(int row) {
@@ -144,19 +210,19 @@ final class ArrowColumn {
     };
   }
 
-  private List<@Nullable Object> list(int row) {
+  private List<@Nullable Object> list(int from, int to, boolean exact) {
     List<@Nullable Object> values = new ArrayList<>();
-    for (int i = offset(row); i < offset(row + 1); i++) {
-      values.add(children.getFirst().value(i));
+    for (int i = from; i < to; i++) {
+      values.add(children.getFirst().value(i, exact));
     }
     return values;
   }
 
-  private Map<String, Object> object(int row) {
-    Map<String, Object> fields = new LinkedHashMap<>();
+  private Map<String, @Nullable Object> object(int row, boolean exact) {
+    Map<String, @Nullable Object> fields = new LinkedHashMap<>();
     for (ArrowColumn child : children) {
-      Object value = child.value(row);
-      if (value != null) {
+      Object value = child.value(row, exact);
+      if (exact || value != null) {
         fields.put(child.name, value);
       }
     }
@@ -164,7 +230,7 @@ final class ArrowColumn {
   }
 
   private int offset(int row) {
-    return type == Type.LargeUtf8 || type == Type.LargeList
+    return type == Type.LargeUtf8 || type == Type.LargeList || type == Type.LargeBinary
         ? Math.toIntExact(buffers[1].getLong(8 * row))
         : buffers[1].getInt(4 * row);
   }

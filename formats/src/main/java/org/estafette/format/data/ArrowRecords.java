@@ -118,7 +118,7 @@ final class ArrowRecords implements Records {
         }
         in.skipNBytes(message.bodyLength() - consumed);
       }
-      columns.forEach((name, column) -> values.put(name, column.value(row)));
+      columns.forEach((name, column) -> values.put(name, column.value(row, false)));
       return true;
     } catch (EOFException | RuntimeException e) {
       throw damaged(e);
@@ -189,6 +189,16 @@ final class ArrowRecords implements Records {
   @Override
   public @Nullable Object value(String field) {
     return values.get(field);
+  }
+
+  @Override
+  public @Nullable Object exactValue(String field) throws IOException {
+    ArrowColumn column = columns.get(field);
+    try {
+      return column == null ? null : column.value(row, true);
+    } catch (RuntimeException e) {
+      throw damaged(e);
+    }
   }
 
   @Override

@@ -5,6 +5,7 @@ import java.time.LocalDate;
 import java.time.ZoneId;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,12 +27,15 @@ import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.tokenizer.Tokenizer;
 import org.estafette.format.chat.BadRecordException;
 import org.estafette.format.chat.ChatReader;
+import org.estafette.format.chat.ChatSurvey;
 import org.estafette.format.chat.ChatTally;
 import org.estafette.format.chat.EncodedRecord;
 import org.estafette.format.chat.FieldNames;
 import org.estafette.format.chat.HeldOutExamples;
+import org.estafette.format.chat.HeldOutExamples.Row;
 import org.estafette.format.chat.Question;
 import org.estafette.format.chat.RawRecord;
+import org.estafette.format.chat.VisibleText;
 import org.estafette.format.tokenizer.ChatTokenizer;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
@@ -72,17 +76,22 @@ public final class ChatData implements AutoCloseable {
           "Read each record as one problem with its columns, which needs no answer; --reward sets"
               + " it.");
 
+  /** The rules that a new run on chats records, so that nodes of earlier releases can join it. */
+  public static final int USUAL_RULES = 2;
+
   /**
-   * The rules that a new run on chats records; earlier runs lack the key, and keep their tokens.
+   * Those for data that needs them. They hold out whole prompts, read fields within fields, and
+   * infer the types of a problem's columns.
    */
-  public static final int NEWEST_RULES = 2;
+  public static final int NEWEST_RULES = 3;
 
   static final Option<Integer> RULES =
       Option.integer(
           "chat-rules",
           1,
           Range.within(1, NEWEST_RULES),
-          "Version of the rules by which chats become examples; a new run takes 2, and keeps it.");
+          "Version of the rules by which chats become examples; a new run takes 2, or 3 if its data"
+              + " needs that, and keeps it.");
 
   /** Records that are encoded at once, on all cores. */
   private static final int BATCH = 256;
@@ -152,8 +161,7 @@ public final class ChatData implements AutoCloseable {
   }
 
   private static FieldNames names(DatasetRequest request) {
-    return new FieldNames(
-        request.get(FIELDS), request.get(RULES) < NEWEST_RULES, request.get(PROBLEMS));
+    return new FieldNames(request.get(FIELDS), request.get(RULES), request.get(PROBLEMS));
   }
 
   private static LocalDate parsedDate(String given) {
@@ -177,17 +185,20 @@ public final class ChatData implements AutoCloseable {
   /** Reads everything, and tells the request's notices what was found. */
   Dataset dataset() throws UnreadableDataException {
     sources.notices().forEach(this::report);
-    List<List<List<Example>>> read = new ArrayList<>();
+    List<List<Row>> read = new ArrayList<>();
+    Columns columns = columns(names.problems());
     for (TextSources.Part part : parts) {
-      // The examples of one record are held out together.
-      Map<Long, List<Example>> byRecord = new LinkedHashMap<>();
+      Map<Long, Row> byRecord = new LinkedHashMap<>();
       read(
           part.corpus(),
+          columns,
           record ->
               byRecord
-                  .computeIfAbsent(record.record(), _ -> new ArrayList<>(1))
+                  .computeIfAbsent(
+                      record.record(), _ -> new Row(record.prompt(), new ArrayList<>(1)))
+                  .examples()
                   .addAll(tally.add(record)));
-      read.add(byRecord.values().stream().filter(kept -> !kept.isEmpty()).toList());
+      read.add(byRecord.values().stream().filter(kept -> !kept.examples().isEmpty()).toList());
     }
     checkRecords();
     for (int i = 0; i < read.size(); i++) {
@@ -196,22 +207,60 @@ public final class ChatData implements AutoCloseable {
       }
     }
     notices().forEach(this::report);
-    Examples examples = split(read);
-    checkHeldOut(examples);
-    return new ExampleDataset(examples, reader.tokenizer(), request);
+    if (!columns.converted().isEmpty()) {
+      report(
+          Notice.of(
+              Label.CHATS,
+              "as from `datasets`, a reward function gets numbers, booleans, dates or None in "
+                  + VisibleText.listed(columns.converted())));
+    }
+    return new ExampleDataset(split(read), reader.tokenizer(), request);
   }
 
-  private void checkHeldOut(Examples examples) {
+  private boolean hasNewestRules() {
+    return request.get(RULES) > USUAL_RULES;
+  }
+
+  /** The columns of all files, if they are wanted. */
+  private Columns columns(boolean wanted) throws UnreadableDataException {
+    // The function of a run that has begun may rely on getting texts.
+    Columns columns = new Columns(hasNewestRules() || !names.problems());
+    for (TextSources.Part part : wanted ? parts : List.<TextSources.Part>of()) {
+      new ChatFiles(part.corpus(), names)
+          .read(
+              true,
+              record -> {
+                columns.add(record);
+                return true;
+              });
+    }
+    return columns;
+  }
+
+  private void checkHeldOut(List<Row> training, List<Row> validation) {
+    Set<Long> prompts = training.stream().map(Row::prompt).collect(Collectors.toSet());
+    Set<Long> asked = validation.stream().map(Row::prompt).collect(Collectors.toSet());
+    long shared = asked.stream().filter(prompts::contains).count();
     Set<Long> trained =
-        examples.training().stream()
+        joined(training).stream()
             .map(example -> HeldOutExamples.key(example, 0))
             .collect(Collectors.toSet());
-    int sides = examples.paired() ? 2 : 1;
+    List<Example> heldOut = joined(validation);
+    int sides = reader.isPaired() ? 2 : 1;
     int copies = 0;
-    for (int i = 0; i < examples.validation().size(); i += sides) {
-      copies += trained.contains(HeldOutExamples.key(examples.validation().get(i), 0)) ? 1 : 0;
+    for (int i = 0; i < heldOut.size(); i += sides) {
+      copies += trained.contains(HeldOutExamples.key(heldOut.get(i), 0)) ? 1 : 0;
     }
-    if (copies > 0) {
+    if (shared > copies || (shared > 0 && names.problems())) {
+      report(
+          Notice.caution(
+              String.format(
+                  Locale.ROOT,
+                  "%,d of %,d held-out prompts are also in the training data, so the validation is"
+                      + " too optimistic; give --validation a file with other prompts",
+                  shared,
+                  asked.size())));
+    } else if (copies > 0) {
       report(
           Notice.caution(
               String.format(
@@ -219,40 +268,40 @@ public final class ChatData implements AutoCloseable {
                   "%,d of %,d validation examples are also in the training data, so the"
                       + " validation loss is too optimistic; remove them from one of the two",
                   copies,
-                  examples.validation().size() / sides)));
+                  heldOut.size() / sides)));
     }
   }
 
-  private static List<Example> joined(List<List<Example>> byRecord) {
-    return byRecord.stream().flatMap(List::stream).toList();
+  private static List<Example> joined(List<Row> rows) {
+    return rows.stream().flatMap(row -> row.examples().stream()).toList();
   }
 
-  private Examples split(List<List<List<Example>>> read) throws UnreadableDataException {
-    boolean paired = reader.isPaired();
-    List<Example> training = new ArrayList<>();
-    List<Example> validation = new ArrayList<>();
-    List<List<Example>> toSplit = new ArrayList<>();
+  private Examples split(List<List<Row>> read) throws UnreadableDataException {
+    List<Row> training = new ArrayList<>();
+    List<Row> validation = new ArrayList<>();
+    List<Row> toSplit = new ArrayList<>();
     for (int i = 0; i < read.size(); i++) {
       double share = request.measuring() ? 1 : parts.get(i).validation();
-      if (share == 0 || share == 1) {
-        (share == 0 ? training : validation).addAll(joined(read.get(i)));
-      } else {
-        toSplit.addAll(read.get(i));
-      }
+      (share == 0 ? training : share == 1 ? validation : toSplit).addAll(read.get(i));
     }
     if (toSplit.size() > 1) {
-      Examples split =
-          HeldOutExamples.split(toSplit, paired, TextProvider.share(request), request.seed());
-      training.addAll(split.training());
-      validation.addAll(split.validation());
+      double share = TextProvider.share(request);
+      BitSet heldOut =
+          hasNewestRules()
+              ? HeldOutExamples.byPrompts(toSplit, share, request.seed(), names.problems())
+              : HeldOutExamples.byRecords(toSplit, share, request.seed());
+      for (int i = 0; i < toSplit.size(); i++) {
+        (heldOut.get(i) ? validation : training).add(toSplit.get(i));
+      }
     } else if (validation.isEmpty()) {
       throw new UnreadableDataException(
           sources.main().path().toString(),
           "it has only one example (expected another to hold out, or data in --validation)");
     } else {
-      training.addAll(joined(toSplit));
+      training.addAll(toSplit);
     }
-    return new Examples(training, validation, paired);
+    checkHeldOut(training, validation);
+    return new Examples(joined(training), joined(validation), reader.isPaired());
   }
 
   private UnreadableDataException withoutExamples(CorpusStream corpus) {
@@ -280,7 +329,7 @@ public final class ChatData implements AutoCloseable {
   public ChatTally inspect(Consumer<EncodedRecord> each) throws UnreadableDataException {
     sources.notices().forEach(this::report);
     for (TextSources.Part part : parts) {
-      read(part.corpus(), each.andThen(tally::add));
+      read(part.corpus(), columns(false), each.andThen(tally::add));
     }
     checkRecords();
     notices().forEach(this::report);
@@ -301,10 +350,7 @@ public final class ChatData implements AutoCloseable {
             .filter(part -> request.measuring() || part.validation() > 0)
             .map(part -> new ChatFiles(part.corpus(), names))
             .toList();
-    Set<String> fields = names.wanted();
-    for (ChatFiles files : allFields ? all : List.<ChatFiles>of()) {
-      fields.addAll(files.allFields());
-    }
+    Columns columns = columns(allFields);
     Map<Long, Integer> open = new HashMap<>();
     heldOut.forEach(example -> open.merge(HeldOutExamples.key(example, 0), 1, Integer::sum));
     Predicate<Example> wanted =
@@ -316,9 +362,9 @@ public final class ChatData implements AutoCloseable {
     List<RawRecord> batch = new ArrayList<>();
     for (ChatFiles files : all) {
       files.read(
-          fields,
+          allFields,
           record -> {
-            batch.add(record);
+            batch.add(columns.complete(record));
             if (batch.size() == BATCH) {
               questions.addAll(reader.questions(batch, wanted, everyAnswer));
               batch.clear();
@@ -340,7 +386,7 @@ public final class ChatData implements AutoCloseable {
     return lines;
   }
 
-  private void read(CorpusStream corpus, Consumer<EncodedRecord> each)
+  private void read(CorpusStream corpus, Columns columns, Consumer<EncodedRecord> each)
       throws UnreadableDataException {
     List<RawRecord> batch = new ArrayList<>();
     long before = tally.tokens();
@@ -348,9 +394,9 @@ public final class ChatData implements AutoCloseable {
     ChatFiles files = new ChatFiles(corpus, names);
     List<String> skipped =
         files.read(
-            names.problems() ? files.allFields() : names.wanted(),
+            names.problems(),
             record -> {
-              batch.add(record);
+              batch.add(columns.complete(record));
               hidden.add(record);
               bytes[0] += byteLimit == Long.MAX_VALUE ? 0 : record.values().toString().length();
               if (batch.size() == BATCH) {
@@ -442,6 +488,39 @@ public final class ChatData implements AutoCloseable {
   /** Whether any record of a sample is a chat with an answer. */
   public boolean hasAnswers() throws UnreadableDataException {
     return sample().stream().anyMatch(reader::isAnswered);
+  }
+
+  /** Whether all records of a sample can be read. */
+  public boolean isReadable() throws UnreadableDataException {
+    return sample().stream().allMatch(reader::isReadable);
+  }
+
+  /**
+   * Looks through the records. Of very large data, it assumes that the rest needs the newest rules.
+   */
+  public ChatSurvey survey() throws UnreadableDataException {
+    ChatSurvey survey = new ChatSurvey(reader, names, TextProvider.share(request));
+    Columns columns = new Columns(true);
+    for (TextSources.Part part : parts) {
+      CorpusStream corpus = part.corpus();
+      boolean split = part.validation() > 0 && part.validation() < 1;
+      new ChatFiles(corpus, names)
+          .read(
+              names.problems(),
+              record -> {
+                survey.add(record, split);
+                columns.add(record);
+                boolean enough = corpus.read() > MAX_SAMPLED_BYTES && survey.hasAllFields();
+                if (enough && (split || names.problems())) {
+                  survey.requireNewestRules();
+                }
+                return !enough;
+              });
+    }
+    if (!columns.converted().isEmpty()) {
+      survey.requireNewestRules();
+    }
+    return survey;
   }
 
   private List<RawRecord> sample() throws UnreadableDataException {

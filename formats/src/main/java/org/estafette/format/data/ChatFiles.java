@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -12,6 +13,7 @@ import org.estafette.format.chat.FieldNames;
 import org.estafette.format.chat.JsonValues;
 import org.estafette.format.chat.RawRecord;
 import org.estafette.notice.Notice;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the files of a corpus as records of chats. */
 final class ChatFiles {
@@ -74,6 +76,7 @@ final class ChatFiles {
       read(
           file,
           wanted,
+          false,
           record -> {
             first.damaged |= !record.fault().isEmpty();
             first.text = record.values().get(textField) instanceof String;
@@ -92,30 +95,36 @@ final class ChatFiles {
    * @return the names of the files in a folder that hold no records, such as notes and settings
    */
   List<String> read(Sink sink) throws UnreadableDataException {
-    return read(names.wanted(), sink);
+    return read(false, sink);
   }
 
-  /** The same with the values of these fields. */
-  List<String> read(Set<String> wanted, Sink sink) throws UnreadableDataException {
+  /** The same, and if asked with the columns of each record. */
+  List<String> read(boolean columns, Sink sink) throws UnreadableDataException {
     corpus.rewind(0);
     List<String> skipped = new ArrayList<>();
     for (DocumentCandidate file : corpus.files()) {
       if (!corpus.hasRecords(file) || isSettings(file)) {
         skipped.add(file.name());
-      } else if (!read(file, wanted, sink)) {
+      } else if (!read(file, columns ? allFields(file) : names.wanted(), columns, sink)) {
         break;
       }
     }
     return skipped;
   }
 
-  /** The usual names, and those of all fields that any record has. */
-  Set<String> allFields() throws UnreadableDataException {
+  /** The usual names, and the columns of a table. */
+  private Set<String> allFields(DocumentCandidate file) throws UnreadableDataException {
     Set<String> fields = names.wanted();
-    read(record -> {
-      fields.addAll(record.fields());
-      return true;
-    });
+    long before = corpus.read();
+    read(
+        file,
+        names.wanted(),
+        false,
+        first -> {
+          fields.addAll(first.fields());
+          return false;
+        });
+    corpus.rewind(before);
     return fields;
   }
 
@@ -129,7 +138,7 @@ final class ChatFiles {
     return first.records <= 1 && first.chats.isEmpty() && !first.damaged;
   }
 
-  private boolean read(DocumentCandidate file, Set<String> wanted, Sink sink)
+  private boolean read(DocumentCandidate file, Set<String> wanted, boolean columns, Sink sink)
       throws UnreadableDataException {
     if (!corpus.hasRecords(file) || file.size() == 0) {
       return true;
@@ -144,11 +153,20 @@ final class ChatFiles {
           if (records instanceof JsonRecords json && !names.formerRules()) {
             json.expectChats();
           }
+          if (records instanceof JsonRecords json && columns) {
+            json.keepAllFields();
+          }
           String previous = "";
           for (long number = 1; records.next(); number++) {
             Map<String, Object> values = new HashMap<>();
             for (String name : wanted) {
               values.compute(name, (field, none) -> records.value(field));
+            }
+            if (columns) {
+              // These count towards data.max-bytes, where a resumed run must stop as before.
+              records.fields().stream()
+                  .limit(JsonRecords.MAX_NAMES)
+                  .forEach(name -> values.compute(name, (field, _) -> records.value(field)));
             }
             values.values().removeIf(JsonValues::isMissing);
             // A JSON array may be all on one line.
@@ -157,11 +175,20 @@ final class ChatFiles {
             previous = position;
             boolean cells = records instanceof CsvRecords;
             String fault = records instanceof JsonRecords json ? json.fault() : "";
-            if (!sink.accept(new RawRecord(label, exact, records.fields(), values, cells, fault))) {
+            RawRecord record = new RawRecord(label, exact, records.fields(), values, cells, fault);
+            if (!sink.accept(columns && fault.isEmpty() ? withColumns(record, records) : record)) {
               return false;
             }
           }
           return true;
         });
+  }
+
+  private static RawRecord withColumns(RawRecord record, Records source) throws IOException {
+    Map<String, @Nullable Object> columns = new LinkedHashMap<>();
+    for (String name : record.fields()) {
+      columns.put(name, source.exactValue(name));
+    }
+    return record.withColumns(columns, !record.cells() && !(source instanceof JsonRecords));
   }
 }

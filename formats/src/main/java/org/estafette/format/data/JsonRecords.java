@@ -34,7 +34,7 @@ final class JsonRecords implements Records {
           .build();
 
   /** Maximum number of field names to list in a message: some objects have thousands. */
-  private static final int MAX_NAMES = 20;
+  static final int MAX_NAMES = 20;
 
   /** Not where a comma or a colon is missing: a quote within a text may have ended it early. */
   private static final Pattern UNEXPECTED =

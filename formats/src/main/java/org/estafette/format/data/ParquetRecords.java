@@ -114,7 +114,8 @@ final class ParquetRecords implements Records {
       rows.next();
       progress.accept((double) row++ / parquet.getFileMetaData().numRows());
       for (int i = 0; i < values.length; i++) {
-        values[i] = rows.isNull(i) ? null : nested ? plain(rows.getValue(i)) : rows.getString(i);
+        values[i] =
+            rows.isNull(i) ? null : nested ? plain(rows.getValue(i), false) : rows.getString(i);
       }
       return true;
     } catch (RuntimeException e) {
@@ -122,25 +123,32 @@ final class ParquetRecords implements Records {
     }
   }
 
-  /** The library's views of a row as lists and maps. */
-  private static @Nullable Object plain(@Nullable Object value) {
+  /**
+   * The library's views of a row as lists and maps.
+   *
+   * @param exact as in {@link #exactValue}
+   */
+  private static @Nullable Object plain(@Nullable Object value, boolean exact) {
     Map<String, @Nullable Object> fields = new LinkedHashMap<>();
     switch (value) {
       case PqStruct struct -> {
         for (int i = 0; i < struct.getFieldCount(); i++) {
           if (!struct.isNull(i)) {
-            fields.put(struct.getFieldName(i), plain(struct.getValue(i)));
+            fields.put(struct.getFieldName(i), plain(struct.getValue(i), exact));
+          } else if (exact) {
+            fields.put(struct.getFieldName(i), null);
           }
         }
       }
       case PqMap map ->
           map.getEntries()
-              .forEach(e -> fields.put(String.valueOf(plain(e.getKey())), plain(e.getValue())));
+              .forEach(e ->
+                  fields.put(String.valueOf(plain(e.getKey(), false)), plain(e.getValue(), exact)));
       case PqList list -> {
-        return list.values().stream().map(ParquetRecords::plain).toList();
+        return list.values().stream().map(each -> plain(each, exact)).toList();
       }
       case byte[] bytes -> {
-        return new String(bytes, StandardCharsets.UTF_8);
+        return exact ? bytes : new String(bytes, StandardCharsets.UTF_8);
       }
       case null, default -> {
         return value;
@@ -158,6 +166,12 @@ final class ParquetRecords implements Records {
   public @Nullable Object value(String field) {
     Integer column = places.get(field);
     return column == null ? null : values[column];
+  }
+
+  @Override
+  public @Nullable Object exactValue(String field) {
+    Integer column = places.get(field);
+    return column == null || values[column] == null ? null : plain(rows.getValue(column), true);
   }
 
   @Override

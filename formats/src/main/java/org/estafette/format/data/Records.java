@@ -28,6 +28,11 @@ interface Records extends Closeable {
    */
   @Nullable Object value(String field);
 
+  /** The same with all that the format knows: the nulls in objects, bytes, dates and decimals. */
+  default @Nullable Object exactValue(String field) throws IOException {
+    return value(field);
+  }
+
   /** Names of the record's fields, for messages; of a table, those that can be wanted. */
   List<String> fields();
 

@@ -314,7 +314,8 @@ public final class TextProvider implements DatasetProvider {
     List<Path> paths = locations(request, _ -> {});
     Path heldOut = validationLocation(request, paths, _ -> {});
     Set<String> wanted =
-        new FieldNames(request.get(ChatData.FIELDS), false, request.get(ChatData.PROBLEMS))
+        new FieldNames(
+                request.get(ChatData.FIELDS), ChatData.NEWEST_RULES, request.get(ChatData.PROBLEMS))
             .wanted();
     wanted.add(request.get(FIELD));
     try (TextSources texts =

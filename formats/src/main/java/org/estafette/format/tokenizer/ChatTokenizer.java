@@ -56,6 +56,8 @@ public final class ChatTokenizer {
     MODEL,
     USER,
     DEFAULT,
+    /** The plain one, given for a model that was trained with it. */
+    LEARNED,
     /** The user wants no template. */
     NONE
   }
@@ -89,6 +91,9 @@ public final class ChatTokenizer {
     if (given.equals(NO_TEMPLATE)) {
       this.origin = Origin.NONE;
       this.source = plain(); // Unused, but unlike the model's own it can always be read.
+    } else if (own == null && given.equals(plain())) {
+      this.origin = Origin.LEARNED;
+      this.source = given;
     } else {
       this.origin = !given.isEmpty() ? Origin.USER : own != null ? Origin.MODEL : Origin.DEFAULT;
       this.source = !given.isEmpty() ? given : own != null ? own : plain();

@@ -42,7 +42,8 @@ public final class ScoreWarnings {
     add(
         TaskScore::unended,
         "that did not end and were cut off",
-        "--answer-tokens sets the limit, within the model's context.");
+        "A built-in score counts them as wrong if their rest could matter, and a function judges"
+            + " them as they stand. --answer-tokens sets the limit, within the model's context.");
     // An untrained model may well say nothing.
     if (!scores.isEmpty() && scores.getLast().score().empty() > 0) {
       add(TaskScore::empty, "that are empty", ADVICE_IF_EMPTY);
@@ -51,6 +52,10 @@ public final class ScoreWarnings {
         TaskScore::unmarked,
         "that have no score",
         "The function returned None, NaN or inf for them, so the score leaves them out.");
+    add(
+        TaskScore::failed,
+        "for which a reward has failed",
+        "It counts as 0 for them. Have the function return a number for every answer.");
     add(
         TaskScore::minusInfinity,
         "that scored -inf",

@@ -14,13 +14,14 @@ import org.jspecify.annotations.Nullable;
  * @param low the lower end of its 95 % confidence interval
  * @param high the upper end
  * @param share whether each answer is either right or wrong
- * @param answers that were scored
+ * @param answers that were scored, one for each different prompt
  * @param unended answers that were cut off at their limit of tokens
  * @param empty answers that ended without a text or a call
  * @param unmarked further answers, to which a function gave None, NaN or +∞
  * @param minusInfinity scored answers to which it gave −∞: wrong in a share, and a mean is then −∞
  * @param leftOut held-out answers that do not suit the score, so that they were not asked for
  * @param metrics the means of what a function has given to {@code log_metric}
+ * @param failed scored answers for which a reward has failed, and so gave nothing
  */
 @API(status = API.Status.STABLE)
 public record TaskScore(
@@ -34,10 +35,39 @@ public record TaskScore(
     int unmarked,
     int minusInfinity,
     int leftOut,
-    @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, Double> metrics) {
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, Double> metrics,
+    int failed) {
   /** A stored score may lack the metrics. */
   public TaskScore {
     metrics = Objects.requireNonNullElse(metrics, Map.of());
+  }
+
+  /** For answers without a failure. */
+  public TaskScore(
+      double value,
+      double low,
+      double high,
+      boolean share,
+      int answers,
+      int unended,
+      int empty,
+      int unmarked,
+      int minusInfinity,
+      int leftOut,
+      Map<String, Double> metrics) {
+    this(
+        value,
+        low,
+        high,
+        share,
+        answers,
+        unended,
+        empty,
+        unmarked,
+        minusInfinity,
+        leftOut,
+        metrics,
+        0);
   }
 
   /** For answers that all have a text and a mark. */

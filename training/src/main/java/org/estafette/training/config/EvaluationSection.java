@@ -58,7 +58,7 @@ public record EvaluationSection(
           Range.atLeast(1),
           "The most answers that a run scores. A short run with rewards lowers the default.");
 
-  private static final Option<Integer> ANSWER_TOKENS =
+  static final Option<Integer> ANSWER_TOKENS =
       Option.integer(
           "evaluation.answer-tokens",
           0,

@@ -34,6 +34,11 @@ final class RewardRules {
           choose("data.pack-tokens", 1, _ -> true, "each problem is a sequence of its own"),
           choose("model.batch", 2, _ -> true, "small steps learn most from each answer"),
           choose(
+              RewardsSection.REASONING_TOKENS.name(),
+              1024,
+              run -> run.values().get(EvaluationSection.ANSWER_TOKENS) == 0,
+              "any model may have been taught to reason first"),
+          choose(
               "schedule.warmup",
               0.1,
               RewardRules::hasCosine,

@@ -18,6 +18,7 @@ import org.estafette.algorithm.reward.Grpo;
  * @param weights one for each score
  * @param functions that this machine's user has named, each with its file's path
  * @param group answers to each problem
+ * @param reasoningTokens by which the default limit grows for an answer that reasons
  * @param timeout of one call of a function
  */
 public record RewardsSection(
@@ -25,6 +26,7 @@ public record RewardsSection(
     List<Double> weights,
     List<String> functions,
     int group,
+    int reasoningTokens,
     Duration timeout,
     Grpo method) {
   /** Each score is a figure of the run, and a run has few of those. */
@@ -58,6 +60,13 @@ public record RewardsSection(
           .in(Scope.MACHINE);
   private static final Option<Integer> GROUP =
       Option.integer("rewards.group", 8, Range.within(2, 1024), "Answers to each problem.");
+  static final Option<Integer> REASONING_TOKENS =
+      Option.integer(
+          "rewards.reasoning-tokens",
+          0,
+          Range.within(0, 32_768),
+          "Further tokens for an answer that reasons, unless its limit is set; a new run takes"
+              + " 1,024.");
   private static final Option<Double> TEMPERATURE =
       Option.number(
           "rewards.temperature",
@@ -91,7 +100,16 @@ public record RewardsSection(
   static final Keys KEYS =
       new Keys()
           .section("rewards", "Learning from rewards with GRPO, explained in docs/rewards.md.")
-          .add(SCORES, WEIGHTS, FUNCTIONS, GROUP, TEMPERATURE, SCALE, BETA, TIMEOUT);
+          .add(
+              SCORES,
+              WEIGHTS,
+              FUNCTIONS,
+              GROUP,
+              REASONING_TOKENS,
+              TEMPERATURE,
+              SCALE,
+              BETA,
+              TIMEOUT);
 
   static RewardsSection read(SectionReader v) {
     List<String> scores = v.get(SCORES);
@@ -105,6 +123,7 @@ public record RewardsSection(
         weights.isEmpty() ? Collections.nCopies(scores.size(), 1.0) : weights,
         v.get(FUNCTIONS),
         v.get(GROUP),
+        v.get(REASONING_TOKENS),
         v.get(TIMEOUT),
         new Grpo(v.get(TEMPERATURE), v.get(SCALE), EPSILON, EPSILON_HIGH, v.get(BETA)));
   }

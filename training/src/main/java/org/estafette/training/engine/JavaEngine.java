@@ -298,6 +298,9 @@ public class JavaEngine implements Engine {
     int longest =
         heldOut.stream()
             .mapToInt(each -> each.answerStart() + limit.tokens(each.counted()))
+            .map(usual ->
+                Math.max(
+                    usual, Math.min(usual + limit.reasoningTokens(), config.model().context())))
             .max()
             .orElse(1);
     return Generator.cacheElements(

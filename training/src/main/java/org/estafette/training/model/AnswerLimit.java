@@ -13,10 +13,13 @@ public final class AnswerLimit {
   private static final List<String> REASONING = List.of("<think>", "[THINK]", "<|channel|>");
 
   private final IntUnaryOperator tokens;
+  private final int reasoningTokens;
   private final boolean sufficient;
   private final String reason;
 
-  private AnswerLimit(IntUnaryOperator tokens, boolean sufficient, String reason) {
+  private AnswerLimit(
+      IntUnaryOperator tokens, int reasoningTokens, boolean sufficient, String reason) {
+    this.reasoningTokens = reasoningTokens;
     this.tokens = tokens;
     this.sufficient = sufficient;
     this.reason = reason;
@@ -26,26 +29,37 @@ public final class AnswerLimit {
   public static AnswerLimit of(RunConfig config, Tokenizer tokenizer) {
     int given = config.output().evaluation().answerTokens();
     List<String> scores = config.rewards().scores();
+    int reasoning = config.rewards().reasoningTokens();
     if (given > 0) {
-      return new AnswerLimit(_ -> given, false, "as asked");
+      return new AnswerLimit(_ -> given, 0, false, "as asked");
     }
     if (REASONING.stream().anyMatch(TokenizerFolder.addedTokens(tokenizer)::containsKey)) {
       return new AnswerLimit(
-          expected -> expected + 1024, false, "since this model may reason first");
+          expected -> expected + 1024,
+          Math.max(0, reasoning - 1024),
+          false,
+          "since this model may reason first");
     }
     if (Set.of("exact").containsAll(scores)) {
       // The same text can be spelled with more tokens.
       return new AnswerLimit(
           expected -> expected + Math.max(3, expected / 4),
+          reasoning,
           true,
           "since a longer answer cannot match exactly");
     }
     if (Set.of("exact", "json", "tool-call").containsAll(scores)) {
       return new AnswerLimit(
-          expected -> 2 * expected + 16, false, "which leaves room for different formatting");
+          expected -> 2 * expected + 16,
+          reasoning,
+          false,
+          "which leaves room for different formatting");
     }
     return new AnswerLimit(
-        expected -> Math.clamp(2L * expected, 256, 512), false, "which leaves room to reason");
+        expected -> Math.clamp(2L * expected, 256, 512),
+        reasoning,
+        false,
+        "which leaves room to reason");
   }
 
   /** The limit for an expected answer of so many tokens; both include the stop token. */
@@ -53,7 +67,12 @@ public final class AnswerLimit {
     return tokens.applyAsInt(expected);
   }
 
-  /** Whether an answer that is cut off would have been wrong anyway. */
+  /** The further tokens for an answer that turns out to reason. */
+  public int reasoningTokens() {
+    return reasoningTokens;
+  }
+
+  /** Whether an answer that is cut off without any reasoning would have been wrong anyway. */
   public boolean isSufficient() {
     return sufficient;
   }

@@ -3,7 +3,10 @@ package org.estafette.training.model;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.data.ReadProgress;
+import org.estafette.format.answer.AnswerParser;
+import org.estafette.format.chat.ChatSurvey;
 import org.estafette.format.data.ChatData;
 import org.estafette.format.data.TextProvider;
 import org.estafette.format.data.UnreadableDataException;
@@ -23,6 +26,7 @@ public final class ChatSettings {
   public static final String CONTEXT = "model.context";
 
   private static final String RULES = "data.chat-rules";
+  private static final String FIELDS = "data.fields";
 
   /** Longer contexts take so much memory that users should ask for them. */
   private static final int MAX_CONTEXT = 2048;
@@ -35,18 +39,14 @@ public final class ChatSettings {
   private ChatSettings() {}
 
   /**
-   * The newest rules, the date for the chat template, and a context that is long enough; none for
-   * other data.
+   * The rules for reading, the date for the chat template, and a context that is long enough; none
+   * for other data.
    *
    * @param measuring whether the data is only evaluated, so that all examples should fit
    */
   public static Settings of(RunConfig config, boolean measuring) throws IOException {
     Settings settings = Settings.NONE;
-    Settings rules =
-        hasText(config) && !config.settings().givenBy(RULES).isUser()
-            ? Settings.NONE.withDerived(
-                RULES, ChatData.NEWEST_RULES, "new chats are read by the newest rules")
-            : Settings.NONE;
+    Settings rules = rules(config, measuring);
     try (ChatData chats =
         open(config.with(rules), measuring, ReadProgress.NONE, line -> {}).orElse(null)) {
       if (chats == null) {
@@ -82,13 +82,65 @@ public final class ChatSettings {
     return settings;
   }
 
+  /** Nodes refuse rules that they do not know, so a run takes the newest only if it needs them. */
+  private static Settings rules(RunConfig config, boolean measuring) throws IOException {
+    if (!hasText(config) || config.settings().givenBy(RULES).isUser()) {
+      checkFields(config, measuring);
+      return Settings.NONE;
+    }
+    Settings newest =
+        Settings.NONE.withDerived(RULES, ChatData.NEWEST_RULES, "the rules that these chats need");
+    if (measuring) {
+      checkFields(config.with(newest), true);
+      return newest;
+    }
+    boolean json = config.rewards().scores().contains("json");
+    return survey(config.with(newest), false)
+            .filter(found -> found.needsNewestRules() || (json && found.hasArrays()))
+            .isPresent()
+        ? newest
+        : Settings.NONE.withDerived(RULES, ChatData.USUAL_RULES, "the rules that these chats need");
+  }
+
+  /**
+   * A run's recorded names are not checked, since it may be measured on data with the usual ones.
+   *
+   * @throws ConfigException if the user names a field that no record has
+   */
+  public static void checkFields(RunConfig config, boolean measuring) throws IOException {
+    if (config.settings().givenBy(FIELDS).isUser()) {
+      survey(config, measuring);
+    }
+  }
+
+  private static Optional<ChatSurvey> survey(RunConfig config, boolean measuring)
+      throws IOException {
+    Optional<ChatSurvey> found;
+    try (ChatData chats = open(config, measuring, ReadProgress.NONE, _ -> {}).orElse(null)) {
+      found = chats == null ? Optional.empty() : Optional.of(chats.survey());
+    } catch (UnreadableDataException | IllegalArgumentException e) {
+      return Optional.empty(); // Reading the data for good will report it.
+    }
+    Optional<String> unknown = found.flatMap(ChatSurvey::unknownFields);
+    if (unknown.isPresent()) {
+      throw new ConfigException(unknown.get());
+    }
+    return found;
+  }
+
   /** The tokens of a long problem with the longest answer that it may get. */
   private static int longestAnswered(RunConfig config, ChatData problems)
       throws UnreadableDataException {
     AnswerLimit limit = AnswerLimit.of(config, problems.tokenizer().original());
+    // Other models seldom reason, and get only the room that the context has anyway.
+    int reasoning =
+        new AnswerParser(problems.tokenizer().trained("")).hasReasoningMarkup()
+            ? limit.reasoningTokens()
+            : 0;
     return problems.longest().stream()
         .mapToInt(problem ->
-            problem.answerStart() + Math.min(positions(config), limit.tokens(problem.counted())))
+            problem.answerStart()
+                + Math.min(positions(config), limit.tokens(problem.counted()) + reasoning))
         .max()
         .orElse(0);
   }

@@ -23,6 +23,7 @@ public final class FoundSettings {
   /** Only the rules for reading a new run's data, and what follows from its chats. */
   public static Request ofData(Request request) throws IOException {
     Request read = request.withFound(DataSettings.rules(request.resolve(), false));
+    read = read.withFound(TrainedTemplate.forNewRun(read.resolve()));
     return read.withFound(ChatSettings.of(read.resolve(), false));
   }
 

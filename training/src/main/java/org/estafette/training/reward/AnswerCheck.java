@@ -3,6 +3,7 @@ package org.estafette.training.reward;
 import java.util.List;
 import java.util.stream.Stream;
 import org.estafette.algorithm.reward.RewardTask;
+import org.estafette.format.chat.Question;
 import org.estafette.training.score.Grades;
 import org.estafette.training.score.Problems;
 
@@ -23,7 +24,7 @@ record AnswerCheck(Problems problems, RewardTask.Size size, int vocabulary) {
                 "tokens",
                 piece.answers().stream().mapToInt(List::size).max().orElse(0),
                 1,
-                size.answerTokens()),
+                size.tokens()),
             piece.claimed().isEmpty()
                 ? ""
                 : range("rewards", piece.claimed().size(), size.group(), size.group()))
@@ -33,7 +34,8 @@ record AnswerCheck(Problems problems, RewardTask.Size size, int vocabulary) {
   }
 
   String ofTokens(SampledGroup group) {
-    int most = problems.answerTokens(problems.questions().get(group.problem()));
+    Question question = problems.questions().get(group.problem());
+    int usual = problems.answerTokens(question);
     for (int i = 0; i < size.group(); i++) {
       int[] tokens = group.tokens(i);
       for (int token : tokens) {
@@ -41,6 +43,8 @@ record AnswerCheck(Problems problems, RewardTask.Size size, int vocabulary) {
           return range("token", token, 0, vocabulary - 1);
         }
       }
+      // A node of release 0.5.0 cuts off reasoning at the usual limit too.
+      int most = tokens.length > usual ? problems.answerTokens(question, tokens) : usual;
       if (tokens.length != Math.min(most, problems.parser().untilStop(tokens).length + 1)) {
         return "an answer has "
             + tokens.length
@@ -55,7 +59,8 @@ record AnswerCheck(Problems problems, RewardTask.Size size, int vocabulary) {
   /**
    * A missing reward contradicts none, since a pattern may run out of stack on one machine only.
    */
-  static String ofClaim(SampledGroup group, Grades grades) {
+  String ofClaim(SampledGroup sent, Grades grades) {
+    SampledGroup group = sent.withoutClaimsIfCut(problems.parser().stops());
     for (int i = 0; i < group.claimed().size(); i++) {
       if (Math.abs(group.claimed().get(i) - grades.total()[i]) > 0) {
         return "it claims the reward "

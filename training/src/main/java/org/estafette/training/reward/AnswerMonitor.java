@@ -60,13 +60,12 @@ final class AnswerMonitor {
               answers.subList(from, from + each),
               finite(Arrays.copyOfRange(grades.total(), from, from + each)));
       all.add(new Rewarded(problem, group));
-      if (grades.failed().nextClearBit(from) < from + each) {
-        diagnosis.add(
-            group,
-            group.answers().stream()
-                .map(answer -> problems.answer(problem, answer.tokens()))
-                .toList());
-      }
+      diagnosis.add(
+          group,
+          group.answers().stream()
+              .map(answer -> problems.answer(problem, answer.tokens()))
+              .toList(),
+          grades.failed().get(from, from + each));
     }
     latest = Stream.concat(all.stream(), latest.stream()).limit(SHOWN_GROUPS).toList();
     List<Group> groups = all.stream().map(Rewarded::group).toList();

@@ -2,6 +2,7 @@ package org.estafette.training.reward;
 
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Deque;
 import java.util.EnumSet;
 import java.util.List;
@@ -45,7 +46,7 @@ final class Diagnosis {
     STALLED
   }
 
-  private record Seen(Answer answer, double reward) {}
+  private record Seen(Answer answer, double reward, boolean failed) {}
 
   private final List<String> functions;
   private final double full;
@@ -75,20 +76,22 @@ final class Diagnosis {
 
   /**
    * @param answers those of the group, as texts
+   * @param failed those for which a reward has failed
    */
-  synchronized void add(Group group, List<Answer> answers) {
+  synchronized void add(Group group, List<Answer> answers, BitSet failed) {
     groups++;
     taught |= group.rewardsDiffer();
     window.add(
         IntStream.range(0, answers.size())
-            .mapToObj(i -> new Seen(answers.get(i), group.rewards()[i]))
+            .mapToObj(i -> new Seen(answers.get(i), group.rewards()[i], failed.get(i)))
             .toList());
     if (window.size() > WINDOW) {
       window.removeFirst();
     }
     List<Seen> seen = window.stream().flatMap(List::stream).toList();
     double[] rewards = seen.stream().mapToDouble(Seen::reward).filter(Double::isFinite).toArray();
-    if (Arrays.stream(group.rewards()).allMatch(Double::isNaN)) {
+    long failures = seen.stream().filter(Seen::failed).count();
+    if (failed.isEmpty() && Arrays.stream(group.rewards()).allMatch(Double::isNaN)) {
       caution(
           Finding.UNJUDGED,
           () ->
@@ -100,19 +103,22 @@ final class Diagnosis {
     if (rewards.length > 0
         && (seen.size() >= FIRST_ANSWERS || groups >= WINDOW)
         && told.add(Finding.START)) {
-      notices.accept(Notice.of(Label.REWARD, start(rewards)));
+      notices.accept(Notice.of(Label.REWARD, start(rewards, failures)));
     }
     checkExploration(group, answers);
     if (groups >= WINDOW) {
       List<Answer> all = seen.stream().map(Seen::answer).toList();
       checkAnswers(all);
       if (!taught && rewards.length > 0) {
-        checkRewards(all, rewards);
+        checkRewards(all, rewards, failures);
       }
     }
   }
 
-  private String start(double[] rewards) {
+  private String start(double[] judged, long failures) {
+    double lowest = Arrays.stream(judged).reduce(0, Math::min);
+    double[] rewards = Arrays.copyOf(judged, judged.length + (int) failures);
+    Arrays.fill(rewards, judged.length, rewards.length, lowest);
     double mean = Arrays.stream(rewards).sum() / rewards.length;
     return Arrays.stream(rewards).allMatch(reward -> reward == 0 || reward == 1)
         ? String.format(
@@ -128,8 +134,12 @@ final class Diagnosis {
   }
 
   private void checkAnswers(List<Answer> all) {
-    long cutOff = all.stream().filter(answer -> !answer.ended()).count();
-    if (!limitSuffices && 2 * cutOff > all.size()) {
+    long cutOff =
+        all.stream()
+            .filter(answer -> !answer.ended())
+            .filter(answer -> !limitSuffices || !answer.written().reasoning().isEmpty())
+            .count();
+    if (2 * cutOff > all.size()) {
       caution(
           Finding.CUT_OFF,
           () ->
@@ -190,9 +200,16 @@ final class Diagnosis {
     }
   }
 
-  private void checkRewards(List<Answer> all, double[] rewards) {
+  private void checkRewards(List<Answer> all, double[] rewards, long failures) {
     double first = rewards[0];
-    if (Arrays.stream(rewards).allMatch(reward -> reward == first)) {
+    boolean same = Arrays.stream(rewards).allMatch(reward -> reward == first);
+    if (same && first == full && failures > 0) {
+      caution(
+          Finding.SAME_REWARD,
+          () ->
+              "the reward fails for every answer that is not right, so nothing is learned; have it"
+                  + " return 0 for those");
+    } else if (same) {
       caution(
           Finding.SAME_REWARD,
           () ->

@@ -133,7 +133,7 @@ public final class GradingQueue implements AutoCloseable {
     fault =
         !own && failures.isTooLongWith(grades)
             ? "a reward keeps failing for all its answers"
-            : AnswerCheck.ofClaim(whole, grades);
+            : check.ofClaim(whole, grades);
     if (fault.isEmpty()) {
       monitor.add(whole, grades);
       reply(whole, group, Arrays.stream(grades.total()).boxed().toList());

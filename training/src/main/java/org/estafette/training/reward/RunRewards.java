@@ -76,7 +76,7 @@ public final class RunRewards implements RewardTask {
             config.rewards().group(),
             most(question -> question.prompt().length),
             most(problems::answerTokens),
-            most(question -> question.prompt().length + problems.answerTokens(question)));
+            most(question -> question.prompt().length + problems.reasonedTokens(question)));
     long steps = numbers.budget().steps();
     double epochs = (double) steps * size.problems() / problems.questions().size();
     String kept = whyAnswersStay(plan);
@@ -127,6 +127,7 @@ public final class RunRewards implements RewardTask {
             new Diagnosis(functions, full, limitSuffices, sends ? _ -> {} : notices),
             new RecentFigures(steps, size.problems()));
     describeLimit(cramped, notices);
+    checkRoomToEnd(notices);
   }
 
   /** Empty if a node sends its answers to the coordinator. */
@@ -136,7 +137,7 @@ public final class RunRewards implements RewardTask {
     } else if (!plan.has(Privacy.NONE)) {
       return "they would reveal what the privacy settings protect";
     }
-    return size.answerTokens() > SampledGroup.PIECE_TOKENS
+    return most(problems::reasonedTokens) > SampledGroup.PIECE_TOKENS
         ? "a message holds only " + SampledGroup.PIECE_TOKENS + " tokens (--answer-tokens)"
         : "";
   }
@@ -154,6 +155,15 @@ public final class RunRewards implements RewardTask {
                 "an answer may have up to %,d tokens (--answer-tokens), %s",
                 most(problems::wantedTokens),
                 problems.limit().reason())));
+    if (most(problems::reasonedTokens) > size.answerTokens()) {
+      notices.accept(
+          Notice.of(
+              Label.CONTINUED,
+              String.format(
+                  Locale.ROOT,
+                  "one that begins to reason may have %,d",
+                  most(problems::reasonedTokens))));
+    }
     if (!cramped.isEmpty()) {
       notices.accept(
           Notice.caution(
@@ -165,6 +175,23 @@ public final class RunRewards implements RewardTask {
                   cramped.size(),
                   problems.questions().size(),
                   VisibleText.of(cramped.getFirst().place()))));
+    }
+  }
+
+  /** A limit that only just holds the expected text would make every right answer a cut one. */
+  private void checkRoomToEnd(Consumer<Notice> notices) {
+    int limit = config.output().evaluation().answerTokens();
+    if (limit > 0
+        && config.rewards().scores().stream().anyMatch(EvaluationSection::isBuiltIn)
+        && problems.questions().stream().allMatch(question -> question.answer().length > limit)) {
+      notices.accept(
+          Notice.caution(
+              String.format(
+                  Locale.ROOT,
+                  "no expected answer ends within --answer-tokens %d, and an answer that is cut off"
+                      + " counts as wrong; with its stop token, the longest has %,d tokens",
+                  limit,
+                  most(question -> question.answer().length))));
     }
   }
 
@@ -202,7 +229,8 @@ public final class RunRewards implements RewardTask {
    */
   public BiConsumer<Long, List<Double>> connect(int worker, Consumer<SampledGroup> coordinator) {
     RemoteGrader remote = new RemoteGrader(coordinator);
-    connected.put(worker, grader == null ? remote : remote.checking(grader));
+    connected.put(
+        worker, grader == null ? remote : remote.checking(grader, problems.parser().stops()));
     return remote::receive;
   }
 

@@ -1,6 +1,7 @@
 package org.estafette.training.reward;
 
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -35,6 +36,16 @@ public record SampledGroup(
 
   SampledGroup claiming(List<Double> rewards) {
     return new SampledGroup(id, step, problem, first, answers, rewards);
+  }
+
+  /**
+   * Release 0.5.0 may find a cut answer right, and neither side is to take the other for a liar.
+   */
+  SampledGroup withoutClaimsIfCut(Set<Integer> stops) {
+    return claiming(
+        IntStream.range(0, claimed.size())
+            .mapToObj(i -> stops.contains(answers.get(i).getLast()) ? claimed.get(i) : Double.NaN)
+            .toList());
   }
 
   /** Pieces that each fit into a message. */

@@ -20,14 +20,16 @@ final class StepFigures {
 
   static Map<String, Double> of(List<Group> groups, Grades grades) {
     List<Completion> answers = groups.stream().flatMap(group -> group.answers().stream()).toList();
+    double[] rewards =
+        groups.stream().map(Group::rewards).flatMapToDouble(Arrays::stream).toArray();
     Map<String, DoubleStream> values = new LinkedHashMap<>();
-    values.put(
-        RewardFigures.REWARD, groups.stream().map(Group::rewards).flatMapToDouble(Arrays::stream));
+    values.put(RewardFigures.REWARD, Arrays.stream(grades.withFailures(rewards)));
     if (grades.parts().size() > 1) {
       grades
           .parts()
-          .forEach(
-              (name, marks) -> values.put(figureOf(name, values.keySet()), Arrays.stream(marks)));
+          .forEach((name, marks) ->
+              values.put(
+                  figureOf(name, values.keySet()), Arrays.stream(grades.withFailures(marks))));
     }
     values.put(
         RewardFigures.LENGTH, answers.stream().mapToDouble(answer -> answer.tokens().length));

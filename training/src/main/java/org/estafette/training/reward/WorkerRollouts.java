@@ -2,8 +2,10 @@ package org.estafette.training.reward;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.BatchSource;
@@ -25,6 +27,28 @@ final class WorkerRollouts implements Rollouts {
   private static final double PATIENCE = 0.02;
 
   private record Sampled(List<SampledGroup> groups, List<Completion> answers, long nanos) {}
+
+  /** An answer that may have so many more tokens. */
+  private record Unfinished(int index, Completion begun, int more) {
+    Sampler.Draw after(Sampler.Draw first) {
+      return new Sampler.Draw(
+          joined(first.prompt(), begun.tokens()),
+          more,
+          CounterRandom.key(first.seed(), first.most()));
+    }
+
+    Completion followedBy(Completion rest) {
+      int[] tokens = joined(begun.tokens(), rest.tokens());
+      float[] all = Arrays.copyOf(begun.logProbabilities(), tokens.length);
+      System.arraycopy(
+          rest.logProbabilities(), 0, all, begun.tokens().length, rest.tokens().length);
+      return new Completion(tokens, all, rest.ended());
+    }
+
+    private static int[] joined(int[] first, int[] second) {
+      return IntStream.concat(IntStream.of(first), IntStream.of(second)).toArray();
+    }
+  }
 
   private final RunConfig config;
   private final Problems problems;
@@ -97,10 +121,10 @@ final class WorkerRollouts implements Rollouts {
     SampledGroup[] finished = new SampledGroup[chosen.length];
     Completion[] answers = new Completion[chosen.length * each];
     int[] counts = new int[chosen.length];
-    model.sample(
+    write(
+        model,
+        chosen,
         draws(chosen, CounterRandom.key(ANSWERS_KEY, config.seed(), shard, step)),
-        config.rewards().method().temperature(),
-        problems.parser().stops(),
         (index, answer) -> {
           answers[index] = answer;
           int i = index / each;
@@ -110,6 +134,38 @@ final class WorkerRollouts implements Rollouts {
           }
         });
     return new Sampled(List.of(finished), List.of(answers), System.nanoTime() - began);
+  }
+
+  /** Answers that turn out to reason go on in a second batch, so that the others stay cheap. */
+  private void write(
+      Sampler model, int[] chosen, List<Sampler.Draw> draws, Sampler.Listener listener) {
+    double temperature = config.rewards().method().temperature();
+    Set<Integer> stops = problems.parser().stops();
+    List<Unfinished> open = new ArrayList<>();
+    model.sample(
+        draws,
+        temperature,
+        stops,
+        (index, answer) -> {
+          Question question = problems.questions().get(chosen[index / config.rewards().group()]);
+          int more =
+              answer.ended()
+                  ? 0
+                  : problems.answerTokens(question, answer.tokens()) - draws.get(index).most();
+          if (more > 0) {
+            open.add(new Unfinished(index, answer, more));
+          } else {
+            listener.finished(index, answer);
+          }
+        });
+    if (!open.isEmpty()) {
+      open.sort(Comparator.comparingInt(Unfinished::index));
+      model.sample(
+          open.stream().map(each -> each.after(draws.get(each.index()))).toList(),
+          temperature,
+          stops,
+          (i, rest) -> listener.finished(open.get(i).index(), open.get(i).followedBy(rest)));
+    }
   }
 
   private List<Sampler.Draw> draws(int[] chosen, long seed) {

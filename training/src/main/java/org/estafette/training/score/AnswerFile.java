@@ -27,7 +27,8 @@ public final class AnswerFile {
     }
   }
 
-  public static void write(Path file, Marked marked) throws IOException {
+  public static void write(Path file, Marked all) throws IOException {
+    Marked marked = all.byRecord();
     try (Writer out = Files.newBufferedWriter(file)) {
       for (int i = 0; i < marked.answers().size(); i++) {
         out.write(Json.line(line(marked, i)) + "\n");
@@ -54,6 +55,9 @@ public final class AnswerFile {
     }
     if (marked.marks()[index] == Double.NEGATIVE_INFINITY) {
       line.put("minus_infinity", true); // JSON has no such number, so its score is null.
+    }
+    if (marked.failed().get(index)) {
+      line.put("failed", true);
     }
     line.put("score", marked.marks()[index]);
     return line;

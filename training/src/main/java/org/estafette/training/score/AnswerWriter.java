@@ -20,8 +20,10 @@ import org.estafette.training.config.EvaluationSection;
  *
  * @param context the most tokens that the model can read
  * @param limits on the tokens of an answer; 0 for one that follows the expected answer
+ * @param reasoning further tokens for an answer that reasons within such a limit
  */
-record AnswerWriter(AnswerParser parser, int context, ToIntFunction<Question> limits) {
+record AnswerWriter(
+    AnswerParser parser, int context, ToIntFunction<Question> limits, int reasoning) {
   /** An answer may have twice the tokens of the expected one, and at least so many. */
   private static final int LEAST_TOKENS = 128;
 
@@ -76,14 +78,22 @@ record AnswerWriter(AnswerParser parser, int context, ToIntFunction<Question> li
     }
 
     Prompt next() {
-      return new Prompt(joined(prompt, tokens), step());
+      return new Prompt(joined(prompt, tokens), asked());
+    }
+
+    /** One more token shows whether an answer that fills its limit is complete. */
+    private int asked() {
+      boolean last = tokens.length + step() == allowed && prompt.length + allowed <= context;
+      return step() + (last ? 1 : 0);
     }
 
     void add(int[] more) {
-      ended = more.length < step();
-      tokens = joined(tokens, more);
+      ended = more.length < asked();
+      tokens = joined(tokens, Arrays.copyOf(more, Math.min(more.length, step())));
       if (!ended && limit == 0) {
         allowed = usual + Math.min(reasoningTokens(), EvaluationSection.REASONING_TOKENS);
+      } else if (!ended && tokens.length == limit && parser.reasons(prompt, tokens)) {
+        allowed = limit + reasoning;
       }
     }
 

@@ -21,23 +21,22 @@ import org.jspecify.annotations.Nullable;
 record Comparison(
     Function<String, @Nullable Object> value,
     Function<String, @Nullable Object> ofExpected,
-    String lack,
-    boolean needsExpected)
+    String lack)
     implements Judge.Check {
 
   static Comparison exact() {
-    return new Comparison(text -> text, text -> text, "", true);
+    return new Comparison(text -> text, text -> text, "");
   }
 
   static Comparison json() {
-    return new Comparison(JsonText::whole, JsonText::whole, "no JSON", true);
+    return new Comparison(JsonText::whole, JsonText::whole, "no JSON");
   }
 
   /**
    * Without a group, the pattern must be found in the answer. With one, that must capture the same
    * in both answers, or all of an expected answer in which the pattern is not found.
    */
-  static Comparison regex(String expression) {
+  static Judge.Check regex(String expression) {
     Pattern pattern;
     try {
       pattern = Pattern.compile(expression);
@@ -47,17 +46,12 @@ record Comparison(
           e);
     }
     if (pattern.matcher("").groupCount() == 0) {
-      return new Comparison(
-          text -> LimitedText.search(text, all -> pattern.matcher(all).find()),
-          _ -> true,
-          "",
-          false);
+      return new PatternSearch(pattern);
     }
     return new Comparison(
         text -> captured(pattern, text),
         text -> Objects.requireNonNullElse(captured(pattern, text), text),
-        "",
-        true);
+        "");
   }
 
   @Override

@@ -81,18 +81,15 @@ final class FinalNumber {
     this.numerals = Numeral.allIn(text);
   }
 
-  /**
-   * @param ended false for a text that was cut off, whose last number may be any step on its way
-   */
-  static Optional<Numeral> of(String text, boolean ended) {
+  static Optional<Numeral> of(String text) {
     FinalNumber in = new FinalNumber(MathText.plain(text));
-    return in.choose(ended).filter(in::standsAlone).map(in.numerals::get);
+    return in.choose().filter(in::standsAlone).map(in.numerals::get);
   }
 
   /** Stricter, because a wrong reading of an expected answer would make wrong answers right. */
   static Optional<Numeral> ofExpected(String text) {
     FinalNumber in = new FinalNumber(MathText.plain(text));
-    return in.choose(true)
+    return in.choose()
         .filter(index -> in.standsAlone(index) && !QUALIFIER.matcher(in.gap(index - 1)).matches())
         .map(in.numerals::get);
   }
@@ -101,7 +98,7 @@ final class FinalNumber {
     return Pattern.compile("(?:" + String.join(")|(?:", patterns) + ")");
   }
 
-  private Optional<Integer> choose(boolean ended) {
+  private Optional<Integer> choose() {
     int box = text.lastIndexOf(MathText.BOX);
     if (box >= 0) {
       return boxed(box);
@@ -110,8 +107,7 @@ final class FinalNumber {
     if (announced.isPresent() || numerals.isEmpty()) {
       return announced;
     }
-    boolean only = numerals.stream().allMatch(numerals.getLast()::agreesWith);
-    return ended || only ? Optional.of(numerals.size() - 1) : Optional.empty();
+    return Optional.of(numerals.size() - 1);
   }
 
   /** The only number of a box, or of the right side of an equation in it. */

@@ -27,16 +27,36 @@ interface Judge {
     return true;
   }
 
+  /** Changes with whatever decides the marks, apart from the score's name. */
+  default String fingerprint() {
+    return "";
+  }
+
+  /** Whether it has given a mark below 0. */
+  default boolean hasBeenNegative() {
+    return false;
+  }
+
   /** Prepares a user's function, so that a mistake in its file shows early. */
   default void load(Consumer<String> output) {}
 
   /** A judge for which each answer is either right or wrong. */
   interface Check extends Judge {
+    /** For an answer that has ended. */
     boolean isRight(Answer answer);
+
+    /** Whether an answer that was cut off is right however it would have gone on. */
+    default boolean staysRight(Answer answer) {
+      return false;
+    }
+
+    default boolean accepts(Answer answer) {
+      return answer.ended() ? isRight(answer) : staysRight(answer);
+    }
 
     @Override
     default Marked mark(List<Answer> answers, Consumer<String> output) {
-      return new Marked(answers, answers.stream().mapToDouble(a -> isRight(a) ? 1 : 0).toArray());
+      return new Marked(answers, answers.stream().mapToDouble(a -> accepts(a) ? 1 : 0).toArray());
     }
   }
 }

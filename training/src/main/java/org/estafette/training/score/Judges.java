@@ -1,23 +1,27 @@
 package org.estafette.training.score;
 
 import java.time.Duration;
+import java.util.List;
+import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.estafette.format.answer.AnswerParser;
 import org.estafette.format.chat.Question;
 import org.estafette.training.config.EvaluationSection;
 
 /** Makes the judge for a score's name. */
-record Judges(ToolCalls calls, RewardProcess process) {
+record Judges(ToolCalls calls, Set<String> columns, RewardProcess process) {
   static final String TOOL_CALL = "tool-call";
   private static final String REGEX = "regex:";
 
-  Judges(AnswerParser parser, Stream<Question> questions, RewardProcess process) {
+  Judges(AnswerParser parser, List<Question> questions, RewardProcess process) {
     this(
         new ToolCalls(
             parser.calls(),
-            questions.flatMap(question -> question.calls().stream()).collect(Collectors.toSet())),
+            questions.stream()
+                .flatMap(question -> question.calls().stream())
+                .collect(Collectors.toSet())),
+        questions.isEmpty() ? Set.of() : questions.getFirst().columns().keySet(),
         process);
   }
 
@@ -26,7 +30,7 @@ record Judges(ToolCalls calls, RewardProcess process) {
    */
   Judge of(String score, IntFunction<Duration> timeout) {
     if (EvaluationSection.isReward(score)) {
-      return new RewardFunction(score, calls, process, timeout);
+      return new RewardFunction(score, calls, columns, process, timeout);
     }
     return switch (score) {
       case "exact" -> Comparison.exact();

@@ -1,6 +1,8 @@
 package org.estafette.training.score;
 
+import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.estafette.algorithm.data.ExampleDataset;
 import org.estafette.algorithm.tokenizer.ChatTurns;
 import org.estafette.algorithm.tokenizer.Tokenizer;
@@ -21,7 +23,10 @@ public final class Problems {
   public Problems(RunConfig config, ExampleDataset data) {
     this(
         config,
-        data.examples().training().stream().map(Question::behind).toList(),
+        data.examples().training().stream()
+            .map(Question::behind)
+            .map(each -> judgedBy(config.rewards().scores(), each, data.tokenizer()))
+            .toList(),
         data.tokenizer(),
         new AnswerParser(data.tokenizer()));
   }
@@ -32,6 +37,16 @@ public final class Problems {
     this.parser = parser;
     this.limit = AnswerLimit.of(config, tokenizer);
     this.context = config.model().context();
+  }
+
+  /** Where JSON is compared, a list is the expected array, and no choice of answers. */
+  static Question judgedBy(List<String> scores, Question question, Tokenizer tokenizer) {
+    if (question.array().isEmpty() || !scores.contains("json")) {
+      return question;
+    }
+    return question.expecting(
+        IntStream.concat(IntStream.of(tokenizer.encode(question.array())), tokenizer.end().stream())
+            .toArray());
   }
 
   /** Whether the data was read as problems. */
@@ -54,6 +69,20 @@ public final class Problems {
   /** The most tokens of an answer, as far as the context has room for them. */
   public int answerTokens(Question question) {
     return Math.min(wantedTokens(question), context - question.prompt().length);
+  }
+
+  /** The same for an answer that begins with these tokens, and gets more if it reasons in them. */
+  public int answerTokens(Question question, int[] begun) {
+    int usual = answerTokens(question);
+    return begun.length >= usual && parser.reasons(question.prompt(), Arrays.copyOf(begun, usual))
+        ? reasonedTokens(question)
+        : usual;
+  }
+
+  /** The most tokens of an answer that reasons. */
+  public int reasonedTokens(Question question) {
+    return Math.min(
+        wantedTokens(question) + limit.reasoningTokens(), context - question.prompt().length);
   }
 
   /** The most tokens of an answer in any context. */

@@ -3,8 +3,11 @@ package org.estafette.training.score;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import org.estafette.actor.config.ConfigException;
@@ -12,21 +15,26 @@ import org.estafette.training.config.PlainCause;
 
 /** A user's Python function with the signature of TRL's rewards. */
 final class RewardFunction implements Judge {
-  private final Path file;
-  private final String function;
+  private final RewardProcess.Target target;
   private final ToolCalls calls;
   private final RewardProcess process;
   private final IntFunction<Duration> timeout;
 
   /**
    * @param given as in "rewards.py:name"
+   * @param columns the names of those that the data has
    * @param timeout for a number of answers
    */
   RewardFunction(
-      String given, ToolCalls calls, RewardProcess process, IntFunction<Duration> timeout) {
+      String given,
+      ToolCalls calls,
+      Set<String> columns,
+      RewardProcess process,
+      IntFunction<Duration> timeout) {
     int colon = given.lastIndexOf(':');
-    this.file = Path.of(given.substring(0, colon));
-    this.function = given.substring(colon + 1);
+    Path file = Path.of(given.substring(0, colon));
+    String function = given.substring(colon + 1);
+    this.target = new RewardProcess.Target(file, function, columns);
     this.calls = calls;
     this.process = process;
     this.timeout = timeout;
@@ -40,7 +48,17 @@ final class RewardFunction implements Judge {
 
   @Override
   public void load(Consumer<String> output) {
-    process.load(file, function, output);
+    process.load(target, output);
+  }
+
+  @Override
+  public String fingerprint() {
+    return process.fingerprint(target);
+  }
+
+  @Override
+  public boolean hasBeenNegative() {
+    return process.hasBeenNegative(target);
   }
 
   @Override
@@ -52,12 +70,11 @@ final class RewardFunction implements Judge {
   public Marked mark(List<Answer> answers, Consumer<String> output) {
     RewardProcess.Reply reply =
         process.call(
-            file,
-            function,
+            target,
             answers.stream().map(this::row).toList(),
             timeout.apply(answers.size()),
             output);
-    return new Marked(answers, reply.marks(), reply.metrics(), reply.extras());
+    return new Marked(answers, reply.marks(), reply.metrics(), reply.extras(), new BitSet(), null);
   }
 
   private Map<String, Object> row(Answer answer) {
@@ -75,6 +92,6 @@ final class RewardFunction implements Judge {
         "expected",
         answer.expected().result(),
         "columns",
-        answer.question().columns());
+        Objects.requireNonNull(PythonValues.of(answer.question().columns())));
   }
 }

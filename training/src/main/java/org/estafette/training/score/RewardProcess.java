@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -18,6 +19,7 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -39,6 +41,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RewardProcess implements AutoCloseable {
   private static final String SCRIPT = "estafette_reward.py";
+  private static final List<String> FILES =
+      List.of(SCRIPT, "estafette_sources.py", "estafette_signature.py");
 
   /** Begins the lines of a reply, among those that the function prints. */
   private static final String MARK = "estafette-reply:";
@@ -53,15 +57,22 @@ public final class RewardProcess implements AutoCloseable {
   private static final int SHOWN_LINES = 20;
   private static final int SHOWN_CHARACTERS = 300;
 
-  /** The script's reply: an error, or else the rest. */
+  /** A function, and the names of the columns that it can get. */
+  record Target(Path file, String name, Set<String> columns) {}
+
+  /** The script's reply: an error, why the function cannot be called, or else the rest. */
   record Reply(
       @Nullable String error,
       boolean raised,
+      @Nullable String refusal,
+      @Nullable String fingerprint,
       double[] marks,
       Map<String, Double> metrics,
       Map<String, List<Object>> extras) {}
 
-  private final Set<String> loaded = new HashSet<>();
+  private final Set<Target> loaded = new HashSet<>();
+  private final Map<Target, String> fingerprints = new ConcurrentHashMap<>();
+  private final Set<Target> negative = ConcurrentHashMap.newKeySet();
   private String python = "";
   private @Nullable Path script;
   private volatile @Nullable Process process;
@@ -88,29 +99,51 @@ public final class RewardProcess implements AutoCloseable {
   }
 
   /** Imports a function, so that the time for that is no part of a call's. */
-  synchronized void load(Path file, String function, Consumer<String> output) {
-    if (!loaded.contains(file + ":" + function)) {
-      request(file, function, List.of(), LOADING, output);
-      loaded.add(file + ":" + function);
+  synchronized void load(Target function, Consumer<String> output) {
+    if (!loaded.contains(function)) {
+      request(function, List.of(), LOADING, output);
+      loaded.add(function);
     }
   }
 
   synchronized Reply call(
-      Path file, String function, List<?> rows, Duration timeout, Consumer<String> output) {
-    load(file, function, output);
-    return request(file, function, rows, timeout, output);
+      Target function, List<?> rows, Duration timeout, Consumer<String> output) {
+    load(function, output);
+    Reply reply = request(function, rows, timeout, output);
+    if (Arrays.stream(reply.marks()).anyMatch(mark -> mark < 0)) {
+      negative.add(function);
+    }
+    return reply;
   }
 
-  private Reply request(
-      Path file, String function, List<?> rows, Duration timeout, Consumer<String> output) {
+  /** A hash of the user's files behind a function, as they were loaded; empty if they cannot be. */
+  String fingerprint(Target function) {
+    try {
+      if (!fingerprints.containsKey(function)) {
+        load(function, _ -> {});
+      }
+    } catch (JudgeFailure e) {
+      // Its first call will fail in the same way, and report it.
+    }
+    return fingerprints.getOrDefault(function, "");
+  }
+
+  /** Whether a function has returned less than 0, in training or for a score. */
+  boolean hasBeenNegative(Target function) {
+    return negative.contains(function);
+  }
+
+  private Reply request(Target function, List<?> rows, Duration timeout, Consumer<String> output) {
     double seconds = Math.max(1, timeout.toMillis()) / 1e3;
     String request =
         Json.line(
             Map.of(
                 "file",
-                file.toString(),
+                function.file().toString(),
                 "name",
-                function,
+                function.name(),
+                "columns",
+                function.columns(),
                 "rows",
                 rows,
                 "state",
@@ -124,6 +157,12 @@ public final class RewardProcess implements AutoCloseable {
     try {
       Reply reply = exchange.get(timeout.toMillis() + GRACE_MILLIS, TimeUnit.MILLISECONDS);
       shortened(distinct(printed.stream())).forEach(output);
+      if (reply.fingerprint() != null) {
+        fingerprints.put(function, reply.fingerprint());
+      }
+      if (reply.refusal() != null) {
+        throw new JudgeFailure(Remedy.NONE, PlainText.lines(reply.refusal()));
+      }
       if (reply.error() != null) {
         throw failure(reply.raised() ? Remedy.EACH_ALONE : Remedy.NONE, reply.error().lines());
       }
@@ -175,14 +214,20 @@ public final class RewardProcess implements AutoCloseable {
       return running;
     }
     python = python.isEmpty() ? findPython() : python;
-    try (InputStream code = RewardProcess.class.getResourceAsStream(SCRIPT)) {
+    try {
       Path copy = Files.createTempDirectory("estafette-reward").resolve(SCRIPT);
       script = copy;
-      Files.copy(Objects.requireNonNull(code), copy);
+      for (String name : FILES) {
+        try (InputStream code = RewardProcess.class.getResourceAsStream(name)) {
+          Files.copy(Objects.requireNonNull(code), copy.resolveSibling(name));
+        }
+      }
       running =
           Platform.current()
               .processes()
-              .start(new ProcessBuilder(python, "-u", copy.toString()).redirectErrorStream(true));
+              .start(
+                  new ProcessBuilder(python, "-u", "-B", copy.toString())
+                      .redirectErrorStream(true));
       process = running;
       return running;
     } catch (IOException e) {
@@ -274,8 +319,11 @@ public final class RewardProcess implements AutoCloseable {
     process = null;
     loaded.clear();
     try {
-      if (script != null && Files.deleteIfExists(script)) {
-        Files.delete(script.resolveSibling(""));
+      if (script != null) {
+        for (String name : FILES) {
+          Files.deleteIfExists(script.resolveSibling(name));
+        }
+        Files.deleteIfExists(script.resolveSibling(""));
       }
     } catch (IOException e) {
       // It is in the folder for temporary files.

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -36,7 +37,7 @@ public final class Rewards implements Judge {
   public Rewards(RunConfig config, Problems problems, RewardProcess process) {
     this.problems = problems;
     RewardsSection keys = config.rewards();
-    Judges judges = new Judges(problems.parser(), problems.questions().stream(), process);
+    Judges judges = new Judges(problems.parser(), problems.questions(), process);
     int ofStep = keys.group() * config.model().stepBatch();
     for (String score : keys.scores()) {
       String name = RewardsSection.nameOf(score);
@@ -133,7 +134,7 @@ public final class Rewards implements Judge {
         .filter(score ->
             answers.stream()
                 .anyMatch(answer ->
-                    score.getValue().isRight(answer) && !Comparison.exact().isRight(answer)))
+                    score.getValue().accepts(answer) && !Comparison.exact().accepts(answer)))
         .map(Map.Entry::getKey)
         .findFirst();
   }
@@ -164,8 +165,28 @@ public final class Rewards implements Judge {
     if (grades.allFailed()) {
       throw fatal(grades.failure());
     }
+    if (grading.failedPenalty) {
+      throw fatal(
+          String.format(
+              Locale.ROOT,
+              "%s\n"
+                  + "It has failed for %,d of %,d answers. Since this reward can be negative,"
+                  + " counting them as 0 might raise the score; return a number for every answer.",
+              grades.failure(),
+              grades.failed().cardinality(),
+              answers.size()));
+    }
     grades.failure().lines().forEach(output);
-    return new Marked(answers, grades.total(), grading.metrics, grading.extras);
+    return new Marked(
+        answers, grading.atLeast, grading.metrics, grading.extras, grades.failed(), null);
+  }
+
+  @Override
+  public String fingerprint() {
+    return parts.stream()
+        .map(part -> part.weight() + " " + part.judge().fingerprint())
+        .toList()
+        .toString();
   }
 
   private final class Grading {
@@ -173,8 +194,16 @@ public final class Rewards implements Judge {
     private final Consumer<String> output;
     private final Map<String, Double> metrics = new LinkedHashMap<>();
     private final Map<String, List<Object>> extras = new LinkedHashMap<>();
-    private final BitSet failed = new BitSet();
     private String failure = "";
+
+    /** The answers for which the current part has failed. */
+    private final BitSet failed = new BitSet();
+
+    /** The totals, to which a part that has failed adds nothing. */
+    private double[] atLeast = {};
+
+    /** Whether such a part might have lowered them. */
+    private boolean failedPenalty;
 
     Grading(List<Answer> answers, Consumer<String> output) {
       this.answers = answers;
@@ -184,8 +213,12 @@ public final class Rewards implements Judge {
     Grades run() {
       double[] total = Marked.notYet(answers).marks();
       Map<String, double[]> byName = new LinkedHashMap<>();
+      BitSet anyFailed = new BitSet();
       for (Part part : parts) {
+        failed.clear();
         double[] marks = marks(part, true);
+        anyFailed.or(failed);
+        failedPenalty |= !failed.isEmpty() && (part.weight() < 0 || part.judge().hasBeenNegative());
         byName.put(part.name(), marks);
         for (int i = 0; i < total.length; i++) {
           if (!Double.isNaN(marks[i])
@@ -199,8 +232,12 @@ public final class Rewards implements Judge {
           }
         }
       }
-      failed.stream().forEach(i -> total[i] = Double.NaN);
-      return new Grades(total, byName, failed, failure);
+      atLeast = total.clone();
+      for (int i : anyFailed.stream().toArray()) {
+        atLeast[i] = Double.isNaN(total[i]) ? 0 : total[i];
+        total[i] = Double.NaN;
+      }
+      return new Grades(total, byName, anyFailed, failure);
     }
 
     private double[] marks(Part part, boolean mayRepeat) {

@@ -6,7 +6,7 @@ import java.util.stream.Stream;
 final class SameNumber implements Judge.Check {
   @Override
   public boolean isRight(Answer answer) {
-    return FinalNumber.of(answer.written().result(), answer.ended())
+    return FinalNumber.of(answer.written().result())
         .filter(given -> accepted(answer).anyMatch(given::agreesWith))
         .isPresent();
   }

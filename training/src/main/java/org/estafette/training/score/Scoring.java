@@ -13,7 +13,6 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
-import java.util.stream.LongStream;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.ExampleDataset;
@@ -40,9 +39,13 @@ public final class Scoring {
   private final String name;
   private final Judge judge;
   private final Problems problems;
-  private final int limit;
+
   private final AnswerWriter writer;
   private final int leftOut;
+  private final AskedPrompts prompts;
+
+  /** A hash of what is asked and expected, and of the room for the answers. */
+  private final int task;
 
   /** Each question with its expected answer, as if the model had written that. */
   private final List<Answer> expected = new ArrayList<>();
@@ -52,7 +55,7 @@ public final class Scoring {
    * columns.
    *
    * @param score as {@link EvaluationSection#judge} has it
-   * @param most questions that are kept
+   * @param most different prompts that are asked; fewer are the first of more
    * @throws ConfigException if the score does not suit the data
    */
   public Scoring(
@@ -73,18 +76,27 @@ public final class Scoring {
     AnswerParser parser = new AnswerParser(dataset.tokenizer());
     boolean calls = score.equals(Judges.TOOL_CALL);
     boolean byRewards = score.equals(EvaluationSection.BY_REWARDS);
-    List<List<Question>> records = read(config, examples, calls, EvaluationSection.isReward(score));
-    List<Question> questions = records.stream().flatMap(List::stream).toList();
     List<String> rewards = config.rewards().scores();
+    List<String> scores = byRewards ? rewards : List.of(score);
+    List<List<Question>> records =
+        read(config, examples, calls, EvaluationSection.isReward(score)).stream()
+            .map(own ->
+                own.stream()
+                    .map(each -> Problems.judgedBy(scores, each, dataset.tokenizer()))
+                    .toList())
+            .toList();
+    List<Question> questions = records.stream().flatMap(List::stream).toList();
     this.name = byRewards ? String.join(" + ", rewards) : RewardsSection.nameOf(score);
     this.problems = new Problems(config, questions, dataset.tokenizer(), parser);
-    this.limit = config.output().evaluation().answerTokens();
+    int limit = config.output().evaluation().answerTokens();
+    boolean asInTraining = byRewards || rewards.contains(name);
     this.writer =
         new AnswerWriter(
             parser,
             ChatSettings.answerContext(config, config.model().context()),
-            byRewards || rewards.contains(name) ? problems::wantedTokens : _ -> limit);
-    Judges judges = new Judges(parser, questions.stream(), process);
+            asInTraining ? problems::wantedTokens : _ -> limit,
+            asInTraining ? problems.limit().reasoningTokens() : 0);
+    Judges judges = new Judges(parser, questions, process);
     this.judge =
         byRewards ? new Rewards(config, problems, process) : judges.of(score, _ -> TIMEOUT);
     ToolCalls toolCalls = judges.calls();
@@ -111,20 +123,43 @@ public final class Scoring {
               + name
               + ": no held-out answer can be scored (expected answers that suit this score)");
     }
-    if (expected.size() > most) {
+    this.prompts = new AskedPrompts(expected, most);
+    this.task = hashOfTask(scores.stream().anyMatch(EvaluationSection::isReward));
+    describePrompts(most, notices);
+  }
+
+  private void describePrompts(int most, Consumer<Notice> notices) {
+    if (prompts.available() < expected.size()) {
+      notices.accept(
+          Notice.note(
+              String.format(
+                  Locale.ROOT,
+                  "the score counts each prompt once, with the mean mark of its records: %,d among"
+                      + " %,d held-out records",
+                  prompts.available(),
+                  expected.size())));
+    }
+    if (prompts.available() > most) {
       notices.accept(
           Notice.note(
               String.format(
                   Locale.ROOT,
                   "the score takes %,d of %,d held-out answers (evaluation.questions)",
                   most,
-                  expected.size())));
-      // Evenly spread, because files are often sorted by topic.
-      List<Answer> usable = List.copyOf(expected);
-      expected.clear();
-      LongStream.range(0, most)
-          .forEach(i -> expected.add(usable.get((int) (i * usable.size() / most))));
+                  prompts.available())));
     }
+  }
+
+  private int hashOfTask(boolean withColumns) {
+    return prompts
+        .records()
+        .mapToInt(each ->
+            Objects.hash(
+                Arrays.hashCode(each.question().prompt()),
+                each.accepted(),
+                writer.limits().applyAsInt(each.question()),
+                withColumns ? PythonValues.of(each.question().columns()) : null))
+        .reduce(Objects.hash(writer.context(), writer.reasoning()), (sum, each) -> 31 * sum + each);
   }
 
   /** The scoring that a run's keys ask for. */
@@ -215,13 +250,12 @@ public final class Scoring {
     return leftOut;
   }
 
-  /** Tells whether two starts of a run ask and judge the same. */
+  /**
+   * Tells whether two scores come from the same questions, limits, weights and code. It changes
+   * within a run if a function's file is corrected after a failure.
+   */
   public int checksum() {
-    int sum = Objects.hash(name, limit, writer.context());
-    for (Answer each : expected) {
-      sum = 31 * sum + Arrays.hashCode(each.question().prompt()) + each.accepted().hashCode();
-    }
-    return sum;
+    return Objects.hash(name, task, judge.fingerprint());
   }
 
   /**
@@ -234,16 +268,17 @@ public final class Scoring {
       throw new ConfigException(
           "--score with a model that writes no text (expected a language model)");
     }
-    return writer.write(model, expected, progress);
+    return writer.write(model, prompts.longest(), progress);
   }
 
   /**
+   * @param answers from {@link #answers}, or the first of them
    * @param output receives the lines that a user's function prints
    * @throws ConfigException if such a function fails
    */
   public Marked mark(List<Answer> answers, Consumer<String> output) {
     try {
-      return judge.mark(answers, output);
+      return prompts.mark(answers, all -> judge.mark(all, output));
     } catch (JudgeFailure e) {
       throw failure(e);
     }

@@ -4,8 +4,9 @@ Each line of the input is a request in JSON. The replies stand between what the 
 """
 
 import asyncio
+import datetime
+import decimal
 import faulthandler
-import importlib.util
 import inspect
 import io
 import json
@@ -17,10 +18,14 @@ import sys
 import threading
 import time
 import traceback
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from pathlib import Path
-from types import ModuleType, SimpleNamespace
+from types import SimpleNamespace
 from typing import Any
+
+import estafette_signature
+import estafette_sources
+from estafette_sources import Source
 
 MARK = "estafette-reply:"
 # A pipe keeps a write of up to 512 bytes whole, whatever other threads print.
@@ -28,8 +33,17 @@ PIECE = 480
 # The rest of transformers' TrainerState that functions read.
 STATE = {"is_world_process_zero": True, "is_local_process_zero": True, "log_history": ()}
 
-modules: dict[Path, ModuleType] = {}
-sources: dict[Path, bytes] = {}
+# How the values of columns arrive that JSON lacks.
+SPELLED: dict[str, Callable[[str], Any]] = {
+    "estafette:float": float,
+    "estafette:decimal": decimal.Decimal,
+    "estafette:bytes": bytes.fromhex,
+    "estafette:date": datetime.date.fromisoformat,
+    "estafette:time": datetime.time.fromisoformat,
+    "estafette:datetime": datetime.datetime.fromisoformat,
+}
+
+sources: dict[Path, Source] = {}
 failed: set[Path] = set()
 # One for all calls, since a function's clients are bound to the loop of their first use.
 loop = asyncio.new_event_loop()
@@ -56,26 +70,27 @@ class Logs:
         return {name: values for name, values in self.extras.items() if len(values) == rows}
 
 
-def imported(file: Path) -> ModuleType:
+def imported(file: Path) -> Source:
     """Imports a file once, and again if it was corrected after a failure."""
-    if file not in modules or (file in failed and file.read_bytes() != sources[file]):
-        source = file.read_bytes()
-        sys.path.insert(0, str(file.resolve().parent))
-        spec = importlib.util.spec_from_file_location(f"user_rewards{len(modules) or ''}", file)
-        assert spec is not None and spec.loader is not None
-        module = sys.modules[spec.name] = importlib.util.module_from_spec(spec)
-        spec.loader.exec_module(module)
-        modules[file], sources[file] = module, source
+    if file in failed and file in sources and sources[file].has_changed():
+        sources.pop(file).forget()
+    if file not in sources:
+        sources[file] = Source(file)
         failed.discard(file)
-    return modules[file]
+    return sources[file]
 
 
 def load(file: Path, name: str) -> Any:
-    module = imported(file)
+    module = imported(file).module
     if not callable(getattr(module, name, None)):
         found = [key for key, value in vars(module).items() if inspect.isfunction(value)]
         sys.exit(f"{file} has no function {name} (expected one of: {', '.join(found)})")
     return getattr(module, name)
+
+
+def restored(fields: dict[str, Any]) -> Any:
+    key = next(iter(fields), "")
+    return SPELLED[key](fields[key]) if key in SPELLED else fields
 
 
 def completion(row: dict[str, Any]) -> Any:
@@ -133,10 +148,15 @@ def as_json(reply: dict[str, Any]) -> str:
 
 def reply_to(request: dict[str, Any]) -> str:
     """A request without rows only loads its function."""
-    file, rows = Path(request["file"]), request["rows"]
+    file, rows = Path(request["file"]).resolve(), request["rows"]
     try:
         function = load(file, request["name"])
-        return as_json(judge(function, rows, request["state"]) if rows else {})
+        if rows:
+            reply = judge(function, rows, request["state"])
+        else:
+            offered = [*arguments([], {}, Logs()), *request["columns"]]
+            reply = {"refusal": estafette_signature.refusal(function, request["name"], offered)}
+        return as_json({**reply, "fingerprint": sources[file].fingerprint})
     except SystemExit as end:
         failed.add(file)
         reason = end.code if isinstance(end.code, str) else f"it called exit({end.code})"
@@ -144,7 +164,8 @@ def reply_to(request: dict[str, Any]) -> str:
     except Exception as error:
         failed.add(file)
         frames = error.__traceback__
-        while frames and frames.tb_frame.f_globals is globals():
+        ours = (__name__, estafette_sources.__name__, "importlib")
+        while frames and frames.tb_frame.f_globals.get("__name__", "").split(".")[0] in ours:
             frames = frames.tb_next
         lines = traceback.format_exception(type(error), error, frames)
         return as_json({"error": "".join(lines), "raised": bool(rows)})
@@ -167,7 +188,6 @@ def end_after(seconds: float) -> None:
 
 
 def main() -> None:
-    sys.dont_write_bytecode = True
     signal.signal(signal.SIGINT, signal.SIG_IGN)  # After Ctrl+C, the run finishes its step.
     for stream in (sys.stdout, sys.stderr):
         if isinstance(stream, io.TextIOWrapper):
@@ -177,7 +197,7 @@ def main() -> None:
     requests: queue.Queue[bytes] = queue.Queue()
     threading.Thread(target=listen, args=(source, requests), daemon=True).start()
     for line in iter(requests.get, b""):
-        request = json.loads(line)
+        request = json.loads(line, object_hook=restored)
         faulthandler.dump_traceback_later(request["seconds"], file=sink)
         end_after(request["seconds"] + 10)  # A run that is still there acts first.
         reply = reply_to(request)

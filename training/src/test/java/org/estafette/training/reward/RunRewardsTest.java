@@ -239,7 +239,7 @@ final class RunRewardsTest {
     assertThat(step.groups().getFirst().rewards()).containsExactly(5.5, 0, -1, Double.NaN);
     assertThat(step.figures())
         .containsAllEntriesOf(
-            Map.of("reward", 1.5, "reward/exact", 0.25, "reward_failed", 0.25, "cut_off", 0.25));
+            Map.of("reward", 0.875, "reward/exact", 0.25, "reward_failed", 0.25, "cut_off", 0.25));
     assertThat(told).contains("ValueError", "1 of 4 answers");
     assertThat(run.rewards.latest().getFirst().answer()).isEqualTo("7");
   }
@@ -283,6 +283,59 @@ final class RunRewardsTest {
     assertThat(new Run(SUM, "number").rewards.size().answerTokens()).isEqualTo(256);
     assertThat(new Run(SUM, "number", "model.context", "64").rewards.size().tokens()).isEqualTo(64);
     assertThat(told).containsOnlyOnce("leaves less room");
+  }
+
+  @Test
+  void anAnswerThatReasonsShouldGoOnAndPassTheCoordinatorsCheck() throws Exception {
+    Run run = new Run(SUM, "exact");
+    String reasoned = "<think>Three and four.</think>7";
+    List<String> texts = List.of(reasoned, "7", "I would say that it is 7", "[THINK]Hm.[/THINK]8");
+    List<Integer> batches = new ArrayList<>();
+    int usual = run.rewards.size().answerTokens();
+    Sampler model =
+        (draws, _, _, listener) -> {
+          boolean first = batches.isEmpty();
+          batches.add(draws.size());
+          for (int i = 0; i < draws.size(); i++) {
+            int[] next =
+                IntStream.of(run.written(texts.get(first ? i : 3 * i), STOP).tokens())
+                    .skip(first ? 0 : usual)
+                    .limit(draws.get(i).most())
+                    .toArray();
+            listener.finished(
+                i, new Completion(next, new float[next.length], next[next.length - 1] == STOP));
+          }
+        };
+    Rollouts.Step step = run.rewards.rollouts(0).collect(model, 0, 0);
+    assertThat(batches).containsExactly(4, 2);
+    assertThat(step.groups().getFirst().rewards()).containsExactly(1, 1, 0, 0);
+    assertThat(step.figures()).containsEntry("cut_off", 0.25);
+    assertThat(new Desk(run, false).ask(run.group(0, reasoned))).startsWith("0 [1.0");
+    assertThat(new Desk(run, false).ask(run.group(0, texts.get(2)))).startsWith("rejected");
+  }
+
+  @Test
+  void anOlderNodeShouldNotBeRejectedForRewardingACutAnswer() throws Exception {
+    Run run = new Run(SUM, "number", "evaluation.answer-tokens", "3");
+    Desk desk = new Desk(run, false);
+    desk.queue.offer(run.group(0, "7,").claiming(Collections.nCopies(4, 1.0)));
+    assertThat(desk.ask(run.group(1, "7"))).startsWith("1 [1.0");
+  }
+
+  @Test
+  void jsonShouldExpectAListAsAnArrayUnlessItsTextsAreJson() throws IOException {
+    String list = SUM.replace("7", "[4, 5, 5]");
+    assertThat(new Run(list, "json").marks("[4,5,5]", "4")).containsExactly(1, 0, 1, 0);
+    assertThat(new Run(list, "exact").marks("[4, 5, 5]", "5")).containsExactly(0, 1, 0, 1);
+    assertThat(new Run(SUM.replace("7", "[\"[1]\", \"{}\"]"), "json").marks("[1]", "{}"))
+        .containsOnly(1);
+  }
+
+  @Test
+  void failuresShouldNotRaiseTheShareOfRightAnswers() throws IOException {
+    assertThat(new Run(BARE, "my.py:number").diagnosis("1", "a", "b", "c"))
+        .contains("25 % of the first 32", "have it return 0")
+        .doesNotContain("right already");
   }
 
   @Test

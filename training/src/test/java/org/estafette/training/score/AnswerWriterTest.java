@@ -19,6 +19,10 @@ final class AnswerWriterTest {
 
   /** What becomes of a model that wants to write this text. */
   private static Answer answer(String text, int context, int limit) {
+    return answer(text, context, limit, 0);
+  }
+
+  private static Answer answer(String text, int context, int limit, int reasoning) {
     int[] all = BYTES.encode("?" + text);
     TextGenerator model =
         (prompt, most, _, _, _) -> {
@@ -27,9 +31,10 @@ final class AnswerWriterTest {
         };
     int[] right = BYTES.encode("Lima");
     Question question =
-        new Question("", BYTES.encode("?"), right, "", List.of(), List.of(), List.of(), Map.of());
+        new Question(
+            "", BYTES.encode("?"), right, "", List.of(), List.of(), List.of(), "", Map.of());
     ParsedAnswer expected = new ParsedAnswer("", false, "Lima", "Lima", "Lima", List.of("Lima"));
-    return new AnswerWriter(new AnswerParser(BYTES), context, _ -> limit)
+    return new AnswerWriter(new AnswerParser(BYTES), context, _ -> limit, reasoning)
         .write(model, List.of(new Answer(question, expected, expected, right, true)), _ -> {})
         .getFirst();
   }
@@ -42,6 +47,19 @@ final class AnswerWriterTest {
     assertThat(answer("x".repeat(900), 9000, 0).tokens()).hasSize(128);
     assertThat(answer(REASONING + "x".repeat(900), 9000, 0).tokens()).hasSize(500 + 128);
     assertThat(answer("<think>" + "r".repeat(5000), 9000, 0).tokens()).hasSize(2048 + 128);
+  }
+
+  @Test
+  void theLimitOfARewardShouldGrowOnlyForReasoning() {
+    assertThat(answer(REASONING + "Lima", 9000, 5, 1024).written().result()).isEqualTo("Lima");
+    assertThat(answer("[THINK]a[/THINK]Lima", 9000, 5, 1024).ended()).isTrue();
+    assertThat(answer("It must be Lima", 9000, 5, 1024).tokens()).hasSize(5);
+  }
+
+  @Test
+  void anAnswerThatJustFillsItsLimitShouldNotCountAsCut() {
+    assertThat(answer("Lima", 9000, 4).ended()).isTrue();
+    assertThat(answer("Limas", 9000, 4).ended()).isFalse();
   }
 
   @Test

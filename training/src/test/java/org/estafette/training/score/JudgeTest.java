@@ -32,7 +32,7 @@ final class JudgeTest {
   private static Answer answer(String expected, String text) {
     int[] none = {};
     List<?> tools = List.of(Map.of("name", "search"));
-    Question question = new Question("", none, none, "", List.of(), tools, List.of(), Map.of());
+    Question question = new Question("", none, none, "", List.of(), tools, List.of(), "", Map.of());
     return new Answer(
         question,
         PARSER.parse(none, BYTES.encode(expected)),
@@ -52,6 +52,26 @@ final class JudgeTest {
     return Arrays.stream(marks)
         .mapToObj(m -> String.valueOf((int) m))
         .collect(Collectors.joining());
+  }
+
+  private static double markIfCut(Judge judge, String expected, String text) {
+    Answer whole = answer(expected, text);
+    assertThat(marks(judge, expected, text)).isEqualTo("1");
+    Answer cut =
+        new Answer(whole.question(), whole.expected(), whole.written(), whole.tokens(), false);
+    return judge.mark(List.of(cut), _ -> {}).marks()[0];
+  }
+
+  @Test
+  void aCutShouldNeverMakeAnAnswerRight() {
+    assertThat(List.of(Comparison.exact(), Comparison.json(), new SameNumber(), CALLS))
+        .allMatch(judge -> markIfCut(judge, "12", "12") == 0);
+    assertThat(markIfCut(new SameNumber(), "7", "Answer: 7. Ans")).isZero();
+    assertThat(markIfCut(CALLS, CALL, CALL)).isZero();
+    assertThat(List.of("(\\d+)", "^12$", "12\\b", "12\\z", "12(?!5)", "^(?!.*sorry)"))
+        .allMatch(pattern -> markIfCut(Comparison.regex(pattern), "12", "12") == 0);
+    assertThat(List.of("12", "\\d+", ".*1.*", "1(?!5)"))
+        .allMatch(pattern -> markIfCut(Comparison.regex(pattern), "", "12") == 1);
   }
 
   @Test

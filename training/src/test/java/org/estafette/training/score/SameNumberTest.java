@@ -12,8 +12,8 @@ import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Test;
 
 final class SameNumberTest {
-  private static String read(String text, boolean ended) {
-    return FinalNumber.of(text, ended)
+  private static String read(String text) {
+    return FinalNumber.of(text)
         .map(Numeral::value)
         .map(BigDecimal::stripTrailingZeros)
         .map(BigDecimal::toPlainString)
@@ -27,18 +27,11 @@ final class SameNumberTest {
       for (String line : new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().toList()) {
         String[] cells = line.replace('¶', '\n').split(" \\| ");
         for (int i = 1; i < cells.length; i++) {
-          all.assertThat(read(cells[i], true)).as(cells[i]).isEqualTo(cells[0]);
+          all.assertThat(read(cells[i])).as(cells[i]).isEqualTo(cells[0]);
         }
       }
     }
     all.assertAll();
-  }
-
-  @Test
-  void aStepOnTheWayOfACutAnswerShouldNotCount() {
-    assertThat(read("She has 3, so 6 in all. Then", false)).isEqualTo("none");
-    assertThat(read("6 in all. Then", false)).isEqualTo("6");
-    assertThat(read("3 + 3 = \\boxed{6}. Question 2", false)).isEqualTo("6");
   }
 
   @Test
@@ -49,11 +42,11 @@ final class SameNumberTest {
     for (int i = 0; i < 1000; i++) {
       String text =
           random.ints(20, 0, pieces.length).mapToObj(n -> pieces[n]).collect(Collectors.joining());
-      read(text, true);
-      assertThat(read(text + "\nSo it is \\boxed{7}", true)).as(text).isEqualTo("7");
+      read(text);
+      assertThat(read(text + "\nSo it is \\boxed{7}")).as(text).isEqualTo("7");
     }
     for (String piece : new String[] {"9", "1,", " 000", "\\boxed{", " "}) {
-      assertThat(read(piece.repeat(20_000) + " so \\boxed{7}", true)).isEqualTo("7");
+      assertThat(read(piece.repeat(20_000) + " so \\boxed{7}")).isEqualTo("7");
     }
   }
 }
