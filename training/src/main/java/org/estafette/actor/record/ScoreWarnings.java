@@ -42,8 +42,8 @@ public final class ScoreWarnings {
     add(
         TaskScore::unended,
         "that did not end and were cut off",
-        "A built-in score counts them as wrong if their rest could matter, and a function judges"
-            + " them as they stand. --answer-tokens sets the limit, within the model's context.");
+        "They count as wrong, unless a function or a pattern accepts what is there. --answer-tokens"
+            + " sets the limit, within the model's context.");
     // An untrained model may well say nothing.
     if (!scores.isEmpty() && scores.getLast().score().empty() > 0) {
       add(TaskScore::empty, "that are empty", ADVICE_IF_EMPTY);

@@ -3,6 +3,7 @@ package org.estafette.training.reward;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -26,6 +27,7 @@ final class AnswerMonitor {
   private final Problems problems;
   private final Diagnosis diagnosis;
   private final RecentFigures recent;
+  private final Map<String, Double> lowest = new HashMap<>();
   private volatile List<Rewarded> latest = List.of();
 
   AnswerMonitor(Problems problems, Diagnosis diagnosis, RecentFigures recent) {
@@ -69,7 +71,7 @@ final class AnswerMonitor {
     }
     latest = Stream.concat(all.stream(), latest.stream()).limit(SHOWN_GROUPS).toList();
     List<Group> groups = all.stream().map(Rewarded::group).toList();
-    Map<String, Double> figures = StepFigures.of(groups, grades);
+    Map<String, Double> figures = StepFigures.of(groups, grades, lowest);
     groups.forEach(_ -> recent.add(figures));
     return new Rollouts.Step(groups, figures);
   }

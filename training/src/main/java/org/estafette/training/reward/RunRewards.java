@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -181,8 +182,10 @@ public final class RunRewards implements RewardTask {
   /** A limit that only just holds the expected text would make every right answer a cut one. */
   private void checkRoomToEnd(Consumer<Notice> notices) {
     int limit = config.output().evaluation().answerTokens();
+    // A right number may be much shorter than a solution.
+    Set<String> concerned = limit == 1 ? Set.of("exact", "json", "number") : Set.of("exact");
     if (limit > 0
-        && config.rewards().scores().stream().anyMatch(EvaluationSection::isBuiltIn)
+        && config.rewards().scores().stream().anyMatch(concerned::contains)
         && problems.questions().stream().allMatch(question -> question.answer().length > limit)) {
       notices.accept(
           Notice.caution(

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.DoubleStream;
+import java.util.stream.IntStream;
 import org.estafette.algorithm.model.Completion;
 import org.estafette.algorithm.reward.Group;
 import org.estafette.algorithm.reward.RewardFigures;
@@ -18,18 +19,21 @@ final class StepFigures {
 
   private StepFigures() {}
 
-  static Map<String, Double> of(List<Group> groups, Grades grades) {
+  /**
+   * @param lowest values so far, by figure; it is updated
+   */
+  static Map<String, Double> of(List<Group> groups, Grades grades, Map<String, Double> lowest) {
     List<Completion> answers = groups.stream().flatMap(group -> group.answers().stream()).toList();
     double[] rewards =
         groups.stream().map(Group::rewards).flatMapToDouble(Arrays::stream).toArray();
     Map<String, DoubleStream> values = new LinkedHashMap<>();
-    values.put(RewardFigures.REWARD, Arrays.stream(grades.withFailures(rewards)));
+    values.put(RewardFigures.REWARD, withFailures(RewardFigures.REWARD, rewards, grades, lowest));
     if (grades.parts().size() > 1) {
       grades
           .parts()
           .forEach((name, marks) ->
               values.put(
-                  figureOf(name, values.keySet()), Arrays.stream(grades.withFailures(marks))));
+                  figureOf(name, values.keySet()), withFailures(name, marks, grades, lowest)));
     }
     values.put(
         RewardFigures.LENGTH, answers.stream().mapToDouble(answer -> answer.tokens().length));
@@ -45,6 +49,18 @@ final class StepFigures {
     values.forEach((name, all) ->
         all.filter(Double::isFinite).average().ifPresent(mean -> means.put(name, mean)));
     return means;
+  }
+
+  /**
+   * Leaving failed answers out would raise the mean, so they count as 0 or as the lowest so far.
+   */
+  private static DoubleStream withFailures(
+      String name, double[] marks, Grades grades, Map<String, Double> lowest) {
+    double least =
+        lowest.merge(
+            name, Arrays.stream(marks).filter(Double::isFinite).reduce(0, Math::min), Math::min);
+    return IntStream.range(0, marks.length)
+        .mapToDouble(i -> grades.failed().get(i) && Double.isNaN(marks[i]) ? least : marks[i]);
   }
 
   /** A figure's name is short and plain, so it has neither a function's file nor a pattern. */

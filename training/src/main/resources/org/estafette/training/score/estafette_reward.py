@@ -23,9 +23,9 @@ from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
 
-import estafette_signature
-import estafette_sources
-from estafette_sources import Source
+sys.path.append(os.path.dirname(__file__))  # With PYTHONSAFEPATH, Python does not look here.
+import estafette_signature  # noqa: E402
+import estafette_sources  # noqa: E402
 
 MARK = "estafette-reply:"
 # A pipe keeps a write of up to 512 bytes whole, whatever other threads print.
@@ -43,7 +43,7 @@ SPELLED: dict[str, Callable[[str], Any]] = {
     "estafette:datetime": datetime.datetime.fromisoformat,
 }
 
-sources: dict[Path, Source] = {}
+sources: dict[Path, estafette_sources.Source] = {}
 failed: set[Path] = set()
 # One for all calls, since a function's clients are bound to the loop of their first use.
 loop = asyncio.new_event_loop()
@@ -70,12 +70,12 @@ class Logs:
         return {name: values for name, values in self.extras.items() if len(values) == rows}
 
 
-def imported(file: Path) -> Source:
+def imported(file: Path) -> estafette_sources.Source:
     """Imports a file once, and again if it was corrected after a failure."""
     if file in failed and file in sources and sources[file].has_changed():
         sources.pop(file).forget()
     if file not in sources:
-        sources[file] = Source(file)
+        sources[file] = estafette_sources.Source(file)
         failed.discard(file)
     return sources[file]
 

@@ -283,6 +283,9 @@ final class RunRewardsTest {
     assertThat(new Run(SUM, "number").rewards.size().answerTokens()).isEqualTo(256);
     assertThat(new Run(SUM, "number", "model.context", "64").rewards.size().tokens()).isEqualTo(64);
     assertThat(told).containsOnlyOnce("leaves less room");
+    assertThat(new Run(SUM, "exact", "evaluation.answer-tokens", "1").rewards.size().answerTokens())
+        .isOne();
+    assertThat(told).containsOnlyOnce("no expected answer ends within");
   }
 
   @Test
