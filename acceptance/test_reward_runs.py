@@ -68,6 +68,26 @@ def test_the_held_out_reward_rises_and_evaluate_agrees(tmp_path: Path, options: 
     assert "--score FILE.py" in estafette.run("evaluate", "run", status=USAGE).screen
 
 
+@nightly
+@pytest.mark.parametrize("engine", ["java", "torch"])
+def test_reasoning_that_was_taught_is_not_cut_off(tmp_path: Path, engine: str) -> None:
+    estafette = Estafette(tmp_path, with_python(tmp_path))
+    for name, reasoning in ("said", "<think>I count them.</think>"), ("asked", ""):
+        for copy in "12":
+            (tmp_path / f"{name}{copy}.csv").write_text(
+                f"prompt,completion\nLegs of a cat?,{reasoning}4\nLegs of a bee?,{reasoning}6\n")
+    common = ["--workers", 1, *settings({"management.port": 0})]
+    estafette.run(
+        "train", "--model", ROOT / "docs/data/stories260K", "--data", "said1.csv",
+        "--validation", "said2.csv", "--lr", 0.005, "--epochs", 100, "--out", "taught", *common)
+    result = estafette.run(
+        "train", "--model", "taught", "--lora", "--data", "asked1.csv", "--reward", "exact",
+        "--validation", "asked2.csv", "--epochs", 3, "--engine", engine, "--json", *common,
+        *settings({"rewards.beta": 0.02})).json()["fine_tune"]  # So that every group is trained on.
+    assert result["score"]["before"]["value"] == 1
+    assert result["rewards"]["figures"]["reward"] > 0.5
+
+
 def invite(desktop: Estafette) -> Command:
     """Starts a long run in which only other machines sample."""
     return desktop.start(
