@@ -158,8 +158,9 @@ final class ScoreCommandsTest {
     String[] evaluate = {
       "evaluate", MODEL, "--data", chats("a.jsonl", "hat"), "--data", chats("b.jsonl", "cat", "rat")
     };
-    assertThat(JSON.readTree(output("--score exact --tokens 1 --json", evaluate)).get("answers"))
-        .hasToString("3");
+    JsonNode result = JSON.readTree(output("--score exact --tokens 1 --json", evaluate));
+    assertThat(Files.readAllLines(Path.of(result.get("answers_file").asText()))).hasSize(3);
+    assertThat(result.get("answers")).as("different prompts").hasToString("2");
   }
 
   @Test
