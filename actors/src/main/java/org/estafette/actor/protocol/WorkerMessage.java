@@ -51,8 +51,8 @@ public sealed interface WorkerMessage {
    * @param stepsBefore local steps that each worker took in the resumed part of the run
    * @param first source of its initial parameters
    * @param telemetry whether the run actor understands {@link ServerMessage.Telemetry}
-   * @param coordinates whether it sends {@link Deal} and answers {@link ServerMessage.WantsToLeave};
-   *     false from releases that do not
+   * @param coordinates whether it sends {@link Deal} and answers {@link
+   *     ServerMessage.WantsToLeave}; false from releases that do not
    */
   record PeerRegistered(
       int slot,

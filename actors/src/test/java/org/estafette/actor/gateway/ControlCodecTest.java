@@ -41,12 +41,14 @@ final class ControlCodecTest {
             "Sampled",
             "Telemetry",
             "ToNeighbour",
-            "WantsToLeave", "Wasted",
+            "WantsToLeave",
+            "Wasted",
             "WorkerEnded",
             "WorkerPaused");
     assertThat(ControlCodec.FROM_GATEWAY.names())
         .containsExactlyInAnyOrder(
-            "ContinueText", "Deal",
+            "ContinueText",
+            "Deal",
             "Ended",
             "Graded",
             "HostDropped",
@@ -56,7 +58,8 @@ final class ControlCodecTest {
             "InjectHostFault",
             "Keys",
             "Kill",
-            "MayLeave", "MeasureHeldOut",
+            "MayLeave",
+            "MeasureHeldOut",
             "MeasureHostLink",
             "MeasureTokens",
             "ModelPromised",

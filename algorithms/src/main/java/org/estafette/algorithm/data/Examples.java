@@ -9,8 +9,15 @@ import java.util.List;
  * @param validation held out
  * @param paired whether they are preferences: then example 2k is a chosen answer and 2k + 1 the
  *     rejected one, each with its prompt
+ * @param leftOut records of the data that gave no example, for instance because they are too long
  */
-public record Examples(List<Example> training, List<Example> validation, boolean paired) {
+public record Examples(
+    List<Example> training, List<Example> validation, boolean paired, long leftOut) {
+  /** Of data that is used whole. */
+  public Examples(List<Example> training, List<Example> validation, boolean paired) {
+    this(training, validation, paired, 0);
+  }
+
   /** Copies the lists. */
   public Examples {
     training = List.copyOf(training);

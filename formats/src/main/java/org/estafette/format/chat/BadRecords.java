@@ -59,6 +59,10 @@ final class BadRecords {
     throw new BadRecordException(file, message + " with --skip-bad-records");
   }
 
+  long count() {
+    return count;
+  }
+
   /** Lines about those that were left out. */
   List<Notice> notices() {
     List<Notice> lines = new ArrayList<>();

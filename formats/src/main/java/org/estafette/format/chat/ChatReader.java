@@ -136,6 +136,11 @@ public final class ChatReader {
     bad.check();
   }
 
+  /** The number of bad records so far. */
+  public long badRecords() {
+    return bad.count();
+  }
+
   /** Whether a record can be read, and has an answer. */
   public boolean isAnswered(RawRecord record) {
     return read(record) instanceof Read read && examples(record, read).getFirst().answered();

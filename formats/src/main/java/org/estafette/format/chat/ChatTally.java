@@ -61,6 +61,11 @@ public final class ChatTally {
     return counts.getOrDefault(fate, 0);
   }
 
+  /** The records that give no example. */
+  public int leftOut() {
+    return count(Fate.TOO_LONG) + count(Fate.NOTHING_TO_LEARN) + count(Fate.ALIKE);
+  }
+
   /** Tokens of the examples that are kept. */
   public long tokens() {
     return tokens;

@@ -301,7 +301,11 @@ public final class ChatData implements AutoCloseable {
       training.addAll(toSplit);
     }
     checkHeldOut(training, validation);
-    return new Examples(joined(training), joined(validation), reader.isPaired());
+    return new Examples(
+        joined(training),
+        joined(validation),
+        reader.isPaired(),
+        reader.badRecords() + tally.leftOut());
   }
 
   private UnreadableDataException withoutExamples(CorpusStream corpus) {

@@ -229,7 +229,8 @@ public record FineTuneResult(
     if (score == null) {
       return List.of();
     }
-    return (rewards == null
+    boolean failed = score.before() != null && score.before().failed() > 0;
+    return (rewards == null || failed
             ? score
             : new TaskScores(score.name(), null, score.after(), List.of(), score.failure()))
         .warnings();

@@ -241,9 +241,10 @@ public final class TrainingOverview {
         wholeRounds());
   }
 
-  /** Workers without a server cannot cut their last round short. */
+  /** By tokens, workers without a server cannot cut their last round short. */
   private String wholeRounds() {
     if (parts.plan().exchange() != ExchangeKind.PEERS
+        || budget.byEpochs()
         || !config.localSteps().schedule().name().equals("fixed")) {
       return "";
     }

@@ -3,7 +3,9 @@ package org.estafette.training.score;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 import java.util.stream.IntStream;
@@ -17,19 +19,21 @@ import org.jspecify.annotations.Nullable;
  * @param value of a text; null if it has none
  * @param ofExpected the same for the expected answer
  * @param lack says in words that there is none
+ * @param settled whether a text that was cut off would keep its value however it went on
  */
 record Comparison(
     Function<String, @Nullable Object> value,
     Function<String, @Nullable Object> ofExpected,
-    String lack)
+    String lack,
+    Predicate<String> settled)
     implements Judge.Check {
 
   static Comparison exact() {
-    return new Comparison(text -> text, text -> text, "");
+    return new Comparison(text -> text, text -> text, "", _ -> false);
   }
 
   static Comparison json() {
-    return new Comparison(JsonText::whole, JsonText::whole, "no JSON");
+    return new Comparison(JsonText::whole, JsonText::whole, "no JSON", _ -> false);
   }
 
   /**
@@ -51,7 +55,28 @@ record Comparison(
     return new Comparison(
         text -> captured(pattern, text),
         text -> Objects.requireNonNullElse(captured(pattern, text), text),
-        "");
+        "",
+        text -> isSettled(pattern, text));
+  }
+
+  /**
+   * The last match counts, so only a pattern that is tied to the beginning is safe from more text.
+   */
+  private static boolean isSettled(Pattern pattern, String text) {
+    String outside = pattern.pattern().replaceAll("\\([^()]*\\)", "");
+    return outside.startsWith("^")
+        && !outside.contains("|")
+        && LimitedText.search(
+            text,
+            all -> {
+              Matcher match = pattern.matcher(all);
+              return match.find() && !match.hitEnd();
+            });
+  }
+
+  @Override
+  public boolean staysRight(Answer answer) {
+    return isRight(answer) && settled.test(answer.written().result());
   }
 
   @Override

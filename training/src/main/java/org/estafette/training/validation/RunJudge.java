@@ -11,6 +11,7 @@ import org.estafette.actor.record.FineTuneResult;
 import org.estafette.actor.record.Trend;
 import org.estafette.actor.record.Verdict;
 import org.estafette.actor.record.WorkerDoubt;
+import org.estafette.algorithm.data.ExampleDataset;
 import org.estafette.algorithm.method.StrategyKind;
 import org.estafette.algorithm.peer.PeerLedger;
 import org.estafette.training.config.RunConfig;
@@ -171,6 +172,13 @@ public final class RunJudge {
   }
 
   private void data() {
+    if (parts.dataset() instanceof ExampleDataset packed && packed.examples().leftOut() > 0) {
+      add(
+          FindingKind.DATA_LEFT_OUT,
+          "The run left out %,d of the data's records as broken, too long, or with nothing to"
+              + " learn. Its first lines say which.",
+          packed.examples().leftOut());
+    }
     long all = end.localSteps();
     Map<String, Long> hosts = monitor.otherDataSteps();
     if (!hosts.isEmpty()) {

@@ -125,13 +125,24 @@ final class RunScores {
 
   /** The score of a trained model on the first questions; empty if it has failed. */
   Optional<Saved> measure(FlatVector parameters, int first) {
-    return attempt(questions -> measure(questions, first, parameters, "between.jsonl"));
+    return measureTrained(parameters, first, "between.jsonl");
   }
 
   /** The same for the final model, on all questions. */
   Optional<Saved> measureFinal(FlatVector parameters) {
-    after = attempt(questions -> measure(questions, ALL, parameters, "after.jsonl")).orElse(null);
+    after = measureTrained(parameters, ALL, "after.jsonl").orElse(null);
     return Optional.ofNullable(after);
+  }
+
+  private Optional<Saved> measureTrained(FlatVector parameters, int first, String file) {
+    Optional<Saved> score = attempt(questions -> measure(questions, first, parameters, file));
+    if (score.isPresent() && before != null && !isCurrent(before)) {
+      // The function's file was corrected after a failure, so this is another judge.
+      List<RewardedAnswer> shown = samples;
+      measureUntrained();
+      samples = shown;
+    }
+    return score;
   }
 
   /** Whether chance could explain how the final model's score differs from the untrained one's. */

@@ -172,6 +172,9 @@ final class ScoreValidator implements Validator {
   }
 
   private void keepIfBest(ModelAt now, RunScores.Saved score, boolean last) {
+    if (best != null && !task.isCurrent(best.task())) {
+      readBest();
+    }
     try {
       BestModel rival = best;
       if (last

@@ -22,7 +22,8 @@ final class FineTuneResultTest {
     assertThat(result(1.5, 0.13, 2.0, true).warning()).contains("overfitted");
     assertThat(result(1.5, 0.13, Double.NaN, true).warning()).contains("best checkpoint");
     assertThat(result(1.5, 1.49, 1.49, true).warning()).contains("no better", "raise --lr");
-    assertThat(result(1.5, 1.7, 2.0, true).warning()).contains("worse than at the start", "Lower --lr");
+    assertThat(result(1.5, 1.7, 2.0, true).warning())
+        .contains("worse than at the start", "Lower --lr");
   }
 
   @Test

@@ -1,7 +1,5 @@
 package org.estafette.training.run;
 
-import org.estafette.algorithm.peer.CoordinatedPeer;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
@@ -9,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;
+import org.estafette.algorithm.peer.CoordinatedPeer;
 import org.estafette.algorithm.train.DeviceValidator;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Footprint;
@@ -129,7 +128,13 @@ class WorkerFootprintTest {
       long spare = settings.contains("qg") ? 2 * vector(parts) : 0;
 
       // The port counts the neighbours' messages, which also stay in a method's array of operands.
-      assertThat(peak(parts, o -> o instanceof Lease || o instanceof FlatVector[] || o instanceof CoordinatedPeer.Reports))
+      assertThat(
+              peak(
+                  parts,
+                  o ->
+                      o instanceof Lease
+                          || o instanceof FlatVector[]
+                          || o instanceof CoordinatedPeer.Reports))
           .isBetween(expected - spare, expected);
     }
   }

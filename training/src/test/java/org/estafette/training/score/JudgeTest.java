@@ -68,6 +68,8 @@ final class JudgeTest {
         .allMatch(judge -> markIfCut(judge, "12", "12") == 0);
     assertThat(markIfCut(new SameNumber(), "7", "Answer: 7. Ans")).isZero();
     assertThat(markIfCut(CALLS, CALL, CALL)).isZero();
+    assertThat(markIfCut(Comparison.regex("^(\\d+)"), "12", "12")).isZero();
+    assertThat(markIfCut(Comparison.regex("^(\\d+)"), "12", "12 and so")).isOne();
     assertThat(List.of("(\\d+)", "^12$", "12\\b", "12\\z", "12(?!5)", "^(?!.*sorry)"))
         .allMatch(pattern -> markIfCut(Comparison.regex(pattern), "12", "12") == 0);
     assertThat(List.of("12", "\\d+", ".*1.*", "1(?!5)"))
