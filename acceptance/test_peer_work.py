@@ -52,7 +52,9 @@ def test_a_signal_to_every_task_saves_all_that_was_counted(
 
     state = json.loads((run.model() / "server.json").read_text())
     assert state["tokens"] == run.summary()["tokens"] == sum(p["tokens"] for p in run.pushes())
-    estafette.run("train", "--resume", "--out", run.path, "--workers", 3)
+    train = estafette.start("train", "--plain", "--resume", "--out", run.path, "--workers", 3)
+    estafette.start(*join_line(train), "--workers", 3)
+    train.wait()
     assert_whole_epoch(run)
 
 
