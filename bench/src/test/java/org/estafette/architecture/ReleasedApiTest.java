@@ -32,7 +32,8 @@ final class ReleasedApiTest {
             "d8cf15c/api.list",
             "1e0611e0/api.list",
             "281805e0/api.list",
-            "4bfdb558/api.list")
+            "4bfdb558/api.list",
+            "4dc0e19d/api.list")
         .allSatisfy((name, types) -> assertThat(types).hasSizeGreaterThan(150));
   }
 }

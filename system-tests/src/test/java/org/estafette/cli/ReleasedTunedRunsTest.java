@@ -16,9 +16,10 @@ import org.estafette.training.config.RunConfig;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Run folders of commit 1e0611e0, whose settings were chosen by tuning, go on as they began. */
+/** Run folders of releases, whose settings were chosen by tuning, go on as they began. */
 @Tag("system")
 final class ReleasedTunedRunsTest {
   private static final Path RELEASED = Releases.FOLDER;
@@ -51,6 +52,29 @@ final class ReleasedTunedRunsTest {
       assertThat(now.source().getAnyRef("estafette." + key))
           .isEqualTo(began.source().getAnyRef("estafette." + key));
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"rewards, problems.jsonl", "peers, stories.txt"})
+  void shouldGoOnIntoASecondEpoch(String name, String data) throws Exception {
+    Path release = RELEASED.resolve("4dc0e19d");
+    Path run = copy(release.resolve(name));
+    JsonNode before = new ObjectMapper().readTree(run.resolve("summary.json").toFile());
+    List<String> command = new ArrayList<>(List.of("train", "--resume", "--out", run.toString()));
+    command.addAll(List.of("--plain", "--epochs", "1.1"));
+    command.addAll(List.of("--data", release.resolve(data).toString()));
+    command.addAll(List.of("--base", PretrainedModelsTest.folder("stories260K").toString()));
+    command.addAll(List.of("--set", "data.cache=" + dir.resolve("cache")));
+    if (name.equals("rewards")) {
+      Path function = Files.copy(release.resolve("subjects.py"), dir.resolve("subjects.py"));
+      command.addAll(List.of("--reward", function + ":short"));
+    }
+    InProcessCli.Result resumed = InProcessCli.call(command.toArray(String[]::new));
+    assertThat(resumed.status()).as(resumed.err()).isZero();
+    assertThat(resumed.out()).contains("resumed from");
+
+    JsonNode after = new ObjectMapper().readTree(run.resolve("summary.json").toFile());
+    assertThat(after.get("tokens").asLong()).isGreaterThan(before.get("tokens").asLong());
   }
 
   /** Resuming writes into a folder. */
