@@ -127,6 +127,9 @@ public final class ReproduceCommand implements Callable<Integer>, CommandProvide
       to.println((claim.holds() ? "  holds  " : "  FAILS  ") + claim.text());
       to.println("         " + claim.measured());
     }
+    if (findings.claims().isEmpty()) {
+      to.println(ResultFolder.tables(findings));
+    }
     to.println("  written   " + folder);
     // As for doctor: the command itself worked, but a check failed.
     return findings.hold() ? ExitStatus.OK.code() : ExitStatus.UNEXPECTED.code();

@@ -17,15 +17,17 @@ final class FiguresPage {
 
   static String html(Experiment experiment, ExperimentResult findings, String how) {
     ChartPage page = new ChartPage(experiment.name(), List.of(experiment.about(), how));
-    page.table(
-        "Verdict",
-        findings.hold() ? "All claims hold." : "Not all claims hold.",
-        List.of("", "claim", "measured"),
-        findings.claims().stream()
-            .map(
-                claim -> List.of(claim.holds() ? "holds" : "FAILS", claim.text(), claim.measured()))
-            .toList(),
-        ChartPage.Width.FULL);
+    if (!findings.claims().isEmpty()) {
+      page.table(
+          "Verdict",
+          findings.hold() ? "All claims hold." : "Not all claims hold.",
+          List.of("", "claim", "measured"),
+          findings.claims().stream()
+              .map(claim ->
+                  List.of(claim.holds() ? "holds" : "FAILS", claim.text(), claim.measured()))
+              .toList(),
+          ChartPage.Width.FULL);
+    }
     for (ExperimentResult.Figure figure : findings.figures()) {
       page.chart(
           figure.title(),

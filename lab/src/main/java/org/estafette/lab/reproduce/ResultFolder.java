@@ -65,6 +65,12 @@ public final class ResultFolder {
   private static String tables(Experiment experiment, ExperimentResult findings, String how) {
     StringBuilder text = new StringBuilder("# " + experiment.name() + "\n\n");
     text.append(experiment.about()).append("\n\n").append(how).append("\n");
+    return text + tables(findings);
+  }
+
+  /** All tables in Markdown, each below its title. */
+  public static String tables(ExperimentResult findings) {
+    StringBuilder text = new StringBuilder();
     for (ExperimentResult.Table table : findings.tables()) {
       text.append("\n## ").append(table.title()).append("\n\n");
       text.append("| ").append(String.join(" | ", table.columns())).append(" |\n");
@@ -80,6 +86,9 @@ public final class ResultFolder {
   private static String verdict(Experiment experiment, ExperimentResult findings, String how) {
     StringBuilder text = new StringBuilder("# Verdict: " + experiment.name() + "\n\n");
     text.append(experiment.about()).append("\n\n").append(how).append("\n\n");
+    if (findings.claims().isEmpty()) {
+      return text + "This experiment tests no claim. See its [measurements](tables.md).\n";
+    }
     text.append(findings.hold() ? "All claims hold.\n\n" : "**Not all claims hold.**\n\n");
     text.append("| | claim | measured |\n|---|---|---|\n");
     for (ExperimentResult.Claim claim : findings.claims()) {

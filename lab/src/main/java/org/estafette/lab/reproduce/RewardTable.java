@@ -10,14 +10,13 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.estafette.lab.experiment.ExperimentResult;
-import org.estafette.lab.experiment.ExperimentResult.Claim;
 import org.estafette.lab.experiment.ExperimentResult.Figure;
 import org.estafette.lab.experiment.ExperimentResult.Series;
 import org.estafette.lab.experiment.ExperimentResult.Table;
 import org.estafette.lab.reproduce.RewardTrials.Choice;
 
 /**
- * The claims, tables and chart of {@link RewardSpeedup}.
+ * The tables and chart of {@link RewardSpeedup}, which has no published claim to test.
  *
  * @param alone the runs of one machine with the best choice
  * @param usual the runs of one machine with the defaults
@@ -51,20 +50,9 @@ record RewardTable(
 
   ExperimentResult of(List<Line> lines) {
     return new ExperimentResult(
-        lines.stream().map(this::claim).toList(),
+        List.of(),
         searched.isEmpty() ? List.of(speedups(lines)) : List.of(speedups(lines), search()),
         figures(lines));
-  }
-
-  private static double goal(MachineRow row) {
-    return switch (row) {
-      case TWO -> 1.8;
-      case FOUR -> 3.2;
-      case EIGHT -> 5.5;
-      case UNEQUAL -> 1.55;
-      case WEAK, SLOW_LINK -> 1.4;
-      default -> 0.98;
-    };
   }
 
   private double speedup(Line line) {
@@ -75,19 +63,8 @@ record RewardTable(
     return alone.seconds() / line.boundSeconds();
   }
 
-  /** A run that missed the score would have taken longer, so it proves no speedup. */
-  private Claim claim(Line line) {
-    return Claim.of(
-        line.row().title() + ": a speedup of at least " + goal(line.row()),
-        speedup(line) >= goal(line.row()) && line.runs().missed() == 0,
-        "%.2f; %d of %d runs ended below the score",
-        speedup(line),
-        line.runs().missed(),
-        line.runs().runs().size());
-  }
-
   private static Object rounded(double value) {
-    return Double.isNaN(value) ? "–" : (Object) (Math.round(100 * value) / 100.0);
+    return !Double.isFinite(value) ? "–" : (Object) (Math.round(100 * value) / 100.0);
   }
 
   private List<Object> cells(String title, double capacity, RewardRuns runs, double bound) {

@@ -25,11 +25,25 @@ class RewardTableTest {
     assertThat(result.tables().getFirst().rows().getLast())
         .containsExactly("two equal", 2.0, 2.0, 1.39, 1.0, 4.0, 2.5, 3.0, 200L, 20L, 0L);
     assertThat(result.hold()).isTrue();
-    assertThat(ofTwo(runs(true, 20, 30)).hold()).isFalse();
   }
 
   @Test
-  void aRunThatEndedBelowTheScoreShouldProveNothing() {
-    assertThat(ofTwo(runs(false, 10, 10)).hold()).isFalse();
+  void aLowSpeedupShouldBeAMeasurementAndNoFailure() {
+    ExperimentResult result = ofTwo(runs(true, 80, 80));
+
+    assertThat(result.hold()).isTrue();
+    assertThat(ResultFolder.tables(result)).contains("| two equal | 2 | 0.5 |");
+  }
+
+  @Test
+  void aRunThatEndedBelowTheScoreShouldBeCounted() {
+    assertThat(ofTwo(runs(false, 10, 10)).tables().getFirst().rows().getLast()).endsWith(1L);
+  }
+
+  @Test
+  void oneSeedShouldHaveNoStandardError() {
+    RewardRuns one = new RewardRuns(List.of(new TimeToScore(true, 73, 100)));
+
+    assertThat(ofTwo(one).tables().getFirst().rows().getLast().get(3)).isEqualTo("–");
   }
 }
