@@ -27,6 +27,7 @@ record ServiceUnit(List<String> command, Path folder, Path home, Map<String, Str
   private static final Pattern KEPT =
       Pattern.compile(
           "PATH|JAVA_HOME|SSL_CERT_FILE|XDG_(CACHE|CONFIG|DATA)_HOME|\\w+_VISIBLE_DEVICES"
+              + "|CUDA_DEVICE_ORDER|ZE_AFFINITY_MASK|ONEAPI_DEVICE_SELECTOR"
               + "|ESTAFETTE_(CACHE|CLASSPATH|JAVA_HOME|OPTS|PYTHON)");
 
   /** Who starts the service. */

@@ -1,9 +1,12 @@
 package org.estafette.training.process;
 
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.estafette.device.Devices;
 import org.estafette.training.config.Processors;
 
@@ -15,14 +18,20 @@ import org.estafette.training.config.Processors;
  * @param devices {@code estafette.device}; its GPUs are assigned in turn, one to a process
  */
 public record ProcessShare(int workers, int threads, String devices) {
-  private static final Pattern GPU = Pattern.compile("cuda:(\\d+)");
+  private static final Pattern GPU = Pattern.compile("(cuda|xpu):(\\d{1,9}|\\*)");
   private static final String THREADS = "OMP_NUM_THREADS";
-  private static final String VISIBLE = "CUDA_VISIBLE_DEVICES";
 
-  /** The share of that many workers on this machine. */
+  /**
+   * The share of that many workers on this machine.
+   *
+   * @throws org.estafette.actor.config.ConfigException if it names a GPU that is hidden
+   */
   public static ProcessShare of(Processors config, int workers) {
     int processors = Runtime.getRuntime().availableProcessors();
-    return new ProcessShare(workers, config.threadsOfEach(workers, processors), config.names());
+    ProcessShare share =
+        new ProcessShare(workers, config.threadsOfEach(workers, processors), config.names());
+    var _ = share.gpus(System.getenv());
+    return share;
   }
 
   /**
@@ -36,22 +45,32 @@ public record ProcessShare(int workers, int threads, String devices) {
     if (!inherited.containsKey(THREADS)) {
       own.put(THREADS, Integer.toString(threads));
     }
-    List<String> gpus = gpus(inherited.getOrDefault(VISIBLE, ""));
+    List<Map<String, String>> gpus = gpus(inherited);
     if (!gpus.isEmpty()) {
-      own.put(VISIBLE, gpus.get(index % gpus.size()));
+      own.putAll(gpus.get(index % gpus.size()));
     }
     return own;
   }
 
-  private List<String> gpus(String visible) {
-    if (devices.contains("cuda:*") && !visible.isBlank()) {
-      return List.of(visible.strip().split("\\s*,\\s*"));
+  /** For each GPU that is named, the variables that select it. */
+  private List<Map<String, String>> gpus(Map<String, String> inherited) {
+    List<Map<String, String>> all = new ArrayList<>();
+    for (MatchResult name : GPU.matcher(devices).results().toList()) {
+      VisibleGpus visible = new VisibleGpus(name.group(1), inherited);
+      IntStream indices =
+          name.group(2).equals("*")
+              ? IntStream.range(0, visible.count().orElseGet(() -> found(name.group())))
+              : IntStream.of(Integer.parseInt(name.group(2)));
+      indices.mapToObj(visible::only).forEach(all::add);
     }
+    return all;
+  }
+
+  private static int found(String wildcard) {
     try {
-      String named = String.join(",", Devices.named(devices));
-      return GPU.matcher(named).results().map(m -> m.group(1)).toList();
+      return Devices.named(wildcard).size();
     } catch (IllegalArgumentException e) {
-      return List.of(); // The process may find GPUs of another make, or says itself that none is.
+      return 0; // The process may find GPUs of another make, or says itself that none is.
     }
   }
 }

@@ -1,9 +1,16 @@
 package org.estafette.training.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.estafette.actor.config.ConfigException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ProcessShareTest {
   @Test
@@ -26,5 +33,41 @@ class ProcessShareTest {
     assertThat(
             new ProcessShare(2, 1, "cuda:*").environment(1, Map.of("CUDA_VISIBLE_DEVICES", "2, 5")))
         .containsEntry("CUDA_VISIBLE_DEVICES", "5");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          cuda:0,cuda:1 | CUDA=2,3                     | CUDA=3
+          cuda:1,cuda:0 | CUDA=GPU-8f,GPU-a1           | CUDA=GPU-8f
+          cuda:1        | CUDA=MIG-1c,MIG-GPU-8f/1/0   | CUDA=MIG-GPU-8f/1/0
+          cuda:*        | CUDA=2,-1,3                  | CUDA=2
+          cuda:*        | HIP=4,5                      | CUDA=5 HIP=5
+          cuda:*        | ROCR=4,5                     | CUDA=1
+          cuda:1        | ROCR=4,5,6 HIP=1,2 CUDA=1,2  | CUDA=2 HIP=2
+          xpu:0,xpu:1   | CUDA=2                       | ZE_AFFINITY_MASK=1
+          xpu:*         | ZE_AFFINITY_MASK=2.0,2.1     | ZE_AFFINITY_MASK=2.1
+          xpu:1         | ONEAPI_DEVICE_SELECTOR=*:2,3 | ONEAPI_DEVICE_SELECTOR=*:3
+          """)
+  void aNumberCountsOnlyTheVisibleGpus(String devices, String inherited, String ofSecond) {
+    assertThat(new ProcessShare(2, 1, devices).environment(1, variables(inherited)))
+        .isEqualTo(variables(ofSecond + " OMP_NUM_THREADS=1"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"CUDA=2,3", "CUDA=", "CUDA=-1", "CUDA=NoDevFiles", "HIP=2", "ROCR=2,3"})
+  void aGpuBeyondTheVisibleOnesIsRefusedBeforeTheFirstProcess(String inherited) {
+    assertThatThrownBy(
+            () -> new ProcessShare(2, 1, "cuda:0,cuda:2").environment(0, variables(inherited)))
+        .isInstanceOf(ConfigException.class)
+        .hasMessageContaining(inherited.replace("=", "_VISIBLE_DEVICES="));
+  }
+
+  private static Map<String, String> variables(String text) {
+    return Stream.of(text.replaceAll("(CUDA|HIP|ROCR)=", "$1_VISIBLE_DEVICES=").split(" "))
+        .map(pair -> pair.split("=", 2))
+        .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1]));
   }
 }
