@@ -1,10 +1,13 @@
 package org.estafette.cli;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Stack;
 import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.session.OpenedRun;
@@ -13,15 +16,63 @@ import org.estafette.cli.client.ManagementFile;
 import org.estafette.training.checkpoint.HeartbeatFile;
 import org.estafette.training.config.Request;
 import org.estafette.training.record.RunFolder;
+import picocli.CommandLine.IParameterPreprocessor;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
 
 /** Finds the run that a command starts or resumes, and reads its configuration. */
 final class FolderChoice {
   private FolderChoice() {}
 
   /**
+   * Reads {@code --resume DIR} as {@code --resume --out DIR}. The option cannot simply take a
+   * value, because a configuration may follow it too.
+   */
+  static final class AfterResume implements IParameterPreprocessor {
+    @Override
+    public boolean preprocess(
+        Stack<String> args, CommandSpec spec, ArgSpec resume, Map<String, Object> info) {
+      boolean hasOut =
+          spec.findOption("--out").getValue() != null
+              || args.stream().anyMatch(word -> word.matches("--out(=.*)?"));
+      if (hasOut || args.isEmpty() || !new File(args.peek()).isDirectory()) {
+        return false;
+      }
+      resume.setValue(true);
+      args.push("--out");
+      return true;
+    }
+  }
+
+  /** Takes a folder in the place of the configuration for the run to resume. */
+  static void takeNamedRun(TrainingOptions options) throws IOException {
+    Path named = options.conf;
+    if (named == null || !options.resume) {
+      return;
+    }
+    boolean mistyped = options.out == null && !Files.exists(named) && !options.namesConfiguration();
+    if (!Files.isDirectory(named) && !mistyped) {
+      return;
+    }
+    if (options.out != null
+        && !(Files.exists(options.out) && Files.isSameFile(named, options.out))) {
+      throw new ConfigException(
+          "--resume "
+              + named
+              + " with --out "
+              + options.out
+              + " (expected one folder, since a run continues in its own); to keep the run as it"
+              + " is, resume a copy");
+    }
+    options.out = named;
+    options.conf = null;
+  }
+
+  /**
    * Opens the run that the options describe: a new one, or an existing one with {@code --resume}.
    */
   static OpenedRun open(TrainingOptions options) throws IOException {
+    takeNamedRun(options);
     return start(options, options.request()).open();
   }
 

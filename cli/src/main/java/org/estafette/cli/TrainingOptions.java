@@ -188,7 +188,10 @@ final class TrainingOptions {
 
   @Option(
       names = "--resume",
-      description = "Continue from the last checkpoint of --out DIR, or of the newest run.")
+      preprocessor = FolderChoice.AfterResume.class,
+      description =
+          "Continue from the last checkpoint of a run: --resume DIR, or else that of --out or the"
+              + " newest one.")
   boolean resume;
 
   @Option(
@@ -224,13 +227,16 @@ final class TrainingOptions {
       Request request = Request.of(conf, given).with(Preset.COMMAND_LINE);
       return adapters() ? request.with(Preset.ADAPTERS) : request;
     } catch (ConfigException e) {
-      if (conf != null
-          && Files.exists(conf)
-          && !conf.toString().matches(".*\\.(conf|json|hocon)")) {
+      if (conf != null && Files.exists(conf) && !namesConfiguration()) {
         throw new ConfigException(e.getMessage() + "\n  to train on it as data: --data " + conf, e);
       }
       throw e;
     }
+  }
+
+  /** Whether the argument has the extension of a configuration. */
+  boolean namesConfiguration() {
+    return conf != null && conf.toString().matches(".*\\.(conf|json|hocon)");
   }
 
   private Settings settings() {
@@ -335,6 +341,13 @@ final class TrainingOptions {
     if (!(value >= min)) {
       String given = value % 1 == 0 ? String.valueOf((long) value) : String.valueOf(value);
       throw new ConfigException(option + " " + given + " (expected >= " + (long) min + ")");
+    }
+  }
+
+  /** For a {@code --port} that does not become a setting, which would check it. */
+  static void checkPort(int port) {
+    if (port < 0 || port > 65535) {
+      throw new ConfigException("--port " + port + " (expected 0 … 65535)");
     }
   }
 
