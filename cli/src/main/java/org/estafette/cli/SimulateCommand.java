@@ -3,6 +3,7 @@ package org.estafette.cli;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.estafette.actor.checkpoint.CheckpointException;
@@ -12,6 +13,8 @@ import org.estafette.actor.session.OpenedRun;
 import org.estafette.actor.session.RecordedRun;
 import org.estafette.actor.session.Resumption;
 import org.estafette.cli.progress.ProgressDisplay;
+import org.estafette.device.Devices;
+import org.estafette.device.ProcessMemory;
 import org.estafette.history.HistoryListener;
 import org.estafette.notice.Notice;
 import org.estafette.notice.Notices;
@@ -61,6 +64,7 @@ final class SimulateCommand implements Callable<Integer> {
             run.openInputs(new ReadProgressPrinter(out, options.plain), Notices.printer(out));
         RunParts parts = RunBuilder.build(inputs)) {
       ConfiguredMailbox.check(parts.config());
+      checkMemory(parts);
       if (parts.config().network().gateway().open()) {
         out.println(
             Notice.caution("no effect in this run: gateway.* (needs `estafette train`)")
@@ -82,6 +86,27 @@ final class SimulateCommand implements Callable<Integer> {
         run.rollBack(folder);
         throw e;
       }
+    }
+  }
+
+  /** A simulation is not fitted to the machine, so this refuses only what is far too large. */
+  private static void checkMemory(RunParts parts) {
+    RunConfig config = parts.config();
+    int copies = parts.exchange() instanceof PathExchange ? 1 : config.workers().count();
+    double least = (double) copies * parts.model().layout().length() * Float.BYTES;
+    if (parts.plan().engine() == EngineKind.JAVA && Devices.gpus().isEmpty()) {
+      least = Math.max(least, (double) parts.engine().memory().worker().bytes());
+    }
+    double room = (double) Math.max(ProcessMemory.available(), config.device().memory());
+    if (least > room) {
+      throw new ConfigException(
+          String.format(
+              Locale.ROOT,
+              "the simulation needs at least %,.1f GB of memory (expected at most the %,.1f GB"
+                  + " available); choose fewer --workers, a smaller --batch or --context, or a"
+                  + " smaller model",
+              least / 1e9,
+              room / 1e9));
     }
   }
 

@@ -87,6 +87,16 @@ final class ChannelAgent implements Runnable, ErrorHandler {
       return endpoint;
     } catch (RuntimeException e) {
       release();
+      if (String.valueOf(e.getMessage()).contains("Address already in use")) {
+        throw new ChannelException(
+            "UDP port "
+                + config.udpHost()
+                + ":"
+                + config.udpPort()
+                + " is in use (expected a free one for tensors); choose another with --set"
+                + " channel.port=N, or 0 for any free port",
+            e);
+      }
       throw e instanceof ChannelException
           ? e
           : new ChannelException(

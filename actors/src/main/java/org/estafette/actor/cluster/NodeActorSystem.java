@@ -107,7 +107,8 @@ public final class NodeActorSystem {
       throw explain(
           e,
           cluster.bindHost().isEmpty() ? host : cluster.bindHost(),
-          cluster.bindPort().orElse(port));
+          cluster.bindPort().orElse(port),
+          portSetting(config));
     }
   }
 
@@ -222,7 +223,15 @@ public final class NodeActorSystem {
         .orElse(ConfigFactory.empty());
   }
 
-  static RuntimeException explain(RuntimeException e, String host, int port) {
+  /** In a run with a gateway, {@code --port} is that of the gateway. */
+  private static String portSetting(RunConfig config) {
+    if (config.network().cluster().bindPort().isPresent()) {
+      return "--set cluster.bind-port=N";
+    }
+    return config.network().gateway().open() ? "--set cluster.port=N" : "--port";
+  }
+
+  static RuntimeException explain(RuntimeException e, String host, int port, String setting) {
     for (Throwable t = e; t != null; t = t.getCause()) {
       // It begins with "Cannot", or on macOS with "Can't".
       if (String.valueOf(t.getMessage()).contains("assign requested address")) {
@@ -235,8 +244,9 @@ public final class NodeActorSystem {
                 + port
                 + " on "
                 + host
-                + " is in use (expected a free one); choose another with"
-                + " --port or estafette.cluster.port, or 0 for any free port");
+                + " is in use (expected a free one); choose another with "
+                + setting
+                + ", or 0 for any free port");
       }
       if (t instanceof UnknownHostException || t instanceof UnresolvedAddressException) {
         return notLocal(host);

@@ -11,7 +11,7 @@ final class NodeActorSystemTest {
   @ValueSource(strings = {"Cannot assign requested address", "Can't assign requested address"})
   void anotherMachinesAddressShouldNotPassForAPortInUse(String words) {
     RuntimeException failure = new IllegalStateException(new BindException(words));
-    assertThat(NodeActorSystem.explain(failure, "192.0.2.1", 25520))
+    assertThat(NodeActorSystem.explain(failure, "192.0.2.1", 25520, "--port"))
         .hasMessageContaining("192.0.2.1 is not an address of this machine");
   }
 }

@@ -51,6 +51,7 @@ public record ImageTable(ImageForm form, byte[] pixels, int[] labels) {
               size,
               Integer.MAX_VALUE - 8));
     }
+    HeapRoom.check(rows, size);
     return new ImageTable(form, new byte[(int) size], new int[rows]);
   }
 }

@@ -136,9 +136,9 @@ public record ImageTask(
   @AutoService(DatasetProvider.class)
   public static final class Provider implements DatasetProvider {
     private static final Option<Integer> SIDE =
-        Option.integer("images.side", 16, Range.atLeast(1), "Height and width, at least 6.");
+        Option.integer("images.side", 16, Range.within(1, 4096), "Height and width, at least 6.");
     private static final Option<Integer> CLASSES =
-        Option.integer("images.classes", 10, Range.atLeast(2), "Textures.");
+        Option.integer("images.classes", 10, Range.within(2, 1 << 16), "Textures.");
     private static final Option<Double> NOISE =
         Option.number(
             "images.noise",

@@ -56,6 +56,7 @@ public record RowTable(int width, float[] features, int[] labels, int[] sources)
               + (Integer.MAX_VALUE - 8)
               + ")");
     }
+    HeapRoom.check(rows, (size + rows) * Float.BYTES);
     int[] labels = new int[rows];
     return new RowTable(width, new float[(int) size], labels, labels);
   }

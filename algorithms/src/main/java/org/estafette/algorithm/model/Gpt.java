@@ -94,12 +94,15 @@ public final class Gpt extends Decoder {
   @AutoService(ModelProvider.class)
   public static final class Provider implements ModelProvider {
     private static final Option<Integer> LAYERS =
-        Option.integer("gpt.layers", 4, Range.atLeast(1), "Transformer blocks.");
+        Option.integer("gpt.layers", 4, Range.within(1, 4096), "Transformer blocks.");
     private static final Option<Integer> HEADS =
         Option.integer("gpt.heads", 4, Range.atLeast(1), "Attention heads per block.");
     private static final Option<Integer> WIDTH =
         Option.integer(
-            "gpt.width", 128, Range.atLeast(1), "Width of a token's vector, a multiple of heads.");
+            "gpt.width",
+            128,
+            Range.within(1, 1 << 20),
+            "Width of a token's vector, a multiple of heads.");
     private static final Option<Boolean> TIED =
         Option.flag("gpt.tied", true, "Whether input and output share one embedding.");
 

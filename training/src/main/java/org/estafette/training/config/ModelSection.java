@@ -53,7 +53,7 @@ public record ModelSection(
           .in(Scope.ADJUSTABLE);
   static final Option<Integer> CONTEXT =
       Option.integer(
-          "model.context", 128, Range.atLeast(1), "Tokens that a text model sees at once.");
+          "model.context", 128, Range.within(1, 1 << 24), "Tokens that a text model sees at once.");
   private static final Option<String> INIT =
       Option.text(
               "model.init",
@@ -104,7 +104,7 @@ public record ModelSection(
           "Have tuning choose for a short run from a trained model (docs/tuning.md). --lora sets"
               + " it, and so does --model with chats.");
   static final Option<Integer> LORA_RANK =
-      Option.integer("model.lora.rank", 0, Range.atLeast(0), "0 trains the model itself.");
+      Option.integer("model.lora.rank", 0, Range.within(0, 1 << 16), "0 trains the model itself.");
   private static final Option<Double> LORA_ALPHA =
       Option.number("model.lora.alpha", 16, Range.above(0), "Adapters are scaled by alpha / rank.");
   private static final Option<String> LORA_TARGETS =
@@ -137,6 +137,10 @@ public record ModelSection(
 
   static ModelSection read(SectionReader v, StrategyKind strategy) {
     v.get(FINE_TUNING); // Checked also without tuning, which alone reads it.
+    int most = Integer.MAX_VALUE / v.get(BATCH);
+    if (v.get(ACCUMULATE) > most) {
+      throw v.invalid(ACCUMULATE, "at most " + most + ", or a smaller model.batch");
+    }
     return new ModelSection(
         MethodKind.MODEL.choose(v, strategy),
         v.get(BATCH),

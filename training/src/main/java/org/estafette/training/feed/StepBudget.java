@@ -18,6 +18,12 @@ import org.jspecify.annotations.Nullable;
  * the tokens of a step are only known from their reports. Thread-safe.
  */
 public final class StepBudget {
+  /** A run with more workers is taken to have them on several machines. */
+  private static final int LOCAL_WORKERS = 32;
+
+  /** About the least that a sampled answer takes, with its text and its probabilities. */
+  private static final long INTS_OF_ANSWER = 64;
+
   private final long tokens;
   private final boolean measuresTokens;
   private final int batchSize;
@@ -56,7 +62,7 @@ public final class StepBudget {
     this.padded = dataset instanceof ExampleDataset;
     this.size = shared == null ? 0 : Feed.size(config, dataset);
     if (!measuresTokens) {
-      checkSize(batchSize, dataset);
+      checkSize(config, dataset.newBatch(1));
     }
     // An underestimate is corrected later; an overestimate could end the run before that.
     this.tokensPerStep = measuresTokens ? 1 : meanTokens(dataset);
@@ -84,19 +90,42 @@ public final class StepBudget {
             : data.stepsOfTokens(0, ofTokens, batchSize));
   }
 
-  /** A batch of tokens is two arrays of ints in the heap. */
-  private static void checkSize(int sequences, Dataset dataset) {
-    long room = Math.min(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory() / (2 * Integer.BYTES));
-    if (dataset.newBatch(1) instanceof Batch.Tokens one && (long) sequences * one.tokens() > room) {
-      throw new ConfigException(
-          String.format(
-              Locale.ROOT,
-              "a step of %,d sequences with %,d tokens each does not fit into memory (expected a"
-                  + " much smaller --batch or model.accumulate; --batch counts sequences, not"
-                  + " tokens)",
-              sequences,
-              one.tokens()));
+  /** Batches are arrays in the heap, which the memory plan neither counts nor divides. */
+  private static void checkSize(RunConfig config, Batch one) {
+    // Each worker has one and the validation two, and the data needs half of the heap.
+    int batches = Math.min(config.workers().count(), LOCAL_WORKERS) + 2;
+    long room =
+        Math.min(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory() / 2 / batches / Integer.BYTES);
+    int samples = config.model().stepBatch();
+    if (one instanceof Batch.Rows row && samples * (row.width() + 1L) > room) {
+      throw tooLarge(samples, "rows", row.width(), "values", "model.accumulate");
     }
+    if (one instanceof Batch.Tokens && 2L * samples * one.tokens() > room) {
+      throw tooLarge(
+          samples,
+          "sequences",
+          one.tokens(),
+          "tokens",
+          "model.accumulate, or a shorter --context; --batch counts sequences, not tokens");
+    }
+    int group = config.rewards().group();
+    if (config.rewards().enabled() && INTS_OF_ANSWER * samples * group > room) {
+      throw tooLarge(samples, "problems", group, "answers", "--group");
+    }
+  }
+
+  private static ConfigException tooLarge(
+      int count, String samples, int each, String parts, String otherRemedy) {
+    return new ConfigException(
+        String.format(
+            Locale.ROOT,
+            "a step of %,d %s with %,d %s each does not fit into memory (expected a much smaller"
+                + " --batch or %s)",
+            count,
+            samples,
+            each,
+            parts,
+            otherRemedy));
   }
 
   private double meanTokens(Dataset dataset) {

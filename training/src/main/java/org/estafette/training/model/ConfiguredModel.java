@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.model.DecoderStages;
 import org.estafette.algorithm.model.FrozenBase;
@@ -120,6 +121,7 @@ public final class ConfiguredModel implements AutoCloseable {
             shapes,
             keys.init().isEmpty() ? Map.of() : InitialModel.siblingConfig(Path.of(keys.init())));
       }
+      checkMatrices(shapes.layout());
       ModelProvider provider = MethodKind.MODEL.provider(keys.kind());
       return ModelSpec.of(
           shapes, provider.transformersConfig(request(keys, dataset, device, provider, limits)));
@@ -129,8 +131,33 @@ public final class ConfiguredModel implements AutoCloseable {
   /** The model of these keys for the built-in engine, without adapters or weights. */
   public static Model architecture(
       ModelSection keys, Dataset dataset, Device on, TextLimits limits) {
-    return MethodKind.MODEL.make(
-        keys.kind(), provider -> provider.create(request(keys, dataset, on, provider, limits)));
+    try {
+      return MethodKind.MODEL.make(
+          keys.kind(), provider -> provider.create(request(keys, dataset, on, provider, limits)));
+    } catch (ArithmeticException e) {
+      // Models multiply their sizes exactly. A division by zero would be a fault of their code.
+      throw String.valueOf(e.getMessage()).contains("overflow")
+          ? tooLarge(keys, Integer.MAX_VALUE)
+          : e;
+    }
+  }
+
+  /** Muon counts a matrix with an int. Far beyond that, even planning a run takes too long. */
+  private void checkMatrices(Layout layout) {
+    long most = config.inner().optimizer().name().equals("muon") ? Integer.MAX_VALUE : 1L << 34;
+    if (layout.hidden().stream().anyMatch(w -> (long) w.rows() * w.columns() / w.parts() > most)) {
+      throw tooLarge(keys, most);
+    }
+  }
+
+  private static ConfigException tooLarge(ModelSection keys, long most) {
+    return new ConfigException(
+        String.format(
+            Locale.ROOT,
+            "a tensor of the model is too large (expected at most %,d values); choose smaller sizes"
+                + " in model.%s, or a smaller --batch or --context",
+            most,
+            keys.kind().name()));
   }
 
   private static ModelProvider.Request request(

@@ -35,9 +35,10 @@ public final class LlamaProvider implements ModelProvider {
                   + " it.",
               String.join(", ", Size.ALL.keySet())));
   private static final Option<Optional<Integer>> LAYERS =
-      Option.integer("llama.layers", 1, Range.atLeast(1), "Transformer blocks.").or("auto");
+      Option.integer("llama.layers", 1, Range.within(1, 4096), "Transformer blocks.").or("auto");
   private static final Option<Optional<Integer>> WIDTH =
-      Option.integer("llama.width", 1, Range.atLeast(1), "Width of a token's vector.").or("auto");
+      Option.integer("llama.width", 1, Range.within(1, 1 << 20), "Width of a token's vector.")
+          .or("auto");
   private static final Option<Optional<Integer>> HEADS =
       Option.integer(
               "llama.heads", 1, Range.atLeast(1), "Attention heads per block, a divisor of width.")
