@@ -3,8 +3,10 @@
   <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>
   <appender name="ESTAFETTE" class="ch.qos.logback.core.FileAppender">
     <file>${estafette.log:-${estafette.nowhere}}</file>
-    <encoder>
-      <pattern>%d{HH:mm:ss.SSS} %-5level %logger{24} %msg%n</pattern>
+    <encoder class="ch.qos.logback.core.encoder.LayoutWrappingEncoder">
+      <layout class="org.estafette.actor.cli.RedactingLayout">
+        <pattern>%d{HH:mm:ss.SSS} %-5level %logger{24} %msg%n</pattern>
+      </layout>
     </encoder>
   </appender>
   <appender name="CONSOLE" class="ch.qos.logback.core.ConsoleAppender">
@@ -14,8 +16,10 @@
     </filter>
     <filter class="org.estafette.actor.cli.ClosedTransportFilter"/>
     <filter class="org.estafette.actor.cli.BindFailureFilter"/>
-    <encoder>
-      <pattern>%-5level %msg%n%nopex</pattern>
+    <encoder class="ch.qos.logback.core.encoder.LayoutWrappingEncoder">
+      <layout class="org.estafette.actor.cli.RedactingLayout">
+        <pattern>%-5level %msg%n%nopex</pattern>
+      </layout>
     </encoder>
   </appender>
   <logger name="org.nd4j" level="WARN"/>

@@ -33,6 +33,7 @@ import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.Processors;
 import org.estafette.training.config.Request;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.Secrets;
 import org.estafette.training.config.Settings;
 import org.estafette.training.invitation.GivenInvitation;
 import org.estafette.training.machine.WorkerDevices;
@@ -144,6 +145,7 @@ final class DoctorCommand implements Callable<Integer> {
             .over(ConfigReader.set(TrainingOptions.parse(set)))
             .withOption(
                 "--keys", "security.keys", keys == null ? null : TrainingOptions.absolute(keys));
+    ports.forEach(TrainingOptions::checkPort);
     boolean joins =
         join != null || !System.getenv().getOrDefault(GivenInvitation.VARIABLE, "").isBlank();
     if (!joins && (machine.workers != null || route.mode != RouteRequest.Mode.AUTO)) {
@@ -216,7 +218,8 @@ final class DoctorCommand implements Callable<Integer> {
   }
 
   private static void print(String verdict, String what, @Nullable String found) {
-    System.out.printf(Locale.ROOT, "  %-4s %-14s %s%n", verdict, what, found);
+    System.out.printf(
+        Locale.ROOT, "  %-4s %-14s %s%n", verdict, what, Secrets.hidden(String.valueOf(found)));
   }
 
   private void jdk() {

@@ -2,6 +2,8 @@ package org.estafette.cli;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -16,7 +18,7 @@ import org.estafette.device.DeviceLostException;
 import org.estafette.format.ModelFileException;
 import org.estafette.format.data.UnreadableDataException;
 import org.estafette.training.checkpoint.ServerGenerations;
-import org.estafette.training.invitation.Invitation;
+import org.estafette.training.config.Secrets;
 import org.estafette.training.process.ProcessFailure;
 import org.estafette.training.record.PlainText;
 import org.estafette.training.score.Rewards;
@@ -33,12 +35,13 @@ final class FailureHandler implements CommandLine.IExecutionExceptionHandler {
       Exception thrown, CommandLine command, CommandLine.ParseResult parsed) {
     Throwable cause = cause(thrown);
     ExitStatus status = status(cause);
-    System.err.println(
-        PREFIX + PlainText.lines(Invitation.redact(message(cause, status, command))));
+    System.err.println(PREFIX + PlainText.lines(Secrets.hidden(message(cause, status, command))));
     if (status == ExitStatus.UNEXPECTED) {
       LoggerFactory.getLogger(FailureHandler.class).error("unexpected", cause);
       if (Boolean.getBoolean("estafette.stacktraces")) {
-        cause.printStackTrace();
+        StringWriter trace = new StringWriter();
+        cause.printStackTrace(new PrintWriter(trace));
+        System.err.print(Secrets.hidden(trace.toString()));
       } else {
         System.err.println(
             "  (ESTAFETTE_OPTS=-Destafette.stacktraces=true prints the stack trace)");

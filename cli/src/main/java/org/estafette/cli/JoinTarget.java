@@ -1,6 +1,7 @@
 package org.estafette.cli;
 
 import java.util.Map;
+import java.util.Optional;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.training.config.Request;
 import org.estafette.training.config.Settings;
@@ -38,6 +39,12 @@ record JoinTarget(String where, @Nullable Invitation invitation) {
               + " coordinator)");
     }
     return new JoinTarget(given, null);
+  }
+
+  /** The file in which {@link #of} looks for the run, if any. */
+  static Optional<JoinFile> file(
+      @Nullable String option, Settings settings, Map<String, String> environment) {
+    return GivenInvitation.file(given(option, settings), environment).map(JoinFile::new);
   }
 
   /** Whether any of them names a run. */

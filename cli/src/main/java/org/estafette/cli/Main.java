@@ -154,12 +154,22 @@ public final class Main {
     main.getSubcommands().values().forEach(GroupedHelp::options);
     return main.registerConverter(Long.class, Main::number)
         .registerConverter(long.class, Main::number)
-        .registerConverter(Integer.class, text -> Math.toIntExact(number(text)))
-        .registerConverter(int.class, text -> Math.toIntExact(number(text)))
+        .registerConverter(Integer.class, Main::integer)
+        .registerConverter(int.class, Main::integer)
+        .setExecutionStrategy(new SecretArguments())
         .setExecutionExceptionHandler(new FailureHandler())
         .setParameterExceptionHandler(new UsageErrorHandler())
         .setUsageHelpAutoWidth(true)
         .setCaseInsensitiveEnumValuesAllowed(true);
+  }
+
+  private static int integer(String text) {
+    long number = number(text);
+    if (number != (int) number) {
+      throw new CommandLine.TypeConversionException(
+          text + " is out of range (expected 0 … " + Integer.MAX_VALUE + ")");
+    }
+    return (int) number;
   }
 
   private static long number(String text) {

@@ -6,7 +6,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import org.estafette.actor.cluster.LocalFacts;
@@ -26,6 +28,7 @@ import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.CoreSection;
 import org.estafette.training.config.Processors;
 import org.estafette.training.config.Request;
+import org.estafette.training.config.Secrets;
 import org.estafette.training.config.Settings;
 import org.estafette.training.invitation.Invitation;
 import org.estafette.training.invitation.Pairing;
@@ -196,15 +199,19 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
               + " with a region (expected none: such a node has no workers); a second node with"
               + " --region-server stands by for a region's server");
     }
+    TrainingOptions.checkPort(port);
     Settings given = settings();
     if (standby == null) {
       // A paired machine would otherwise learn of a wrong setting only at its next run.
-      Request.of(given).resolve();
+      Processors device = Request.of(given).resolve().device();
+      if (program.given()) {
+        var _ = ProcessShare.of(device, workers());
+      }
     }
     if (!JoinTarget.isGiven(join, given, System.getenv()) && Files.exists(Pairing.file())) {
       return asPaired(null);
     }
-    JoinTarget target = JoinTarget.of(join, given, System.getenv());
+    JoinTarget target = awaitTarget(given);
     Invitation invitation = target.invitation();
     if (invitation != null
         && invitation.isPairing()
@@ -249,12 +256,37 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
                   listener);
       plan = plan.routed(new RouteRequest(route.mode, invitation));
       plan = modules ? plan.forModules() : plan;
-      System.out.println("  joining   " + where + " as " + name);
+      System.out.println("  joining   " + Secrets.hidden(where) + " as " + name);
       if (log != null) {
         System.out.println("  log       " + log);
       }
       return takePart(plan);
     }
+  }
+
+  private JoinTarget awaitTarget(Settings given) throws InterruptedException {
+    JoinFile file = JoinTarget.file(join, given, System.getenv()).orElse(null);
+    if (file == null || service != null || file.lack().isEmpty()) {
+      return JoinTarget.of(join, given, System.getenv());
+    }
+    var network = Request.of(given).resolve().network();
+    if (!host.equals("auto") && !network.management().host().equals("127.0.0.1")) {
+      // Only a running node answers the probes of Kubernetes, and it waits for addresses itself.
+      return JoinTarget.of(join, given, System.getenv());
+    }
+    InterruptHandler.onFirst(() -> System.exit(ExitStatus.INTERRUPTED.code()));
+    Duration patience = network.cluster().timeout();
+    Optional<String> lack = file.await(stay ? null : patience, Notices.printer(System.out));
+    JoinTarget target = JoinTarget.of(join, given, System.getenv());
+    if (lack.isPresent() && target.where().startsWith("file:")) {
+      throw JoinException.temporary(
+          "no run to join after "
+              + patience.toSeconds()
+              + " s: "
+              + lack.get()
+              + "; check the path, or wait longer with --set cluster.timeout=10m");
+    }
+    return target;
   }
 
   /**

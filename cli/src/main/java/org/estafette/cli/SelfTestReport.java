@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 import org.estafette.format.chat.VisibleText;
 import org.estafette.kernel.KernelCheck.Verdict;
-import org.estafette.training.invitation.Invitation;
+import org.estafette.training.config.Secrets;
 
 /** Prints the self-test's findings so that they can be published: paths do not name the user. */
 final class SelfTestReport {
@@ -61,6 +61,6 @@ final class SelfTestReport {
           text.replaceAll(
               "(?iu)(?<=[/\\\\_-])" + Pattern.quote(user) + "(?![\\p{L}\\p{N}])", "USER");
     }
-    return VisibleText.of(Invitation.redact(text));
+    return VisibleText.of(Secrets.hidden(text));
   }
 }

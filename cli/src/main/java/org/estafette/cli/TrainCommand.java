@@ -37,6 +37,7 @@ import org.estafette.training.config.GatewaySection;
 import org.estafette.training.config.Preset;
 import org.estafette.training.config.Request;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.Secrets;
 import org.estafette.training.config.Settings;
 import org.estafette.training.feed.DataUse;
 import org.estafette.training.feed.StepBudget;
@@ -81,6 +82,7 @@ import picocli.CommandLine.Option;
       "  estafette train --machines                  the paired machines join",
       "  estafette train --invite --stages 2         two machines share the layers",
       "  estafette train --resume                    continue the newest run",
+      "  estafette train --resume runs/mine          continue that run",
       "  estafette train --workers 2 -- python3 train.py    PyTorch",
     })
 final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
@@ -200,6 +202,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
 
   /** Opens the run with the settings that the options stand for. */
   MachineSetup setUp(Consumer<Notice> screen) throws IOException {
+    FolderChoice.takeNamedRun(options);
     Request request = options.request();
     request = request.withGiven(settings().over(request.given()));
     RunStart start =
@@ -270,7 +273,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
           (host != null ? "--host" : "--port")
               + " with --machines (expected it after `estafette machines invite`, because"
               + " paired machines connect to the address in their invitation); the"
-              + " cluster's own are cluster.host and cluster.port");
+              + " cluster's own are --set cluster.host=H and --set cluster.port=N");
     }
     PrintStream out = options.json ? System.err : System.out;
     if (!explained.isEmpty()) {
@@ -392,7 +395,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
     }
     if (program.given()) {
       words.add("--");
-      words.addAll(program.command);
+      program.command.forEach(word -> words.add(Secrets.areIn(word) ? Secrets.hidden(word) : word));
     }
     return words;
   }

@@ -1,6 +1,7 @@
 package org.estafette.cli;
 
 import java.io.PrintWriter;
+import org.estafette.training.config.Secrets;
 import org.estafette.training.invitation.Invitation;
 import picocli.CommandLine;
 import picocli.CommandLine.MissingParameterException;
@@ -30,6 +31,11 @@ final class UsageErrorHandler implements CommandLine.IParameterExceptionHandler 
   private static String message(CommandLine.ParameterException e, String[] args) {
     if (e instanceof UnmatchedArgumentException unmatched) {
       for (int i = 0; i < args.length; i++) {
+        String option = args[i].replaceFirst("=.*", "");
+        if (option.matches("--([a-z_-]*[_-])?(password|token|secret|key)")
+            && unmatched.getUnmatched().contains(args[i])) {
+          return "Unknown option: '" + option + "'"; // Its value can have any form.
+        }
         String word = args[i].replaceFirst("^--join=", "");
         if (Invitation.looksLike(word) && unmatched.getUnmatched().contains(word)) {
           return "an invitation without its option (expected `estafette node --join est1…`)";
@@ -43,6 +49,6 @@ final class UsageErrorHandler implements CommandLine.IParameterExceptionHandler 
         }
       }
     }
-    return Invitation.redact(String.valueOf(e.getMessage()));
+    return Secrets.hidden(String.valueOf(e.getMessage()));
   }
 }

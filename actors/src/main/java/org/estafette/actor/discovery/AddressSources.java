@@ -54,7 +54,7 @@ public final class AddressSources {
     return List.copyOf(all);
   }
 
-  static String notAnAddress(String one) {
+  private static String notAnAddress(String one) {
     return "\"" + one.strip() + "\" is not an address";
   }
 

@@ -24,6 +24,7 @@ record SeedFile(Path path) implements AddressSource {
     for (int i = 0; i < lines.size(); i++) {
       String line = lines.get(i).replaceFirst("#.*", "").strip();
       if (!line.isEmpty()) {
+        // The line is not quoted, because the file may be one with a secret.
         int number = i + 1;
         all.add(
             HostPort.parse(line)
@@ -32,9 +33,7 @@ record SeedFile(Path path) implements AddressSource {
                         path
                             + ":"
                             + number
-                            + ": "
-                            + AddressSources.notAnAddress(line)
-                            + " (expected one HOST:PORT per line)")));
+                            + ": this line is not an address (expected one HOST:PORT per line)")));
       }
     }
     if (all.isEmpty()) {

@@ -86,7 +86,8 @@ final class AddressSourcesTest {
         .containsExactly(new HostPort("10.0.0.1", 25520), new HostPort("10.0.0.2", 25520));
     Files.writeString(file, "10.0.0.1:25520\nnonsense\n");
     assertThatThrownBy(source::lookUp)
-        .hasMessageContaining(file + ":2: \"nonsense\" is not an address");
+        .hasMessageContaining(file + ":2: this line is not an address")
+        .hasMessageNotContaining("nonsense");
   }
 
   @Test

@@ -41,6 +41,10 @@ final class HoconFile {
               + hint
               + ")");
     }
+    if (Secrets.areIn(file.toFile())) {
+      throw new ConfigException(
+          what + " " + file + " holds a secret (expected a HOCON file" + hint + ")");
+    }
     try {
       byte[] content = Files.readAllBytes(file);
       String text = UnicodeText.of(content);

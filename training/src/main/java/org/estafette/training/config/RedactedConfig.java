@@ -49,7 +49,7 @@ public final class RedactedConfig {
       case ConfigList list ->
           ConfigValueFactory.fromIterable(list.stream().map(RedactedConfig::redact).toList())
               .withOrigin(list.origin());
-      default -> value;
+      default -> value.unwrapped() instanceof String text && Secrets.areIn(text) ? HIDDEN : value;
     };
   }
 

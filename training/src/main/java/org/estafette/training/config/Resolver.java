@@ -1,6 +1,7 @@
 package org.estafette.training.config;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigValue;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,6 +59,10 @@ final class Resolver {
   private static Settings given(Request request) {
     Settings own = request.found().over(request.given());
     Settings file = request.file();
+    refuseInvitations(own);
+    if (file != null) {
+      refuseInvitations(file);
+    }
     Settings begun = request.begun();
     Settings all;
     if (begun == null) {
@@ -71,6 +76,19 @@ final class Resolver {
               checked(own.over(file.filter(s -> !FormerDefaults.has(Settings.ROOT + s.key())))));
     }
     return NodeSettings.underOwnNames(all, all.tree());
+  }
+
+  /** Settings are printed, saved in the run's folder and sent to nodes. */
+  private static void refuseInvitations(Settings typed) {
+    for (Map.Entry<String, ConfigValue> e : typed.tree().entrySet()) {
+      if (!e.getKey().equals(Settings.ROOT + "cluster.join")
+          && Secrets.hasInvitation(e.getValue().render(ConfigRenderOptions.concise()))) {
+        throw new ConfigException(
+            e.getKey()
+                + " holds an invitation (expected no secret there); give it to `estafette node"
+                + " --join`");
+      }
+    }
   }
 
   /** Refuses unknown keys, and resolves references to other keys and to the defaults. */

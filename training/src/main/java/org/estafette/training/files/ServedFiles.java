@@ -24,6 +24,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.estafette.format.data.ZipExcerpt;
 import org.estafette.format.model.KnownDigests;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.Secrets;
 import org.estafette.training.feature.stages.ConfiguredStages;
 import org.estafette.training.feed.RunData;
 import org.estafette.training.files.ListedPart.Offer;
@@ -41,10 +42,6 @@ public final class ServedFiles implements FileSource, AutoCloseable {
 
   /** How long a request waits for the digests before it is told to come again. */
   private static final long WAIT_MILLIS = 300;
-
-  /** The names of the files in which Estafette keeps secrets. */
-  private static final Set<String> SECRETS =
-      Set.of("tls.key", "ca.key", "channel.key", "management.password", "invitation.txt");
 
   /** What the parts with data may take of a manifest, in equal shares. */
   private static final int MAX_DATA_BYTES = FileManifest.MAX_BYTES - (2 << 20);
@@ -302,7 +299,7 @@ public final class ServedFiles implements FileSource, AutoCloseable {
       return "it has no files";
     }
     for (String entry : entries) {
-      if (SECRETS.contains(entry.substring(entry.lastIndexOf('/') + 1))) {
+      if (Secrets.FILES.contains(entry.substring(entry.lastIndexOf('/') + 1))) {
         return "it contains " + entry + ", which is a key";
       }
     }
@@ -327,8 +324,8 @@ public final class ServedFiles implements FileSource, AutoCloseable {
 
   private boolean isSecret(Path file) {
     Path real = real(file);
-    return SECRETS.contains(String.valueOf(file.getFileName()))
-        || SECRETS.contains(String.valueOf(real.getFileName()))
+    return Secrets.FILES.contains(String.valueOf(file.getFileName()))
+        || Secrets.FILES.contains(String.valueOf(real.getFileName()))
         || secretPlaces.stream().anyMatch(real::startsWith);
   }
 

@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.training.config.Secrets;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,7 +74,7 @@ public record GatewayAddress(String host, int port, String prefix, boolean proxy
     }
     throw new ConfigException(
         "the address "
-            + Invitation.redact(text)
+            + Secrets.hidden(text)
             + " cannot be put into an invitation (expected one that other machines can dial: HOST,"
             + " HOST:PORT, or https://HOST[:PORT][/PATH] for a reverse proxy)");
   }

@@ -54,6 +54,35 @@ public final class GivenInvitation {
     }
   }
 
+  /** The file that {@link #find} reads for the same arguments, if any. */
+  public static Optional<Path> file(String join, Map<String, String> environment) {
+    String given = join.isEmpty() ? environment.getOrDefault(VARIABLE, "").strip() : join;
+    String name =
+        given.startsWith(FILE)
+            ? given.substring(FILE.length())
+            : given.endsWith(".txt") ? given : "";
+    try {
+      return name.isEmpty() || Invitation.looksLike(name)
+          ? Optional.empty()
+          : Optional.of(Path.of(name));
+    } catch (InvalidPathException e) {
+      return Optional.empty();
+    }
+  }
+
+  /** Whether a file has all of an invitation, be it intact or mistyped. */
+  public static boolean isComplete(Path file) {
+    String text = read(file);
+    try {
+      return inText(text).isPresent();
+    } catch (ConfigException e) {
+      return START
+          .matcher(text)
+          .results()
+          .noneMatch(start -> InvitationText.isCutOff(text.substring(start.start())));
+    }
+  }
+
   private static Optional<Invitation> in(String given) {
     if (given.startsWith(FILE)) {
       return inFile(given.substring(FILE.length()));
@@ -78,12 +107,18 @@ public final class GivenInvitation {
 
   /** Empty also if the file cannot be read: a file of addresses may appear later. */
   static Optional<Invitation> inFile(Path file) {
-    try (InputStream in = Files.newInputStream(file)) {
-      return inText(UnicodeText.of(in.readNBytes(MAX_FILE_BYTES)));
-    } catch (IOException e) {
-      return Optional.empty();
+    try {
+      return inText(read(file));
     } catch (ConfigException e) {
       throw new ConfigException(file + ": " + e.getMessage());
+    }
+  }
+
+  private static String read(Path file) {
+    try (InputStream in = Files.newInputStream(file)) {
+      return UnicodeText.of(in.readNBytes(MAX_FILE_BYTES));
+    } catch (IOException e) {
+      return "";
     }
   }
 

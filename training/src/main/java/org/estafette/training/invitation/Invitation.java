@@ -69,11 +69,6 @@ public final class Invitation {
     return InvitationText.read(text);
   }
 
-  /** A message or command line in which {@code est1…} stands for each invitation. */
-  public static String redact(String text) {
-    return InvitationText.redact(text);
-  }
-
   /** The text {@code est1…}, which has only letters and digits. It contains the secret. */
   public String text() {
     return InvitationText.write(addresses, fingerprint, secret);

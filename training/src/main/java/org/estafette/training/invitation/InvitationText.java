@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32;
 import org.estafette.actor.config.ConfigException;
@@ -57,18 +56,17 @@ final class InvitationText {
           "[A-Za-z0-9]{64,}|[\"'`<“‘]?(?i:est)[0-9]"
               + "(?:(?=.{0,11}[A-Z])[^.:,]{12}[^:]*|[^.:,]{60}.*|\\w*(?:…|\\.\\.\\.).*)");
 
-  private static final Pattern IN_TEXT = Pattern.compile("(?i:est)[0-9][A-Za-z0-9]{20}\\S*");
-
   private InvitationText() {}
 
   static boolean looksLike(String text) {
     return MEANT.matcher(unwrapped(text)).matches();
   }
 
-  static String redact(String text) {
-    return IN_TEXT
-        .matcher(text)
-        .replaceAll(m -> looksLike(m.group()) ? PREFIX + "…" : Matcher.quoteReplacement(m.group()));
+  /** Whether more characters could make an invitation of it. */
+  static boolean isCutOff(String given) {
+    String text = unwrapped(given);
+    return text.matches("\\p{Alnum}*")
+        && (text.length() < HEAD || text.length() < statedLength(text));
   }
 
   static String write(List<GatewayAddress> addresses, byte[] fingerprint, byte[] secret) {

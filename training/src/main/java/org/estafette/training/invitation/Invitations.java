@@ -16,6 +16,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLContext;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.training.config.Secrets;
 import org.estafette.training.security.ServerCertificate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -139,7 +140,7 @@ public final class Invitations {
    * @param label whom it is for; may be empty
    */
   public Invitation issue(List<GatewayAddress> addresses, @Nullable Instant expiry, String label) {
-    if (!label.matches("\\P{C}{0," + MAX_LABEL + "}") || !Invitation.redact(label).equals(label)) {
+    if (!label.matches("\\P{C}{0," + MAX_LABEL + "}") || Secrets.areIn(label)) {
       throw new ConfigException(
           "this label cannot be used (expected a name of at most "
               + MAX_LABEL

@@ -15,6 +15,7 @@ import org.estafette.algorithm.train.LocalTrainer;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 import org.estafette.platform.Platform;
+import org.estafette.training.config.Secrets;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -235,6 +236,6 @@ public final class Processes implements AutoCloseable {
 
   @Override
   public String toString() {
-    return String.join(" ", command);
+    return Secrets.hidden(String.join(" ", command));
   }
 }

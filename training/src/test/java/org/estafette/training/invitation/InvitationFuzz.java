@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.training.config.Secrets;
 
 /**
  * Invitations: refused without being quoted, or read into one that can be written, hidden and
@@ -32,7 +33,7 @@ public final class InvitationFuzz {
 
   private static void read(String text) {
     Invitation.looksLike(text);
-    Invitation.redact(text);
+    Secrets.hidden(text);
     Invitation invitation;
     try {
       invitation = Invitation.parse(text);
@@ -45,7 +46,7 @@ public final class InvitationFuzz {
     String written = invitation.text();
     if (!Invitation.parse(written).equals(invitation)
         || !Invitation.looksLike(written)
-        || Invitation.redact("--join " + written).contains(written.substring(HEAD))) {
+        || Secrets.hidden("--join " + written).contains(written.substring(HEAD))) {
       throw new IllegalStateException("is not written as it was read: " + invitation);
     }
     for (GatewayAddress address : invitation.addresses()) {

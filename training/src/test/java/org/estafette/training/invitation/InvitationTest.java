@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.training.config.Secrets;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -63,7 +64,7 @@ final class InvitationTest {
   void shouldNotShowItsSecret() {
     assertThat(ONE.toString()).isEqualTo("invitation " + ONE.id() + " to 192.168.1.10:25443");
     assertThat(ONE.secret()).hasSize(32).doesNotContain(ONE.id());
-    assertThat(Invitation.redact("cannot use '" + TEXT + "' at est1-node"))
+    assertThat(Secrets.hidden("cannot use '" + TEXT + "' at est1-node"))
         .isEqualTo("cannot use 'est1… at est1-node");
   }
 
