@@ -122,7 +122,7 @@ IN_CI = [
         "pretrained jvm fragments interrupt sync differential-privacy",
         "pretrained jvm none finish weak-workers async",
         "lora-on-chats jvm 8-bit finish stages epochs async",
-        "lora-on-chats processes none finish preferences gossip",
+        "lora-on-chats jvm none finish preferences gossip",
         "pytorch guests fragments finish async",
     ]
 ]

@@ -20,6 +20,7 @@ QUICK: dict[str, object] = {
 }
 
 
+@pytest.mark.nightly
 def test_transformers_gives_the_exported_core_of_a_pretrained_model_our_loss(
     estafette: Estafette, tmp_path: Path, pretrained: Pretrained
 ) -> None:

@@ -136,6 +136,7 @@ def assert_says(command: Output, *parts: str) -> None:
 # Against transformers and PEFT.
 
 
+@pytest.mark.nightly
 def test_a_node_trains_and_validates_for_a_coordinator_without_python(
     models: Models, host: Hosts, tmp_path: Path
 ) -> None:

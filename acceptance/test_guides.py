@@ -25,7 +25,7 @@ PAGES = [ROOT / "docs/getting-started.md",
 NIGHTLY = {
     "add-a-machine", "divide-a-model", "fine-tune-a-model", "study-stale-updates",
     "train-a-mixture-of-paths", "train-on-tables", "train-on-your-gpu", "train-on-your-text",
-    "train-over-a-slow-link", "train-with-a-reward", "train-with-pytorch",
+    "train-over-a-slow-link", "train-with-a-reward", "train-with-pytorch", "write-a-codec",
 }
 
 

@@ -97,7 +97,23 @@ def stored(machine: Machine) -> dict[str, str]:
     return dict(json.loads((machine.home / ".config/estafette/pairing.json").read_text()))
 
 
-@pytest.mark.parametrize("runs", [2, pytest.param(3, marks=pytest.mark.nightly)])
+@pytest.mark.scalar_kernels
+def test_a_machine_that_starts_before_its_line_is_written_pairs_and_trains(
+    network: Network
+) -> None:
+    desktop, laptop = Desktop(network.add("desktop")), network.add("laptop")
+    file = laptop.folder / "line.txt"
+    node = pair(laptop, ["node", "--join", f"file:{file}", "--stay"], "--workers", 1)
+    (line,) = (word for word in desktop.invite() if word.startswith("est1"))
+    file.write_text(line)
+    desktop.train(*SHORT, "--machines").wait()
+    until_idle(node)
+    assert "line" not in stored(laptop)
+    assert line[-20:] not in node.screen
+
+
+@pytest.mark.nightly
+@pytest.mark.parametrize("runs", [2, 3])
 def test_waiting_machines_join_each_run_until_they_are_removed(
     network: Network, pretrained: Pretrained, runs: int
 ) -> None:

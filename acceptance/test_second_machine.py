@@ -142,6 +142,7 @@ def test_a_node_behind_a_router_joins_and_both_screens_say_so(network: Network) 
 
 
 @pytest.mark.scalar_kernels
+@pytest.mark.nightly
 def test_a_copy_that_differs_is_never_used_silently(network: Network) -> None:
     a, b = network.add("a"), network.add("b")
     run = Run(a, *without_invitation(a))
@@ -191,9 +192,8 @@ def test_a_laptop_comes_back_after_sleep_and_with_a_new_address(
     assert run.folder.checkpoints()
 
 
-@pytest.mark.parametrize(
-    "invited", [True, pytest.param(False, marks=pytest.mark.nightly)], ids=["invitation", "address"]
-)
+@pytest.mark.nightly
+@pytest.mark.parametrize("invited", [True, False], ids=["invitation", "address"])
 @pytest.mark.scalar_kernels
 def test_a_node_takes_the_way_that_works(network: Network, invited: bool) -> None:
     a, office, vpn = network.add("a"), network.add("office"), network.add("vpn")

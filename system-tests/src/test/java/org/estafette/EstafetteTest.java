@@ -115,6 +115,7 @@ final class EstafetteTest {
   }
 
   @Test
+  @Tag("nightly")
   void shouldKeepItsEpochsWhenResumedWithMoreOfThemAndOtherWorkers() throws Exception {
     Path folder = dir.resolve("tally");
     TrainingConfig first = TrainingConfig.defaults().folder(folder).epochs(40);

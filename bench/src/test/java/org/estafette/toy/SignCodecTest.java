@@ -71,6 +71,7 @@ final class SignCodecTest {
   @Tag("system")
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("nightly")
   void shouldTrainInACluster(boolean answers) throws Exception {
     try (RunParts parts =
         parts("history.record", "true", "exchange.answers", Boolean.toString(answers))) {

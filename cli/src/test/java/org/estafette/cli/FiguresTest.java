@@ -96,6 +96,7 @@ final class FiguresTest {
 
   @Test
   @Tag("system")
+  @Tag("nightly")
   void shouldArriveInARealRun() throws IOException {
     assertHasTheFigure(run("train", rewarding()));
   }

@@ -89,6 +89,7 @@ class DeathTest {
 
   /** By Ctrl+Z, a debugger or a paused container. The channel's thread keeps both sides alive. */
   @Test
+  @Tag("nightly")
   void shouldSurviveASuspensionOfTheWholeProcess() {
     Duration timeout = Duration.ofSeconds(2);
     try (TestNode node =

@@ -174,6 +174,7 @@ final class BaseModelCommandsTest {
   }
 
   @Test
+  @Tag("nightly")
   void aGivenAdapterShouldBeTrainedOnOverItsOwnBase() throws IOException {
     writeAdapter();
     double given = loss("@/adapter");

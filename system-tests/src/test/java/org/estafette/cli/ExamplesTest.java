@@ -154,6 +154,7 @@ final class ExamplesTest {
   }
 
   @Test
+  @Tag("nightly")
   void lionShouldSurviveAResumedRun() throws Exception {
     String out = dir.resolve("lion-train").toString();
     run("train", "lion", "--tokens", "3200", "--workers", "2", "--set", "workers.speeds=[]");

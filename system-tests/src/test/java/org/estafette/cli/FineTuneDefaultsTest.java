@@ -78,6 +78,7 @@ final class FineTuneDefaultsTest {
 
   @ParameterizedTest
   @CsvSource({"async, 4, 1, 0.25", "sync, 4, 1, 1", "sync, 4, 2, 0.7071", "sync, 2, 16, 0.5"})
+  @Tag("nightly")
   void pushesShouldWeighLessTheMoreStepsAreTakenAtOnce(
       String strategy, String workers, int steps, double weight) throws Exception {
     Path run =

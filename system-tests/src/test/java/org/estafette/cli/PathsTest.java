@@ -165,6 +165,7 @@ class PathsTest {
   }
 
   @Test
+  @Tag("nightly")
   void aRunThatBeganWithEpochsShouldResumeWithMoreButNotWithAnotherRouter() throws IOException {
     Path out = folder.resolve("epochs");
     ok(start("train", out, "--paths 2x2 --workers 1 --epochs 0.02"));

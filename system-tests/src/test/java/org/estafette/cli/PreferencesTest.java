@@ -101,6 +101,7 @@ final class PreferencesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"async", "sync", "relay", "gossip"})
+  @Tag("nightly")
   void everyStrategyShouldLearnToPreferTheChosenAnswer(String strategy) throws Exception {
     Path run = dir.resolve(strategy);
     String options = "--set inner.rate=0.0003 --set strategy=" + strategy;

@@ -129,6 +129,7 @@ final class SweepCommandTest {
   }
 
   @Test
+  @Tag("nightly")
   void missingDataShouldEndTheSweepAndLeaveItsFolderEmpty() {
     Path folder = dir.resolve("no-data");
     Result result = sweep(folder, RATES, "--data", dir.resolve("missing.txt").toString());

@@ -305,6 +305,7 @@ final class TrainingProgramTest {
   }
 
   @Test
+  @Tag("nightly")
   void shouldJoinFromAnotherNodeAndMeasureTheModelThere() throws Exception {
     List<String> program = Python.example("protocol.py");
     Process train =

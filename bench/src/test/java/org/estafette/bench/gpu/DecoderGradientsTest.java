@@ -17,6 +17,7 @@ import org.estafette.device.DeviceVector;
 import org.estafette.device.Devices;
 import org.estafette.kernel.GemmProviders;
 import org.estafette.kernel.RowKernels;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -55,6 +56,7 @@ class DecoderGradientsTest {
 
   @ParameterizedTest
   @MethodSource("targets")
+  @Tag("nightly")
   void shouldFollowTheOperations(Target target) {
     try (Device device = target.open().get()) {
       for (int[] size : new int[][] {{3, 20}, {5, 33}}) {

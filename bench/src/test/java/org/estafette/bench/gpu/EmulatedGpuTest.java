@@ -92,6 +92,7 @@ class EmulatedGpuTest extends GpuContract {
 
   /** Copies are as late as the API allows, and the gradient's memory is written meanwhile. */
   @Test
+  @Tag("nightly")
   void anOverlappedRoundShouldMatchTheCpu() {
     try (Device gpu = open(ComputePrecision.FLOAT32);
         Device cpu = Devices.open("cpu")) {
@@ -179,6 +180,7 @@ class EmulatedGpuTest extends GpuContract {
   }
 
   @Test
+  @Tag("nightly")
   void severalWorkersShouldShareAGpuAndGiveTheBitsThatEachGivesAlone() throws Exception {
     try (Device device = open(ComputePrecision.BFLOAT16)) {
       float[] alone = losses(Curve.train(device, Curve.ADAMW, 3));

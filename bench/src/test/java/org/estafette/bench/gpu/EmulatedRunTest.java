@@ -261,6 +261,7 @@ class EmulatedRunTest {
   }
 
   @Test
+  @Tag("nightly")
   void theBuiltInEngineShouldTakeTheGpuOnWhichPyTorchIsMissingWrongOrTooLarge() throws IOException {
     Path model =
         Path.of(System.getProperty("estafette.root", ".."), "formats/src/test/resources/models")

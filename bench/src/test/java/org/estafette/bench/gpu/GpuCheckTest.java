@@ -13,6 +13,7 @@ import org.estafette.device.ComputePrecision;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceProvider;
 import org.estafette.device.Devices;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,6 +41,7 @@ class GpuCheckTest {
   }
 
   @Test
+  @Tag("nightly")
   void speedAndExchangeShouldBeMeasuredOnAnEmulatedGpu() {
     GpuCheck check =
         check(

@@ -67,17 +67,20 @@ abstract class GpuContract {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("nightly")
   void everyOperationShouldAgreeWithTheCpu(ComputePrecision precision) {
     assertAgreement(new Correctness(opened(precision), precision).operations(seed));
   }
 
   @ParameterizedTest
   @EnumSource
+  @Tag("nightly")
   void everyModelsGradientShouldAgreeWithTheCpu(ComputePrecision precision) {
     assertAgreement(new Correctness(opened(precision), precision).models(seed));
   }
 
   @Test
+  @Tag("nightly")
   void compressionShouldGiveTheBitsOfTheCpu() {
     Device gpu = opened(ComputePrecision.FLOAT32);
     assertThat(gpu.codecs()).isNotSameAs(CodecOps.host());
@@ -144,6 +147,7 @@ abstract class GpuContract {
   /** The answers share their prompt, and their attention takes several turns. */
   @ParameterizedTest
   @EnumSource
+  @Tag("nightly")
   void theGradientOfWeightedAnswersShouldAgreeWithTheCpu(ComputePrecision precision) {
     Float32Vector expected = gradientOfAnswers(Devices.open("cpu"));
     Float32Vector error = gradientOfAnswers(opened(precision));

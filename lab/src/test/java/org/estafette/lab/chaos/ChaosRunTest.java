@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import org.estafette.algorithm.Refusal;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Random faults over many schedules; {@code -Dtest.argLine=-Destafette.seed=N} replays one. */
@@ -60,6 +61,7 @@ class ChaosRunTest {
   }
 
   @Test
+  @Tag("nightly")
   void faultsShouldCostTimeButNotWorsenTheResult() {
     int runs = 200;
     double sum = 0;

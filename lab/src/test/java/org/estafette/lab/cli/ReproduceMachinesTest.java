@@ -19,6 +19,7 @@ import org.estafette.cli.ExitStatus;
 import org.estafette.cli.Main;
 import org.estafette.format.model.TinyFolders;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -74,6 +75,7 @@ class ReproduceMachinesTest {
   }
 
   @Test
+  @Tag("nightly")
   void theSpeedupShouldFollowFromTheRunsWhichAreKept() throws IOException {
     reproduce("--rows=two --steps=32");
     assertThat(row().get("share of the others")).isBetween(0.1, 0.5);

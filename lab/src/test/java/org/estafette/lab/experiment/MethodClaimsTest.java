@@ -18,6 +18,7 @@ import org.junit.jupiter.api.TestFactory;
 /** What is claimed of each method holds. */
 class MethodClaimsTest {
   @TestFactory
+  @Tag("nightly")
   Stream<DynamicTest> theClaimsOfOptimizersShouldHold() {
     return holding(OptimizerClaims.class);
   }

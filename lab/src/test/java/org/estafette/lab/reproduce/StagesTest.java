@@ -10,6 +10,7 @@ import org.estafette.device.Devices;
 import org.estafette.lab.experiment.ExperimentResult.Claim;
 import org.estafette.lab.experiment.PipelineTimes;
 import org.estafette.training.run.TinyRuns;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +23,7 @@ class StagesTest {
   }
 
   @Test
+  @Tag("nightly")
   void schedulesShouldTakeThePublishedTimes() {
     allHold(new PipelineTimes(Devices.open("cpu"), 0).run().claims());
   }

@@ -22,6 +22,7 @@ class NvrtcTest {
   }
 
   @Test
+  @Tag("nightly")
   void everyKernelShouldCompileForTheOldestArchitectureWithoutSpilling() {
     assertNoSpills(List.of(80));
   }

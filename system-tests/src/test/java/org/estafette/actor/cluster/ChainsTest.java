@@ -201,6 +201,7 @@ final class ChainsTest {
   }
 
   @Test
+  @Tag("nightly")
   void shouldChainAMemberAndAGuestAndWaitForWhatIsMissing() throws Exception {
     try (Run run = new Run(false, "faults.enabled", "true", "workers.timeout", "20s")) {
       JoinedNode member = run.member("member");

@@ -283,6 +283,7 @@ final class ClusterTest {
   }
 
   @Test
+  @Tag("nightly")
   void shouldShowSlowStepsBeforeTheFirstPushAndSayThatAnInterruptDropsThem() throws Exception {
     try (RunParts parts = slowParts("lossAndGradient", "1");
         Coordinator coordinator = Coordinator.start(plan(parts, null, 1, 0))) {

@@ -175,12 +175,7 @@ final class ControlTest {
   @ParameterizedTest
   @CsvSource({
     "async, grace.window, 20ms",
-    "async, grace.window, 0s",
-    "sync, outer.rule, nesterov",
-    "relay, relay.timeout, 1s",
-    "relay, relay.asynchronous, true",
     "gossip, gossip.timeout, 1s",
-    "gossip, gossip.method, ad-psgd",
   })
   void shouldTakeNoStepsWhilePausedAndLoseNothing(String strategy, String key, String value)
       throws Exception {
@@ -251,7 +246,21 @@ final class ControlTest {
     }
   }
 
+  @ParameterizedTest
+  @Tag("nightly")
+  @CsvSource({
+    "async, grace.window, 0s",
+    "sync, outer.rule, nesterov",
+    "relay, relay.timeout, 1s",
+    "relay, relay.asynchronous, true",
+    "gossip, gossip.method, ad-psgd",
+  })
+  void otherMethodsShouldPauseToo(String strategy, String key, String value) throws Exception {
+    shouldTakeNoStepsWhilePausedAndLoseNothing(strategy, key, value);
+  }
+
   @Test
+  @Tag("nightly")
   void shouldEndWithTheSameBitsWhetherItWasPausedOrNot() throws Exception {
     String[] settings = {
       "strategy", "sync", "outer.rule", "nesterov", "schedule.scope", "shard", "tokens", "8960"
@@ -282,6 +291,7 @@ final class ControlTest {
   }
 
   @Test
+  @Tag("nightly")
   void shouldTellAWorkerThatJoinsWhilePaused() throws Exception {
     try (RunParts parts = parts("tokens", "100000000");
         Coordinator coordinator = start(parts, 1)) {

@@ -174,6 +174,7 @@ class DirectTrialTest {
   }
 
   @Test
+  @Tag("nightly")
   void aNodeThatUdpDoesNotReachIsRefused() throws IOException {
     byte[] token = {1};
     try (ProbeResponder deaf = ProbeResponder.open("127.0.0.1", 0, RUN + 1)) {

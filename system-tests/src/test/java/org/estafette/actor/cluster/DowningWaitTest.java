@@ -58,6 +58,7 @@ final class DowningWaitTest {
   }
 
   @Test
+  @Tag("nightly")
   void shouldFinishAsSoonAsAMemberIsGone() throws Exception {
     ActorSystem<Void> here = member(Map.of());
     ActorSystem<Void> other = member(Map.of());

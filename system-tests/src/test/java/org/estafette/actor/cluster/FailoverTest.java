@@ -101,6 +101,7 @@ final class FailoverTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"async", "sync"})
+  @Tag("nightly")
   void shouldSaveAndReportWhyWhenItsMediaDriverIsGone(String strategy) throws Exception {
     // The plan starts one worker, and a first synchronous round would wait for a second.
     try (RunParts parts =
@@ -211,6 +212,7 @@ final class FailoverTest {
   }
 
   @Test
+  @Tag("nightly")
   void shouldFormTheChainAgainAtTheStandby() throws Exception {
     long run = System.nanoTime();
     String[] settings = {

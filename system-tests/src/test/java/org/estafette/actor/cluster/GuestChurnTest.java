@@ -35,6 +35,7 @@ final class GuestChurnTest {
 
   @Test
   @Timeout(300)
+  @Tag("nightly")
   void aFewGuestsShouldLeaveASoundHistory() throws Exception {
     try (InvitingRun run = run(6)) {
       wave(run, 6, 3, 0);

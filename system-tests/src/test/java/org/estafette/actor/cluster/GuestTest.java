@@ -104,6 +104,7 @@ final class GuestTest {
   }
 
   @Test
+  @Tag("nightly")
   void aGuestShouldGiveUpWhenItMayNotRejoin() throws Exception {
     try (InvitingRun run = run(0, "workers.count", "1")) {
       InvitingRun.Guest guest = run.join("laptop", 1, "cluster.rejoin-within", "1s");
@@ -118,6 +119,7 @@ final class GuestTest {
   }
 
   @Test
+  @Tag("nightly")
   void pausesAndFaultsShouldReachAGuest() throws Exception {
     try (InvitingRun run =
         run(0, "workers.count", "1", "faults.enabled", "true", "workers.timeout", "1s")) {

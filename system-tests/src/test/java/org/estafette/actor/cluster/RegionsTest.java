@@ -106,6 +106,7 @@ class RegionsTest {
   }
 
   @Test
+  @Tag("nightly")
   void shouldLetWorkersWaitForAServerAndASecondOneTakeOver() throws Exception {
     Queue<Metric> metrics = new ConcurrentLinkedQueue<>();
     String[] settings = {

@@ -148,6 +148,7 @@ final class RejoinTest {
   }
 
   @Test
+  @Tag("nightly")
   void theCoordinatorShouldSurviveAgainstTheMajorityWhichThenRejoins() throws Exception {
     try (RunParts parts = parts();
         Coordinator coordinator = start(parts, "run")) {
@@ -211,6 +212,7 @@ final class RejoinTest {
   }
 
   @Test
+  @Tag("nightly")
   void aNodeShouldGiveUpAfterItsTime() throws Exception {
     Joiner patient;
     Joiner impatient;
@@ -229,6 +231,7 @@ final class RejoinTest {
   }
 
   @Test
+  @Tag("nightly")
   void aStandbyThatIsCutOffShouldNotTakeOverWhileTheServerLives() throws Exception {
     StandbyRole.Successor never =
         new StandbyRole.Successor() {

@@ -172,6 +172,7 @@ final class SecureClusterTest {
   }
 
   @Test
+  @Tag("nightly")
   void shouldTellANodeWithKeysThatTheClusterHasNone() throws Exception {
     try (RunParts parts = parts(null, FOR_EVER);
         Coordinator coordinator = coordinator(parts)) {

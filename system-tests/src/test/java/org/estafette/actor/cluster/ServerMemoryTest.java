@@ -80,6 +80,7 @@ final class ServerMemoryTest {
     "staleness.compensation, 0.1",
     "exchange.codec, 8-bit"
   })
+  @Tag("nightly")
   void aCoordinatorShouldStayWithinItsFootprint(String key, String value) throws Exception {
     assertWithinFootprint(16, 3, key, value);
   }

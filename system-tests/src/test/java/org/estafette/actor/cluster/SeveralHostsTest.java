@@ -203,6 +203,7 @@ final class SeveralHostsTest {
   }
 
   @Test
+  @Tag("nightly")
   void shouldRestartTheCoordinatorAtItsAddressWithoutLosingAnAcceptedUpdate() throws Exception {
     int port = freePort("127.0.0.2");
     node("127.0.0.2:" + port, "127.0.0.3", "one");
@@ -254,6 +255,7 @@ final class SeveralHostsTest {
   }
 
   @Test
+  @Tag("nightly")
   void shouldNotBeginASecondRunWithTheSeedsOfOneThatRuns() throws Exception {
     int first = freePort("127.0.0.2");
     int second = freePort("127.0.0.3");

@@ -253,6 +253,7 @@ class HttpsPortTest {
   }
 
   @Test
+  @Tag("nightly")
   void twoHundredNodesBehindOneAddressShouldFitAtOnceAndShareTheirThreads() throws Exception {
     List<Dialer> dialers = new ArrayList<>();
     List<Future<MessageSocket>> sockets = new ArrayList<>();

@@ -155,6 +155,7 @@ class PortLimitsTest {
   }
 
   @Test
+  @Tag("nightly")
   void aFullPortShouldSaySoAndGiveAPlaceThatBecomesFree() throws Exception {
     try (TestPort port =
             new TestPort(system, new PortLimits(2, 1, 9, 9, LONG, LONG, ANY, false, ANY));

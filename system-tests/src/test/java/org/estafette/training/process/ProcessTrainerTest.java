@@ -302,6 +302,7 @@ final class ProcessTrainerTest {
   }
 
   @Test
+  @Tag("nightly")
   void shouldSayThatWindowsHasNoStackTracesOfAProcessThatHangs() throws IOException {
     List<String> hanging =
         script(

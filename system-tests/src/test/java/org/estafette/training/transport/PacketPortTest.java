@@ -183,6 +183,7 @@ final class PacketPortTest {
   }
 
   @Test
+  @Tag("nightly")
   void aSenderShouldWaitWhileItsPacketsFillTheReceiversMemory() throws InterruptedException {
     start(LONG, LONG);
     Node sender = nodes.get(1);

@@ -51,6 +51,7 @@ import org.estafette.training.python.PlayedMachine.Card;
 import org.estafette.training.python.PlayedMachine.Fault;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -210,6 +211,7 @@ final class EngineChoiceTest {
 
   @ParameterizedTest
   @CsvSource({"WRONG, disagrees with the reference", "BUSY, device is busy"})
+  @Tag("nightly")
   void aFaultyCardShouldGiveWayToTheNextAndThenToTheCpu(Fault fault, String why)
       throws IOException {
     machine.equip(RTX_4060.with(fault), RTX_4060);

@@ -139,6 +139,7 @@ class DashboardTest {
   }
 
   @Test
+  @Tag("nightly")
   void shouldShowEachStagesBusyShareOnceThereAreStages() {
     open();
     assertThat(browser.evaluate("document.getElementById('card-stages').hidden")).isEqualTo(true);
@@ -266,6 +267,7 @@ class DashboardTest {
   }
 
   @Test
+  @Tag("nightly")
   void shouldSurviveARestartOfTheServer() throws IOException {
     open();
     String loss = label("loss");
@@ -321,6 +323,7 @@ class DashboardTest {
 
   @ParameterizedTest
   @ValueSource(ints = {320, 390, 768})
+  @Tag("nightly")
   void shouldNotScrollSidewaysOnAPhone(int width) {
     run.warn(
         "refused_for_a_reason_that_has_a_very_long_name_without_any_space_in_it_at_all_indeed");
@@ -334,6 +337,7 @@ class DashboardTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("nightly")
   void shouldBeReadableInBothThemes(boolean dark) {
     run.warn("something to look at");
     run.withWrites();
@@ -346,6 +350,7 @@ class DashboardTest {
   }
 
   @Test
+  @Tag("nightly")
   void shouldRememberTheChosenTheme() {
     open(1280, false);
     browser.click("input[name=theme][value=dark]");
