@@ -15,6 +15,7 @@ import org.estafette.format.model.TinyFolders;
 import org.estafette.format.tokenizer.BpeTrainer;
 import org.estafette.format.tokenizer.TokenizerFolder;
 import org.estafette.format.tokenizer.WordCounts;
+import org.estafette.platform.Platform;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -135,7 +136,9 @@ final class ExportCommandTest {
         .containsEntry("tokenizer.ggml.eos_token_id", 0);
     assertThat((List<?>) file.metadata().get("tokenizer.ggml.tokens")).hasSize(256);
     assertEqualsItsFolder(file, "run");
-    assertThat(refusal("checkpoint export @/run/best @/best.gguf")).contains("only a fine-tune");
+    Platform.current().files().deleteTree(dir.resolve("run/best"));
+    assertThat(refusal("checkpoint export @/run/best @/best.gguf"))
+        .contains("from its first validation on");
   }
 
   @Test

@@ -49,6 +49,7 @@ final class MeanModel implements ModelSource {
   /** How long to wait for the last parameters of a run that was stopped. */
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
 
+  private static final Duration LONGEST_ROUND = Duration.ofDays(30);
   private static final String GATHER = "gather";
 
   private final ActorContext<ServerMessage> context;
@@ -257,7 +258,7 @@ final class MeanModel implements ModelSource {
   }
 
   private void onMixed(ServerMessage.Mixed m) {
-    if (ended() || !workers.holds(PeerId.worker(m.slot()), m.incarnation())) {
+    if (ended() || !isPlausible(m) || !workers.holds(PeerId.worker(m.slot()), m.incarnation())) {
       return;
     }
     rounds.merge(m.slot(), m.round(), Math::max);
@@ -267,6 +268,14 @@ final class MeanModel implements ModelSource {
       lateRounds.add(m);
     }
     closeCollection();
+  }
+
+  /** Nobody vouches for a guest's numbers, and timers follow from them. */
+  private static boolean isPlausible(ServerMessage.Mixed m) {
+    return m.steps() > 0
+        && m.tokens() >= 0
+        && m.seconds() >= 0
+        && m.seconds() < LONGEST_ROUND.toSeconds();
   }
 
   private void count(ServerMessage.Mixed m) {
@@ -331,7 +340,8 @@ final class MeanModel implements ModelSource {
   private void onRewired(ServerMessage.Rewired m) {
     PeerId worker = PeerId.worker(m.slot());
     if (ending == null && workers.holds(worker, m.incarnation())) {
-      List<PeerId> neighbours = m.neighbours().stream().map(PeerId::worker).toList();
+      List<PeerId> neighbours =
+          m.neighbours().stream().filter(slot -> slot >= 0).map(PeerId::worker).toList();
       setup
           .log()
           .live()
@@ -387,7 +397,10 @@ final class MeanModel implements ModelSource {
   }
 
   @Override
-  public boolean settle() {
+  public boolean settle(List<PeerId> going) {
+    if (ledger.hasHolderBesides(going)) {
+      return true;
+    }
     dropUnlessImmediate();
     outdated |= answered && ledger.inMean().rounds() != monitor.now().version();
     if (outdated && collection == null) {

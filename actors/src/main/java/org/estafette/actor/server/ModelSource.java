@@ -114,10 +114,10 @@ interface ModelSource extends AutoCloseable {
   Lease hold(FlatVector vector);
 
   /**
-   * Brings {@link #last} up to date before the last workers go; false until that is done. They take
-   * no more steps.
+   * Brings {@link #last} up to date if these workers are the last that hold the model; false until
+   * that is done. They take no more steps.
    */
-  default boolean settle() {
+  default boolean settle(List<PeerId> going) {
     return true;
   }
 

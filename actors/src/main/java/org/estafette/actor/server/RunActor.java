@@ -287,7 +287,8 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     }
     return parts.engine().scores()
         ? new Evaluator(Validator.of(parts, setup.checkpoints(), true, monitor.activity()::set), io)
-        : new WorkerEvaluator(requests, workers, setup.checkpoints(), io);
+        : new WorkerEvaluator(
+            requests, workers, setup.checkpoints(), setup.model()::initialParameters, io);
   }
 
   @Override

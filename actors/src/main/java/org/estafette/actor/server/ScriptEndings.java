@@ -97,7 +97,8 @@ final class ScriptEndings {
     }
     List<RegisteredWorker> outOfData = waiting.idle().stream().filter(workers::trains).toList();
     // Without a server, the last workers to go hold the only copies of the model.
-    if (!outOfData.isEmpty() && (outOfData.size() < workers.all().size() || model.settle())) {
+    if (!outOfData.isEmpty()
+        && model.settle(outOfData.stream().map(RegisteredWorker::id).toList())) {
       outOfData.forEach(excuse);
     }
     if (!workers.all().isEmpty() || !waiting.allIdle()) {

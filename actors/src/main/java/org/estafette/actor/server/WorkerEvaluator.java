@@ -1,22 +1,25 @@
 package org.estafette.actor.server;
 
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.protocol.ModelPurpose;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.record.Trend;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.model.Score;
+import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
+import org.estafette.memory.VectorPool;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.monitor.Validation;
 import org.estafette.training.run.StateCheckpoints;
@@ -34,16 +37,30 @@ final class WorkerEvaluator implements ModelEvaluator {
   private final WorkerRegistry workers;
   private final LowestLoss lowest;
   private final Executor io;
+  private final Supplier<FlatVector> initial;
   private final Set<RegisteredWorker> withoutData = new HashSet<>();
 
   /** The last request to each worker. */
   private final Map<PeerId, Long> lastRequests = new HashMap<>();
 
+  /** The untrained model's loss on each worker's data, as far as it was asked for; NaN for none. */
+  private final Map<PeerId, Double> untrained = new HashMap<>();
+
+  private record Measured(Score score, @Nullable Double before) {}
+
+  private record Request(
+      Lease parameters, boolean last, CompletableFuture<@Nullable Measured> result) {}
+
   /** Those of the pending request. */
   private @Nullable Lease pending;
 
   WorkerEvaluator(
-      WorkerRequests requests, WorkerRegistry workers, StateCheckpoints checkpoints, Executor io) {
+      WorkerRequests requests,
+      WorkerRegistry workers,
+      StateCheckpoints checkpoints,
+      Supplier<FlatVector> initial,
+      Executor io) {
+    this.initial = initial;
     this.lowest = new LowestLoss(checkpoints, Trend.Start.SCRIPT);
     this.io = io;
     this.requests = requests;
@@ -53,8 +70,8 @@ final class WorkerEvaluator implements ModelEvaluator {
   @Override
   public CompletionStage<@Nullable Validation> validate(
       Lease parameters, long version, long tokens, RunConfig config, boolean last) {
-    CompletableFuture<@Nullable Validation> result = new CompletableFuture<>();
-    ask(parameters, result);
+    CompletableFuture<@Nullable Measured> result = new CompletableFuture<>();
+    ask(new Request(parameters, last, result));
     // A result leaves the lease open, since the model may be the best so far.
     return result.thenApplyAsync(
         measured -> {
@@ -63,14 +80,16 @@ final class WorkerEvaluator implements ModelEvaluator {
           }
           try (parameters) {
             ModelAt model = new ModelAt(parameters.vector(), version, tokens);
-            return measured.with(
-                lowest.compare(model, Objects.requireNonNull(measured.score()), 0, null, last));
+            return new Validation(measured.score(), null)
+                .with(lowest.compare(model, measured.score(), 0, measured.before(), last));
           }
         },
         io);
   }
 
-  private void ask(Lease parameters, CompletableFuture<@Nullable Validation> result) {
+  private void ask(Request request) {
+    Lease parameters = request.parameters();
+    pending = null;
     withoutData.retainAll(workers.evaluators());
     RegisteredWorker worker =
         workers.evaluators().stream()
@@ -79,32 +98,63 @@ final class WorkerEvaluator implements ModelEvaluator {
             .orElse(null);
     if (worker == null) {
       parameters.close();
-      result.complete(null);
+      request.result().complete(null);
       return;
     }
     pending = parameters;
-    long id = requests.await(worker, Duration.ZERO, m -> answered(worker, m, parameters, result));
+    if (request.last() && !untrained.containsKey(worker.id()) && askForUntrained(worker, request)) {
+      return;
+    }
+    long id = requests.await(worker, Duration.ZERO, m -> answered(worker, m, request));
     lastRequests.put(worker.id(), id);
     requests.send(worker, id, parameters.retain(), ModelPurpose.EVALUATE);
   }
 
+  /**
+   * The final model is compared with the first on the same worker's data; false if that is gone.
+   */
+  private boolean askForUntrained(RegisteredWorker worker, Request request) {
+    untrained.put(worker.id(), Double.NaN);
+    Lease first;
+    try {
+      first = VectorPool.adopt("initial model", initial.get());
+    } catch (UncheckedIOException | IllegalStateException e) {
+      return false; // A resumed run needs it for nothing else.
+    }
+    long id =
+        requests.await(
+            worker,
+            Duration.ZERO,
+            m -> {
+              if (m != null && m.measured()) {
+                untrained.put(worker.id(), m.loss());
+              }
+              ask(request);
+            });
+    requests.send(worker, id, first, ModelPurpose.EVALUATE);
+    return true;
+  }
+
   /** Asks another worker if this one has left, or has no data. */
   private void answered(
-      RegisteredWorker worker,
-      ServerMessage.@Nullable Evaluated m,
-      Lease parameters,
-      CompletableFuture<@Nullable Validation> result) {
+      RegisteredWorker worker, ServerMessage.@Nullable Evaluated m, Request request) {
     pending = null;
     if (m == null) {
-      ask(parameters, result);
+      ask(request);
     } else if (!m.failure().isEmpty()) {
-      parameters.close();
-      result.completeExceptionally(new IllegalStateException(m.failure()));
+      request.parameters().close();
+      request.result().completeExceptionally(new IllegalStateException(m.failure()));
     } else if (m.measured()) {
-      result.complete(new Validation(new Score(m.loss(), m.accuracy()), null));
+      Double before = untrained.get(worker.id());
+      request
+          .result()
+          .complete(
+              new Measured(
+                  new Score(m.loss(), m.accuracy()),
+                  before == null || before.isNaN() ? null : before));
     } else {
       withoutData.add(worker);
-      ask(parameters, result);
+      ask(request);
     }
   }
 

@@ -12,6 +12,7 @@ import org.estafette.actor.record.FineTuneResult;
 import org.estafette.actor.record.MachineInfo;
 import org.estafette.actor.record.PrivacySpent;
 import org.estafette.actor.record.Summary;
+import org.estafette.actor.record.Verdict;
 import org.estafette.actor.record.WorkerDoubt;
 import org.estafette.algorithm.model.Score;
 import org.estafette.device.ProcessMemory;
@@ -99,6 +100,7 @@ public final class RecordedRun implements AutoCloseable {
       }
       if (resumed != null) {
         monitor.restoreLoss(MetricsLog.lastLoss(folder.metrics()));
+        monitor.lossWatch().resumeAfter(formerVerdict(folder));
       }
     } catch (IOException | RuntimeException e) {
       metrics.close();
@@ -172,6 +174,14 @@ public final class RecordedRun implements AutoCloseable {
             ? new Origin(folder.name(), SoftwareVersions.own(), folder::writeConfig)
             : resumed.origin(folder);
     return origin.at(folder.path());
+  }
+
+  private static @Nullable Verdict formerVerdict(RunFolder folder) {
+    try {
+      return Summary.read(folder.summary()).verdict();
+    } catch (IOException e) {
+      return null; // A run that was killed has no summary.
+    }
   }
 
   private void report(RunRewards rewards) {

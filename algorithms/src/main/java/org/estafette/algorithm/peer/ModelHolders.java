@@ -51,6 +51,10 @@ final class ModelHolders {
     holders.putIfAbsent(worker, new Holder());
   }
 
+  Set<PeerId> all() {
+    return holders.keySet();
+  }
+
   boolean isEmpty() {
     return holders.isEmpty();
   }
@@ -73,6 +77,9 @@ final class ModelHolders {
     }
     Map<Integer, Long> averaged = receipt == null ? Map.of() : receipt.averaged();
     averaged.forEach((slot, sequence) -> {
+      if (slot < 0) {
+        return;
+      }
       PeerId id = new PeerId(slot);
       Holder sender = holders.containsKey(id) ? holders.get(id) : departed.get(id);
       if (sender != null) {

@@ -131,6 +131,11 @@ public final class PeerLedger {
     return !holders.isEmpty();
   }
 
+  /** The same once these workers have gone. */
+  public boolean hasHolderBesides(List<PeerId> going) {
+    return !going.containsAll(holders.all());
+  }
+
   /**
    * A worker has finished a round; returns whether it counts.
    *

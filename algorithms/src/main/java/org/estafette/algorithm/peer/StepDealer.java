@@ -1,6 +1,7 @@
 package org.estafette.algorithm.peer;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -131,9 +132,11 @@ final class StepDealer {
         && (ownShards || steps.left() * hand.speed >= (ahead + 2.0) * plan.steps() * speeds);
   }
 
+  /** Those that have been overdue come last, or two of them could pass a round back and forth. */
   private List<PeerId> idle() {
     return hands.entrySet().stream()
         .filter(e -> e.getValue().rounds.isEmpty())
+        .sorted(Comparator.comparingInt(e -> e.getValue().overdue.size()))
         .map(Map.Entry::getKey)
         .toList();
   }

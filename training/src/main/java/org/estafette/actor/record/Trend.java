@@ -91,7 +91,10 @@ public record Trend(
     return best != null && (before == null || above(before, best.loss())) ? best : null;
   }
 
-  /** Whether the latest model is worse than an earlier one that had learned something. */
+  /**
+   * Whether the latest model is worse than an earlier one that had learned something. In the middle
+   * of a run the loss is noisier.
+   */
   boolean worsened() {
     FineTuneResult.Best useful = usefulBest();
     TaskScore latest = latestScore();
@@ -105,7 +108,7 @@ public record Trend(
         && useful != null
         && (complete
             ? above(after, useful.loss(), start.factor, start.margin)
-            : alarm().isPresent());
+            : above(after, useful.loss(), start.factor + 0.2, start.margin + 0.05));
   }
 
   /** Says if the latest model is so bad that noise in the middle of a run cannot explain it. */
@@ -113,7 +116,7 @@ public record Trend(
     TaskScore first = firstScore();
     TaskScore latest = latestScore();
     if (after == null) {
-      return Stream.of(first, best == null ? null : best.score())
+      return Stream.of(chance.score() ? null : first, best == null ? null : best.score())
           .filter(earlier -> earlier != null && latest != null && latest.high() < earlier.low())
           .map(earlier ->
               "held-out score has fallen from "
@@ -144,7 +147,9 @@ public record Trend(
     TaskScore latest = latestScore();
     return first != null
         && latest != null
-        && (complete ? latest.value() < first.value() : latest.high() < first.low());
+        && (complete
+            ? latest.value() < first.value()
+            : !chance.score() && latest.high() < first.low());
   }
 
   /** Never a model that has measured worse than the first. */

@@ -3,6 +3,7 @@ package org.estafette.training.monitor;
 import java.util.Locale;
 import java.util.Optional;
 import org.estafette.actor.record.Trend;
+import org.estafette.actor.record.Verdict;
 import org.jspecify.annotations.Nullable;
 
 /** Notices when a run's model diverges. Fed by one thread, read by any. */
@@ -23,6 +24,7 @@ public final class LossWatch {
   private volatile String training = "";
   private volatile @Nullable Trend trend;
   private volatile boolean lastFailed;
+  private volatile @Nullable Verdict former;
 
   LossWatch() {}
 
@@ -43,6 +45,16 @@ public final class LossWatch {
     trend = newest == null ? trend : newest;
     lastFailed = false;
     warned &= warning().isPresent();
+  }
+
+  /** The run is resumed after that verdict; null if it had none. */
+  public void resumeAfter(@Nullable Verdict verdict) {
+    former = verdict;
+  }
+
+  /** That verdict, until a validation has a newer word on the model. */
+  public Optional<Verdict> formerVerdict() {
+    return Optional.ofNullable(trend == null ? former : null);
   }
 
   /** A validation has ended without a result. */

@@ -3,6 +3,7 @@ package org.estafette.training.validation;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.function.Function;
 import org.estafette.actor.record.Trend;
 import org.estafette.algorithm.model.Score;
 import org.estafette.training.run.StateCheckpoints;
@@ -26,15 +27,12 @@ public final class LowestLoss {
   /**
    * Compares a model with the earlier ones, and saves it if it is the best.
    *
-   * @param data a checksum of what it was measured on; losses on other data are forgotten
+   * @param data a checksum of what it was measured on; see {@link #measureAgain}
    * @param before the loss of the untrained model; null if it is unknown
    */
   public synchronized Trend compare(
       ModelAt model, Score score, int data, @Nullable Double before, boolean last) {
     best = best == null ? read() : best;
-    if (best != null && (best.scores().isEmpty() || best.scores().getFirst().checksum() != data)) {
-      best = null;
-    }
     if (Double.isFinite(score.loss()) && (best == null || score.loss() <= loss(best))) {
       try {
         best =
@@ -58,13 +56,26 @@ public final class LowestLoss {
         Trend.Chance.UNTESTED);
   }
 
+  /**
+   * Measures the best model anew if its loss is on other data, as after a resume with another
+   * batch.
+   */
+  synchronized void measureAgain(int data, Function<BestModel, Score> measure) {
+    best = best == null ? read() : best;
+    if (best != null && best.scores().getFirst().checksum() != data) {
+      Score score = measure.apply(best);
+      best = best.with(List.of(new BatchScore(data, score.loss(), score.accuracy(), 1)));
+    }
+  }
+
   private static double loss(BestModel model) {
     return model.scores().getFirst().loss();
   }
 
   private @Nullable BestModel read() {
     try {
-      return BestModel.read(checkpoints);
+      BestModel saved = BestModel.read(checkpoints);
+      return saved == null || saved.scores().isEmpty() ? null : saved;
     } catch (IOException e) {
       LOG.warn("the best checkpoint cannot be read, and will be replaced: {}", e.getMessage());
       return null;

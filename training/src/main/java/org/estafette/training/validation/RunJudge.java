@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import org.estafette.actor.record.DiscardedWork;
 import org.estafette.actor.record.Exchanges;
 import org.estafette.actor.record.FindingKind;
 import org.estafette.actor.record.FineTuneResult;
@@ -31,6 +33,11 @@ import org.estafette.training.run.RunParts;
 /** Gives the verdict at the end of every run, for its last lines, summary, report and dashboard. */
 public final class RunJudge {
   private static final int NAMED_HOSTS = 8;
+  private static final Set<String> HARM =
+      Set.of(
+          FindingKind.WORSE_THAN_START.key(),
+          FindingKind.WORSE_THAN_BEST.key(),
+          FindingKind.DIVERGED.key());
 
   private final RunParts parts;
   private final RunConfig config;
@@ -82,6 +89,12 @@ public final class RunJudge {
     trend.ifPresent(t -> findings.addAll(t.findings(doubted)));
     Verdict.Recommended recommended =
         trend.map(Trend::recommended).orElse(Verdict.Recommended.LAST);
+    Verdict former = watch.formerVerdict().orElse(null);
+    if (former != null
+        && findings.addAll(
+            former.findings().stream().filter(f -> HARM.contains(f.kind())).toList())) {
+      recommended = former.recommended();
+    }
     // Without both validations, only the training loss compares the end with the start.
     boolean compared = trend.filter(t -> t.complete() && t.before() != null).isPresent();
     if (!compared && recommended == Verdict.Recommended.LAST && watch.trainingAlarm().isPresent()) {
@@ -93,8 +106,11 @@ public final class RunJudge {
           watch.trainingAlarm().get(),
           earlier ? "Use the best checkpoint instead of the last." : "Do not use its model.");
     }
+    // Other runs may have no held-out data.
+    boolean fineTunes =
+        !config.model().init().isEmpty() && EngineKind.of(config) != EngineKind.SCRIPT;
     if (finished
-        && (watch.lastValidationFailed() || trend.filter(t -> !t.complete()).isPresent())) {
+        && (watch.lastValidationFailed() || trend.map(t -> !t.complete()).orElse(fineTunes))) {
       add(
           FindingKind.NOT_VALIDATED,
           "The final model was not validated, so any held-out figure is that of an earlier one."
@@ -193,6 +209,13 @@ public final class RunJudge {
           hosts.size() > NAMED_HOSTS
               ? hosts.size() + " machines"
               : String.join(", ", hosts.keySet()));
+    }
+    DiscardedWork wasted = end.updates().wasted();
+    if (wasted != null && config.withoutServer() && EngineKind.of(config) == EngineKind.SCRIPT) {
+      add(
+          FindingKind.DATA_LEFT_OUT,
+          "The run has gone back by %,d steps, whose batches your program may not have read again.",
+          wasted.steps());
     }
     long irregular = gaps.lasting().irregularSteps();
     if (irregular > 0) {

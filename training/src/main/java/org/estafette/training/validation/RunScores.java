@@ -136,7 +136,7 @@ final class RunScores {
 
   private Optional<Saved> measureTrained(FlatVector parameters, int first, String file) {
     Optional<Saved> score = attempt(questions -> measure(questions, first, parameters, file));
-    if (score.isPresent() && before != null && !isCurrent(before)) {
+    if (score.isPresent() && !isCurrent(before)) {
       // The function's file was corrected after a failure, so this is another judge.
       List<RewardedAnswer> shown = samples;
       measureUntrained();
@@ -147,9 +147,12 @@ final class RunScores {
 
   /** Whether chance could explain how the final model's score differs from the untrained one's. */
   boolean changeWithinChance() {
-    return before != null
-        && after != null
-        && PairedTests.marksWithinChance(before.marks(), after.marks());
+    return after != null && changeWithinChance(after);
+  }
+
+  /** The same for any model, on the questions that it has answered. */
+  boolean changeWithinChance(Saved later) {
+    return before != null && PairedTests.marksWithinChance(before.marks(), later.marks());
   }
 
   private Saved measure(Scoring questions, int first, FlatVector parameters, String file) {

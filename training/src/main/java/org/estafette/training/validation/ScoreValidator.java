@@ -140,7 +140,7 @@ final class ScoreValidator implements Validator {
             Trend.of(
                 result,
                 new TaskScores(all.name(), all.before(), score.score()),
-                new Trend.Chance(false, task.changeWithinChance())));
+                new Trend.Chance(false, task.changeWithinChance(score))));
   }
 
   /** A resumed run may have other problems or another judge, also for its best model. */

@@ -78,6 +78,8 @@ final class ScratchValidator implements Validator {
       return result; // Nothing is held out.
     }
     int data = Objects.hash(count, heldOut.checksum(0));
+    lowest.measureAgain(
+        data, best -> Objects.requireNonNull(measure(best.read(parts), config, false).score()));
     return result.with(
         lowest.compare(model, Objects.requireNonNull(result.score()), data, before, last));
   }

@@ -36,6 +36,7 @@ import org.estafette.training.plan.Planner;
 import org.estafette.training.score.RewardProcess;
 import org.estafette.training.text.Json;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -261,6 +262,7 @@ final class RunRewardsTest {
         .hasMessageContainingAll("Traceback", "ValueError", "--resume");
   }
 
+  @Tag("nightly")
   @Test
   void aPatternThatBacktracksShouldCostOnlyItsAnswer() throws IOException {
     assertThat(new Run(BARE, "regex:(?:.*a){20}b|c").marks("a".repeat(60), "c", "d", "d"))

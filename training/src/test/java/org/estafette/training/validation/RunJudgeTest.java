@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.estafette.actor.record.FindingKind;
 import org.estafette.actor.record.Trend;
 import org.estafette.actor.record.Verdict;
 import org.estafette.algorithm.Decision;
@@ -117,6 +118,20 @@ final class RunJudgeTest {
   }
 
   @Test
+  void aResumedRunShouldKeepItsVerdictUntilItIsValidatedAgain() throws IOException {
+    Verdict former =
+        new Verdict(
+            Verdict.Recommended.NONE,
+            List.of(
+                FindingKind.WORSE_THAN_START.of("Worse."), FindingKind.IDLE_MACHINE.of("Idle.")));
+    monitor.lossWatch().resumeAfter(former);
+    push(0, 10, 152);
+
+    assertThat(judge(true).recommended()).isEqualTo(Verdict.Recommended.NONE);
+    assertThat(judge(true).warnings()).containsExactly("Worse.");
+  }
+
+  @Test
   void theBestCheckpointOfARunFromScratchShouldOutlastAResume() throws IOException {
     try (RunParts parts = TinyRuns.parts(TinyRuns.text(dir))) {
       StateCheckpoints checkpoints = parts.checkpoints(dir.resolve("checkpoints"), 1, "tiny");
@@ -129,6 +144,7 @@ final class RunJudgeTest {
               resumed.compare(new ModelAt(model, 2, 20), Score.of(152), 7, 5.5, true).recommended())
           .isEqualTo(Verdict.Recommended.BEST);
       assertThat(checkpoints.best().version()).isEqualTo(1);
+      resumed.measureAgain(8, _ -> Score.of(4.5));
       assertThat(
               resumed.compare(new ModelAt(model, 3, 30), Score.of(4), 8, 5.5, true).recommended())
           .as("on other data")

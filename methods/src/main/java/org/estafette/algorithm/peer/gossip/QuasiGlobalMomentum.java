@@ -64,7 +64,7 @@ public final class QuasiGlobalMomentum extends ForwardingPeerMethod {
 
   @Override
   public void trained(FlatVector x, FlatVector delta, double sumOfRates) {
-    rate = Math.max(sumOfRates, SMALLEST_RATE);
+    rate = sumOfRates;
     moved.copyFrom(x);
     inner.trained(x, delta, sumOfRates);
   }
@@ -72,10 +72,11 @@ public final class QuasiGlobalMomentum extends ForwardingPeerMethod {
   @Override
   public boolean average(FlatVector x) {
     boolean more = inner.average(x);
-    if (!more) {
+    // Without steps, the movement says nothing about the gradient.
+    if (!more && rate > 0) {
       moved.axpy(-1, x);
       momentum.scale(mu);
-      momentum.axpy((1 - mu) / rate, moved);
+      momentum.axpy((1 - mu) / Math.max(rate, SMALLEST_RATE), moved);
     }
     return more;
   }
