@@ -88,7 +88,7 @@ class Options:
         if "epochs" not in self.values:
             return ["--tokens", tokens]
         # A little fewer than the training data has.
-        size = 90_000 if "own" in self.values else 11_000 if "chats" in self._data else 25_000
+        size = 88_000 if "own" in self.values else 11_000 if "chats" in self._data else 25_000
         return ["--epochs", min(1000, round(tokens / size, 3))]
 
     def description(self) -> list[object]:
@@ -221,7 +221,9 @@ class Scenario:
         self.start("--tokens", tokens, "--resume")
         self.train.wait()
         assert f"resumed from {saved}" in self.train.screen
-        assert self.folder.summary()["tokens"] >= tokens
+        # With noise, each worker has its own chats, and the steps follow from their mean size.
+        estimated = {"lora-on-chats", "differential-privacy"} <= self.options.values
+        assert self.folder.summary()["tokens"] >= (0.99 if estimated else 1) * tokens
         assert self.folder.model() > saved
 
     def child(self, word: str) -> psutil.Process:
