@@ -1,6 +1,8 @@
 package org.estafette.simulation;
 
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -28,6 +30,7 @@ public final class PeerSimulator extends Simulator<Peer> {
   private final Consensus consensus;
   private SortedSet<PeerId> members = new TreeSet<>();
   private long rounds;
+  private final Set<PeerId> leftOut = new HashSet<>();
 
   /**
    * Creates a simulation; {@link #start} starts it.
@@ -92,6 +95,7 @@ public final class PeerSimulator extends Simulator<Peer> {
   @Override
   void rejoin(SimulatedNode<Peer> node) {
     // The others are notified first, so that they are ready for the new worker's messages.
+    leftOut.remove(node.id);
     revive(node);
     notifyWorkers(node);
     startWorker(node);
@@ -102,13 +106,25 @@ public final class PeerSimulator extends Simulator<Peer> {
   void announceMembers(SimulatedNode<Peer> node) {
     if (node != serverNode) {
       super.announceMembers(node);
-    } else if (!living().equals(members)) {
+    } else if (!inGraph().equals(members)) {
       notifyWorkers(null);
     }
   }
 
+  /** Takes a live worker out of the others' graph until it is replaced. */
+  public void leaveOut(PeerId worker) {
+    leftOut.add(worker);
+    announceDeath();
+  }
+
+  private SortedSet<PeerId> inGraph() {
+    SortedSet<PeerId> live = living();
+    live.removeAll(leftOut);
+    return live;
+  }
+
   private void notifyWorkers(@Nullable SimulatedNode<Peer> except) {
-    members = living();
+    members = inGraph();
     generation++;
     for (SimulatedNode<Peer> n : nodes) {
       if (n.live && n != except) {

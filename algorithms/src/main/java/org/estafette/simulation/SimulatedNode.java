@@ -161,7 +161,7 @@ final class SimulatedNode<P extends Participant> implements Effects {
     double slowness = simulator.activeFaults.slowness(simulator.now, id);
     return setup().stepTime() instanceof ChainTime chain
         ? stageFaults.seconds(chain, round, order, begins, slowness)
-        : setup().stepTime().seconds(round, order.steps()) * slowness;
+        : setup().stepTime().seconds(round, order.steps()) * order.share() * slowness;
   }
 
   /** Moves the end of a round, if a stage has been held up since it began; returns whether. */

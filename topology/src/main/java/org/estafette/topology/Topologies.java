@@ -40,6 +40,7 @@ public final class Topologies {
     KINDS.put("hypercube", (n, o) -> StandardGraphs.hypercube(n));
     KINDS.put("two-cliques", (n, o) -> StandardGraphs.twoCliques(n));
     KINDS.put("exponential", (n, o) -> StandardGraphs.exponential(n));
+    KINDS.put("elastic", (n, o) -> StandardGraphs.exponential(n));
     KINDS.put("social", (n, o) -> SocialNetwork.graph(n));
     KINDS.put(
         "social-tree",

@@ -49,6 +49,7 @@ final class WireNames {
           entry("estafette.Telemetry", ServerMessage.Telemetry.class),
           entry("estafette.OutOfData", ServerMessage.OutOfData.class),
           entry("estafette.WantsToLeave", ServerMessage.WantsToLeave.class),
+          entry("estafette.Tried", ServerMessage.Tried.class),
           entry("estafette.ModelReceived", ServerMessage.ModelReceived.class),
           entry("estafette.NodeFailed", ServerMessage.NodeFailed.class),
           entry("estafette.LinkReport", ServerMessage.LinkReport.class),
@@ -83,6 +84,7 @@ final class WireNames {
           entry("estafette.SetPace", WorkerMessage.SetPace.class),
           entry("estafette.Deal", WorkerMessage.Deal.class),
           entry("estafette.MayLeave", WorkerMessage.MayLeave.class),
+          entry("estafette.LeftOut", WorkerMessage.LeftOut.class),
           entry(
               "org.estafette.actor.node.WorkerMessage$Admitted",
               WorkerMessage.PeerRegistered.class),

@@ -215,6 +215,10 @@ public sealed interface ServerMessage {
   record WantsToLeave(int slot, int incarnation, boolean idle, long sequence)
       implements ServerMessage, ControlMessage {}
 
+  /** See {@link org.estafette.algorithm.peer.PeerRoster#tried}. */
+  record Tried(int slot, int incarnation, double secondsPerStep, boolean sound)
+      implements ServerMessage, ControlMessage {}
+
   /** A worker without a server refused a neighbour's message. */
   record NeighbourRefused(
       int slot,

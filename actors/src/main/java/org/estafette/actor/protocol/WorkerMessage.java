@@ -53,6 +53,7 @@ public sealed interface WorkerMessage {
    * @param telemetry whether the run actor understands {@link ServerMessage.Telemetry}
    * @param coordinates whether it sends {@link Deal} and answers {@link
    *     ServerMessage.WantsToLeave}; false from releases that do not
+   * @param longestStep the limit of a sound step; 0 for none
    */
   record PeerRegistered(
       int slot,
@@ -61,12 +62,16 @@ public sealed interface WorkerMessage {
       long stepsBefore,
       First first,
       boolean telemetry,
-      boolean coordinates)
+      boolean coordinates,
+      double longestStep)
       implements WorkerMessage, ControlMessage {}
 
   /** See {@link org.estafette.algorithm.peer.CoordinatedPeer#deal}. */
   record Deal(int incarnation, List<DealtRound> rounds, boolean reminder)
       implements WorkerMessage, ControlMessage {}
+
+  /** See {@link org.estafette.algorithm.peer.CoordinatedPeer#leaveOut}. */
+  record LeftOut(int incarnation) implements WorkerMessage, ControlMessage {}
 
   /** The answer to {@link ServerMessage.WantsToLeave}: the run has the worker's work. */
   record MayLeave() implements WorkerMessage, ControlMessage {}

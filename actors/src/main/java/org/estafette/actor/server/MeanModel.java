@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -30,7 +31,9 @@ import org.estafette.algorithm.peer.DealtRound;
 import org.estafette.algorithm.peer.PeerLedger;
 import org.estafette.algorithm.peer.PeerPaces;
 import org.estafette.algorithm.peer.PeerProgress;
+import org.estafette.algorithm.peer.PeerRoster;
 import org.estafette.algorithm.peer.RoundPace;
+import org.estafette.algorithm.peer.RoundReceipt;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
@@ -61,6 +64,8 @@ final class MeanModel implements ModelSource {
   private final PeerGroup peers;
   private final PeerPaces paces;
   private final PeerLedger ledger;
+  private final PeerRoster roster;
+  private final Set<PeerId> withOwnData = new HashSet<>();
   private final ModuleDriver.Run run;
   private final Map<Integer, Long> rounds = new HashMap<>();
 
@@ -114,6 +119,7 @@ final class MeanModel implements ModelSource {
     this.workers = workers;
     this.run = run;
     this.ledger = setup.parts().peers().newLedger(setup.start().resume(), new ToWorkers());
+    this.roster = setup.parts().peers().newRoster(ledger, new ToWorkers());
     this.peers =
         new PeerGroup(
             context,
@@ -126,7 +132,9 @@ final class MeanModel implements ModelSource {
             monitor,
             setup.start().resume(),
             workers,
-            ledger);
+            ledger,
+            roster,
+            setup.parts().peers().longestStep());
     this.paces = setup.parts().peers().newPaces();
     this.budget = setup.budget().steps();
     // A run that was killed during its last validation has no steps left to deal.
@@ -172,6 +180,8 @@ final class MeanModel implements ModelSource {
   public void tick() {
     if (ending == null) {
       ledger.tick(now());
+      // The message may have been lost.
+      workers.all().stream().filter(w -> roster.isLeftOut(w.id())).forEach(MeanModel::tellLeftOut);
     }
   }
 
@@ -184,7 +194,30 @@ final class MeanModel implements ModelSource {
 
   @Override
   public void joined(RegisteredWorker worker) {
+    boolean own = withOwnData.contains(worker.id());
+    if (own) {
+      paces.ownData(worker.id());
+    }
+    roster.joined(worker.id(), !own && workers.takesDeals(worker), Double.NaN);
     peers.joined(worker);
+  }
+
+  @Override
+  public void ownData(PeerId worker, boolean own) {
+    if (own) {
+      withOwnData.add(worker);
+    } else {
+      withOwnData.remove(worker);
+    }
+  }
+
+  @Override
+  public String whyUnused(PeerId worker) {
+    return roster.whyUnused(worker);
+  }
+
+  private static void tellLeftOut(RegisteredWorker worker) {
+    worker.actor().tell(new WorkerMessage.LeftOut(worker.incarnation()));
   }
 
   @Override
@@ -203,6 +236,7 @@ final class MeanModel implements ModelSource {
     if (ending == null) {
       peers.left(worker);
       ledger.left(worker.id(), orderly, now());
+      roster.left(worker.id());
     }
   }
 
@@ -211,6 +245,7 @@ final class MeanModel implements ModelSource {
     TreeMap<Long, List<PeerId>> byRound =
         workers.all().stream()
             .map(RegisteredWorker::id)
+            .filter(id -> !roster.isLeftOut(id))
             .collect(
                 Collectors.groupingBy(
                     id -> rounds.getOrDefault(id.slot(), 0L), TreeMap::new, Collectors.toList()));
@@ -241,6 +276,13 @@ final class MeanModel implements ModelSource {
     switch (message) {
       case ServerMessage.Mixed m -> onMixed(m);
       case ServerMessage.WantsToLeave m -> onLeaving(m);
+      case ServerMessage.Tried m -> {
+        if (ending == null
+            && m.secondsPerStep() > 0
+            && workers.holds(PeerId.worker(m.slot()), m.incarnation())) {
+          roster.tried(PeerId.worker(m.slot()), m.secondsPerStep(), m.sound());
+        }
+      }
       case ServerMessage.NeighbourRefused m -> onRefused(m);
       case ServerMessage.Rewired m -> onRewired(m);
       case ServerMessage.Deliver m -> onParameters(m.update());
@@ -285,14 +327,22 @@ final class MeanModel implements ModelSource {
     Decision.Mixed round =
         new Decision.Mixed(worker, report, m.round(), m.fresh(), m.held(), m.mass(), m.spread());
     monitor.superseded(m.superseded());
-    if (!ledger.finished(round, m.receipt(), now())) {
+    RoundReceipt receipt = m.receipt();
+    if (!(ending == null
+        ? roster.finished(round, receipt, now())
+        : ledger.finished(round, receipt, now()))) {
       return;
     }
     longestRound = Math.max(m.seconds(), 0.9 * longestRound);
     outdated = true;
     decided(round);
     finished = monitor.now().localSteps() >= budget;
-    paces.finished(worker, report, workers.all().size(), now()).forEach(this::tell);
+    if (ledger.has(worker)) {
+      if (receipt != null) {
+        paces.sketched(worker, receipt.sketch());
+      }
+      paces.finished(worker, report, ledger.size(), now()).forEach(this::tell);
+    }
   }
 
   private void onLeaving(ServerMessage.WantsToLeave m) {
@@ -318,6 +368,7 @@ final class MeanModel implements ModelSource {
   }
 
   private void tell(PeerId worker, RoundPace pace) {
+    ledger.pace(worker, pace);
     long reached = monitor.now().localSteps();
     tell(worker, new WorkerMessage.SetPace(pace.steps(), pace.length(), pace.stride(), reached));
   }
@@ -557,7 +608,8 @@ final class MeanModel implements ModelSource {
   @Override
   public RunControl.Reply release(ServerMessage.ReleaseWorker request) {
     return new RunControl.Reply.Conflict(
-        "this run has no server, and therefore no quarantine (expected strategy = async or sync)");
+        "this run has no server, so a worker leaves quarantine only by its own sound steps"
+            + " (expected strategy = async or sync)");
   }
 
   /** A mean never changes: the next one is another vector. */
@@ -608,7 +660,25 @@ final class MeanModel implements ModelSource {
     return setup.log().clock().getAsDouble();
   }
 
-  private final class ToWorkers implements PeerLedger.Workers {
+  private final class ToWorkers implements PeerLedger.Workers, PeerRoster.Workers {
+    @Override
+    public void leaveOut(PeerId id) {
+      RegisteredWorker worker = Objects.requireNonNull(workers.find(id));
+      tellLeftOut(worker);
+      paces.left(id);
+      peers.publish(false);
+    }
+
+    @Override
+    public void callBack(PeerId id) {
+      Optional.ofNullable(workers.find(id)).ifPresent(stranded::add);
+    }
+
+    @Override
+    public void decided(Decision decision) {
+      MeanModel.this.decided(decision);
+    }
+
     @Override
     public void deal(PeerId worker, List<DealtRound> dealt, boolean reminder) {
       RegisteredWorker to = workers.find(worker);

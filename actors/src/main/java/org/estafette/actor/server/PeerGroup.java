@@ -22,6 +22,7 @@ import org.estafette.algorithm.Header;
 import org.estafette.algorithm.Outcome;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.peer.PeerLedger;
+import org.estafette.algorithm.peer.PeerRoster;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.memory.Lease;
 import org.estafette.training.config.RunConfig;
@@ -49,6 +50,8 @@ final class PeerGroup {
   private final RunMonitor monitor;
   private final WorkerRegistry workers;
   private final PeerLedger ledger;
+  private final PeerRoster roster;
+  private final double longestStep;
   private final Map<Integer, WorkerMessage.PeerRegistered> welcomes = new HashMap<>();
   private final Map<Address, List<ActorRef<WorkerMessage>>> unreachable = new HashMap<>();
   private long generation;
@@ -68,7 +71,9 @@ final class PeerGroup {
       RunMonitor monitor,
       @Nullable ServerState resume,
       WorkerRegistry workers,
-      PeerLedger ledger) {
+      PeerLedger ledger,
+      PeerRoster roster,
+      double longestStep) {
     this.context = context;
     this.timers = timers;
     this.pausable = pausable;
@@ -79,6 +84,8 @@ final class PeerGroup {
     this.monitor = monitor;
     this.workers = workers;
     this.ledger = ledger;
+    this.roster = roster;
+    this.longestStep = longestStep;
     if (resume != null) {
       generation = resume.generation();
     }
@@ -172,7 +179,8 @@ final class PeerGroup {
         stepsBefore,
         parameters,
         true,
-        true);
+        true,
+        longestStep);
   }
 
   private void send(Lease mean, RegisteredWorker worker) {
@@ -207,7 +215,7 @@ final class PeerGroup {
   void left(RegisteredWorker worker) {
     int stepsLost = ledger.has(worker.id()) ? config.localSteps().count() : 0;
     record(new Decision.Left(worker.id(), worker.incarnation(), stepsLost));
-    if (started) {
+    if (started && !roster.isLeftOut(worker.id())) {
       publish(true);
     }
   }
@@ -217,7 +225,8 @@ final class PeerGroup {
     context.getLog().info("{}", decision);
   }
 
-  private void publish(boolean lost) {
+  /** Announces a new graph. */
+  void publish(boolean lost) {
     generation++;
     monitor.graph(clock.getAsDouble(), generation, lost);
     workers.tellAll(liveWorkers());
@@ -234,6 +243,7 @@ final class PeerGroup {
     return new WorkerMessage.LiveWorkers(
         generation,
         workers.all().stream()
+            .filter(w -> !roster.isLeftOut(w.id()))
             .map(w ->
                 new WorkerMessage.Address(
                     w.id().slot(), w.incarnation(), w.actor(), w.endpoint(), !workers.isOlder(w)))

@@ -134,7 +134,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
   private final WorkerRegistry workers;
   private final MemberMonitor nodes;
   private final LinkMonitor links;
-  private final WorkerGains gains;
+  private final UnusedWorkers unused;
   private final ModelSource model;
   private final WorkerRequests requests;
 
@@ -204,7 +204,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
             setup.config().network().cluster().quickDetection(),
             setup.hosts()::cameFrom);
     this.links = new LinkMonitor(monitor.machines(), setup.log().live(), System::nanoTime);
-    this.gains = new WorkerGains(monitor);
+    this.unused = new UnusedWorkers(monitor);
     timers.startTimerWithFixedDelay(new ServerMessage.PingDue(), LinkMonitor.INTERVAL);
     this.model =
         switch (setup.parts().exchange()) {
@@ -351,7 +351,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
         links.pingAll(model::whyUnused);
         model.tick();
         if (ending == null) {
-          gains.update(setup.log().clock().getAsDouble(), workers.all(), model::whyUnused);
+          unused.update(setup.log().clock().getAsDouble(), workers.all(), model::whyUnused);
           waits.whileTraining();
         } else {
           waits.whileEnding(validatesLast() && validations.inProgress());

@@ -137,7 +137,8 @@ final class ServerDriver implements ModelSource {
 
   private static Server restored(RunActor.Setup setup, ServerState resume, Server server) {
     // A finished run continues if its budget has been raised.
-    boolean finished = resume.finished() && resume.localSteps() >= setup.budget().steps();
+    boolean finished =
+        resume.finished() && setup.budget().isSpent(resume.localSteps(), resume.tokens());
     try {
       int shards = setup.parts().dataset().shards();
       server.restore(resume.finished(finished).withShards(shards));

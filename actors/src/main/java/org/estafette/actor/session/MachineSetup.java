@@ -7,6 +7,7 @@ import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.notice.Notice;
 import org.estafette.notice.Notices;
+import org.estafette.platform.Platform;
 import org.estafette.training.config.Known;
 import org.estafette.training.config.Preset;
 import org.estafette.training.config.Request;
@@ -129,6 +130,13 @@ public final class MachineSetup {
   }
 
   private Known.Sharing sharing(int workers) {
+    if (local
+        && workers > 2 * Platform.current().machine().processors()
+        && !asked.network().gateway().open()
+        && leavesOpen(
+            "cluster.host", "cluster.join", "workers.speeds", "local-steps", "exchange")) {
+      return Known.Sharing.OVERSUBSCRIBED;
+    }
     if (workers > 1 || !hasWorkers() || !leavesExchangeOpen()) {
       return Known.Sharing.SHARED;
     }

@@ -42,7 +42,9 @@ public record Resumption(
     StoredCheckpoint from = newest(folder, checkpoints, notices);
     ServerState state = checkpoints.read(from);
     budget.measured(state.localSteps(), state.tokens());
-    if (state.finished() && state.localSteps() >= budget.steps() && hasSummary(folder, state)) {
+    if (state.finished()
+        && budget.isSpent(state.localSteps(), state.tokens())
+        && hasSummary(folder, state)) {
       throw new ConfigException(
           "the run in "
               + folder.path()

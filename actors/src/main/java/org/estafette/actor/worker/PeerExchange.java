@@ -107,6 +107,12 @@ final class PeerExchange implements WorkerExchange {
       case WorkerMessage.LiveWorkers m -> onLiveWorkers(m);
       case WorkerMessage.SetPace m -> onPace(m);
       case WorkerMessage.Deal m -> onDeal(m);
+      case WorkerMessage.LeftOut m -> {
+        if (peer != null && m.incarnation() == slot.incarnation()) {
+          peer.leaveOut(effects);
+          answerWanted();
+        }
+      }
       case WorkerMessage.NeighbourPull m -> onPull(m);
       case WorkerMessage.ParametersWanted m -> onWanted(m);
       case WorkerMessage.ParametersNotSent m -> onParametersNotSent(m);
@@ -220,6 +226,7 @@ final class PeerExchange implements WorkerExchange {
                 a.first() == WorkerMessage.First.NEIGHBOUR,
                 a.stepsBefore(),
                 a.coordinates(),
+                a.longestStep(),
                 new ToLedger(a.slot()));
     if (deal != null) {
       onDeal(deal);
@@ -409,6 +416,11 @@ final class PeerExchange implements WorkerExchange {
               m.spread(),
               superseded,
               receipt));
+    }
+
+    @Override
+    public void tried(double secondsPerStep, boolean sound) {
+      server.tell(new ServerMessage.Tried(self, slot.incarnation(), secondsPerStep, sound));
     }
 
     @Override

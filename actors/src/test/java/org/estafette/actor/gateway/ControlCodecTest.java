@@ -42,6 +42,7 @@ final class ControlCodecTest {
             "Telemetry",
             "ToNeighbour",
             "WantsToLeave",
+            "Tried",
             "Wasted",
             "WorkerEnded",
             "WorkerPaused");
@@ -59,6 +60,7 @@ final class ControlCodecTest {
             "Keys",
             "Kill",
             "MayLeave",
+            "LeftOut",
             "MeasureHeldOut",
             "MeasureHostLink",
             "MeasureTokens",

@@ -218,7 +218,20 @@ final class MeanModelTest {
     for (int slot = 0; slot < 2; slot++) {
       runActor.tell(
           new ServerMessage.Mixed(
-              slot, 1, 1, 5, 160, 1, 2, slot, 0, 1, 1, 0, 0, new RoundReceipt(0, 0, Map.of())));
+              slot,
+              1,
+              1,
+              5,
+              160,
+              1,
+              2,
+              slot,
+              0,
+              1,
+              1,
+              0,
+              0,
+              new RoundReceipt(0, 0, Map.of(), new byte[0], null)));
       runActor.tell(new ServerMessage.WantsToLeave(slot, 1, true, 0));
     }
     both.forEach(PlayedWorker::answers);

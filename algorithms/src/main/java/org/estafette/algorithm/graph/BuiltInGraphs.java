@@ -159,6 +159,14 @@ public final class BuiltInGraphs {
     }
   }
 
+  /** Provides {@code elastic}. */
+  @AutoService(GraphProvider.class)
+  public static final class ElasticProvider extends Named {
+    public ElasticProvider() {
+      super("elastic", "The exponential graph, built anew whenever workers come or go.");
+    }
+  }
+
   /** Provides {@code social}. */
   @AutoService(GraphProvider.class)
   public static final class SocialProvider extends Named {

@@ -7,7 +7,7 @@ import org.estafette.memory.FlatVector;
  * A fixed random sample of n coordinates. The cosine of two samples estimates that of the vectors,
  * with a standard error of about 1/√n.
  */
-final class CoordinateSample {
+public final class CoordinateSample {
   private final long[] coordinates;
 
   /**
@@ -15,7 +15,7 @@ final class CoordinateSample {
    *
    * @param maxSize number of coordinates; shorter vectors are read in full
    */
-  CoordinateSample(long length, int maxSize, long seed) {
+  public CoordinateSample(long length, int maxSize, long seed) {
     coordinates = new long[(int) Math.min(length, maxSize)];
     SplittableRandom random = new SplittableRandom(seed);
     // Stratified sampling: the coordinates are distinct, and ascending for memory locality.
@@ -29,7 +29,7 @@ final class CoordinateSample {
     return (long) ((double) length * i / coordinates.length);
   }
 
-  int size() {
+  public int size() {
     return coordinates.length;
   }
 
@@ -38,7 +38,7 @@ final class CoordinateSample {
    *
    * @return its L2 norm
    */
-  double read(FlatVector vector, double[] into) {
+  public double read(FlatVector vector, double[] into) {
     double squared = 0;
     for (int i = 0; i < coordinates.length; i++) {
       double value = vector.get(coordinates[i]);

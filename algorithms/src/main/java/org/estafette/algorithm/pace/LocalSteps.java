@@ -329,8 +329,8 @@ public interface LocalSteps {
           Option.flag(
               "use-all",
               true,
-              "If false, a worker that would add little to an asynchronous run by epochs waits"
-                  + " (docs/epochs.md).");
+              "If false, a worker that would add little waits: in an asynchronous run by epochs"
+                  + " (docs/epochs.md), and with outer.weight = by-agreement.");
 
       @Override
       public MethodInfo methodInfo() {

@@ -15,6 +15,9 @@ import org.estafette.algorithm.ForwardingEffects;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.Message;
 import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.Refusal;
+import org.estafette.algorithm.Update;
+import org.estafette.algorithm.pace.Sketcher;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.algorithm.train.TrainedRound;
 import org.estafette.memory.FlatVector;
@@ -27,10 +30,20 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Its neighbours may still wait for it, or lack its last work. So a worker without steps goes on
  * with empty rounds, which last as long as its last real one and are not reported.
+ *
+ * <p>It discards an update that is too large to be sound before any neighbour gets it. Once the
+ * {@link PeerRoster} has left it out, it only takes a trial step now and then.
  */
 public final class CoordinatedPeer implements Peer {
   private static final String EMPTY_ROUND = "empty-round";
   private static final double SHORTEST_EMPTY_SECONDS = 0.02;
+
+  /** In learning rates, at β₂ = 0.99. */
+  private static final double ADAMS_LONGEST_STEP = 10;
+
+  private static final String TRIAL = "trial";
+  private static final double STEPS_BETWEEN_TRIALS = 10;
+  private static final double SHORTEST_PAUSE_SECONDS = 1;
 
   /** Takes the worker's messages to the ledger. */
   public interface Reports {
@@ -39,6 +52,9 @@ public final class CoordinatedPeer implements Peer {
 
     /** See {@link PeerLedger#leaving}. */
     void leaving(boolean idle, long sequence);
+
+    /** See {@link PeerRoster#tried}. */
+    void tried(double secondsPerStep, boolean sound);
   }
 
   /** Where a worker's steps come from. */
@@ -51,13 +67,21 @@ public final class CoordinatedPeer implements Peer {
   }
 
   /** A round that is not averaged yet. */
-  private record Trained(boolean empty, long dealt, long sequence) {}
+  @SuppressWarnings("ArrayRecordComponent") // It is never compared.
+  private record Trained(
+      boolean empty, long dealt, long sequence, byte[] sketch, @Nullable Refusal fault) {
+    Trained(boolean empty, long sequence) {
+      this(empty, 0, sequence, new byte[0], null);
+    }
+  }
 
   private record Report(Decision.Mixed round, RoundReceipt receipt) {}
 
   private final Peer peer;
   private final Steps steps;
   private final Reports reports;
+  private final double longestStep;
+  private final Sketcher sketcher;
   private final Deque<Trained> trained = new ArrayDeque<>();
   private final Map<Integer, Long> averaged = new TreeMap<>();
 
@@ -83,6 +107,9 @@ public final class CoordinatedPeer implements Peer {
   private long complete = -1;
 
   private boolean saidIdle;
+  private boolean leftOut;
+  private TrainOrder lastOrder = new TrainOrder(1, 0, 0, 0, 1);
+  private @Nullable RoundPace pace;
 
   private enum Trainer {
     FREE,
@@ -91,8 +118,15 @@ public final class CoordinatedPeer implements Peer {
     BUSY
   }
 
-  /** Owns {@code peer} from now on. */
-  public CoordinatedPeer(Peer peer, Steps steps, Reports reports) {
+  /**
+   * Owns {@code peer} from now on.
+   *
+   * @param longestStep the most that a sound step moves a parameter, as a root mean square; 0 if
+   *     that is not known
+   */
+  public CoordinatedPeer(Peer peer, Steps steps, double longestStep, Reports reports) {
+    this.longestStep = longestStep;
+    this.sketcher = new Sketcher(peer.parameters().length());
     this.peer = peer;
     this.steps = steps;
     this.reports = reports;
@@ -100,12 +134,26 @@ public final class CoordinatedPeer implements Peer {
 
   @Override
   public void on(Event event, Effects effects) {
+    if (leftOut) {
+      whileLeftOut(event, effects);
+      return;
+    }
     switch (event) {
       case Event.TimerFired e when e.timer().equals(EMPTY_ROUND) -> endEmptyRound(e.at(), effects);
       case Event.RoundTrained e -> {
         trainer = e.overlaps() ? Trainer.BUSY : Trainer.FREE;
         if (e.result().steps() > 0) {
-          trained.add(new Trained(false, dealtInTraining, sequence));
+          Refusal fault = faultOf(e);
+          if (fault == Refusal.NORM_TOO_LARGE) {
+            e.delta().vector().fill(0);
+          }
+          trained.add(
+              new Trained(
+                  false,
+                  dealtInTraining,
+                  sequence,
+                  sketcher.of(e.delta().vector()).clone(),
+                  fault));
           lastDealtDone = dealtInTraining;
           seconds = e.seconds();
           rate = e.result().rate();
@@ -123,6 +171,56 @@ public final class CoordinatedPeer implements Peer {
     }
     if (leaving() && !saidIdle && idle()) {
       sayLeaving();
+    }
+  }
+
+  private @Nullable Refusal faultOf(Event.RoundTrained e) {
+    if (e.diverged()) {
+      return Refusal.DIVERGED;
+    }
+    FlatVector delta = e.delta().vector();
+    // The limit is for the peak of the schedule, and falls with the worker's own rates.
+    double atPeak = longestStep * e.result().steps();
+    double limit = Math.min(atPeak, Math.max(atPeak / 10, ADAMS_LONGEST_STEP * e.result().rate()));
+    return limit > 0 && Math.sqrt(delta.squaredNorm() / delta.length()) > limit
+        ? Refusal.NORM_TOO_LARGE
+        : null;
+  }
+
+  /** Ends its part in the graph. If it is called back, it joins as a new worker. */
+  public void leaveOut(Effects effects) {
+    if (leftOut) {
+      return;
+    }
+    leftOut = true;
+    if (trainer != Trainer.BUSY) {
+      trainer = Trainer.FREE;
+      effects.setTimer(TRIAL, SHORTEST_PAUSE_SECONDS);
+    }
+    if (leaving()) {
+      sayLeaving();
+    }
+  }
+
+  private void whileLeftOut(Event event, Effects effects) {
+    switch (event) {
+      case Event.TimerFired e when e.timer().equals(TRIAL) -> {
+        TrainOrder o = lastOrder;
+        effects.load(peer.parameters());
+        effects.train(
+            ++asked,
+            new TrainOrder(1, o.shard(), o.shardStep(), o.scheduleStep(), o.scheduleStride()));
+      }
+      case Event.RoundTrained e -> {
+        double step = e.seconds() / Math.max(1, e.result().steps());
+        if (e.result().steps() > 0) {
+          reports.tried(step, faultOf(e) == null);
+        }
+        e.delta().close();
+        effects.setTimer(TRIAL, Math.max(SHORTEST_PAUSE_SECONDS, STEPS_BETWEEN_TRIALS * step));
+      }
+      case Event.Received(Update update, double _) -> update.discard();
+      default -> {}
     }
   }
 
@@ -183,9 +281,14 @@ public final class CoordinatedPeer implements Peer {
       }
       trainer = Trainer.BUSY;
       dealtInTraining = next.number();
-      double position = (double) next.start() * shards;
-      effects.train(
-          asked, new TrainOrder(next.steps(), next.shard(), next.start(), position, shards));
+      lastOrder =
+          new TrainOrder(
+              next.steps(),
+              next.shard(),
+              next.start(),
+              (double) next.position(),
+              pace == null ? shards : pace.stride());
+      effects.train(asked, lastOrder);
     } else if (open.isEmpty() && trainer == Trainer.AWAITS_STEPS) {
       trainer = Trainer.IN_EMPTY_ROUND;
       effects.setTimer(EMPTY_ROUND, Math.max(SHORTEST_EMPTY_SECONDS, seconds));
@@ -198,7 +301,7 @@ public final class CoordinatedPeer implements Peer {
       return;
     }
     trainer = Trainer.FREE;
-    trained.add(new Trained(true, 0, sequence));
+    trained.add(new Trained(true, sequence));
     Lease zero = effects.lease();
     zero.vector().fill(0);
     TrainedRound none = new TrainedRound(1, 0, 0, 0, rate);
@@ -207,7 +310,7 @@ public final class CoordinatedPeer implements Peer {
 
   /** Whether its parameters are the run's; a worker that joins must fetch them first. */
   public boolean hasModel() {
-    return asked >= 0;
+    return asked >= 0 && !leftOut;
   }
 
   /** The last round that it has reported; 0 for none. */
@@ -232,6 +335,7 @@ public final class CoordinatedPeer implements Peer {
 
   @Override
   public void pace(RoundPace pace, double reached) {
+    this.pace = pace;
     peer.pace(pace, reached);
   }
 
@@ -272,6 +376,7 @@ public final class CoordinatedPeer implements Peer {
 
     private void begin(long round, @Nullable TrainOrder order, @Nullable TrainOrder overlapped) {
       asked = round;
+      lastOrder = order == null ? lastOrder : order;
       trainer = order == null ? Trainer.AWAITS_STEPS : Trainer.BUSY;
       if (order == null) {
         beginRound(driver);
@@ -306,12 +411,13 @@ public final class CoordinatedPeer implements Peer {
     @Override
     public void decided(Decision decision) {
       if (decision instanceof Decision.Mixed round) {
-        Trained done = Objects.requireNonNullElse(trained.poll(), new Trained(false, 0, sequence));
+        Trained done = Objects.requireNonNullElse(trained.poll(), new Trained(false, sequence));
         if (done.empty()) {
           return;
         }
         RoundReceipt receipt =
-            new RoundReceipt(done.dealt(), done.sequence(), Map.copyOf(averaged));
+            new RoundReceipt(
+                done.dealt(), done.sequence(), Map.copyOf(averaged), done.sketch(), done.fault());
         averaged.clear();
         reportedRound = round.round();
         if (done.dealt() != 0) {

@@ -3,6 +3,7 @@ package org.estafette.algorithm.peer;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import org.apiguardian.api.API;
 import org.estafette.algorithm.PeerId;
 import org.estafette.topology.DirectedGraph;
@@ -47,6 +48,11 @@ public interface GraphView {
    */
   static GraphView gossip(Graph graph, Function<Graph, MixingMatrix> weights) {
     return new FixedGraphView(graph, weights);
+  }
+
+  /** Builds a graph that does not vary anew for each number of live workers. */
+  static GraphView elastic(IntFunction<GraphView> ofSize) {
+    return new ElasticGraphView(ofSize);
   }
 
   /** Push-sum over a directed graph whose nodes are slots, with column-stochastic weights. */

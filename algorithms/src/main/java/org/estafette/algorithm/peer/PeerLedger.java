@@ -126,6 +126,11 @@ public final class PeerLedger {
     return members.contains(worker);
   }
 
+  /** The number of such workers. */
+  public int size() {
+    return members.size();
+  }
+
   /** Whether a new worker can fetch the model from a neighbour. */
   public boolean hasHolder() {
     return !holders.isEmpty();
@@ -299,6 +304,11 @@ public final class PeerLedger {
   /** The work that is in the last mean. */
   public PeerProgress inMean() {
     return inMean;
+  }
+
+  /** By epochs, the worker is dealt rounds of that pace from now on. */
+  public void pace(PeerId worker, RoundPace pace) {
+    dealer.ifPresent(d -> d.pace(worker, pace.steps()));
   }
 
   /** The run has another length, in steps. */

@@ -43,6 +43,9 @@ final class PeerRounds {
   /** The rest of this round is averaged without neighbours. */
   private boolean alone;
 
+  /** The most neighbours that were heard in an exchange of this round. */
+  private int fresh;
+
   private boolean timerRunning;
 
   private @Nullable RoundReport report;
@@ -141,7 +144,8 @@ final class PeerRounds {
         DivergenceCheck.discardRound(e, context.localHeader(context.round + 1), effects);
       }
       report = e.report(context.self.slot());
-      double length = orders.length();
+      // A length that was meant for more workers must not outlast them.
+      double length = Math.min(orders.length(), context.live.size());
       if (length != 1) {
         delta.vector().scale(length);
       }
@@ -211,10 +215,10 @@ final class PeerRounds {
     while (context.phase == Phase.WAITING && (now || alone || complete())) {
       now = false;
       stopWaiting(effects);
-      int fresh = inbox.take(effects);
+      fresh = Math.max(context.exchange == 0 ? 0 : fresh, inbox.take(effects));
       boolean more = method.average(x);
       if (!more) {
-        endRound(fresh, effects);
+        endRound(effects);
         continue;
       }
       if (plan.pace() != Pace.SYNCHRONOUS) {
@@ -243,7 +247,7 @@ final class PeerRounds {
     };
   }
 
-  private void endRound(int fresh, Effects effects) {
+  private void endRound(Effects effects) {
     long counted = context.round + 1;
     context.round = Math.min(plan.rounds(), Math.max(counted, othersRound()));
     int sources = context.neighbourhood().from().size();

@@ -39,7 +39,9 @@ final class RoundOrders {
   TrainOrder order(int slot, long done) {
     if (next != null) {
       steps = stepsAfter(done);
-      position = Math.max(positionAfter(done), nextPosition);
+      // A stride that was meant for far more workers has run ahead of the run.
+      boolean ahead = pace.stride() > 4 * next.stride();
+      position = ahead ? Math.max(0, nextPosition) : Math.max(positionAfter(done), nextPosition);
       since = done;
       pace = next;
       next = null;

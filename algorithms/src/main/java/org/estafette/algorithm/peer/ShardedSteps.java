@@ -29,6 +29,10 @@ final class ShardedSteps {
     budget = steps;
   }
 
+  long taken() {
+    return taken;
+  }
+
   long left() {
     return Math.max(0, budget - taken);
   }
@@ -52,7 +56,7 @@ final class ShardedSteps {
     }
     int steps = queue.take(start, (int) most);
     taken += steps;
-    return new DealtRound(++rounds, shard, start, steps);
+    return new DealtRound(++rounds, shard, start, steps, start * shards());
   }
 
   /** Takes back a round, except for its first {@code done} steps. */

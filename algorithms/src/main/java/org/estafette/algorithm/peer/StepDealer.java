@@ -14,7 +14,7 @@ import org.estafette.algorithm.server.OpenSteps;
  * Deals each step of a run by epochs once to the workers without a server, a few rounds ahead, so
  * that they need not wait for the coordinator.
  *
- * <p>While the configured workers are all there and wait for each other, each gets the shard with
+ * <p>While the configured workers are all there and take the same rounds, each gets the shard with
  * its number, so the run does not depend on who reports first. Otherwise each gets the earliest
  * steps that are left.
  */
@@ -23,6 +23,9 @@ final class StepDealer {
   private static final double SECONDS_AHEAD = 1;
 
   private static final int MOST_ROUNDS_AHEAD = 16;
+
+  /** However slow the link, workers must merge a few times. */
+  private static final int FEWEST_ROUNDS = 8;
 
   /** A worker is overdue after two timeouts and so many of the longest rounds. */
   private static final int OVERDUE_ROUNDS = 10;
@@ -37,6 +40,9 @@ final class StepDealer {
     double speed;
 
     double since;
+
+    /** Of a round, once the worker has been given a pace. */
+    int steps;
   }
 
   private final PeerPlan plan;
@@ -96,7 +102,8 @@ final class StepDealer {
       speeds += hand.speed;
     }
     deal(worker, at);
-    return List.of(new DealtRound(number, round.shard(), round.start(), report.steps()));
+    return List.of(
+        new DealtRound(number, round.shard(), round.start(), report.steps(), round.position()));
   }
 
   /** The steps in whose place a worker of an earlier release has taken some of its own choice. */
@@ -115,21 +122,38 @@ final class StepDealer {
     Hand hand = Objects.requireNonNull(hands.get(worker));
     hand.since = hand.rounds.isEmpty() ? at : hand.since;
     while (hand.rounds.isEmpty() || getsAnother(hand)) {
-      DealtRound round = steps.take(ownShards ? worker.slot() : steps.earliest(), plan.steps());
+      long position = steps.taken();
+      DealtRound round = steps.take(ownShards ? worker.slot() : steps.earliest(), stepsOf(hand));
       if (round == null) {
         break;
       }
-      hand.rounds.add(round);
+      hand.rounds.add(ownShards ? round : round.at(position));
     }
     workers.deal(worker, List.copyOf(hand.rounds), false);
+  }
+
+  /** The worker's further rounds have so many steps. */
+  void pace(PeerId worker, int count) {
+    Hand hand = hands.get(worker);
+    if (hand != null && plan.pace() != PeerPlan.Pace.ASYNCHRONOUS) {
+      hand.steps = count;
+      ownShards &= count == plan.steps();
+    }
+  }
+
+  private int stepsOf(Hand hand) {
+    double own = (steps.taken() + steps.left()) * hand.speed / speeds;
+    return hand.steps == 0
+        ? plan.steps()
+        : Math.min(hand.steps, Math.max(plan.steps(), (int) (own / FEWEST_ROUNDS)));
   }
 
   /** Towards the end, a slow worker must not hold steps that the others would take sooner. */
   private boolean getsAnother(Hand hand) {
     int ahead = hand.rounds.size() - 1;
     return ahead < MOST_ROUNDS_AHEAD
-        && (double) ahead * plan.steps() < SECONDS_AHEAD * hand.speed
-        && (ownShards || steps.left() * hand.speed >= (ahead + 2.0) * plan.steps() * speeds);
+        && (double) ahead * stepsOf(hand) < SECONDS_AHEAD * hand.speed
+        && (ownShards || steps.left() * hand.speed >= (ahead + 2.0) * stepsOf(hand) * speeds);
   }
 
   /** Those that have been overdue come last, or two of them could pass a round back and forth. */

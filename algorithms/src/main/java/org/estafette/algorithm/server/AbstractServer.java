@@ -1,5 +1,6 @@
 package org.estafette.algorithm.server;
 
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -20,6 +21,7 @@ import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.Pull;
 import org.estafette.algorithm.Refusal;
+import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.Update;
 import org.estafette.algorithm.View;
 import org.estafette.algorithm.outer.PhasedOuter;
@@ -345,6 +347,61 @@ abstract class AbstractServer implements Server {
     finished = saved.finished();
   }
 
+  /** Momentum returns within a few rounds, so only a simulation saves it. */
+  @Override
+  public final ServerState exactState() {
+    ServerState state = state();
+    LongRoundMomentum momentum = crew.weighting().momentum();
+    if (momentum == null) {
+      return state;
+    }
+    SequencedMap<String, FlatVector> vectors = new LinkedHashMap<>(state.vectors());
+    momentum.addTo(vectors);
+    return state.with(vectors);
+  }
+
+  /** What a simulation must save beyond the state; null for nothing. */
+  abstract @Nullable ScheduleState schedule();
+
+  final ScheduleState schedule(double longestRound, boolean watchesLateRounds) {
+    return new ScheduleState(
+        sharing.slowWorkers.reviewedAt(),
+        longestRound,
+        watchesLateRounds,
+        budget.exactState(),
+        new SavedWorkers(workers).details(),
+        crew.weighting().state());
+  }
+
+  void restoreSchedule(ScheduleState state) {
+    sharing.slowWorkers.restore(state);
+    new SavedWorkers(workers).restoreDetails(state.workers());
+    budget.restoreExactly(state.steps());
+    if (state.weights() != null) {
+      crew.weighting().restore(state.weights());
+    }
+  }
+
+  @Override
+  public final void ownData(PeerId worker, boolean own) {
+    workers.ownData(worker, own);
+    guard.forgetEvidence(worker); // It has just registered.
+  }
+
+  @Override
+  public final String whyUnused(PeerId worker) {
+    KnownWorker known = workers.find(worker);
+    return known == null ? "" : sharing.slowWorkers.whyUnused(known);
+  }
+
+  /** Learns the speeds of the sender's steps and link from a push. */
+  final void measure(KnownWorker sender, RoundReport report, double at) {
+    sender.timings.pushed(report, sender.round().share(), plan.batch().shareOf(report), at);
+    if (sender.training()) {
+      sender.timings.measureLink(sender.round(), report.seconds());
+    }
+  }
+
   private static FlatVector vector(ServerState saved, String name) {
     return Objects.requireNonNull(saved.vectors().get(name), name);
   }
@@ -359,7 +416,7 @@ abstract class AbstractServer implements Server {
               + "): it was written by another version of Estafette");
     }
     Set<String> names = new LinkedHashSet<>(saved.vectors().keySet());
-    names.removeIf(ParameterSnapshots::isKept);
+    names.removeIf(name -> ParameterSnapshots.isKept(name) || LongRoundMomentum.owns(name));
     if (!names.equals(present.keySet())) {
       throw new IllegalArgumentException(
           "saved state contains "

@@ -87,7 +87,10 @@ final class AdmissionGuard {
     this.normalized = server.stepScale() == StepScale.NORMALIZED;
     this.history =
         normalized
-            ? new NormHistory(plan, Math.sqrt(model.parameters().length()), peakRate(server))
+            ? new NormHistory(
+                plan,
+                Math.sqrt(model.parameters().length()),
+                server.stepScale().peakRate(server.rate(), server.budget()))
             : new NormHistory(plan);
     // Otherwise a worker's own data may be fitted perfectly.
     this.expectsMovement =
@@ -96,15 +99,6 @@ final class AdmissionGuard {
             && (normalized || sharedData);
     this.outliers =
         plan.outliers() ? new Outliers(model.parameters().length(), server.seed()) : null;
-  }
-
-  /** Samples the schedule, more densely at its start. */
-  private static double peakRate(ServerPlan server) {
-    double peak = 0;
-    for (double step = server.budget(); step > 0.5; step *= 0.8) {
-      peak = Math.max(peak, server.rate().at(step));
-    }
-    return peak;
   }
 
   private NormHistory.Voters voters() {

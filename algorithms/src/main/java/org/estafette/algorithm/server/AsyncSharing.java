@@ -2,6 +2,7 @@ package org.estafette.algorithm.server;
 
 import java.util.List;
 import org.estafette.algorithm.Effects;
+import org.estafette.algorithm.pace.GraceWindow;
 
 /**
  * Shares steps among workers that do not wait for each other. Some of them run out of work while
@@ -12,11 +13,17 @@ abstract sealed class AsyncSharing extends StepSharing
   /** Seconds that any round is allowed on top, so that a hiccup wastes no work. */
   static final double PATIENCE = 5;
 
-  final SlowWorkers slowWorkers;
+  private final GraceWindow grace;
 
-  AsyncSharing(KnownWorkers workers, StepBudget budget, SlowWorkers slowWorkers) {
-    super(workers, budget);
-    this.slowWorkers = slowWorkers;
+  /** False for runs that began when a window was as long as its slowest worker liked. */
+  private final boolean limitsWaits;
+
+  AsyncSharing(ServerPlan plan, KnownWorkers workers, StepBudget budget, SlowWorkers slowWorkers) {
+    super(workers, budget, slowWorkers);
+    this.grace = plan.grace();
+    this.limitsWaits =
+        grace.share() > 0
+            && (budget instanceof SharedSteps || plan.weight() == ServerPlan.BY_AGREEMENT);
   }
 
   @Override
@@ -51,9 +58,26 @@ abstract sealed class AsyncSharing extends StepSharing
     return Double.NaN;
   }
 
-  /** Whether a grace window that holds these answers should stay open for the other's push. */
+  /**
+   * Whether a grace window that holds these answers should stay open for the other's push. A window
+   * that is a share of a round lets no worker wait for more than that share of its own round, or of
+   * the steps that it waits for. A push that is overdue by as much is not expected any more.
+   */
   boolean isWorthWaitingFor(KnownWorker other, List<HeldAnswers.Answer> held, double at) {
-    return true;
+    if (!limitsWaits) {
+      return true;
+    }
+    int steps = other.assignedSteps();
+    double arrives = at + Math.abs(other.timings.expectedArrival(other.round()) - at);
+    for (HeldAnswers.Answer answer : held) {
+      KnownWorker w = answer.worker();
+      double round = Math.min(w.timings.cycle(), w.timings.roundSeconds(steps));
+      if (w.participation.active()
+          && arrives - w.timings.pushedAt() > grace.seconds(round) + HeldAnswers.TIE) {
+        return false;
+      }
+    }
+    return other.participation.active();
   }
 
   /** Whether {@link #isAbsent} can ever be true. */

@@ -4,7 +4,6 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import org.estafette.algorithm.Effects;
-import org.estafette.algorithm.pace.GraceWindow;
 
 /**
  * Gives each step of a shared shard to whoever would deliver it first, so that all workers finish
@@ -18,17 +17,19 @@ final class FinishTogether extends AsyncSharing {
   private static final double SHORTEST_TIMER = 0.01;
 
   private final Deliveries deliveries;
-  private final GraceWindow grace;
 
   /** The fastest worker's steps that an exchange may last before short rounds become too stale. */
   private final double longestExchange;
 
   FinishTogether(
-      ServerPlan plan, KnownWorkers workers, SharedSteps budget, double longestExchange) {
-    super(
-        workers, budget, new SlowWorkers(plan.localSteps(), workers, !plan.localSteps().usesAll()));
+      ServerPlan plan,
+      KnownWorkers workers,
+      SharedSteps budget,
+      SlowWorkers slowWorkers,
+      double longestExchange) {
+    super(plan, workers, budget, slowWorkers);
     this.deliveries = new Deliveries(workers);
-    this.grace = plan.grace();
+
     this.longestExchange = longestExchange;
   }
 
@@ -45,11 +46,6 @@ final class FinishTogether extends AsyncSharing {
                 w.participation.active()
                     && w.timings.predictable()
                     && w.timings.exchange() < exchange));
-  }
-
-  @Override
-  boolean isEligible(KnownWorker worker, double at) {
-    return super.isEligible(worker, at) && !slowWorkers.waits(worker, at);
   }
 
   @Override
@@ -124,29 +120,6 @@ final class FinishTogether extends AsyncSharing {
     return worker.participation.aside() || worker.standing.suspect()
         ? Double.NaN
         : worker.timings.roundSeconds(1);
-  }
-
-  /**
-   * Steps that a worker does not take while it waits must be made up for by others. So a window
-   * that is a share of a round lets no worker wait for more than that share of its own round, or of
-   * the steps that it waits for. A push that is overdue by as much is not expected any more.
-   */
-  @Override
-  boolean isWorthWaitingFor(KnownWorker other, List<HeldAnswers.Answer> held, double at) {
-    if (grace.share() == 0) {
-      return true;
-    }
-    int steps = other.assignedSteps();
-    double arrives = at + Math.abs(other.timings.expectedArrival(steps) - at);
-    for (HeldAnswers.Answer answer : held) {
-      KnownWorker w = answer.worker();
-      double round = Math.min(w.timings.cycle(), w.timings.roundSeconds(steps));
-      if (w.participation.active()
-          && arrives - w.timings.pushedAt() > grace.seconds(round) + HeldAnswers.TIE) {
-        return false;
-      }
-    }
-    return other.participation.active();
   }
 
   @Override

@@ -2,29 +2,33 @@ package org.estafette.algorithm.server;
 
 import java.util.List;
 import org.estafette.algorithm.Effects;
-import org.estafette.algorithm.pace.LocalSteps;
 
 /**
- * Gives the last steps to whoever asks first. Each worker may have data of its own, so none is set
- * aside, and a round gets the time that its worker's speed needs. Only a timer looks for late
- * rounds.
+ * Gives the last steps to whoever asks first. A worker that may have data of its own gets the time
+ * that its speed needs. Only a timer looks for late rounds.
  */
 final class FirstComeFirstServed extends AsyncSharing {
-  FirstComeFirstServed(LocalSteps schedule, KnownWorkers workers, OwnSteps budget) {
-    super(workers, budget, new SlowWorkers(schedule, workers, /* enabled= */ false));
+  FirstComeFirstServed(
+      ServerPlan plan, KnownWorkers workers, OwnSteps budget, SlowWorkers slowWorkers) {
+    super(plan, workers, budget, slowWorkers);
   }
 
   @Override
   void onIdle(IdleWorkers idle, Effects effects) {
-    if (!idle.timerSet() && !budget.exhausted() && budget.nearsItsEnd()) {
+    if (!idle.timerSet()
+        && !budget.exhausted()
+        && (budget.nearsItsEnd() || slowWorkers.anyAside())) {
       idle.lookAgainIn(PATIENCE, effects);
     }
   }
 
   @Override
   void employ(IdleWorkers idle, double at, Effects effects) {
+    if (slowWorkers.enabled) {
+      idle.wake(at, effects);
+    }
     double untilLate = idle.repeatLateRounds(at, effects);
-    idle.lookAgainIn(Math.max(PATIENCE, untilLate), effects);
+    idle.lookAgainIn(slowWorkers.anyAside() ? PATIENCE : Math.max(PATIENCE, untilLate), effects);
   }
 
   @Override
@@ -34,6 +38,8 @@ final class FirstComeFirstServed extends AsyncSharing {
 
   @Override
   double repeatAt(KnownWorker holder, KnownWorker backup, double now) {
-    return overdueAt(holder.round(), backup, holder.timings, backup.timings);
+    return slowWorkers.mayWait(holder)
+        ? overdueAt(holder.round(), backup, backup.timings, holder.timings)
+        : overdueAt(holder.round(), backup, holder.timings, backup.timings);
   }
 }

@@ -104,7 +104,7 @@ final class HeldAnswers {
   private boolean anyExpected(double at) {
     for (KnownWorker w : workers.all()) {
       if (w.training()
-          && w.timings.expectedArrival(w.assignedSteps()) <= windowEnds + TIE
+          && w.timings.expectedArrival(w.round()) <= windowEnds + TIE
           && sharing.isWorthWaitingFor(w, held, at)) {
         return true;
       }

@@ -23,6 +23,7 @@ final class KnownWorker implements Workers.Worker {
   final Timings timings;
   final Standing standing = new Standing();
   final SlowWorkers.Rating rating = new SlowWorkers.Rating();
+  final Claim claim = new Claim();
   final ActiveWorkers.Entry participation;
 
   private final PeerId id;

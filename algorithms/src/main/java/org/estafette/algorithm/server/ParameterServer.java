@@ -8,7 +8,6 @@ import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.Outcome;
-import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.Pull;
 import org.estafette.algorithm.Refusal;
@@ -137,6 +136,7 @@ public final class ParameterServer extends AbstractServer {
       KnownWorker sender = crew.sender(push);
       sender.receipts.recordSeen(push.header());
       overtook |= overtakeRival(sender);
+      weighting.accepted(push, sender);
       double weight = model.commonWeight(weigher.weigh(push, sender));
       weights[admitted.size()] = weight * discount * guard.recordAndWeigh(push, sender, effects);
       admitted.add(push);
@@ -168,13 +168,6 @@ public final class ParameterServer extends AbstractServer {
       measure(sender, push.report(), at); // Or its next round would expire too.
     }
     return expired;
-  }
-
-  private static void measure(KnownWorker sender, RoundReport report, double at) {
-    sender.timings.pushed(report, at);
-    if (sender.training()) {
-      sender.timings.measureLink(sender.round(), report.seconds());
-    }
   }
 
   /** Voids the round of the worker's rival, and says whether there was one. */
@@ -212,7 +205,7 @@ public final class ParameterServer extends AbstractServer {
     }
     sender.receipts.recordApplied(h);
     workers.covers(sender, report.coverage());
-    budget.complete(sender, report.steps());
+    budget.complete(sender, report);
     effects.decided(new Decision.Applied(h, report, staleness, weight, version, merged));
     held.add(sender, h.sequence(), new Outcome.Applied(version, staleness, weight));
     push.discard();
@@ -344,18 +337,6 @@ public final class ParameterServer extends AbstractServer {
   }
 
   @Override
-  public void ownData(PeerId worker, boolean own) {
-    workers.ownData(worker, own);
-    guard.forgetEvidence(worker); // It has just registered.
-  }
-
-  @Override
-  public String whyUnused(PeerId worker) {
-    KnownWorker known = workers.find(worker);
-    return known == null ? "" : sharing.slowWorkers.whyUnused(known);
-  }
-
-  @Override
   public boolean atRest() {
     return true;
   }
@@ -373,23 +354,15 @@ public final class ParameterServer extends AbstractServer {
     idle.restoreTimer(!finished && workers.any(KnownWorker::waiting));
   }
 
+  @Override
   @Nullable ScheduleState schedule() {
-    if (!reviewsWorkers()) {
-      return null;
-    }
-    return new ScheduleState(
-        sharing.slowWorkers.reviewedAt(),
-        held.longestRound(),
-        idle.timerSet(),
-        budget.exactState(),
-        new SavedWorkers(workers).details());
+    return reviewsWorkers() ? schedule(held.longestRound(), idle.timerSet()) : null;
   }
 
+  @Override
   void restoreSchedule(ScheduleState state) {
-    sharing.slowWorkers.restore(state);
+    super.restoreSchedule(state);
     held.restore(state);
     idle.restoreTimer(state.watchesLateRounds());
-    budget.restoreExactly(state.steps());
-    new SavedWorkers(workers).restoreDetails(state.workers());
   }
 }

@@ -2,6 +2,7 @@ package org.estafette.algorithm.server;
 
 import org.estafette.algorithm.outer.PhasedOuter;
 import org.estafette.algorithm.pace.ShardChoice;
+import org.estafette.algorithm.server.SlowWorkers.Criterion;
 import org.estafette.algorithm.train.ScaledRate;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +20,8 @@ record Policies<S extends StepSharing>(
   /** What the steps of a run learn from. */
   private enum StepKind {
     EXAMPLES(StepEstimate.LATEST, Double.POSITIVE_INFINITY),
+    /** Weights and batches follow the speeds, and should not jump with each measurement. */
+    EXAMPLES_BY_AGREEMENT(StepEstimate.SMOOTHED, Double.POSITIVE_INFINITY),
     REWARDS(StepEstimate.SMOOTHED, RewardWeighting.FULL_WEIGHT_AGE);
 
     final StepEstimate estimate;
@@ -30,7 +33,10 @@ record Policies<S extends StepSharing>(
     }
 
     static StepKind of(ServerPlan plan) {
-      return plan.guard().rewards() == null ? EXAMPLES : REWARDS;
+      if (plan.guard().rewards() != null) {
+        return REWARDS;
+      }
+      return byAgreement(plan) ? EXAMPLES_BY_AGREEMENT : EXAMPLES;
     }
   }
 
@@ -40,12 +46,19 @@ record Policies<S extends StepSharing>(
     StepBudget budget = budgetOf(plan, workers);
     AsyncSharing sharing =
         switch (budget) {
-          case OwnSteps own -> new FirstComeFirstServed(plan.localSteps(), workers, own);
+          case OwnSteps own ->
+              new FirstComeFirstServed(
+                  plan, workers, own, slowWorkers(plan, workers, Criterion.STALE));
           case SharedSteps shared ->
-              new FinishTogether(plan, workers, shared, steps.longestExchange);
+              new FinishTogether(
+                  plan,
+                  workers,
+                  shared,
+                  new SlowWorkers(plan, workers, Criterion.ADDS_LITTLE),
+                  steps.longestExchange);
         };
-    PushWeighting weighting = weightingOf(plan, workers);
-    if (weighting instanceof PushWeighting.BySpeed && plan.rate() instanceof ScaledRate rate) {
+    PushWeighting weighting = weightingOf(plan, workers, budget);
+    if (Double.isNaN(plan.weight()) && plan.rate() instanceof ScaledRate rate) {
       weighting =
           new PushWeighting.ByShareOfSteps(workers.active, budget, sharing.slowWorkers, rate);
     } else if (weighting instanceof PushWeighting.BySteps && steps == StepKind.REWARDS) {
@@ -61,7 +74,11 @@ record Policies<S extends StepSharing>(
     KnownWorkers workers = new KnownWorkers(StepKind.of(plan).estimate);
     StepBudget budget = budgetOf(plan, workers);
     return new Policies<>(
-        workers, budget, new SyncSharing(workers, budget, phased), weightingOf(plan, workers));
+        workers,
+        budget,
+        new SyncSharing(
+            workers, budget, slowWorkers(plan, workers, Criterion.HOLDS_UP_ROUNDS), phased),
+        weightingOf(plan, workers, budget));
   }
 
   private static StepBudget budgetOf(ServerPlan plan, KnownWorkers workers) {
@@ -70,7 +87,20 @@ record Policies<S extends StepSharing>(
         : new OwnSteps(plan, workers);
   }
 
-  private static PushWeighting weightingOf(ServerPlan plan, KnownWorkers workers) {
+  private static boolean byAgreement(ServerPlan plan) {
+    return plan.weight() == ServerPlan.BY_AGREEMENT;
+  }
+
+  private static SlowWorkers slowWorkers(
+      ServerPlan plan, KnownWorkers workers, Criterion criterion) {
+    return new SlowWorkers(plan, workers, byAgreement(plan) ? criterion : Criterion.NOBODY);
+  }
+
+  private static PushWeighting weightingOf(
+      ServerPlan plan, KnownWorkers workers, StepBudget budget) {
+    if (byAgreement(plan)) {
+      return new AgreementWeighting(plan, workers, budget);
+    }
     if (Double.compare(plan.weight(), ServerPlan.BY_SPEED) == 0) {
       return new PushWeighting.BySpeed(workers.active);
     }

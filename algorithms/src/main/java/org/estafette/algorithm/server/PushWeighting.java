@@ -8,12 +8,16 @@ import org.estafette.algorithm.Outcome;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.codec.EncodedVector;
+import org.estafette.algorithm.pace.Agreement;
 import org.estafette.algorithm.pace.LocalSteps;
 import org.estafette.algorithm.train.ScaledRate;
 import org.jspecify.annotations.Nullable;
 
 /** The policy that gives a push its weight w, before staleness and clipping lower it. */
 interface PushWeighting {
+  /** The factor by which a round may be late without counting as stale: pushes come in bursts. */
+  double TOLERATED_DELAY = 4;
+
   /** Weighs asynchronous pushes that have arrived together. */
   interface Weigher {
     double weigh(PseudoGradient push, KnownWorker sender);
@@ -36,6 +40,24 @@ interface PushWeighting {
   /** The weights of the pushes of a synchronous round. */
   double[] ofRound(
       List<PseudoGradient> pushes, LocalSteps schedule, RoundCoordinator.Averaging averaging);
+
+  /** Called when the worker has begun a round. */
+  default void assigned(KnownWorker worker) {}
+
+  /** Called once for each push that will be applied, before it is weighed. */
+  default void accepted(PseudoGradient push, KnownWorker sender) {}
+
+  /** The momentum for which the weights leave room; null for none. */
+  default @Nullable LongRoundMomentum momentum() {
+    return null;
+  }
+
+  /** What a simulation must save; null for nothing. */
+  default ScheduleState.@Nullable Weights state() {
+    return null;
+  }
+
+  default void restore(ScheduleState.Weights saved) {}
 
   /** Whether {@link #isAbsent} can ever be true. */
   default boolean passesOverWorkers() {
@@ -120,8 +142,6 @@ interface PushWeighting {
    * the share that it really had, so the weight falls without a jump.
    */
   final class ByShareOfSteps extends BySpeed {
-    /** The factor by which a round may be late without counting as stale: pushes come in bursts. */
-    private static final double TOLERATED_DELAY = 4;
 
     private final StepBudget budget;
     private final SlowWorkers slowWorkers;
@@ -136,6 +156,11 @@ interface PushWeighting {
     }
 
     @Override
+    public void assigned(KnownWorker worker) {
+      Claim.stake(worker, 1 / worker.round().stride(), budget.workers.all());
+    }
+
+    @Override
     public Weigher weigher() {
       return (push, sender) -> {
         Round round = sender.round();
@@ -143,7 +168,11 @@ interface PushWeighting {
         if (!Double.isNaN(round.rate())) {
           stride = rate.workersToAverage(round.rate(), round.stride(), stride);
         }
-        return 1 / Math.max(stride, lateStride(round, push.report().steps()));
+        double weight = 1 / Math.max(stride, lateStride(round, push.report().steps()));
+        Claim claim = sender.claim;
+        return claim.known()
+            ? Math.min(weight, Agreement.MOST_WEIGHT * claim.own / claim.sum)
+            : weight;
       };
     }
 

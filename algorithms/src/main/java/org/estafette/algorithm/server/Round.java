@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A worker's round, as the server has assigned it.
  *
+ * @param share see {@link TrainOrder#share}
  * @param start where the steps begin in the shard
  * @param stride the steps that all workers were expected to take for each of these
  * @param rate the mean learning rate; NaN if the size of the push need not follow it
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 record Round(
     int steps,
+    double share,
     int shard,
     long start,
     double stride,
@@ -30,11 +32,12 @@ record Round(
   static final int NO_SHARD = -1;
 
   /** Stands for the latest round of a worker that has had none. */
-  static final Round NONE = new Round(0, NO_SHARD, 0, 1, Double.NaN, 0, 0, false, false, null);
+  static final Round NONE = new Round(0, 1, NO_SHARD, 0, 1, Double.NaN, 0, 0, false, false, null);
 
   Round withoutRate() {
     return new Round(
         steps,
+        share,
         shard,
         start,
         stride,

@@ -22,6 +22,7 @@ import org.estafette.algorithm.outer.OuterOptimizer;
 import org.estafette.algorithm.outer.PhasedOuter;
 import org.estafette.algorithm.robust.Aggregation;
 import org.estafette.algorithm.robust.Mean;
+import org.estafette.algorithm.server.Activity.Voided;
 import org.estafette.memory.FlatVector;
 import org.jspecify.annotations.Nullable;
 
@@ -227,6 +228,11 @@ public final class RoundCoordinator extends AbstractServer {
     if (why != null) {
       refuse(push, why, effects);
       KnownWorker worker = workers.find(h.sender());
+      if (why.reason() == Refusal.ROUND_OVER
+          && worker != null
+          && worker.activity() == Voided.OVERTAKEN) {
+        measure(worker, push.report(), at);
+      }
       if (why.reason() == Refusal.DUPLICATE && worker != null && worker.live()) {
         // The answer is to the worker's newest message, not to this older copy.
         boolean older = h.sequence() < worker.receipts.lastSequence();
@@ -245,9 +251,9 @@ public final class RoundCoordinator extends AbstractServer {
     KnownWorker worker = crew.sender(push);
     guard.recordAndWeigh(push, worker, effects);
     worker.receipts.recordSeen(h);
-    worker.timings.pushed(push.report(), at);
-    worker.timings.measureLink(worker.round(), push.report().seconds());
-    budget.complete(worker, push.report().steps());
+    crew.weighting().accepted(push, worker);
+    measure(worker, push.report(), at);
+    budget.complete(worker, push.report());
     worker.startWaiting();
     tokens += push.report().tokens();
     expected.remove(worker.id());
@@ -329,6 +335,7 @@ public final class RoundCoordinator extends AbstractServer {
   /** Whether a worker can take part in the next exchange. */
   private boolean takesPart(KnownWorker w) {
     return w.waiting()
+        && !w.participation.aside()
         && (phased == null || phased.phase() == 0 || phaseParticipants.contains(w.id()));
   }
 
@@ -342,6 +349,7 @@ public final class RoundCoordinator extends AbstractServer {
     if (phased != null && !workers.any(this::takesPart)) {
       restartPhases();
     }
+    sharing.slowWorkers.review(at);
     int candidates = (int) workers.all().stream().filter(this::takesPart).count();
     Set<KnownWorker> selected = new LinkedHashSet<>();
     for (KnownWorker w : workers.all()) {
@@ -357,6 +365,7 @@ public final class RoundCoordinator extends AbstractServer {
         expected.add(w.id());
       }
     }
+    retrySlowWorkers(at, effects);
     running = !expected.isEmpty();
     awaitingQuorum &= !running;
     if (!running
@@ -367,6 +376,18 @@ public final class RoundCoordinator extends AbstractServer {
       begin(at, effects);
     } else if (!running) {
       finish(effects);
+    }
+  }
+
+  /** Now and then, a step for which nobody waits shows whether a worker has become faster. */
+  private void retrySlowWorkers(double at, Effects effects) {
+    for (KnownWorker w : workers.all()) {
+      if (w.waiting() && w.participation.aside() && sharing.isEligible(w, at)) {
+        send(w, at, effects, outcomeOf(w));
+        if (w.training()) {
+          budget.voidRound(w, Voided.OVERTAKEN);
+        }
+      }
     }
   }
 
@@ -426,9 +447,8 @@ public final class RoundCoordinator extends AbstractServer {
   }
 
   @Override
-  public void ownData(PeerId worker, boolean own) {
-    workers.ownData(worker, own);
-    guard.forgetEvidence(worker); // It has just registered.
+  @Nullable ScheduleState schedule() {
+    return crew.weighting().state() == null ? null : schedule(0, false);
   }
 
   @Override

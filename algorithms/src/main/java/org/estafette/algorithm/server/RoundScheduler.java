@@ -17,6 +17,9 @@ final class RoundScheduler {
   /** Steps of a round from which its mean learning rate is estimated. */
   private static final int RATE_SAMPLES = 8;
 
+  /** A worker that nearly finishes a batch in time is worth the wait, and keeps its speed known. */
+  private static final double NEARLY_WHOLE = 0.8;
+
   /** So many exchanges last longer than a round at their usual share, which is thus never cut. */
   private static final double EXCHANGES_OF_A_CUT_ROUND = 7;
 
@@ -69,14 +72,29 @@ final class RoundScheduler {
         steps < wanted
             ? "the rest of the budget"
             : plan.localSteps().reason(worker.timings.speedKnown());
-    return assign(worker, budget.reserve(first, steps), Origin.NEW, reason, at);
+    return assign(
+        worker, budget.reserve(sized(worker, first, wanted, at), steps), Origin.NEW, reason, at);
+  }
+
+  /** Cuts the batch of a worker whose single step would outlast the fastest worker's round. */
+  private TrainOrder sized(KnownWorker worker, TrainOrder first, int steps, double at) {
+    int samples = plan.batch().samples();
+    if (samples == 1 || steps > 1 || !worker.timings.cutsBatches()) {
+      return first;
+    }
+    double fastest = active.fastestSpeed();
+    double share = scheduledSteps(worker, fastest, first, at) * worker.timings.speed() / fastest;
+    return share < NEARLY_WHOLE
+        ? first.withShare(Math.max(1, Math.floor(share * samples + 0.1)) / samples)
+        : first;
   }
 
   /** Gives an idle worker the steps that another one is late with, or as many of its own shard. */
   Assignment repeat(KnownWorker worker, KnownWorker late, double at) {
     int shard = chooseShard(worker);
     long start = budget.startOfBackup(shard, late.round());
-    TrainOrder order = order(worker, late.assignedSteps(), shard, start, 0);
+    TrainOrder order =
+        order(worker, late.assignedSteps(), shard, start, 0).withShare(late.round().share());
     budget.reserveBackup(order);
     Assignment assignment =
         assign(worker, order, Origin.BACKUP, "a round that another is late with", at);
@@ -93,7 +111,9 @@ final class RoundScheduler {
     Round round = worker.round();
     TrainOrder order = round.fixedOrder();
     if (order == null) {
-      order = order(worker, round.steps(), round.shard(), budget.startOfResent(round), 0);
+      order =
+          order(worker, round.steps(), round.shard(), budget.startOfResent(round), 0)
+              .withShare(round.share());
     }
     return new Assignment(worker.roundNumber(), order, "the same round again", worker.overlapped());
   }
@@ -108,6 +128,7 @@ final class RoundScheduler {
     worker.begin(
         new Round(
             order.steps(),
+            order.share(),
             order.shard(),
             order.shardStep(),
             order.scheduleStride(),
@@ -117,6 +138,7 @@ final class RoundScheduler {
             origin == Origin.PREFETCHED,
             overlaps,
             overlaps || origin == Origin.BACKUP ? order : null));
+    crew.weighting().assigned(worker);
     if (overlaps) {
       prefetch(worker, at);
     }
@@ -132,9 +154,10 @@ final class RoundScheduler {
     if (worker.standing.quarantined() || worker.participation.aside()) {
       return; // Its current round is only a trial.
     }
-    int steps = sharing.grantOverlapped(worker, scheduledSteps(worker, first, at), at);
+    int wanted = scheduledSteps(worker, first, at);
+    int steps = sharing.grantOverlapped(worker, wanted, at);
     if (steps != 0) {
-      worker.prefetch(budget.reserve(first, steps));
+      worker.prefetch(budget.reserve(sized(worker, first, wanted, at), steps));
     }
   }
 
@@ -173,7 +196,7 @@ final class RoundScheduler {
       case SHARD -> new TrainOrder(steps, shard, start, start, 1);
       case RUN -> {
         double stride = active.stepsPerStepOf(worker);
-        yield new TrainOrder(steps, shard, start, budget.done() + before * stride, stride);
+        yield new TrainOrder(steps, shard, start, budget.position() + before * stride, stride);
       }
     };
   }
@@ -184,9 +207,13 @@ final class RoundScheduler {
    * @param first the round's first step
    */
   private int scheduledSteps(KnownWorker worker, TrainOrder first, double at) {
+    return scheduledSteps(worker, worker.timings.speed(), first, at);
+  }
+
+  private int scheduledSteps(KnownWorker worker, double speed, TrainOrder first, double at) {
     LocalSteps.Situation situation =
         new LocalSteps.Situation(
-            worker.timings.speed(),
+            speed,
             active.fastestSpeed(),
             sharing.pace(),
             budget.assignedShare(),
@@ -277,7 +304,7 @@ final class RoundScheduler {
     int schedules =
         plan.schedule() == ServerPlan.ScheduleScope.SHARD ? plan.shardSizes().length : 1;
     return knowsRate
-        ? plan.rate().at((double) Math.max(0, budget.done() - steps) / schedules)
+        ? plan.rate().at((double) Math.max(0, budget.position() - steps) / schedules)
         : Double.NaN;
   }
 

@@ -87,7 +87,7 @@ final class SavedWorkers {
   private static Round roundOf(WorkerRecord r, long start, long done) {
     int shard = r.round() > 0 || r.busySteps() > 0 ? r.busyShard() : Round.NO_SHARD;
     return new Round(
-        r.busySteps(), shard, start, 1, Double.NaN, done, r.assignedAt(), false, false, null);
+        r.busySteps(), 1, shard, start, 1, Double.NaN, done, r.assignedAt(), false, false, null);
   }
 
   /** What a simulation needs beyond the {@link #records}. */
@@ -122,7 +122,8 @@ final class SavedWorkers {
         w.activity().voided() == Voided.OVERTAKEN,
         w.activity().voided() == Voided.ON_PROBATION,
         round.overlaps(),
-        w.training() ? round.fixedOrder() : null);
+        w.training() ? round.fixedOrder() : null,
+        round.share() == 1 ? null : round.share());
   }
 
   /** Completes the workers that were just restored. */
@@ -132,6 +133,7 @@ final class SavedWorkers {
       Round round =
           new Round(
               d.busySteps(),
+              Objects.requireNonNullElse(d.share(), 1.0),
               worker.round().shard(),
               d.busyStart(),
               d.busyStride(),

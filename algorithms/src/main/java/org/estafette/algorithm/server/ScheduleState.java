@@ -1,6 +1,7 @@
 package org.estafette.algorithm.server;
 
 import java.util.List;
+import org.estafette.algorithm.pace.Agreement;
 import org.estafette.algorithm.train.TrainOrder;
 import org.jspecify.annotations.Nullable;
 
@@ -14,22 +15,24 @@ import org.jspecify.annotations.Nullable;
  * @param watchesLateRounds whether the timer for late rounds is set
  * @param steps those that are handed out
  * @param workers one for each of the state's workers
+ * @param weights null unless they are by agreement
  */
 public record ScheduleState(
     double reviewedAt,
     double longestRound,
     boolean watchesLateRounds,
     Steps steps,
-    List<Worker> workers) {
+    List<Worker> workers,
+    @Nullable Weights weights) {
 
-  /** That of the server; null if it neither shares steps nor averages with a scaled rate. */
+  /** That of the server; null if its policies keep nothing. */
   public static @Nullable ScheduleState of(Server server) {
-    return ForwardingServer.innermost(server) instanceof ParameterServer s ? s.schedule() : null;
+    return ForwardingServer.innermost(server) instanceof AbstractServer s ? s.schedule() : null;
   }
 
   /** Completes a server that has just restored the state with which this was saved. */
   public void restore(Server server) {
-    if (ForwardingServer.innermost(server) instanceof ParameterServer s) {
+    if (ForwardingServer.innermost(server) instanceof AbstractServer s) {
       s.restoreSchedule(this);
     }
   }
@@ -62,5 +65,10 @@ public record ScheduleState(
       boolean overtaken,
       boolean quarantinedRound,
       boolean overlaps,
-      @Nullable TrainOrder order) {}
+      @Nullable TrainOrder order,
+      @Nullable Double share) {}
+
+  /** The state of {@link AgreementWeighting}, with three numbers for each worker's claim. */
+  record Weights(
+      Agreement.State agreement, LongRoundMomentum.Turn turn, List<List<Double>> claims) {}
 }

@@ -1,6 +1,7 @@
 package org.estafette.algorithm.server;
 
 import org.apiguardian.api.API;
+import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.guard.GuardPlan;
 import org.estafette.algorithm.outer.StalenessPolicy;
 import org.estafette.algorithm.pace.GraceWindow;
@@ -14,7 +15,8 @@ import org.estafette.algorithm.train.StepScale;
  *
  * @param run number of the run; messages of other runs are refused
  * @param weight w, the plan's factor on every push, applied before the staleness policy's; {@link
- *     #BY_SPEED} or {@link #BY_STEPS} for one that follows the workers' speeds
+ *     #BY_SPEED}, {@link #BY_STEPS} or {@link #BY_AGREEMENT} for one that follows the workers'
+ *     speeds
  * @param staleness how staleness changes a push's weight
  * @param compensation λ of delay compensation; 0 for none
  * @param localSteps how many local steps a round has
@@ -30,6 +32,7 @@ import org.estafette.algorithm.train.StepScale;
  *     before its push is answered; 0 for always, infinite for never
  * @param rate the workers' learning rate, for schedules of local steps and the guard
  * @param stepScale how the size of the workers' steps depends on that rate
+ * @param batch how far a slow worker's batch can be cut
  */
 @API(status = API.Status.STABLE)
 public record ServerPlan(
@@ -47,7 +50,8 @@ public record ServerPlan(
     GuardPlan guard,
     double overlapAbove,
     LearningRate rate,
-    StepScale stepScale) {
+    StepScale stepScale,
+    BatchSize batch) {
 
   /**
    * The weight at which all pushes of a round together move the model as far as the fastest worker
@@ -59,12 +63,71 @@ public record ServerPlan(
   /** Stands for the weight that {@link StepWeight} gives each push. */
   public static final double BY_STEPS = Double.POSITIVE_INFINITY;
 
+  /**
+   * Stands for weights at which the pushes in flight move the model no farther than one of them.
+   */
+  public static final double BY_AGREEMENT = Double.MAX_VALUE;
+
+  /** The samples of a step, each of which has so many tokens. */
+  public record BatchSize(int samples, int sampleTokens) {
+    /** A batch that is never cut. */
+    public static final BatchSize INDIVISIBLE = new BatchSize(1, 1);
+
+    /** The share of a batch that a round has really taken. Only single steps are cut. */
+    double shareOf(RoundReport report) {
+      return report.steps() > 1
+          ? 1
+          : (double) Math.clamp(report.tokens() / sampleTokens, 1, samples) / samples;
+    }
+
+    /** The samples that such a share leaves out. */
+    long lacking(double share) {
+      return samples - Math.round(share * samples);
+    }
+  }
+
   /** What the learning-rate schedule counts. */
   public enum ScheduleScope {
     /** Local steps on the current shard: one schedule per shard, as published. */
     SHARD,
     /** Local steps of the whole run: the rate decays equally for slow and fast workers. */
     RUN
+  }
+
+  /** With whole batches for all workers. */
+  public ServerPlan(
+      long run,
+      double weight,
+      StalenessPolicy staleness,
+      double compensation,
+      LocalSteps localSteps,
+      GraceWindow grace,
+      ShardChoice shards,
+      long[] shardSizes,
+      long budget,
+      ScheduleScope schedule,
+      long seed,
+      GuardPlan guard,
+      double overlapAbove,
+      LearningRate rate,
+      StepScale stepScale) {
+    this(
+        run,
+        weight,
+        staleness,
+        compensation,
+        localSteps,
+        grace,
+        shards,
+        shardSizes,
+        budget,
+        schedule,
+        seed,
+        guard,
+        overlapAbove,
+        rate,
+        stepScale,
+        BatchSize.INDIVISIBLE);
   }
 
   /** For steps whose size need not follow the learning rate. */
@@ -190,7 +253,8 @@ public record ServerPlan(
         guard,
         overlapAbove,
         rate,
-        stepScale);
+        stepScale,
+        batch);
   }
 
   /** This plan for workers with that learning rate. */
@@ -274,7 +338,8 @@ public record ServerPlan(
         other,
         given,
         followed,
-        scale);
+        scale,
+        batch);
   }
 
   /** Checks the numbers. */

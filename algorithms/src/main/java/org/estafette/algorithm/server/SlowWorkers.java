@@ -2,11 +2,12 @@ package org.estafette.algorithm.server;
 
 import java.util.Arrays;
 import java.util.Locale;
+import org.estafette.algorithm.pace.CommonRounds;
 import org.estafette.algorithm.pace.LocalSteps;
 import org.estafette.algorithm.server.Activity.Voided;
 
 /**
- * Sets workers aside that would add too little to a run on shared steps. They wait, apart from a
+ * Sets workers aside that would add too little to a run, or do it harm. They wait, apart from a
  * round now and then that shows whether they have become faster, and the others train as if they
  * were not there.
  */
@@ -28,6 +29,20 @@ final class SlowWorkers {
 
   /** A wait or a round that is shorter may be a cold start or the end, and is not worth a word. */
   private static final double NOTABLE_SECONDS = 30;
+
+  /** The fastest worker's steps during one step that has next to no weight. */
+  private static final double STALEST = 32;
+
+  /** Who is too slow. */
+  enum Criterion {
+    NOBODY,
+    /** For the samples that it would use up. */
+    ADDS_LITTLE,
+    /** For its asynchronous pushes to count. */
+    STALE,
+    /** For {@link CommonRounds}. */
+    HOLDS_UP_ROUNDS
+  }
 
   /** How one worker compared with the others at the latest review. */
   static final class Rating {
@@ -67,6 +82,11 @@ final class SlowWorkers {
   private final KnownWorkers workers;
   private final LocalSteps schedule;
   final boolean enabled;
+  private final Criterion criterion;
+  private final int samples;
+
+  /** The fewest steps per second that are of use, at any batch size. */
+  private double leastPace;
 
   private double reviewedAt;
 
@@ -75,10 +95,12 @@ final class SlowWorkers {
 
   private double[] sums = {0};
 
-  SlowWorkers(LocalSteps schedule, KnownWorkers workers, boolean enabled) {
+  SlowWorkers(ServerPlan plan, KnownWorkers workers, Criterion criterion) {
     this.workers = workers;
-    this.schedule = schedule;
-    this.enabled = enabled;
+    this.schedule = plan.localSteps();
+    this.samples = plan.batch().samples();
+    this.criterion = criterion;
+    this.enabled = criterion != Criterion.NOBODY && !schedule.usesAll();
   }
 
   /** Whether the run can do without the worker's steps. Nobody else has a worker's own data. */
@@ -88,13 +110,17 @@ final class SlowWorkers {
 
   /** Decides anew who is set aside. */
   void review(double now) {
-    if (!enabled) {
+    if (!enabled || workers.all().isEmpty()) {
       return;
     }
     for (KnownWorker w : workers.all()) {
       w.rating.rate = currentRate(w, now);
     }
     sortRates();
+    leastPace =
+        criterion == Criterion.HOLDS_UP_ROUNDS
+            ? CommonRounds.leastPace(rates, samples)
+            : fastestRate() / STALEST;
     for (KnownWorker w : workers.all()) {
       judge(w, now);
     }
@@ -116,8 +142,7 @@ final class SlowWorkers {
     double faster = fasterThan(rating.rate);
     double before = rating.othersRate * Math.exp(-(now - reviewedAt) * rating.rate);
     rating.othersRate = faster > 0 && before > faster ? before : faster;
-    boolean aside =
-        worker.live() && mayWait(worker) && rating.rate < LEAST_GAIN * rating.othersRate;
+    boolean aside = worker.live() && mayWait(worker) && isTooSlow(worker);
     worker.participation.setAside(aside);
 
     boolean active = worker.participation.active();
@@ -127,6 +152,43 @@ final class SlowWorkers {
           worker.training() ? now - worker.round().assignedAt() : worker.timings.roundSeconds(1);
       rating.unused |= (aside && worker.waiting()) || round > NOTABLE_SECONDS;
     }
+  }
+
+  private boolean isTooSlow(KnownWorker worker) {
+    Rating rating = worker.rating;
+    if (criterion == Criterion.ADDS_LITTLE) {
+      return rating.rate < LEAST_GAIN * rating.othersRate;
+    }
+    double pace = rating.rate * parts(worker);
+    return pace < leastPace && CommonRounds.isTelling(1 / pace, worker.roundNumber());
+  }
+
+  /** Into how many parts the worker can cut a batch. */
+  private int parts(KnownWorker worker) {
+    return worker.timings.cutsBatches() ? samples : 1;
+  }
+
+  private double fastestRate() {
+    return rates.length == 0 ? Double.NaN : rates[rates.length - 1];
+  }
+
+  /** The rounds per second that all active workers can keep up with; NaN if unknown. */
+  double slowestPace() {
+    if (criterion == Criterion.NOBODY) {
+      return workers.active.slowestSpeed();
+    }
+    double fastest = workers.active.fastestSpeed();
+    double slowest =
+        workers.all().stream()
+            .filter(w -> w.participation.active() && w.timings.speedKnown())
+            .mapToDouble(w -> w.timings.speed() * parts(w))
+            .min()
+            .orElse(Double.NaN);
+    return fastest / CommonRounds.steps(fastest, slowest);
+  }
+
+  boolean anyAside() {
+    return enabled && workers.any(w -> w.participation.aside());
   }
 
   /** Records that the worker gets a round, which is its trial if it is set aside. */
@@ -159,6 +221,9 @@ final class SlowWorkers {
               + " link, a GPU or more free cores would help",
           worker.assignedSteps() / worker.rating.rate,
           others * worker.assignedSteps() / worker.rating.rate);
+    }
+    if (criterion != Criterion.ADDS_LITTLE && worker.participation.aside()) {
+      return CommonRounds.whyTooSlow(worker.rating.rate * parts(worker), leastPace, fastestRate());
     }
     String remedy =
         worker.timings.exchange() > worker.timings.secondsPerStep()
@@ -225,10 +290,11 @@ final class SlowWorkers {
 
   /** Whether the worker gets no round now. One slow round may be a cold start or a pause. */
   boolean waits(KnownWorker worker, double now) {
-    double round = worker.timings.roundSeconds(usualSteps(worker));
     return worker.participation.aside()
         && worker.rating.tried
-        && now < worker.timings.sentAt() + (1 + ROUNDS_BETWEEN_TRIALS) * round;
+        && now
+            < worker.timings.sentAt()
+                + (1 + ROUNDS_BETWEEN_TRIALS) * worker.timings.roundSeconds(usualSteps(worker));
   }
 
   double reviewedAt() {

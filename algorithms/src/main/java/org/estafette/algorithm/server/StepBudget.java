@@ -2,6 +2,7 @@ package org.estafette.algorithm.server;
 
 import java.util.Arrays;
 import java.util.List;
+import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.server.Activity.Voided;
 import org.estafette.algorithm.train.TrainOrder;
 
@@ -18,10 +19,17 @@ abstract sealed class StepBudget permits OwnSteps, SharedSteps {
   private long done;
   private long outstanding;
   private boolean cutShort;
+  private final ServerPlan.BatchSize batch;
+
+  /** The samples that cut batches lack, which further steps make up for. */
+  private long lackingInDone;
+
+  private long lackingInHeld;
 
   StepBudget(ServerPlan plan, KnownWorkers workers) {
     this.workers = workers;
     this.total = plan.budget();
+    this.batch = plan.batch();
     this.shardProgress = new long[plan.shardSizes().length];
   }
 
@@ -62,19 +70,30 @@ abstract sealed class StepBudget permits OwnSteps, SharedSteps {
     return done;
   }
 
+  /** The same in whole batches, which is the position in the budget and the schedule. */
+  final long position() {
+    return done - Math.ceilDiv(lackingInDone, batch.samples());
+  }
+
+  /** The whole batches of the run. */
+  final long total() {
+    return total;
+  }
+
   /** The steps that are not in the model yet. */
   final long remaining() {
-    return total - done;
+    return total - position();
   }
 
   /** The steps that are neither done nor held by a worker. */
   final long unassigned() {
-    return total - done - outstanding;
+    return total
+        - (done + outstanding - Math.ceilDiv(lackingInDone + lackingInHeld, batch.samples()));
   }
 
   /** The part of the budget that is done or held, from 0 to 1. */
   final double assignedShare() {
-    return Math.min(1.0, (double) (done + outstanding) / total);
+    return Math.min(1.0, (double) (total - unassigned()) / total);
   }
 
   /** Whether unassigned steps are left. */
@@ -88,7 +107,7 @@ abstract sealed class StepBudget permits OwnSteps, SharedSteps {
   }
 
   final boolean exhausted() {
-    return done >= total;
+    return position() >= total;
   }
 
   /** The steps that are done or held on each shard; only to be read. */
@@ -98,9 +117,9 @@ abstract sealed class StepBudget permits OwnSteps, SharedSteps {
 
   /** Replaces the plan's budget. */
   final void resize(long localSteps) {
-    if (localSteps <= done) {
+    if (localSteps <= position()) {
       throw new IllegalArgumentException(
-          "budget=" + localSteps + " local steps (expected more than the " + done + " done)");
+          "budget=" + localSteps + " local steps (expected more than the " + position() + " done)");
     }
     total = localSteps;
     cutShort = false;
@@ -108,25 +127,41 @@ abstract sealed class StepBudget permits OwnSteps, SharedSteps {
 
   /** Cuts the budget down to what is assigned already. */
   final void end() {
-    total = done + outstanding;
+    total -= unassigned();
     cutShort = true;
   }
 
   /** Takes up to {@code wanted} steps for a round that begins like {@code first}. */
   final TrainOrder reserve(TrainOrder first, int wanted) {
-    int steps = take(first.shardStep(), wanted);
+    // The budget may end with a part of a batch, which is a round of its own.
+    double last = (double) ((lackingInDone + lackingInHeld) % batch.samples()) / batch.samples();
+    boolean isLast = last > 0 && unassigned() == 1;
+    double share = isLast ? Math.min(last, first.share()) : first.share();
+    int steps =
+        take(first.shardStep(), last > 0 ? Math.clamp(unassigned() - 1, 1, wanted) : wanted);
     hold(first.shard(), steps);
+    lackingInHeld += batch.lacking(share);
     return new TrainOrder(
-        steps, first.shard(), first.shardStep(), first.scheduleStep(), first.scheduleStride());
+        steps,
+        first.shard(),
+        first.shardStep(),
+        first.scheduleStep(),
+        first.scheduleStride(),
+        0,
+        share);
   }
 
   /** Counts the steps of a late round twice, until one of its workers has pushed or lost it. */
   final void reserveBackup(TrainOrder order) {
     hold(order.shard(), order.steps());
+    lackingInHeld += batch.lacking(order.share());
   }
 
-  /** Ends the worker's round with an accepted push of so many steps. Any others go back. */
-  final void complete(KnownWorker worker, int steps) {
+  /** Ends the worker's round with an accepted push. Any steps that it lacks go back. */
+  final void complete(KnownWorker worker, RoundReport report) {
+    int steps = report.steps();
+    lackingInHeld -= lacking(worker);
+    lackingInDone += batch.lacking(batch.shareOf(report));
     int assigned = worker.assignedSteps();
     hold(worker.shard(), -assigned);
     putBack(worker.round().start() + steps, assigned - steps, false);
@@ -159,14 +194,20 @@ abstract sealed class StepBudget permits OwnSteps, SharedSteps {
   /** Takes back all steps that the worker holds. Steps that a rival has too stay with that one. */
   private void release(KnownWorker worker, boolean spoiled) {
     hold(worker.shard(), -worker.assignedSteps());
+    lackingInHeld -= lacking(worker);
     if (worker.rival() == null) {
       putBack(worker.round().start(), worker.assignedSteps(), spoiled);
     }
     TrainOrder overlapped = worker.overlapped();
     if (overlapped != null) {
       hold(overlapped.shard(), -overlapped.steps());
+      lackingInHeld -= batch.lacking(overlapped.share());
       putBack(overlapped.shardStep(), overlapped.steps(), spoiled);
     }
+  }
+
+  private long lacking(KnownWorker worker) {
+    return worker.training() ? batch.lacking(worker.round().share()) : 0;
   }
 
   private void hold(int shard, int steps) {
@@ -198,6 +239,9 @@ abstract sealed class StepBudget permits OwnSteps, SharedSteps {
               + ", the dataset's shard count)");
     }
     done = saved.localSteps();
+    lackingInDone =
+        batch.samples() == 1 ? 0 : done * batch.samples() - saved.tokens() / batch.sampleTokens();
+    lackingInHeld = 0;
     outstanding = saved.workers().stream().mapToLong(WorkerRecord::busySteps).sum();
     shardProgress = progress.clone();
   }
@@ -210,6 +254,7 @@ abstract sealed class StepBudget permits OwnSteps, SharedSteps {
 
   void restoreExactly(ScheduleState.Steps saved) {
     outstanding = saved.outstanding();
+    lackingInHeld = workers.all().stream().mapToLong(this::lacking).sum();
     Arrays.setAll(shardProgress, saved.shardProgress()::get);
   }
 }

@@ -7,8 +7,10 @@ package org.estafette.algorithm.server;
 abstract sealed class StepSharing permits AsyncSharing, SyncSharing {
   final KnownWorkers workers;
   final StepBudget budget;
+  final SlowWorkers slowWorkers;
 
-  StepSharing(KnownWorkers workers, StepBudget budget) {
+  StepSharing(KnownWorkers workers, StepBudget budget, SlowWorkers slowWorkers) {
+    this.slowWorkers = slowWorkers;
     this.workers = workers;
     this.budget = budget;
   }
@@ -26,7 +28,7 @@ abstract sealed class StepSharing permits AsyncSharing, SyncSharing {
 
   /** Whether the worker is considered for a round now. */
   boolean isEligible(KnownWorker worker, double at) {
-    return leftFor(worker) > 0;
+    return leftFor(worker) > 0 && !slowWorkers.waits(worker, at);
   }
 
   /** The steps that an eligible worker gets if its schedule wants so many; 0 for no round. */

@@ -17,8 +17,12 @@ final class SyncSharing extends StepSharing {
 
   private boolean evenly;
 
-  SyncSharing(KnownWorkers workers, StepBudget budget, @Nullable PhasedOuter phased) {
-    super(workers, budget);
+  SyncSharing(
+      KnownWorkers workers,
+      StepBudget budget,
+      SlowWorkers slowWorkers,
+      @Nullable PhasedOuter phased) {
+    super(workers, budget, slowWorkers);
     this.phased = phased;
   }
 
@@ -62,7 +66,7 @@ final class SyncSharing extends StepSharing {
 
   @Override
   double pace() {
-    return workers.active.slowestSpeed();
+    return slowWorkers.slowestPace();
   }
 
   @Override

@@ -17,6 +17,7 @@ final class Timings {
   private double pushedAt;
   private boolean predictable;
   private boolean warmingUp;
+  private boolean cutsBatches = true;
 
   /**
    * @param speedChanged is given the former speed after each change
@@ -32,6 +33,7 @@ final class Timings {
       measuredStep(pull.secondsPerStep());
     }
     warmingUp = !pull.codecs().isEmpty();
+    cutsBatches = true;
     getsWholeModel();
   }
 
@@ -45,10 +47,28 @@ final class Timings {
     sentAt = at;
   }
 
-  /** Records a sound push. */
-  void pushed(RoundReport report, double at) {
-    measuredStep(estimate.after(secondsPerStep, report));
+  /**
+   * Records a sound push.
+   *
+   * @param ordered the share of a batch that the worker was to take
+   * @param taken the share that it took
+   */
+  void pushed(RoundReport report, double ordered, double taken, double at) {
+    cutsBatches &= ordered == 1 || taken < 1;
+    if (taken < 1 && speedKnown()) {
+      // A part of a batch may take more than its part of the time. If that made the worker seem
+      // slower, its batch would shrink without end.
+      double most = report.seconds() / taken;
+      measuredStep(Math.clamp(secondsPerStep, Math.max(report.seconds(), most / 2), most));
+    } else {
+      measuredStep(estimate.after(secondsPerStep, report));
+    }
     pushedAt = at;
+  }
+
+  /** False for a worker that has taken a whole batch in place of a part, as earlier releases do. */
+  boolean cutsBatches() {
+    return cutsBatches;
   }
 
   /** Measures the link by the round that was just pushed, whose steps took {@code training}. */
@@ -139,9 +159,9 @@ final class Timings {
     return warmingUp;
   }
 
-  /** When the push of the round that was last sent should arrive, if that has so many steps. */
-  double expectedArrival(int steps) {
-    return sentAt + steps * secondsPerStep + overhead;
+  /** When the push of the round that was last sent should arrive. */
+  double expectedArrival(Round round) {
+    return sentAt + round.steps() * round.share() * secondsPerStep + overhead;
   }
 
   /** The time from the assignment of so many steps to their push, with a wait for the exchange. */

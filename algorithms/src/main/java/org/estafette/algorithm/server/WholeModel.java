@@ -33,6 +33,7 @@ final class WholeModel implements SharedModel {
   private final Aggregation aggregation;
   private final ParameterSnapshots snapshots;
   private final CoverageParts parts;
+  private final @Nullable LongRoundMomentum momentum;
   private FlatVector[] deltas = new FlatVector[1];
 
   /** A round's mean, or a push with the factors of its parts; null until one is needed. */
@@ -49,6 +50,7 @@ final class WholeModel implements SharedModel {
     this.crew = crew;
     this.parameters = new GlobalParameters(parameters);
     this.outer = outer;
+    this.momentum = crew.weighting().momentum();
     this.aggregation = aggregation;
     this.parts = new CoverageParts(parameters.length());
     this.snapshots =
@@ -165,6 +167,9 @@ final class WholeModel implements SharedModel {
     } else {
       outer.apply(parameters.forWriting(effects), deltas, weights, n);
     }
+    if (momentum != null) {
+      momentum.afterPushes(parameters.forWriting(effects));
+    }
     for (int j = 0; j < n; j++) {
       applied.accept(j);
     }
@@ -211,6 +216,9 @@ final class WholeModel implements SharedModel {
       outer.apply(parameters.forWriting(effects), new FlatVector[] {sum()}, new double[] {1}, 1);
     } else {
       stepParts(pushes, round, clipped, effects);
+    }
+    if (momentum != null) {
+      momentum.endTurn(parameters.forWriting(effects));
     }
     return weights;
   }
@@ -262,6 +270,9 @@ final class WholeModel implements SharedModel {
             (name, here) -> here.copyFrom(Objects.requireNonNull(saved.vectors().get(name), name)));
     outer.restoreCounter(saved.counter());
     snapshots.restore(saved.vectors());
+    if (momentum != null) {
+      momentum.restore(saved.vectors());
+    }
   }
 
   @Override

@@ -22,6 +22,10 @@ final class DeviceLosses implements Losses {
   private final boolean direct;
   private final double clipNorm;
   private BatchSource data;
+
+  /** The first samples of {@link #batch}, on which steps are taken. */
+  private Batch used;
+
   private int shard;
   private long current;
   private int merged = 1;
@@ -48,6 +52,7 @@ final class DeviceLosses implements Losses {
     this.model = model;
     this.data = data::fill;
     this.batch = batch;
+    this.used = batch;
     this.parameters = parameters;
     this.gradient = gradient;
     this.direct = device.onHost(parameters) != null;
@@ -66,6 +71,17 @@ final class DeviceLosses implements Losses {
     filled = NONE;
   }
 
+  /** Takes the steps on that share of each batch, if the model can. */
+  void cutBatches(double share) {
+    int size = Math.clamp(Math.round(share * batch.size()), 1, batch.size());
+    if (size != used.size() && model.acceptsSmallerBatches() && batch instanceof Batch.Tokens all) {
+      used =
+          size == all.size()
+              ? all
+              : new Batch.Tokens(size, all.length(), all.inputs(), all.targets());
+    }
+  }
+
   /** Starts the next step; its batch is filled lazily. */
   void next(long number) {
     current = number;
@@ -79,7 +95,7 @@ final class DeviceLosses implements Losses {
   /** The loss of the step's batch; its gradient is left in the trainer's. */
   double gradient() {
     fill(current);
-    return model.lossAndGradient(batch, parameters, gradient);
+    return model.lossAndGradient(used, parameters, gradient);
   }
 
   /** The batch that was evaluated last; that of the step if none was. */
@@ -87,7 +103,7 @@ final class DeviceLosses implements Losses {
     if (filled == NONE) {
       fill(current);
     }
-    return batch;
+    return used;
   }
 
   /** A batch of the shard, valid until another is needed. */

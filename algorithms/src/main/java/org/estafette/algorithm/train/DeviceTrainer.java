@@ -242,6 +242,8 @@ public final class DeviceTrainer implements LocalTrainer {
     tally.set(0, 0, Double.NaN, Double.NaN);
     figures.clear();
     losses.begin(shard, shardStep);
+    losses.cutBatches(
+        step.estimates() || options.optimizer().choosesGradients() ? 1 : order.share());
     if (model instanceof PolicyModel policy) {
       policy.beginSteps(shardStep + order.steps());
     }
@@ -278,7 +280,8 @@ public final class DeviceTrainer implements LocalTrainer {
       int terms = tallyBatch();
       last = terms > 0 ? loss : last;
       sum += weight(terms) * loss;
-      tokens += model.readsExamples() ? batch.unpadded() : batch.tokens();
+      Batch used = losses.evaluated();
+      tokens += model.readsExamples() ? used.unpadded() : used.tokens();
       counted += terms;
       ofStep += terms;
       taken++;

@@ -10,5 +10,17 @@ public enum StepScale {
   /** A step is proportional to the rate, and its size depends on the gradient or the weights. */
   PROPORTIONAL,
   /** A step moves the parameters by at most about the rate (root mean square), as Adam's do. */
-  NORMALIZED
+  NORMALIZED;
+
+  /** The highest rate in so many steps of a schedule if steps are normalized, and otherwise NaN. */
+  public double peakRate(LearningRate rate, double steps) {
+    if (this != NORMALIZED) {
+      return Double.NaN;
+    }
+    double peak = 0;
+    for (double step = steps; step > 0.5; step *= 0.8) { // More densely at the start.
+      peak = Math.max(peak, rate.at(step));
+    }
+    return peak;
+  }
 }

@@ -12,10 +12,23 @@ import org.apiguardian.api.API;
  * @param scheduleStride how far one local step advances the schedule
  * @param stage the phase, for rounds of several exchanges: what the server has sent, see {@link
  *     RoundStages}; otherwise 0
+ * @param share of a batch that a slow worker takes in its step, if its model can; usually 1
  */
 @API(status = API.Status.STABLE)
 public record TrainOrder(
-    int steps, int shard, long shardStep, double scheduleStep, double scheduleStride, int stage) {
+    int steps,
+    int shard,
+    long shardStep,
+    double scheduleStep,
+    double scheduleStride,
+    int stage,
+    double share) {
+  /** With whole batches. */
+  public TrainOrder(
+      int steps, int shard, long shardStep, double scheduleStep, double scheduleStride, int stage) {
+    this(steps, shard, shardStep, scheduleStep, scheduleStride, stage, 1);
+  }
+
   /** A whole round, or the first exchange of one. */
   public TrainOrder(
       int steps, int shard, long shardStep, double scheduleStep, double scheduleStride) {
@@ -34,13 +47,20 @@ public record TrainOrder(
 
   /** The same work in another phase. */
   public TrainOrder atStage(int other) {
-    return new TrainOrder(steps, shard, shardStep, scheduleStep, scheduleStride, other);
+    return new TrainOrder(steps, shard, shardStep, scheduleStep, scheduleStride, other, share);
+  }
+
+  /** The same steps on that share of their batches. */
+  public TrainOrder withShare(double other) {
+    return new TrainOrder(steps, shard, shardStep, scheduleStep, scheduleStride, stage, other);
   }
 
   /**
    * @throws IllegalArgumentException if {@code steps} is below 1 or {@code stage} below 0
    */
   public TrainOrder {
+    share = share > 0 && share < 1 ? share : 1; // Stored orders of earlier releases have none.
+
     if (steps < 1) {
       throw new IllegalArgumentException("steps=" + steps + " (expected >= 1)");
     }

@@ -56,7 +56,7 @@ final class PeerLedgerTest implements PeerLedger.Workers {
   private boolean report(PeerId worker, long round, @Nullable DealtRound dealt) {
     return ledger.finished(
         new Decision.Mixed(worker, new RoundReport(2, 20, 1, 1, 0), round, 0, 0, 1, 0),
-        dealt == null ? null : new RoundReceipt(dealt.number(), round, Map.of()),
+        dealt == null ? null : new RoundReceipt(dealt.number(), round, Map.of(), new byte[0], null),
         round);
   }
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The transitions of the diagram in {@code docs/architecture.md}. */
 class KnownWorkerTest {
-  private static final Round ROUND = new Round(4, 0, 0, 1, 0.1, 0, 0, false, false, null);
+  private static final Round ROUND = new Round(4, 1, 0, 0, 1, 0.1, 0, 0, false, false, null);
   private static final TrainOrder NEXT = new TrainOrder(2, 0, 4, 4, 1);
 
   private final KnownWorkers workers = new KnownWorkers(StepEstimate.LATEST);

@@ -122,7 +122,7 @@ class LateRoundsTest {
   private static KnownWorker measured(
       KnownWorkers workers, int slot, double step, double exchange) {
     KnownWorker worker = workers.add(PeerId.worker(slot));
-    worker.timings.pushed(new RoundReport(1, 1, step, 1, 0), step + exchange);
+    worker.timings.pushed(new RoundReport(1, 1, step, 1, 0), 1, 1, step + exchange);
     worker.timings.measureLink(worker.round(), step);
     return worker;
   }

@@ -70,6 +70,7 @@ public final class Experiments {
           new Entry(new RewardSpeedup(null, 0), (_, _) -> new RewardSpeedup(null, 0)),
           onText(text -> speedup(text, 2)),
           onText(Experiments::largeSpeedup),
+          onText(CrowdSpeedup::new),
           onText(text -> new Compression(text, false)),
           onText(text -> new Compression(text, true)));
 

@@ -3,11 +3,15 @@ package org.estafette.lab.reproduce;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.DoubleUnaryOperator;
 import java.util.function.Function;
 import org.estafette.lab.experiment.ExperimentResult.Figure;
 import org.estafette.lab.experiment.ExperimentResult.Series;
 
-/** A figure with linear axes as SVG, for pages that cannot run the scripts of a chart. */
+/**
+ * A figure whose axes are both linear or both logarithmic as SVG, for pages that cannot run the
+ * scripts of a chart.
+ */
 final class FigureImage {
   /** In pairs, for a curve and the one that it is compared with. */
   private static final List<String> COLOURS =
@@ -49,10 +53,22 @@ final class FigureImage {
   private FigureImage() {}
 
   static String svg(Figure figure) {
-    return new FigureImage().draw(figure);
+    if (!figure.logX()) {
+      return new FigureImage().draw(figure, value -> value);
+    }
+    List<Series> series =
+        figure.series().stream().map(s -> new Series(s.name(), log2(s.x()), log2(s.y()))).toList();
+    return new FigureImage()
+        .draw(
+            new Figure(figure.title(), figure.x(), figure.y(), false, false, series),
+            exponent -> Math.pow(2, exponent));
   }
 
-  private String draw(Figure figure) {
+  private static List<Double> log2(List<Double> values) {
+    return values.stream().map(value -> Math.log(value) / Math.log(2)).toList();
+  }
+
+  private String draw(Figure figure, DoubleUnaryOperator label) {
     Axis x = Axis.of(figure, Series::x);
     Axis y = Axis.of(figure, Series::y);
     svg.append("<svg xmlns='http://www.w3.org/2000/svg' width='640' height='400'")
@@ -62,12 +78,15 @@ final class FigureImage {
     text((LEFT + RIGHT) / 2.0, BOTTOM + 40, "middle", figure.x());
     for (long i = x.first(); i <= x.last(); i++) {
       text(
-          x.place(i * x.step(), LEFT, RIGHT), BOTTOM + 20, "middle", TableCells.text(i * x.step()));
+          x.place(i * x.step(), LEFT, RIGHT),
+          BOTTOM + 20,
+          "middle",
+          TableCells.text(label.applyAsDouble(i * x.step())));
     }
     for (long i = y.first(); i <= y.last(); i++) {
       double at = y.place(i * y.step(), BOTTOM, TOP);
       line(point(LEFT, at) + point(RIGHT, at), "#e5e5e5", 1);
-      text(LEFT - 8, at + 4, "end", TableCells.text(i * y.step()));
+      text(LEFT - 8, at + 4, "end", TableCells.text(label.applyAsDouble(i * y.step())));
     }
     for (int s = 0; s < figure.series().size(); s++) {
       Series series = figure.series().get(s);

@@ -48,7 +48,7 @@ public final class ResultFolder {
     Path image = folder.resolve("figure.svg");
     Files.deleteIfExists(image);
     ExperimentResult.Figure first = findings.figures().stream().findFirst().orElse(null);
-    if (first != null && !first.logX() && !first.logY()) {
+    if (first != null && first.logX() == first.logY()) {
       Files.writeString(image, FigureImage.svg(first));
     }
   }

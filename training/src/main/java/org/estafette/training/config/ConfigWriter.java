@@ -113,6 +113,7 @@ public final class ConfigWriter {
       }
     }
     sent = NodeSettings.withoutMachine(Settings.of(sent, Source.COORDINATOR)).tree();
+
     if (config.network().gateway().machines()) {
       // Nodes plan by whether others can join, and earlier releases know only this key for it.
       sent = sent.withValue(ROOT + "gateway.enabled", ConfigValueFactory.fromAnyRef(true));

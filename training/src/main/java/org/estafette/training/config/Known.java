@@ -49,6 +49,8 @@ public record Known(@Nullable Model model, @Nullable Data data, @Nullable Machin
   public enum Sharing {
     /** There may be several workers, or the exchange is not ours to choose. */
     SHARED,
+    /** Far more workers than cores take turns on this machine, and no others are expected. */
+    OVERSUBSCRIBED,
     ALONE_UNTIL_JOINED,
     ALONE
   }

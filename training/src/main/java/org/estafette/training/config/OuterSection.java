@@ -39,7 +39,10 @@ public record OuterSection(
                   + " pushes. \"by-speed\": the fastest worker's share of all speeds, so that each"
                   + " local step counts alike and pushes are averaged; see also schedule.scaling."
                   + " \"by-steps\": 1 in rounds of few steps, so that they are added up, falling to"
-                  + " by-speed in long ones.")
+                  + " by-speed in long ones. \"by-agreement\": all pushes in flight move the model"
+                  + " no farther than one of them, also in rounds and without a server"
+                  + " (docs/concepts.md).")
+          .or("by-agreement", ServerPlan.BY_AGREEMENT)
           .or("by-speed", ServerPlan.BY_SPEED)
           .or("by-steps", ServerPlan.BY_STEPS)
           .or("auto");
@@ -119,6 +122,11 @@ public record OuterSection(
   /** Whether an outer rule buffers pushes, so that an aggregation rule can combine them. */
   private static boolean collects(String rule) {
     return MethodKind.OUTER.methods().find(rule).flatMap(OuterProvider::stepOfBuffer).isPresent();
+  }
+
+  /** Whether updates are weighed by how far they agree. */
+  public boolean byAgreement() {
+    return weight == ServerPlan.BY_AGREEMENT;
   }
 
   /** Whether the tokens of a push count in its weight. */

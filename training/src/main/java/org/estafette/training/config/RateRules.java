@@ -56,7 +56,8 @@ final class RateRules {
               RATE,
               TuningRules::tunesMuon,
               RateRules::muonRate,
-              "the learning rate rises with more workers and falls for wider models")
+              "the learning rate %sfalls for wider models")
+          .naming(run -> CrowdRules.byAgreement(run) ? "" : "rises with more workers and ")
           .listed();
 
   /** A rate of {@code scale} / width, because wider models need less. */
@@ -88,7 +89,9 @@ final class RateRules {
   }
 
   private static double gainOfNeighbours(Draft run) {
-    return FineTuneRules.isShort(run) && !run.hasServer()
+    return FineTuneRules.isShort(run)
+            && !run.hasServer()
+            && !(Tuning.isOn(run) && CrowdRules.suits(run))
         ? Math.min(2, Math.sqrt(run.workers()))
         : 1;
   }
@@ -111,7 +114,7 @@ final class RateRules {
   private static double muonRate(Draft run) {
     return twoDigits(
         MUON_RATE
-            * Math.pow(run.workers(), 0.2)
+            * (CrowdRules.byAgreement(run) ? 1 : Math.pow(run.workers(), 0.2))
             * Math.sqrt((double) MUON_WIDTH / Math.max(MUON_WIDTH, width(run))));
   }
 

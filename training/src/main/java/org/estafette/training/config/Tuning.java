@@ -73,7 +73,7 @@ public final class Tuning {
 
   /** The {@link #choices} that the user's settings have led to. */
   public static List<Setting> unusualChoices(RunConfig config) {
-    Settings usual = usual(config.source());
+    Settings usual = usual(config.source(), rulesOf(config.source()));
     return choices(config).stream()
         .filter(
             s -> !usual.has(s.key()) || !Objects.equals(usual.get(s.key()).reason(), s.reason()))
@@ -117,12 +117,20 @@ public final class Tuning {
   }
 
   /** What a run of this strategy, size and model gets if nothing else is set. */
-  private static Settings usual(Config config) {
+  private static Settings usual(Config config, List<Rule> rules) {
     Config given = ConfigFactory.empty();
     for (String kept : List.of("strategy", "workers", "model", "stages")) {
       given = config.withOnlyPath(ROOT + kept).withFallback(given);
     }
-    return Draft.apply(TuningRules.ALL, NEW_RUN, Settings.of(given, Source.DEFAULT));
+    return Draft.apply(rules, NEW_RUN, Settings.of(given, Source.DEFAULT));
+  }
+
+  /** The rules that suit the weights that a run has. */
+  private static List<Rule> rulesOf(Config run) {
+    String weight = ROOT + CrowdRules.WEIGHT;
+    return run.hasPath(weight) && run.getAnyRef(weight).equals(CrowdRules.BY_AGREEMENT)
+        ? TuningRules.ALL
+        : TuningRules.WITHOUT_CROWDS;
   }
 
   /**
@@ -139,7 +147,7 @@ public final class Tuning {
     boolean fineTunes =
         new SectionReader(tree.getConfig("estafette")).get(ModelSection.FINE_TUNING);
     Settings known = all;
-    for (Setting choice : usual(tree).all().toList()) {
+    for (Setting choice : usual(tree, rulesOf(tree)).all().toList()) {
       Setting s = all.get(choice.key());
       boolean usual = s.value().equals(choice.value());
       if (s.reason() == null
@@ -178,15 +186,17 @@ public final class Tuning {
     if (chosen.isEmpty()) {
       return Settings.NONE;
     }
+    List<Rule> rules = rulesOf(run.tree());
     // A key with its default's value was left open: a folder lists them all.
     // A run that has begun without a scaled rate keeps the weights that go with that.
     Settings fixed =
         Settings.of(run.tree(), Source.BEGUN_RUN)
             .filter(s ->
                 !chosen.contains(s.key())
-                    && (s.key().equals(SCALING) || !same(run.tree(), Reference.CONFIG, s.key())));
-    Settings before = Draft.apply(TuningRules.ALL, BEGUN_RUN, fixed);
-    Settings after = Draft.apply(TuningRules.ALL, BEGUN_RUN, typed.over(fixed));
+                    && ((s.key().equals(SCALING) && rules.equals(TuningRules.WITHOUT_CROWDS))
+                        || !same(run.tree(), Reference.CONFIG, s.key())));
+    Settings before = Draft.apply(rules, BEGUN_RUN, fixed);
+    Settings after = Draft.apply(rules, BEGUN_RUN, typed.over(fixed));
     Settings fitted = Settings.NONE;
     for (String key : chosen) {
       if (before.has(key) && !typed.has(key) && !same(before.tree(), after.tree(), key)) {
@@ -210,13 +220,17 @@ public final class Tuning {
    */
   static Config isolateChoices(Config sent) {
     Settings choices =
-        usual(sent.withoutPath(ROOT + "strategy"))
+        usual(sent.withoutPath(ROOT + "strategy"), rulesOf(sent))
             .withDerived("compute.precision", "auto", TuningRules.FASTEST_PRECISION);
     Config rest = sent;
     for (String key : choices.all().map(Setting::key).toList()) {
       if (same(choices.tree(), sent, key)) {
         rest = rest.withoutPath(ROOT + key).withValue(SENT + "." + key, sent.getValue(ROOT + key));
       }
+    }
+    if (rulesOf(sent).equals(TuningRules.ALL)) {
+      // Only the coordinator weighs, and earlier releases would refuse the name.
+      rest = rest.withoutPath(ROOT + CrowdRules.WEIGHT).withoutPath(SENT + "." + CrowdRules.WEIGHT);
     }
     if (rest.hasPath(SENT + ".exchange.overlap")) {
       // Workers on those nodes may get prefetched rounds too, and need the buffers.

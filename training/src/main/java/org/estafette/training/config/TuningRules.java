@@ -102,6 +102,24 @@ final class TuningRules {
           RateRules.MUON,
           choose(
                   "inner.momentum",
+                  0.95,
+                  TuningRules::tunesMuonOfCrowd,
+                  "each of many workers sees only a small part of the batch")
+              .detail(),
+          choose(
+                  "inner.beta1",
+                  0.4,
+                  TuningRules::tunesMuonOfCrowd,
+                  "stale updates act like momentum of their own")
+              .detail(),
+          choose(
+                  "inner.weight-decay",
+                  0.03,
+                  TuningRules::tunesMuonOfCrowd,
+                  "the weights of many workers add up to more than 1, and so does their decay")
+              .detail(),
+          choose(
+                  "inner.momentum",
                   0.9,
                   TuningRules::tunesMuon,
                   "this momentum suits Muon with few local steps")
@@ -262,7 +280,7 @@ final class TuningRules {
           choose(
                   "schedule.scaling",
                   2,
-                  TuningRules::scalesRate,
+                  run -> scalesRate(run) || (isFineTuning(run) && CrowdRules.byAgreement(run)),
                   "the learning rate grows with the number of workers, whose updates are"
                       + " averaged")
               .listed(),
@@ -379,6 +397,7 @@ final class TuningRules {
       Stream.of(
               OTHER_ROUNDS,
               STAGES,
+              CrowdRules.ALL,
               FINE_TUNING,
               SHORT_ROUNDS,
               OPTIMIZER,
@@ -387,6 +406,10 @@ final class TuningRules {
               REGIONS)
           .flatMap(List::stream)
           .toList();
+
+  /** For runs whose weights are not by agreement, as are all those of earlier releases. */
+  static final List<Rule> WITHOUT_CROWDS =
+      ALL.stream().filter(rule -> !CrowdRules.ALL.contains(rule)).toList();
 
   private TuningRules() {}
 
@@ -422,7 +445,7 @@ final class TuningRules {
   }
 
   /** Other models count rows, whose size only the data tells. */
-  private static boolean countsTokens(Draft run) {
+  static boolean countsTokens(Draft run) {
     return Stream.of("gpt", "llama", "pretrained").anyMatch(kind -> run.is("model.kind", kind));
   }
 
@@ -442,7 +465,7 @@ final class TuningRules {
     return StagesSection.optimizer(StagesSection.count(run.values()), run.text("stages.schedule"));
   }
 
-  private static boolean isFineTuning(Draft run) {
+  static boolean isFineTuning(Draft run) {
     return run.values().get(ModelSection.FINE_TUNING);
   }
 
@@ -450,10 +473,13 @@ final class TuningRules {
     return !run.isOpen("inner.optimizer") && run.is("inner.optimizer", "adamw");
   }
 
-  /** Not if the user has a say in the outer step, or if it must be a mean. */
   private static boolean addsSteps(Draft run) {
-    return isFineTuning(run)
-        && (isAsync(run) || run.hasStrategy("sync"))
+    return isFineTuning(run) && choosesMerging(run);
+  }
+
+  /** Not if the user has a say in the outer step, or if it must be a mean. */
+  static boolean choosesMerging(Draft run) {
+    return (isAsync(run) || run.hasStrategy("sync"))
         && !isPrivate(run)
         && !run.values().get(PrivacySection.MASKED)
         && !mayHavePhases(run)
@@ -466,7 +492,7 @@ final class TuningRules {
   /**
    * Rewards, regions and paths have weights of their own, and a script may not follow our schedule.
    */
-  private static boolean scalesRate(Draft run) {
+  static boolean scalesRate(Draft run) {
     return addsSteps(run)
         && !RewardRules.hasRewards(run)
         && isAsync(run)
@@ -507,6 +533,10 @@ final class TuningRules {
 
   static boolean tunesMuon(Draft run) {
     return run.is("inner.optimizer", "muon") && !run.inFile("inner.optimizer");
+  }
+
+  private static boolean tunesMuonOfCrowd(Draft run) {
+    return tunesMuon(run) && CrowdRules.isCrowd(run);
   }
 
   private static boolean tunesRelay(Draft run) {

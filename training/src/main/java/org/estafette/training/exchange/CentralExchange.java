@@ -71,7 +71,7 @@ public non-sealed class CentralExchange extends Exchange {
     Feed feed = setup().feed();
     long[] sizes = new long[feed.dataset().shards()];
     Arrays.setAll(sizes, feed.dataset()::shardTokens);
-    return ServerPlans.of(setup().plan(), run, feed.budget().steps(), sizes);
+    return ServerPlans.of(setup().plan(), run, feed.budget().steps(), sizes, feed.budget().batch());
   }
 
   /** A new outer optimizer for the whole model. */
@@ -148,6 +148,9 @@ public non-sealed class CentralExchange extends Exchange {
     // Even a worker that joins later may train only some of the parameters.
     boolean partial = setup().model().modular() || plan.engine().hasCore();
     Footprint server = node.ofServer(node.outerVectors(), partial);
+    if (config.server().outer().byAgreement() && node.local() + node.remote() > 1) {
+      server = server.plus(node.vectors("server", "momentum of long rounds", 2));
+    }
     if (optimizerSnapshot().isEmpty() || node.local() == 0) {
       return server;
     }

@@ -9,6 +9,8 @@ import org.estafette.algorithm.peer.CoordinatedPeer;
 import org.estafette.algorithm.peer.PeerLedger;
 import org.estafette.algorithm.peer.PeerPaces;
 import org.estafette.algorithm.peer.PeerProgress;
+import org.estafette.algorithm.peer.PeerRoster;
+import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.algorithm.server.WorkerRecord;
 import org.estafette.algorithm.train.TrainOrder;
@@ -19,6 +21,7 @@ import org.estafette.training.config.RunConfig;
 import org.estafette.training.engine.Engine;
 import org.estafette.training.feed.Feed;
 import org.estafette.training.method.ConfiguredGraph;
+import org.estafette.training.method.ConfiguredMethods;
 import org.estafette.training.method.ConfiguredPeers;
 import org.estafette.training.plan.FeedKind;
 import org.jspecify.annotations.Nullable;
@@ -28,12 +31,17 @@ public final class DecentralizedExchange extends Exchange {
   /** Messages that a worker may hold of each neighbour. */
   private static final int PER_NEIGHBOUR = 6;
 
+  /** The largest factor on an update with few neighbours, which several rounds spread. */
+  private static final int SMALL_GRAPH = 4;
+
   private final RunConfig config;
+  private final boolean usesAll;
 
   /** The exchange of a run without a server. */
   public DecentralizedExchange(Setup setup) {
     super(setup);
     this.config = setup.config();
+    this.usesAll = ConfiguredMethods.localSteps(config).usesAll();
   }
 
   /**
@@ -45,6 +53,7 @@ public final class DecentralizedExchange extends Exchange {
    * @param stepsBefore the steps that each worker had taken when the rounds were last counted from
    *     0
    * @param coordinated false if the coordinator is of a release that deals no steps
+   * @param longestStep the coordinator's {@link #longestStep}, since this node's rate may be wrong
    */
   public CoordinatedPeer newPeer(
       long run,
@@ -52,12 +61,14 @@ public final class DecentralizedExchange extends Exchange {
       boolean joins,
       long stepsBefore,
       boolean coordinated,
+      double longestStep,
       CoordinatedPeer.Reports reports) {
     return new CoordinatedPeer(
         ConfiguredPeers.worker(config, run, setup().model().trained(), first, joins),
         coordinated && byEpochs()
             ? new CoordinatedPeer.Steps.Dealt(setup().feed().shards())
             : new CoordinatedPeer.Steps.Own(order -> inRun(order, stepsBefore)),
+        longestStep,
         reports);
   }
 
@@ -65,10 +76,22 @@ public final class DecentralizedExchange extends Exchange {
     Feed feed = setup().feed();
     return new TrainOrder(
         order.steps(),
-        Math.floorMod(order.shard(), feed.shards()),
+        Math.floorMod(order.shard() + (ownShards() ? 0 : shift(order.shardStep())), feed.shards()),
         order.shardStep() + stepsBefore + feed.firstStepOfPeer(order.shard()),
         order.scheduleStep() + positionAfter(stepsBefore),
         order.scheduleStride());
+  }
+
+  /** Takes a worker through all shards, whatever the length of its rounds. */
+  private static long shift(long step) {
+    return CounterRandom.bits(0, step) >>> 2;
+  }
+
+  /** Earlier runs without a server have ignored {@code shards.choice}, and used all workers. */
+  private boolean ownShards() {
+    return !byEpochs()
+        && setup().feed().shards() > 1
+        && (usesAll || config.shards().choice().name().equals("own"));
   }
 
   /** The position in the learning-rate schedule after that many steps of each worker. */
@@ -136,7 +159,47 @@ public final class DecentralizedExchange extends Exchange {
 
   /** Chooses how many local steps each worker takes. */
   public PeerPaces newPaces() {
-    return ConfiguredPeers.paces(config, byEpochs());
+    double longest =
+        ConfiguredPeers.averagesExactly(config)
+            ? Double.POSITIVE_INFINITY
+            : Math.max(SMALL_GRAPH, ConfiguredPeers.maxNeighbours(config) + 1);
+    double peakRate = config.workers().count() == 1 ? Double.NaN : peakRate();
+    return new PeerPaces(
+        ConfiguredMethods.localSteps(config),
+        !config.schedule().perShard(),
+        config.server().outer().byAgreement()
+            ? new PeerPaces.ByAgreement(
+                longest, setup().feed().budget().steps(), peakRate, ownShards())
+            : null);
+  }
+
+  /** Chooses who takes part. */
+  public PeerRoster newRoster(PeerLedger ledger, PeerRoster.Workers workers) {
+
+    boolean needsAll =
+        usesAll
+            || ownShards()
+            || !config.server().outer().byAgreement()
+            || ConfiguredPeers.asynchronous(config);
+    return new PeerRoster(ledger, needsAll, config.server().guard(), workers);
+  }
+
+  /**
+   * The most that a sound step moves a parameter, as a root mean square; 0 if that is not known.
+   */
+  public double longestStep() {
+    // By default 10 times the rate, which is Adam's longest step.
+    double longest = config.server().guard().normFactor() / 3 * peakRate();
+    return Double.isFinite(longest) ? longest : 0;
+  }
+
+  private double peakRate() {
+    long steps = setup().feed().budget().steps();
+    return config.model().external()
+        ? Double.NaN
+        : ConfiguredMethods.optimizer(config)
+            .stepScale()
+            .peakRate(ConfiguredMethods.rate(config, steps), steps);
   }
 
   @Override

@@ -27,6 +27,11 @@ public final class ServerPlans {
    * @param budget local steps of the whole run
    */
   public static ServerPlan of(RunPlan plan, long run, long budget, long[] shardSizes) {
+    return of(plan, run, budget, shardSizes, ServerPlan.BatchSize.INDIVISIBLE);
+  }
+
+  static ServerPlan of(
+      RunPlan plan, long run, long budget, long[] shardSizes, ServerPlan.BatchSize batch) {
     RunConfig config = plan.config();
     StalenessSection s = config.server().staleness();
     StalenessPolicy policy = ConfiguredMethods.staleness(config);
@@ -57,7 +62,8 @@ public final class ServerPlans {
           case ON -> 0;
         },
         ConfiguredMethods.rate(config, budget),
-        stepScale(plan));
+        stepScale(plan),
+        batch);
   }
 
   /** A checkpoint has only what was pushed, so a lone worker must push at least as often. */

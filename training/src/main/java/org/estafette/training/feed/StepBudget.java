@@ -7,7 +7,10 @@ import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.CountedEpochs;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.ExampleDataset;
+import org.estafette.algorithm.data.TextDataset;
+import org.estafette.algorithm.data.TokenDataset;
 import org.estafette.algorithm.model.ProcessModel;
+import org.estafette.algorithm.server.ServerPlan;
 import org.estafette.training.config.Epochs;
 import org.estafette.training.config.RunConfig;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +29,9 @@ public final class StepBudget {
   private final long tokens;
   private final boolean measuresTokens;
   private final int batchSize;
+
+  /** Whether a slow worker may take a part of a batch. */
+  private final boolean divisible;
 
   /** The steps that all workers share; null if each has a shard of its own. */
   private final @Nullable CountedEpochs shared;
@@ -52,6 +58,16 @@ public final class StepBudget {
     this.shared = shared;
 
     this.padded = dataset instanceof ExampleDataset;
+    // Random windows are all alike, so that none is missed if it is left out.
+    this.divisible =
+        config.server().outer().byAgreement()
+            && !config.withoutServer()
+            && shared == null
+            && (dataset instanceof TextDataset || dataset instanceof TokenDataset)
+            && config.hasDefault("data.order")
+            && config.hasDefault("data.transform")
+            && config.localSteps().schedule().name().equals("by-cost")
+            && batchSize > 1;
     this.size = shared == null ? 0 : Feed.size(config, dataset);
     if (!measuresTokens) {
       checkSize(config, dataset.newBatch(1));
@@ -69,6 +85,7 @@ public final class StepBudget {
     this.shared = null;
 
     this.padded = true;
+    this.divisible = false;
     this.size = 0;
     this.tokensPerStep = Math.nextUp((double) tokens / run.steps()); // Steps are rounded up.
     this.sharedSteps = 0;
@@ -176,7 +193,21 @@ public final class StepBudget {
    * measured or counted without padding, a step counts in full even if it had fewer.
    */
   public long spent(long steps, long tokens) {
-    return measuresTokens || padded ? tokens : Math.max(tokens, steps * tokensPerStep());
+    return measuresTokens || padded || divisible
+        ? tokens
+        : Math.max(tokens, steps * tokensPerStep());
+  }
+
+  /** Whether so many steps with so many tokens use up the budget. */
+  public boolean isSpent(long steps, long tokens) {
+    return divisible ? tokens >= this.tokens : steps >= steps();
+  }
+
+  /** How far a slow worker's batch can be cut. */
+  public ServerPlan.BatchSize batch() {
+    return divisible
+        ? new ServerPlan.BatchSize(batchSize, tokensPerStep() / batchSize)
+        : ServerPlan.BatchSize.INDIVISIBLE;
   }
 
   /** Tokens of one local step. */

@@ -34,9 +34,13 @@ public final class ConfiguredGraph {
    * @throws ConfigException if the configured topology is impossible for that number of workers
    */
   static Graph graph(RunConfig config) {
+    return graph(config, config.workers().count());
+  }
+
+  static Graph graph(RunConfig config, int n) {
     MethodChoice choice = config.topology().graph();
     GraphProvider provider = MethodKind.GRAPH.provider(choice);
-    int n = config.workers().count();
+
     GraphProvider.Request request =
         new GraphProvider.Request(n, config.seed(), MethodKind.GRAPH.values(choice, provider));
     try {
@@ -123,6 +127,12 @@ public final class ConfiguredGraph {
         config.topology().kind() + " of " + graph.size() + ", " + graph.edges().size() + " edges";
     if (config.strategyKind() == StrategyKind.RELAY) {
       RelayTree tree = RelayTree.of(graph, 0);
+      if (ConfiguredPeers.averagesExactly(config)) {
+        return size
+            + ", up to "
+            + (tree.maxDelay(RelayTiming.SYNCHRONOUS) + 1)
+            + " exchanges a round";
+      }
       RelayTiming timing =
           config.peers().overlap() ? RelayTiming.OVERLAPPED : RelayTiming.SYNCHRONOUS;
       return String.format(

@@ -26,6 +26,7 @@ import org.estafette.algorithm.train.RoundStages;
 import org.estafette.algorithm.train.ScaledRate;
 import org.estafette.algorithm.train.TrainerOptions;
 import org.estafette.memory.Precision;
+import org.estafette.training.config.FeatureSections;
 import org.estafette.training.config.InnerSection;
 import org.estafette.training.config.LocalStepsSection;
 import org.estafette.training.config.MethodChoice;
@@ -263,6 +264,32 @@ public final class ConfiguredMethods {
     aggregation(config);
     staleness(config);
     shardChoice(config);
+    if (config.server().outer().byAgreement()) {
+      checkAgreement(config);
+    }
+  }
+
+  private static void checkAgreement(RunConfig config) {
+    OuterSection outer = config.server().outer();
+    FeatureSections with = config.features();
+    boolean plainStep =
+        config.withoutServer()
+            || (outer.rule().name().equals("sgd")
+                && outer.mean()
+                && !hasPhases(config)
+                && localSteps(config).updates() == 0);
+    if (!plainStep
+        || config.ownStrategy().named()
+        || with.privacy().masked()
+        || with.privacy().differentiallyPrivate()
+        || with.regions().servers()
+        || with.paths().enabled()) {
+      throw new ConfigException(
+          "estafette.outer.weight = by-agreement compares and adds up plain updates (expected"
+              + " outer.rule = sgd with the mean and a built-in strategy, without privacy, regions,"
+              + " paths, a global batch or several exchanges a round); choose another"
+              + " outer.weight");
+    }
   }
 
   /**
@@ -295,7 +322,7 @@ public final class ConfiguredMethods {
     if (weight == ServerPlan.BY_STEPS) {
       return StepWeight.of((double) workers * localSteps(config).fastest(), 1.0 / workers);
     }
-    return Double.isNaN(weight) ? 1.0 / workers : weight;
+    return Double.isNaN(weight) || weight == ServerPlan.BY_AGREEMENT ? 1.0 / workers : weight;
   }
 
   public static DataOrder order(RunConfig config) {

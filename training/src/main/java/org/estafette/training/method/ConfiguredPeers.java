@@ -7,7 +7,6 @@ import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.mailbox.Delivery;
 import org.estafette.algorithm.mailbox.UpdateQueue;
 import org.estafette.algorithm.method.StrategyKind;
-import org.estafette.algorithm.pace.LocalSteps;
 import org.estafette.algorithm.peer.GraphView;
 import org.estafette.algorithm.peer.Peer;
 import org.estafette.algorithm.peer.PeerLedger;
@@ -93,15 +92,9 @@ public final class ConfiguredPeers {
     return provider(config).vectors(request(config, 0), maxNeighbours(config));
   }
 
-  /** Chooses how many local steps each worker without a server takes. */
-  public static PeerPaces paces(RunConfig config, boolean byEpochs) {
-    // By epochs, the workers have equal parts of the data, so they must take equal numbers of
-    // steps.
-    LocalSteps schedule =
-        byEpochs
-            ? new LocalSteps.Fixed(plan(config, 0).steps())
-            : ConfiguredMethods.localSteps(config);
-    return new PeerPaces(schedule, !config.schedule().perShard());
+  /** Whether every round ends with the exact mean, so that no worker's update stays near it. */
+  public static boolean averagesExactly(RunConfig config) {
+    return config.peers().method().name().equals("sweep");
   }
 
   private static Pace pace(RunConfig config) {
@@ -117,10 +110,18 @@ public final class ConfiguredPeers {
       DoubleTrees trees = DoubleTrees.binary(config.workers().count());
       return GraphView.relay(RelayTree.of(trees.a(), 0), RelayTree.of(trees.b(), 0));
     }
+    boolean elastic =
+        config.topology().graph().name().equals("elastic") && config.ownGraph().isEmpty();
+    return elastic
+        ? GraphView.elastic(workers -> graphView(config, workers))
+        : graphView(config, config.workers().count());
+  }
+
+  private static GraphView graphView(RunConfig config, int workers) {
     return provider(config)
         .graphView(
             request(config, 0),
-            ConfiguredGraph.graph(config),
+            ConfiguredGraph.graph(config, workers),
             rest -> ConfiguredGraph.mixingAfterRepair(config, rest));
   }
 

@@ -160,25 +160,6 @@ public final class Forecast {
     return OptionalDouble.of(seconds(left, all, local, paces.size()));
   }
 
-  /**
-   * The same if a worker were not there; empty until its speed has settled, and if nobody else
-   * trains.
-   */
-  synchronized OptionalDouble secondsLeftWithout(PeerId worker, RunMonitor.Snapshot counts) {
-    double all = 0;
-    double local = 0;
-    for (PeerId other : paces.keySet()) {
-      double rate = other.equals(worker) ? 0 : tokensPerSecond(other);
-      all += rate;
-      local += isLocal.test(other) ? rate : 0;
-    }
-    WorkerPace pace = paces.get(worker);
-    long left = counts.budgetTokens() - counts.tokens();
-    return pace == null || !pace.isWarm() || all == 0
-        ? OptionalDouble.empty()
-        : OptionalDouble.of(seconds(left, all, local, paces.size() - 1));
-  }
-
   /** For so many tokens, if all workers and the local ones take that many per second. */
   private double seconds(long left, double all, double local, int workers) {
     // Two spans after one has begun, the paces show what the validations in between cost.

@@ -870,11 +870,6 @@ public final class RunMonitor {
     return forecast.secondsLeft(snapshot.withUnpushed());
   }
 
-  /** The same if that worker were not there; empty if that cannot be told yet. */
-  public OptionalDouble secondsLeftWithout(PeerId worker) {
-    return forecast.secondsLeftWithout(worker, snapshot.withUnpushed());
-  }
-
   /** Whether a worker is on the coordinator's machine. */
   public boolean isLocal(PeerId worker) {
     WorkerMachine machine = machines.machine(worker);

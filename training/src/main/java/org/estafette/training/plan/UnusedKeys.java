@@ -50,11 +50,17 @@ public final class UnusedKeys {
               "outer.averaging",
               "another outer.weight than by-steps",
               c -> !is(c, "outer.weight", "by-steps")),
+          new Rule(
+              "outer.averaging",
+              "another outer.weight than by-agreement",
+              c -> !c.synchronous() || !c.server().outer().byAgreement()),
           new Rule("schedule.scaling", "schedule.scope = run", c -> !c.schedule().perShard()),
           new Rule(
               "local-steps.use-all",
               "strategy = async and a run by epochs",
-              c -> c.strategyKind() == StrategyKind.ASYNC && !is(c, "epochs", "off")),
+              c ->
+                  (c.strategyKind() == StrategyKind.ASYNC && !is(c, "epochs", "off"))
+                      || c.server().outer().byAgreement()),
           new Rule("model.base", "adapters, as with --lora", c -> c.model().lora().isPresent()),
           new Rule(
               "model.lora.alpha", "adapters, as with --lora", c -> c.model().lora().isPresent()),
@@ -206,6 +212,9 @@ public final class UnusedKeys {
 
   /** What a run would need for the key to have an effect; empty if it has one. */
   public static Optional<String> needs(String key, RunConfig config) {
+    if (key.equals("outer.weight") && config.server().outer().byAgreement()) {
+      return Optional.empty();
+    }
     return RULES.stream()
         .filter(r -> r.covers(key) && !r.holds().test(config))
         .map(Rule::needs)

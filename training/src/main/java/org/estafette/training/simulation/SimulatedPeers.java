@@ -18,6 +18,7 @@ import org.estafette.algorithm.peer.Peer;
 import org.estafette.algorithm.peer.PeerLedger;
 import org.estafette.algorithm.peer.PeerPaces;
 import org.estafette.algorithm.peer.PeerProgress;
+import org.estafette.algorithm.peer.PeerRoster;
 import org.estafette.algorithm.peer.RoundReceipt;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.algorithm.train.TrainedRound;
@@ -31,12 +32,13 @@ import org.estafette.training.run.RunParts;
 import org.jspecify.annotations.Nullable;
 
 /** The coordinator of a simulated run without a server. Its messages take no time. */
-final class SimulatedPeers implements SimulationListener, PeerLedger.Workers {
+final class SimulatedPeers implements SimulationListener, PeerLedger.Workers, PeerRoster.Workers {
   private final RunParts parts;
   private final RunMonitor monitor;
   private final Supplier<PeerSimulator> simulator;
   private final PeerLedger ledger;
   private final PeerPaces paces;
+  private final PeerRoster roster;
   private final Consensus consensus;
   private final Float32Vector mean;
   private final Map<PeerId, CoordinatedPeer> peers = new TreeMap<>();
@@ -58,6 +60,7 @@ final class SimulatedPeers implements SimulationListener, PeerLedger.Workers {
     this.monitor = monitor;
     this.simulator = simulator;
     this.ledger = parts.peers().newLedger(resume, this);
+    this.roster = parts.peers().newRoster(ledger, this);
     this.paces = parts.peers().newPaces();
     this.mean = parts.model().initialParameters();
     this.consensus = new Consensus(mean);
@@ -66,8 +69,8 @@ final class SimulatedPeers implements SimulationListener, PeerLedger.Workers {
     }
   }
 
-  /** A worker that is about to start. */
-  Peer newPeer(int slot) {
+  /** A worker that is about to start, and whose speed is unknown if it is NaN. */
+  Peer newPeer(int slot, double secondsPerStep) {
     PeerId id = PeerId.worker(slot);
     boolean fetches = ledger.hasHolder();
     if (!fetches) {
@@ -76,9 +79,19 @@ final class SimulatedPeers implements SimulationListener, PeerLedger.Workers {
     Float32Vector first = Float32Vector.allocate(mean.length());
     first.copyFrom(mean);
     CoordinatedPeer peer =
-        parts.peers().newPeer(SimulatedRun.RUN, first, fetches, stepsBefore, true, new Reports(id));
+        parts
+            .peers()
+            .newPeer(
+                SimulatedRun.RUN,
+                first,
+                fetches,
+                stepsBefore,
+                true,
+                parts.peers().longestStep(),
+                new Reports(id));
     peers.put(id, peer);
     monitor.present(id);
+    roster.joined(id, true, secondsPerStep);
     if (started) {
       enter(List.of(new PeerLedger.Member(id, !fetches, true)));
     }
@@ -89,6 +102,7 @@ final class SimulatedPeers implements SimulationListener, PeerLedger.Workers {
   void started() {
     started = true;
     enter(peers.keySet().stream().map(id -> new PeerLedger.Member(id, true, true)).toList());
+    roster.started(now());
   }
 
   private void enter(List<PeerLedger.Member> members) {
@@ -147,6 +161,22 @@ final class SimulatedPeers implements SimulationListener, PeerLedger.Workers {
   }
 
   @Override
+  public void leaveOut(PeerId worker) {
+    paces.left(worker);
+    tell(worker, CoordinatedPeer::leaveOut);
+    simulator.get().leaveOut(worker);
+  }
+
+  @Override
+  public void callBack(PeerId worker) {
+    simulator.get().remove(worker, 0);
+  }
+
+  String whyUnused(PeerId worker) {
+    return roster.whyUnused(worker);
+  }
+
+  @Override
   public void goBack(PeerProgress to, List<PeerId> joining) {
     monitor.goBackToMean(now(), to);
     joining.forEach(worker ->
@@ -159,6 +189,7 @@ final class SimulatedPeers implements SimulationListener, PeerLedger.Workers {
     leaving.remove(who);
     paces.left(who);
     ledger.left(who, false, at);
+    roster.left(who);
     settle();
   }
 
@@ -166,6 +197,11 @@ final class SimulatedPeers implements SimulationListener, PeerLedger.Workers {
     while (ledger.settle(false, now())) {
       takeMean();
     }
+  }
+
+  @Override
+  public void decided(Decision decision) {
+    monitor.decided(now(), decision);
   }
 
   @Override
@@ -216,13 +252,25 @@ final class SimulatedPeers implements SimulationListener, PeerLedger.Workers {
 
     @Override
     public void finished(Decision.Mixed round, RoundReceipt receipt) {
-      if (ledger.finished(round, receipt, now())) {
-        monitor.decided(now(), round);
+      if (!roster.finished(round, receipt, now())) {
+        return;
+      }
+      monitor.decided(now(), round);
+      if (ledger.has(worker)) {
+        paces.sketched(worker, receipt.sketch());
         double reached = monitor.now().localSteps() - parts.peers().positionAfter(stepsBefore);
         paces
-            .finished(worker, round.report(), peers.size(), now())
-            .forEach((id, pace) -> Objects.requireNonNull(peers.get(id)).pace(pace, reached));
+            .finished(worker, round.report(), ledger.size(), now())
+            .forEach((id, pace) -> {
+              ledger.pace(id, pace);
+              Objects.requireNonNull(peers.get(id)).pace(pace, reached);
+            });
       }
+    }
+
+    @Override
+    public void tried(double secondsPerStep, boolean sound) {
+      roster.tried(worker, secondsPerStep, sound);
     }
 
     @Override

@@ -399,7 +399,8 @@ public final class SimulatedRun implements AutoCloseable {
 
   private SimulatedWorkerParts<Peer> peer(int slot, int incarnation) {
     return new SimulatedWorkerParts<>(
-        Objects.requireNonNull(peers).newPeer(slot),
+        Objects.requireNonNull(peers)
+            .newPeer(slot, nodes.isEmpty() ? stepSeconds(slot) : Double.NaN),
         ConfiguredMailbox.create(config),
         trainer(slot, null),
         stepTime(slot, incarnation));
@@ -494,13 +495,16 @@ public final class SimulatedRun implements AutoCloseable {
         nextValidation = monitor.now().tokens() + validationTokens();
         validate(textIsDue(), false);
       }
-      monitor.reviewMachines(
-          now(), worker -> config.withoutServer() ? "" : server().whyUnused(worker));
+      monitor.reviewMachines(now(), this::whyUnused);
       progress.accept(simulator.now());
       if (handled == 0) {
         break; // No events are left: all workers are gone.
       }
     }
+  }
+
+  String whyUnused(PeerId worker) {
+    return peers != null ? peers.whyUnused(worker) : server().whyUnused(worker);
   }
 
   /**

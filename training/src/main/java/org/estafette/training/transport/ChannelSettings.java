@@ -40,9 +40,11 @@ public final class ChannelSettings {
         .maxMetaBytes(Math.max(UpdateCodec.MAX_BYTES, PacketFrames.MAX_META_BYTES));
   }
 
-  /** All workers of a node may send to the same node at once. */
+  /** All workers of a node may send to the same node at once, and be answered at once. */
   private static int queueFrames(RunConfig config) {
     long n = config.workers().count();
-    return config.withoutServer() ? (int) Math.min(4096, 16 + 4 * n * n) : 16;
+    return config.withoutServer()
+        ? (int) Math.min(4096, 16 + 4 * n * n)
+        : (int) Math.max(256, 4 * n);
   }
 }

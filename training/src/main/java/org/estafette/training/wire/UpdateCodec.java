@@ -5,6 +5,8 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.estafette.algorithm.Assignment;
 import org.estafette.algorithm.ExchangeTag;
 import org.estafette.algorithm.GlobalModel;
@@ -69,6 +71,9 @@ public final class UpdateCodec {
           new Disguise(Refusal.BACKLOG, "its policy threw an exception: "),
           Refusal.ONLY_ZEROS,
           new Disguise(Refusal.WRONG_SHAPE, "it contains only zeros: "));
+
+  /** The shares of both orders. They precede the reason, where earlier releases only log them. */
+  private static final Pattern SHARES = Pattern.compile("batch shares (\\S+) (\\S+): (.*)");
 
   private UpdateCodec() {}
 
@@ -315,7 +320,13 @@ public final class UpdateCodec {
   private static void assignment(ByteBuffer b, Assignment a) {
     b.putLong(a.round());
     order(b, a.order());
-    text(b, a.reason());
+    double share = a.order().share();
+    double next = a.overlapped() == null ? 1 : a.overlapped().share();
+    text(
+        b,
+        share == 1 && next == 1
+            ? a.reason()
+            : "batch shares " + share + " " + next + ": " + a.reason());
     if (a.order().phase() > 0) {
       b.putInt(a.order().phase());
     } else if (a.overlapped() != null) {
@@ -338,6 +349,16 @@ public final class UpdateCodec {
     }
     Assignment round =
         new Assignment(b.getLong(), order(b), text(b), rounds == TWO_ROUNDS ? order(b) : null);
+    Matcher shares = SHARES.matcher(round.reason());
+    if (shares.matches()) {
+      TrainOrder next = round.overlapped();
+      round =
+          new Assignment(
+              round.round(),
+              round.order().withShare(Double.parseDouble(shares.group(1))),
+              shares.group(3),
+              next == null ? null : next.withShare(Double.parseDouble(shares.group(2))));
+    }
     return rounds == PHASE ? round.atStage(b.getInt()) : round;
   }
 

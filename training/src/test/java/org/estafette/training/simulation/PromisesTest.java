@@ -62,7 +62,19 @@ final class PromisesTest {
   @TempDir Path dir;
 
   static Stream<String> strategies() {
-    return Stream.of(ExchangeKind.values()).flatMap(PromisesTest::strategies);
+    Stream<String> crowds =
+        Stream.of(
+                "async outer.rule=sgd",
+                "sync outer.rule=sgd",
+                "gossip topology.kind=elastic",
+                "relay topology.kind=elastic relay.form=sweep")
+            .map(kind ->
+                "strategy="
+                    + kind
+                    + " outer.weight=by-agreement local-steps.schedule=by-cost"
+                    + " local-steps.use-all=false");
+    return Stream.concat(
+        Stream.of(ExchangeKind.values()).flatMap(PromisesTest::strategies), crowds);
   }
 
   private static Stream<String> strategies(ExchangeKind kind) {

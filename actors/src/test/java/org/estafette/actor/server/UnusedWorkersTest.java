@@ -18,7 +18,7 @@ import org.estafette.training.record.WorkerMachine;
 import org.junit.jupiter.api.Test;
 
 /** The run has 500 steps, and each takes a second. */
-final class WorkerGainsTest {
+final class UnusedWorkersTest {
   private final List<String> notes = new ArrayList<>();
   private final RunMonitor monitor =
       new RunMonitor(
@@ -28,7 +28,7 @@ final class WorkerGainsTest {
               notes.add(e.worker() + ": " + e.reason());
             }
           });
-  private final WorkerGains gains = new WorkerGains(monitor);
+  private final UnusedWorkers unused = new UnusedWorkers(monitor);
   private final List<RegisteredWorker> workers = new ArrayList<>();
   private int now;
 
@@ -49,26 +49,8 @@ final class WorkerGainsTest {
         monitor.decided(
             now, new Decision.Applied(header, new RoundReport(1, 1, 1, 2, 0), 0, 1, now, false));
       }
-      gains.update(now, workers, id -> id.slot() == 1 ? whySecondIsUnused : "");
+      unused.update(now, workers, id -> id.slot() == 1 ? whySecondIsUnused : "");
     }
-  }
-
-  @Test
-  void shouldSayOnceWhatANodeGains() {
-    join(true);
-    train(20, "");
-    join(false);
-    train(100, "");
-    assertThat(notes)
-        .containsExactly(
-            "worker-1: with this worker the run should end in about 4 min instead of 8 min");
-  }
-
-  @Test
-  void theOnlyNodeHasNothingToBeComparedWith() {
-    join(false);
-    train(100, "");
-    assertThat(notes).isEmpty();
   }
 
   @Test

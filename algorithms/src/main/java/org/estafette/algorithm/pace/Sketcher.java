@@ -1,0 +1,34 @@
+package org.estafette.algorithm.pace;
+
+import org.estafette.algorithm.guard.CoordinateSample;
+import org.estafette.memory.FlatVector;
+
+/** Reduces updates to a few coordinates, which are enough to compare their directions. */
+public final class Sketcher {
+  /** The cosine of two sketches is then off by about 0.03, which many of them average out. */
+  public static final int MOST_COORDINATES = 1024;
+
+  private final CoordinateSample sample;
+  private final double[] values;
+  private final byte[] sketch;
+
+  /** All sketchers for vectors of one length read the same coordinates. */
+  public Sketcher(long length) {
+    this.sample = new CoordinateSample(length, MOST_COORDINATES, 0);
+    this.values = new double[sample.size()];
+    this.sketch = new byte[sample.size()];
+  }
+
+  /** The update's direction, which is valid until the next call. */
+  public byte[] of(FlatVector update) {
+    sample.read(update, values);
+    double largest = 0;
+    for (double value : values) {
+      largest = Math.max(largest, Math.abs(value));
+    }
+    for (int i = 0; i < values.length; i++) {
+      sketch[i] = (byte) Math.round(Byte.MAX_VALUE * values[i] / largest); // NaN gives 0.
+    }
+    return sketch;
+  }
+}

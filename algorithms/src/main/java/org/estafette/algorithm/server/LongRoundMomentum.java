@@ -1,0 +1,120 @@
+package org.estafette.algorithm.server;
+
+import java.util.Map;
+import org.estafette.memory.FlatVector;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Delayed Nesterov momentum (arXiv 2401.09135) for as long as slow links make rounds long. Short
+ * rounds get none, because the workers' own momentum spans them, and they need no vectors.
+ *
+ * <p>The paper refreshes the momentum after N pushes. Here workers come and go and count unequally,
+ * so it is refreshed after each turn, in which the pushes' shares of all claims add up to 1.
+ */
+final class LongRoundMomentum {
+  private static final String MOMENTUM = "long-round-momentum";
+  private static final String START = "long-round-start";
+
+  /** The local steps from which momentum gains more than it overshoots. */
+  private static final double LONG_ROUND = 4;
+
+  private static final double DECAY = 0.7;
+
+  /** Keeps rounding errors from prolonging a turn. */
+  private static final double WHOLE = 1 - 1e-6;
+
+  /** What a simulation saves besides the vectors. */
+  record Turn(double shares, double steps, double squares, double decay) {}
+
+  private double shares;
+  private double steps;
+  private double squares;
+  private double decay;
+  private @Nullable FlatVector momentum;
+
+  /** The parameters with which the turn began. */
+  private @Nullable FlatVector start;
+
+  /** Counts a push that has this share of all claims. */
+  void pushed(int localSteps, double share) {
+    shares += share;
+    steps += share * localSteps;
+    squares += share * share;
+  }
+
+  /** The factor on all pushes, which leaves room for the momentum. */
+  double rate() {
+    return 1 - decay;
+  }
+
+  /** Follows each outer step of an asynchronous server. */
+  void afterPushes(FlatVector x) {
+    if (shares >= WHOLE) {
+      endTurn(x);
+    }
+  }
+
+  /** Follows the outer step of a synchronous round. */
+  void endTurn(FlatVector x) {
+    if (decay > 0 && momentum != null && start != null) {
+      start.axpy(-1, x);
+      momentum.scale(decay);
+      momentum.axpy(1, start);
+      x.axpy(-decay, momentum);
+    }
+    // One worker's round needs no help, and two gain half as much as many.
+    double others = 1 - squares / shares;
+    boolean paused = decay == 0;
+    decay = steps >= LONG_ROUND * shares && others > 0.25 ? DECAY * others : 0;
+    shares = 0;
+    steps = 0;
+    squares = 0;
+    if (decay > 0) {
+      if (momentum == null || start == null) {
+        momentum = x.precision().zeros(x.length());
+        start = x.precision().zeros(x.length());
+      } else if (paused) {
+        momentum.fill(0);
+      }
+      start.copyFrom(x);
+    }
+  }
+
+  /** Whether a state may have a vector of this name or lack it. */
+  static boolean owns(String name) {
+    return name.equals(MOMENTUM) || name.equals(START);
+  }
+
+  /** Adds the vectors that are in use. */
+  void addTo(Map<String, FlatVector> vectors) {
+    if (decay > 0 && momentum != null && start != null) {
+      vectors.put(MOMENTUM, momentum);
+      vectors.put(START, start);
+    }
+  }
+
+  void restore(Map<String, FlatVector> vectors) {
+    momentum = copy(vectors.get(MOMENTUM));
+    start = copy(vectors.get(START));
+  }
+
+  void restore(Turn saved) {
+    shares = saved.shares();
+    steps = saved.steps();
+    squares = saved.squares();
+    decay = saved.decay();
+  }
+
+  private static @Nullable FlatVector copy(@Nullable FlatVector saved) {
+    if (saved == null) {
+      return null;
+    }
+    FlatVector copy = saved.precision().zeros(saved.length());
+    copy.copyFrom(saved);
+    return copy;
+  }
+
+  Turn state() {
+    return new Turn(shares, steps, squares, decay);
+  }
+}

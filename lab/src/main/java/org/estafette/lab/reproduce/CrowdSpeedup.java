@@ -1,0 +1,248 @@
+package org.estafette.lab.reproduce;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.estafette.Progress;
+import org.estafette.lab.experiment.Experiment;
+import org.estafette.lab.experiment.ExperimentResult;
+import org.estafette.lab.experiment.ExperimentResult.Claim;
+import org.estafette.lab.experiment.ExperimentResult.Figure;
+import org.estafette.lab.experiment.ExperimentResult.Series;
+import org.estafette.lab.experiment.ExperimentResult.Table;
+
+/**
+ * The speedup of up to 256 unequal machines: the time that the fastest needs alone for their final
+ * loss, with the better of two batches, divided by their time.
+ */
+final class CrowdSpeedup implements Experiment {
+  private static final List<String> STRATEGIES = List.of("async", "sync", "gossip", "relay");
+  private static final String BOUND = "bound";
+  private static final String DILOCO = "DiLoCo";
+  private static final String DELAYED_NESTEROV = "delayed Nesterov with DyLU";
+  private static final int SLOW_EXCHANGE = 30;
+  private static final int SEEDS = 3;
+  private static final double LEAST_SPEEDUP = 0.95;
+
+  /** A crowd that trains with a method, where an exchange costs so many steps. */
+  private record Row(Crowd crowd, String method, int exchange) {
+    @Override
+    public String toString() {
+      return crowd.name() + ", " + method + (exchange > 0 ? ", slow links" : "");
+    }
+  }
+
+  private final String text;
+
+  CrowdSpeedup(String text) {
+    this.text = text;
+  }
+
+  @Override
+  public String name() {
+    return "crowds";
+  }
+
+  @Override
+  public String about() {
+    return "How much sooner 1 to 256 unequal machines reach a loss than the fastest alone, with a"
+        + " server, gossip and relay.";
+  }
+
+  @Override
+  public ExperimentResult run(Effort effort, Progress progress) {
+    List<Integer> sizes = effort.quick() ? List.of(1, 4, 16) : List.of(1, 4, 16, 64, 256);
+    Map<Row, List<Double>> speedups = new LinkedHashMap<>();
+    rows(sizes, effort.quick()).forEach(row -> speedups.put(row, new ArrayList<>()));
+    try (ExecutorService pool =
+        Executors.newFixedThreadPool(Runtime.getRuntime().availableProcessors())) {
+      for (int i = 1; i <= (effort.quick() ? 1 : SEEDS); i++) {
+        long seed = effort.seed() + i;
+        Baseline alone = alone(effort.quick() ? 8 : 128, seed, pool);
+        Map<Row, List<Future<VirtualRun>>> started = new LinkedHashMap<>();
+        speedups.keySet().forEach(row -> started.put(row, start(row, seed, pool)));
+        started.forEach((row, runs) -> {
+          double best =
+              runs.stream()
+                  .map(VirtualRun::await)
+                  .mapToDouble(run -> speedup(alone, run))
+                  .max()
+                  .orElseThrow();
+          Objects.requireNonNull(speedups.get(row)).add(best);
+          progress.line(String.format(Locale.ROOT, "%s, seed %d: speedup %.2f", row, seed, best));
+        });
+      }
+    }
+    return new ExperimentResult(
+        List.of(claim(speedups)), List.of(table(speedups)), List.of(figure(sizes, speedups)));
+  }
+
+  private static double speedup(Baseline alone, VirtualRun run) {
+    return Double.isFinite(run.loss()) ? alone.secondsTo(run.loss()) / run.seconds() : 0;
+  }
+
+  private static List<Row> rows(List<Integer> sizes, boolean quick) {
+    List<Crowd> crowds = new ArrayList<>(sizes.stream().map(Crowd::mixed).toList());
+    crowds.addAll(
+        quick
+            ? List.of(Crowd.tail(64))
+            : List.of(Crowd.equal(16), Crowd.equal(64), Crowd.tail(64), Crowd.tail(256)));
+    List<Row> rows = new ArrayList<>();
+    for (Crowd crowd : crowds) {
+      STRATEGIES.forEach(strategy -> rows.add(new Row(crowd, strategy, 0)));
+      rows.add(new Row(crowd, BOUND, 0));
+    }
+    sizes.forEach(size -> rows.add(new Row(Crowd.mixed(size), DILOCO, 0)));
+    for (int size : quick ? List.<Integer>of() : List.of(16, 64)) {
+      Stream.of("async", DILOCO, DELAYED_NESTEROV)
+          .forEach(method -> rows.add(new Row(Crowd.mixed(size), method, SLOW_EXCHANGE)));
+    }
+    return rows;
+  }
+
+  /** Runs of up to that many times the usual length. The smaller batch wins only short ones. */
+  private Baseline alone(int longest, long seed, ExecutorService pool) {
+    List<Future<VirtualRun>> runs = new ArrayList<>();
+    for (double length = longest; length >= 0.125; length /= 2) {
+      long sequences = 4 * Math.round(length * Crowd.STEPS / 4);
+      for (int batch : length > 8 ? List.of(4) : List.of(1, 4)) {
+        runs.add(pool.submit(() -> Crowd.equal(1).train(text, seed, batch, sequences, Map.of())));
+      }
+    }
+    Baseline alone = new Baseline();
+    runs.forEach(run -> alone.add(VirtualRun.await(run)));
+    return alone;
+  }
+
+  /** The runs of which the best one counts. */
+  private List<Future<VirtualRun>> start(Row row, long seed, ExecutorService pool) {
+    double speed = row.crowd().totalSpeed();
+    long sequences = Math.round(speed * Crowd.STEPS);
+    if (row.method().equals(BOUND)) {
+      int batch = (int) Math.round(speed);
+      Map<String, String> together = Map.of("workers.step-seconds", Double.toString(batch / speed));
+      return List.of(
+          pool.submit(() -> Crowd.equal(1).train(text, seed, batch, sequences, together)));
+    }
+    List<Future<VirtualRun>> runs = new ArrayList<>();
+    for (Map<String, String> method :
+        STRATEGIES.contains(row.method())
+            ? List.of(Map.of("strategy", row.method()))
+            : published(row)) {
+      Map<String, String> settings = new HashMap<>(method);
+      settings.put("simulation.latency", row.exchange() / 2 + "s");
+      runs.add(pool.submit(() -> row.crowd().train(text, seed, 1, sequences, settings)));
+    }
+    return runs;
+  }
+
+  /** A grid of rates. Both methods get Muon and all shards, so that only the merging differs. */
+  private static List<Map<String, String>> published(Row row) {
+    boolean diloco = row.method().equals(DILOCO);
+    List<Map<String, String>> grid = new ArrayList<>();
+    for (String inner : List.of("0.005", "0.01", "0.02")) {
+      for (String outer : diloco ? List.of("1") : List.of("1", "2", "3")) {
+        grid.add(
+            Map.of(
+                "strategy",
+                diloco ? "sync" : "async",
+                "local-steps.schedule",
+                diloco ? "fixed" : "dylu",
+                "local-steps.count",
+                diloco ? "4" : Integer.toString(SLOW_EXCHANGE),
+                "outer.rule",
+                diloco ? "nesterov" : "delayed-nesterov",
+                "outer.momentum",
+                "0.6",
+                "outer.rate",
+                outer,
+                "outer.weight",
+                "1",
+                "inner.rate",
+                inner,
+                "exchange.overlap",
+                "false",
+                "shards.choice",
+                "least-visited"));
+      }
+    }
+    return grid;
+  }
+
+  private static double mean(Map<Row, List<Double>> speedups, Row row) {
+    return Objects.requireNonNull(speedups.get(row)).stream()
+        .mapToDouble(s -> s)
+        .average()
+        .orElseThrow();
+  }
+
+  private static Claim claim(Map<Row, List<Double>> speedups) {
+    Row worst =
+        speedups.keySet().stream()
+            .filter(row ->
+                STRATEGIES.contains(row.method())
+                    && row.exchange() == 0
+                    && row.crowd().speeds().size() > 1)
+            .min(Comparator.comparingDouble(row -> mean(speedups, row)))
+            .orElseThrow();
+    double least = mean(speedups, worst);
+    return Claim.of(
+        "with free links, every crowd and strategy has a speedup of at least " + LEAST_SPEEDUP,
+        least >= LEAST_SPEEDUP,
+        "at worst %.2f (%s)",
+        least,
+        worst);
+  }
+
+  private static Table table(Map<Row, List<Double>> speedups) {
+    List<List<Object>> rows = new ArrayList<>();
+    speedups.forEach((row, seeds) ->
+        rows.add(
+            List.of(
+                row.crowd().name(),
+                row.crowd().totalSpeed(),
+                row.exchange(),
+                row.method(),
+                mean(speedups, row),
+                seeds.stream()
+                    .map(s -> String.format(Locale.ROOT, "%.2f", s))
+                    .collect(Collectors.joining(", ")))));
+    return new Table(
+        "crowds",
+        "A GPT of one layer, 32 wide, with a context of 32 and a batch of 1; the bound is one"
+            + " optimizer with the whole crowd's batch",
+        List.of(
+            "machines", "sum of speeds", "steps for an exchange", "method", "speedup", "each seed"),
+        rows);
+  }
+
+  private static Figure figure(List<Integer> sizes, Map<Row, List<Double>> speedups) {
+    List<Series> curves =
+        Stream.of("async", BOUND, "gossip", DILOCO, "relay")
+            .map(method ->
+                new Series(
+                    method,
+                    sizes.stream().map(Integer::doubleValue).toList(),
+                    sizes.stream()
+                        .map(size -> mean(speedups, new Row(Crowd.mixed(size), method, 0)))
+                        .toList()))
+            .toList();
+    return new Figure(
+        "Machines with speeds from 1/30 to 1",
+        "machines",
+        "speedup over the fastest",
+        true,
+        true,
+        curves);
+  }
+}

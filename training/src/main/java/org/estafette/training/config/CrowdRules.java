@@ -1,0 +1,137 @@
+package org.estafette.training.config;
+
+import static org.estafette.training.config.Rule.choose;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Tuning's choices for any number of unequal workers: weights by agreement, and what goes with
+ * them. A run whose user has a say in the merging keeps the other {@link TuningRules}.
+ */
+final class CrowdRules {
+  static final String WEIGHT = "outer.weight";
+  static final String BY_AGREEMENT = "by-agreement";
+
+  /** Up to so many workers, a ring or a binary tree does as well, and earlier releases know it. */
+  private static final int FEW_PEERS = 4;
+
+  private static final String TAKE_TURNS =
+      "workers that take turns on a few cores are equal, and wait for a core and not for a link";
+
+  static final List<Rule> ALL =
+      List.of(
+          choose(
+                  WEIGHT,
+                  BY_AGREEMENT,
+                  CrowdRules::suits,
+                  "all updates in flight move the model no farther than one of them")
+              .listed(),
+          choose(
+                  "topology.kind",
+                  "elastic",
+                  CrowdRules::needsWiderGraph,
+                  "an update reaches all workers in a few hops, whoever takes part")
+              .listed(),
+          choose(
+                  "topology.kind",
+                  "complete",
+                  run ->
+                      run.hasStrategy("gossip") && run.workers() == FEW_PEERS && byAgreement(run),
+                  "so few workers can all hear each other")
+              .listed(),
+          choose(
+                  "relay.form",
+                  "sweep",
+                  run -> run.hasStrategy("relay") && needsWiderGraph(run),
+                  "in a large tree, one hop a round would leave most models stale")
+              .listed(),
+          choose(TuningRules.SCHEDULE, "fixed", CrowdRules::takesTurns, TAKE_TURNS).listed(),
+          choose("exchange.overlap", false, CrowdRules::takesTurns, TAKE_TURNS).detail(),
+          choose("exchange.codec", "none", CrowdRules::takesTurns, TAKE_TURNS).detail(),
+          choose(
+                  TuningRules.COUNT,
+                  1,
+                  CrowdRules::byAgreement,
+                  "workers that synchronize often learn more from each step")
+              .detail(),
+          choose(
+                  "shards.choice",
+                  "least-visited",
+                  run ->
+                      (byAgreement(run) || TuningRules.scalesRate(run))
+                          && run.workers() > 1
+                          && run.hasDefault("epochs")
+                          && hasLikeShards(run),
+                  "a fast worker would repeat its own part of the data, and never see the rest")
+              .detail(),
+          choose(
+                  "local-steps.use-all",
+                  false,
+                  run -> byAgreement(run) && hasLikeShards(run),
+                  "a worker that would slow down the others' learning waits")
+              .detail());
+
+  private CrowdRules() {}
+
+  static boolean byAgreement(Draft run) {
+    return run.is(WEIGHT, BY_AGREEMENT);
+  }
+
+  /**
+   * The others have weights of their own, or pushes that cannot be compared. An asynchronous
+   * fine-tune is too short to gain from measured agreement.
+   */
+  static boolean suits(Draft run) {
+    SectionReader v = run.values();
+    return TuningRules.countsTokens(run)
+        && (run.hasServer() ? TuningRules.choosesMerging(run) : hasUsualPeers(run))
+        && !(TuningRules.isFineTuning(run) && run.hasStrategy("async"))
+        && !run.meantForDefault(TuningRules.COUNT)
+        && run.isOpen("schedule.scaling")
+        && (run.isOpen(TuningRules.SCHEDULE) || run.is(TuningRules.SCHEDULE, "by-cost"))
+        && !RewardRules.hasRewards(run)
+        && !RegionsSection.read(v, run.workers()).servers()
+        && !PathsSection.read(v).enabled()
+        && StagesSection.count(v) <= 1
+        && Stream.of("core.width", "core.layers", "schedule.scope").allMatch(run::hasDefault);
+  }
+
+  private static boolean takesTurns(Draft run) {
+    return run.hasMachine()
+        && run.machine().sharing() == Known.Sharing.OVERSUBSCRIBED
+        && run.workers() > FEW_PEERS
+        && (byAgreement(run) || TuningRules.scalesRate(run));
+  }
+
+  private static boolean hasUsualPeers(Draft run) {
+    return run.isOpen("relay.form")
+        && Stream.of(
+                "topology.kind",
+                "topology.weights",
+                "topology.lazy",
+                "gossip.method",
+                "gossip.asynchronous",
+                "gossip.overlap",
+                "relay.asynchronous",
+                "relay.overlap",
+                "relay.trees",
+                "relay.mix",
+                "relay.fill")
+            .allMatch(run::hasDefault);
+  }
+
+  private static boolean needsWiderGraph(Draft run) {
+    return !run.hasServer() && isCrowd(run);
+  }
+
+  static boolean isCrowd(Draft run) {
+    return run.workers() > FEW_PEERS && byAgreement(run);
+  }
+
+  private static boolean hasLikeShards(Draft run) {
+    return !takesTurns(run)
+        && Stream.of("data.kind", "data.partition", "data.order").allMatch(run::hasDefault)
+        && (run.isOpen("shards.choice") || !run.is("shards.choice", "own"));
+  }
+}
