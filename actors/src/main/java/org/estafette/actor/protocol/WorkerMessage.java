@@ -135,7 +135,7 @@ public sealed interface WorkerMessage {
    *
    * @param reached local steps of the whole run so far
    */
-  record SetPace(int steps, double length, double stride, long reached)
+  record SetPace(int steps, double length, double stride, long reached, double share)
       implements WorkerMessage, ControlMessage {}
 
   /** {@link org.estafette.algorithm.Pull} from another worker. */

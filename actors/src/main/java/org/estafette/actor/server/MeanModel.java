@@ -29,7 +29,6 @@ import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.Update;
 import org.estafette.algorithm.peer.DealtRound;
 import org.estafette.algorithm.peer.PeerLedger;
-import org.estafette.algorithm.peer.PeerPaces;
 import org.estafette.algorithm.peer.PeerProgress;
 import org.estafette.algorithm.peer.PeerRoster;
 import org.estafette.algorithm.peer.RoundPace;
@@ -62,7 +61,7 @@ final class MeanModel implements ModelSource {
   private final RunMonitor monitor;
   private final WorkerRegistry workers;
   private final PeerGroup peers;
-  private final PeerPaces paces;
+
   private final PeerLedger ledger;
   private final PeerRoster roster;
   private final Set<PeerId> withOwnData = new HashSet<>();
@@ -134,8 +133,8 @@ final class MeanModel implements ModelSource {
             workers,
             ledger,
             roster,
-            setup.parts().peers().longestStep());
-    this.paces = setup.parts().peers().newPaces();
+            setup.parts().peers());
+
     this.budget = setup.budget().steps();
     // A run that was killed during its last validation has no steps left to deal.
     this.finished = setup.budget().byEpochs() && ledger.inMean().steps() >= budget;
@@ -194,11 +193,8 @@ final class MeanModel implements ModelSource {
 
   @Override
   public void joined(RegisteredWorker worker) {
-    boolean own = withOwnData.contains(worker.id());
-    if (own) {
-      paces.ownData(worker.id());
-    }
-    roster.joined(worker.id(), !own && workers.takesDeals(worker), Double.NaN);
+    roster.joined(
+        worker.id(), workers.takesDeals(worker), withOwnData.contains(worker.id()), Double.NaN);
     peers.joined(worker);
   }
 
@@ -228,7 +224,7 @@ final class MeanModel implements ModelSource {
   @Override
   public void left(RegisteredWorker worker, boolean orderly) {
     rounds.remove(worker.id().slot());
-    paces.left(worker.id());
+
     if (collection != null) {
       collection.skip(worker.id().slot(), worker.incarnation());
       closeCollection();
@@ -335,14 +331,15 @@ final class MeanModel implements ModelSource {
     }
     longestRound = Math.max(m.seconds(), 0.9 * longestRound);
     outdated = true;
-    decided(round);
-    finished = monitor.now().localSteps() >= budget;
-    if (ledger.has(worker)) {
-      if (receipt != null) {
-        paces.sketched(worker, receipt.sketch());
-      }
-      paces.finished(worker, report, ledger.size(), now()).forEach(this::tell);
+    if (ending != null) {
+      decided(round);
     }
+    finished = position() >= budget;
+  }
+
+  /** The steps of the budget that are done. */
+  private long position() {
+    return setup.budget().wholeSteps(monitor.now().localSteps(), monitor.now().tokens());
   }
 
   private void onLeaving(ServerMessage.WantsToLeave m) {
@@ -365,12 +362,6 @@ final class MeanModel implements ModelSource {
     if (to != null) {
       to.actor().tell(message);
     }
-  }
-
-  private void tell(PeerId worker, RoundPace pace) {
-    ledger.pace(worker, pace);
-    long reached = monitor.now().localSteps();
-    tell(worker, new WorkerMessage.SetPace(pace.steps(), pace.length(), pace.stride(), reached));
   }
 
   private void onRefused(ServerMessage.NeighbourRefused m) {
@@ -665,8 +656,16 @@ final class MeanModel implements ModelSource {
     public void leaveOut(PeerId id) {
       RegisteredWorker worker = Objects.requireNonNull(workers.find(id));
       tellLeftOut(worker);
-      paces.left(id);
+
       peers.publish(false);
+    }
+
+    @Override
+    public void pace(PeerId id, RoundPace pace) {
+      tell(
+          id,
+          new WorkerMessage.SetPace(
+              pace.steps(), pace.length(), pace.stride(), position(), pace.share()));
     }
 
     @Override

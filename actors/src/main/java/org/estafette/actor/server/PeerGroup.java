@@ -26,6 +26,7 @@ import org.estafette.algorithm.peer.PeerRoster;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.memory.Lease;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.exchange.DecentralizedExchange;
 import org.estafette.training.monitor.RunMonitor;
 import org.estafette.training.transport.TensorPort;
 import org.jspecify.annotations.Nullable;
@@ -51,7 +52,7 @@ final class PeerGroup {
   private final WorkerRegistry workers;
   private final PeerLedger ledger;
   private final PeerRoster roster;
-  private final double longestStep;
+  private final DecentralizedExchange exchange;
   private final Map<Integer, WorkerMessage.PeerRegistered> welcomes = new HashMap<>();
   private final Map<Address, List<ActorRef<WorkerMessage>>> unreachable = new HashMap<>();
   private long generation;
@@ -73,7 +74,7 @@ final class PeerGroup {
       WorkerRegistry workers,
       PeerLedger ledger,
       PeerRoster roster,
-      double longestStep) {
+      DecentralizedExchange exchange) {
     this.context = context;
     this.timers = timers;
     this.pausable = pausable;
@@ -85,7 +86,7 @@ final class PeerGroup {
     this.workers = workers;
     this.ledger = ledger;
     this.roster = roster;
-    this.longestStep = longestStep;
+    this.exchange = exchange;
     if (resume != null) {
       generation = resume.generation();
     }
@@ -166,7 +167,7 @@ final class PeerGroup {
 
   private WorkerMessage.PeerRegistered firstWelcome(RegisteredWorker worker, boolean hasMean) {
     if (!ledger.hasHolder()) {
-      stepsBefore = ledger.inMean().steps() / config.workers().count();
+      stepsBefore = exchange.stepsBefore(ledger.inMean());
     }
     WorkerMessage.First parameters =
         ledger.hasHolder()
@@ -180,7 +181,7 @@ final class PeerGroup {
         parameters,
         true,
         true,
-        longestStep);
+        exchange.longestStep());
   }
 
   private void send(Lease mean, RegisteredWorker worker) {

@@ -138,7 +138,9 @@ final class ServerDriver implements ModelSource {
   private static Server restored(RunActor.Setup setup, ServerState resume, Server server) {
     // A finished run continues if its budget has been raised.
     boolean finished =
-        resume.finished() && setup.budget().isSpent(resume.localSteps(), resume.tokens());
+        resume.finished()
+            && setup.budget().wholeSteps(resume.localSteps(), resume.tokens())
+                >= setup.budget().steps();
     try {
       int shards = setup.parts().dataset().shards();
       server.restore(resume.finished(finished).withShards(shards));

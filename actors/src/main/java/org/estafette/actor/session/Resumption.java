@@ -43,7 +43,7 @@ public record Resumption(
     ServerState state = checkpoints.read(from);
     budget.measured(state.localSteps(), state.tokens());
     if (state.finished()
-        && budget.isSpent(state.localSteps(), state.tokens())
+        && budget.wholeSteps(state.localSteps(), state.tokens()) >= budget.steps()
         && hasSummary(folder, state)) {
       throw new ConfigException(
           "the run in "

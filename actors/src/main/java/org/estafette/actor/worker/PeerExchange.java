@@ -172,7 +172,7 @@ final class PeerExchange implements WorkerExchange {
     WorkerMessage.PeerRegistered a = registered;
     if (peer != null && a != null) {
       peer.pace(
-          new RoundPace(m.steps(), m.length(), m.stride()),
+          new RoundPace(m.steps(), m.length(), m.stride(), m.share()),
           m.reached() - setup.parts().peers().positionAfter(a.stepsBefore()));
     }
   }

@@ -207,14 +207,14 @@ public final class CoordinatedPeer implements Peer {
       case Event.TimerFired e when e.timer().equals(TRIAL) -> {
         TrainOrder o = lastOrder;
         effects.load(peer.parameters());
-        effects.train(
-            ++asked,
-            new TrainOrder(1, o.shard(), o.shardStep(), o.scheduleStep(), o.scheduleStride()));
+        lastOrder =
+            new TrainOrder(1, o.shard(), o.shardStep(), o.scheduleStep(), o.scheduleStride());
+        effects.train(++asked, lastOrder);
       }
       case Event.RoundTrained e -> {
         double step = e.seconds() / Math.max(1, e.result().steps());
         if (e.result().steps() > 0) {
-          reports.tried(step, faultOf(e) == null);
+          reports.tried(step / lastOrder.share(), faultOf(e) == null);
         }
         e.delta().close();
         effects.setTimer(TRIAL, Math.max(SHORTEST_PAUSE_SECONDS, STEPS_BETWEEN_TRIALS * step));

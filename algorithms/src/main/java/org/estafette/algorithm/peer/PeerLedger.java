@@ -127,7 +127,7 @@ public final class PeerLedger {
   }
 
   /** The number of such workers. */
-  public int size() {
+  int size() {
     return members.size();
   }
 
@@ -307,7 +307,7 @@ public final class PeerLedger {
   }
 
   /** By epochs, the worker is dealt rounds of that pace from now on. */
-  public void pace(PeerId worker, RoundPace pace) {
+  void pace(PeerId worker, RoundPace pace) {
     dealer.ifPresent(d -> d.pace(worker, pace.steps()));
   }
 

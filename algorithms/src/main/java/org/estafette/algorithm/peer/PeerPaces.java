@@ -3,11 +3,13 @@ package org.estafette.algorithm.peer;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.pace.Agreement;
+import org.estafette.algorithm.pace.BatchSize;
 import org.estafette.algorithm.pace.CommonRounds;
 import org.estafette.algorithm.pace.LocalSteps;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +27,9 @@ public final class PeerPaces {
   /** Factors are rounded down to powers of this, so that they seldom change. */
   private static final double GRID = 1.05;
 
+  /** A pace takes a round or two to arrive. A worker that ignores it for longer cannot cut. */
+  private static final int MOST_UNCUT = 3;
+
   /**
    * The settings of weights by {@link Agreement}.
    *
@@ -34,10 +39,12 @@ public final class PeerPaces {
    * @param peakRate see {@link Agreement#reach}
    * @param ownShards whether each worker has other data, so that all steps count alike
    */
-  public record ByAgreement(double longest, long budget, double peakRate, boolean ownShards) {}
+  public record ByAgreement(
+      double longest, long budget, double peakRate, boolean ownShards, BatchSize batch) {}
 
   private final LocalSteps schedule;
   private final boolean runWideSchedule;
+  private final BatchSize batch;
   private final @Nullable ByAgreement weights;
   private final Agreement agreement = new Agreement();
   private int untilChange;
@@ -45,8 +52,13 @@ public final class PeerPaces {
   private final Map<PeerId, RoundPace> assigned = new HashMap<>();
   private final Set<PeerId> withOwnData = new HashSet<>();
 
-  /** A worker's latest round: seconds per step, end time, and seconds spent outside steps. */
-  private record Reported(double secondsPerStep, double at, double overhead) {}
+  /**
+   * A worker's latest round: seconds per whole step, end time, seconds spent outside steps, and the
+   * rounds in a row that took a whole batch in place of a part.
+   */
+  private record Reported(double secondsPerStep, double at, double overhead, int uncut) {}
+
+  private record Work(int steps, double share) {}
 
   /**
    * @param schedule chooses the steps; the others wait for the slowest worker
@@ -60,6 +72,7 @@ public final class PeerPaces {
   /** The same with weights by agreement, unless they are null. */
   public PeerPaces(LocalSteps schedule, boolean runWideSchedule, @Nullable ByAgreement weights) {
     this.weights = weights;
+    this.batch = weights == null ? BatchSize.INDIVISIBLE : weights.batch();
     this.schedule = schedule;
     this.runWideSchedule = runWideSchedule;
   }
@@ -80,12 +93,28 @@ public final class PeerPaces {
   }
 
   /** The worker has data that nobody else has. */
-  public void ownData(PeerId worker) {
+  void ownData(PeerId worker) {
     withOwnData.add(worker);
   }
 
+  /** The whole batches per second of a worker that has finished a round. */
+  double speed(PeerId worker) {
+    return 1 / Objects.requireNonNull(workers.get(worker)).secondsPerStep;
+  }
+
+  /** Into how many parts a batch can be cut. */
+  int parts() {
+    return batch.samples();
+  }
+
+  /** The same by that worker. */
+  int parts(PeerId worker) {
+    Reported last = workers.get(worker);
+    return last != null && last.uncut > MOST_UNCUT ? 1 : parts();
+  }
+
   /** Takes in the direction of a worker's update. */
-  public void sketched(PeerId worker, byte[] sketch) {
+  void sketched(PeerId worker, byte[] sketch) {
     RoundPace pace = assigned.get(worker);
     agreement.add(worker.slot(), sketch, pace == null ? 1 : pace.length(), workers.size());
   }
@@ -101,22 +130,33 @@ public final class PeerPaces {
     Reported before = workers.get(worker);
     // The start time of a first round is unknown.
     double overhead = before == null ? 0 : Math.max(0, at - before.at - report.seconds());
-    workers.put(worker, new Reported(report.secondsPerStep(), at, overhead));
+    double share = batch.shareOf(report);
+    double step = report.secondsPerStep();
+    int uncut = 0;
+    if (before != null && share < 1) {
+      step = BatchSize.secondsOfWhole(before.secondsPerStep, step, share);
+    } else if (before != null) {
+      RoundPace pace = assigned.get(worker);
+      uncut =
+          before.uncut > MOST_UNCUT || (pace != null && pace.share() < 1) ? before.uncut + 1 : 0;
+    }
+    workers.put(worker, new Reported(step, at, overhead, uncut));
     if (workers.size() < live || --untilChange > 0) {
       return Map.of();
     }
     // Once a round is enough, and all workers then change in the same one.
     untilChange = weights == null ? 0 : live;
-    return changes((double) report.tokens() / report.steps());
+    return changes(report.tokens() / (share * report.steps()));
   }
 
   private Map<PeerId, RoundPace> changes(double tokensOfStep) {
     double fastest = 0;
     double slowest = Double.POSITIVE_INFINITY;
     double exchange = Double.POSITIVE_INFINITY;
-    for (Reported r : workers.values()) {
+    for (Map.Entry<PeerId, Reported> e : workers.entrySet()) {
+      Reported r = e.getValue();
       fastest = Math.max(fastest, 1 / r.secondsPerStep);
-      slowest = Math.min(slowest, 1 / r.secondsPerStep);
+      slowest = Math.min(slowest, parts(e.getKey()) / r.secondsPerStep);
       // The shortest wait is pure communication time.
       exchange = Math.min(exchange, r.overhead);
     }
@@ -125,7 +165,6 @@ public final class PeerPaces {
     }
     Map<PeerId, Integer> steps = new TreeMap<>();
     int max = 0;
-    int sum = 0;
     for (Map.Entry<PeerId, Reported> e : workers.entrySet()) {
       int own =
           schedule.steps(
@@ -138,18 +177,46 @@ public final class PeerPaces {
                   () -> LocalSteps.Share.WHOLE));
       steps.put(e.getKey(), own);
       max = Math.max(max, own);
-      sum += own;
     }
-    double equal = (double) steps.size() * max / sum;
-    Map<PeerId, Double> lengths =
-        weights == null ? Map.of() : lengths(weights, steps, max, sum, tokensOfStep);
-    Map<PeerId, RoundPace> changed = new TreeMap<>();
+    Map<PeerId, Work> work = new TreeMap<>();
     for (Map.Entry<PeerId, Integer> e : steps.entrySet()) {
+      boolean cuts = e.getValue() == 1 && parts(e.getKey()) > 1;
+      work.put(
+          e.getKey(),
+          new Work(e.getValue(), cuts ? batch.shareFor(max * speed(e.getKey()) / fastest) : 1));
+    }
+    return assign(work, max, tokensOfStep);
+  }
+
+  /** Returns the paces that have changed, where the fastest worker takes {@code most} steps. */
+  private Map<PeerId, RoundPace> assign(Map<PeerId, Work> work, int most, double tokensOfStep) {
+    double batches = 0;
+    double claims = 0;
+    double squares = 0;
+    for (Map.Entry<PeerId, Work> e : work.entrySet()) {
+      double claim = claim(e.getKey(), e.getValue(), most);
+      batches += e.getValue().steps * e.getValue().share;
+      claims += claim;
+      squares += claim * claim;
+    }
+    double factor = (double) work.size() * most / batches;
+    if (weights != null) {
+      double reach =
+          Agreement.reach(
+              squares * tokensOfStep, most, weights.budget() / batches * most, weights.peakRate());
+      double exact =
+          Math.min(weights.longest(), work.size() * reach * agreement.weight(1, claims, squares));
+      factor = Math.pow(GRID, Math.floor(Math.log(exact) / Math.log(GRID)));
+    }
+    Map<PeerId, RoundPace> changed = new TreeMap<>();
+    for (Map.Entry<PeerId, Work> e : work.entrySet()) {
+      Work own = e.getValue();
       RoundPace pace =
           new RoundPace(
-              e.getValue(),
-              lengths.getOrDefault(e.getKey(), equal),
-              runWideSchedule ? (double) sum / e.getValue() : 1);
+              own.steps,
+              factor * claim(e.getKey(), own, most),
+              runWideSchedule ? batches / own.steps : 1,
+              own.share);
       if (!pace.equals(assigned.put(e.getKey(), pace))) {
         changed.put(e.getKey(), pace);
       }
@@ -157,28 +224,8 @@ public final class PeerPaces {
     return changed;
   }
 
-  private Map<PeerId, Double> lengths(
-      ByAgreement settings, Map<PeerId, Integer> steps, int most, int all, double tokensOfStep) {
-    Map<PeerId, Double> lengths = new TreeMap<>();
-    double sum = 0;
-    double squares = 0;
-    for (Map.Entry<PeerId, Integer> e : steps.entrySet()) {
-      boolean own = settings.ownShards() || withOwnData.contains(e.getKey());
-      double claim = Agreement.claim(own ? 1 : (double) e.getValue() / most, 1);
-      lengths.put(e.getKey(), claim);
-      sum += claim;
-      squares += claim * claim;
-    }
-    double reach =
-        Agreement.reach(
-            squares * tokensOfStep,
-            most,
-            (double) settings.budget() * most / all,
-            settings.peakRate());
-    double factor =
-        Math.min(settings.longest(), steps.size() * reach * agreement.weight(1, sum, squares));
-    double rounded = Math.pow(GRID, Math.floor(Math.log(factor) / Math.log(GRID)));
-    lengths.replaceAll((_, claim) -> rounded * claim);
-    return lengths;
+  private double claim(PeerId worker, Work work, int most) {
+    boolean alike = weights == null || weights.ownShards() || withOwnData.contains(worker);
+    return Agreement.claim(alike ? 1 : (double) work.steps / most, work.share);
   }
 }

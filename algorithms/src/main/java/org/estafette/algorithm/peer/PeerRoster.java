@@ -37,7 +37,10 @@ public final class PeerRoster {
     /** Has the worker leave, and join anew. */
     void callBack(PeerId worker);
 
-    /** Records a refusal, a suspicion, a quarantine or its end. */
+    /** See {@link Peer#pace}. */
+    void pace(PeerId worker, RoundPace pace);
+
+    /** Records a round that counts, a refusal, a suspicion, a quarantine or its end. */
     void decided(Decision decision);
   }
 
@@ -52,13 +55,20 @@ public final class PeerRoster {
     Place place = Place.IN;
     boolean mayWait;
     double speed;
+    int parts;
     int rounds;
 
     /** Bad rounds while it is in, and good trials while it is quarantined. */
     int inARow;
+
+    /** Steps per second at its smallest batch. */
+    double pace() {
+      return speed * parts;
+    }
   }
 
   private final PeerLedger ledger;
+  private final PeerPaces paces;
   private final boolean usesAll;
   private final GuardPlan guard;
   private final Outliers outliers = new Outliers(Sketcher.MOST_COORDINATES, 0);
@@ -72,9 +82,11 @@ public final class PeerRoster {
   /**
    * @param usesAll whether no worker is too slow
    */
-  public PeerRoster(PeerLedger ledger, boolean usesAll, GuardPlan guard, Workers workers) {
+  public PeerRoster(
+      PeerLedger ledger, PeerPaces paces, boolean usesAll, GuardPlan guard, Workers workers) {
     this.guard = guard;
     this.ledger = ledger;
+    this.paces = paces;
     this.usesAll = usesAll;
     this.workers = workers;
   }
@@ -82,12 +94,17 @@ public final class PeerRoster {
   /**
    * A worker has joined.
    *
-   * @param mayWait whether it can be left out, and others have its data
+   * @param coordinated see {@link PeerLedger.Member}
+   * @param ownData whether nobody else has its data
    * @param secondsPerStep NaN if unknown
    */
-  public void joined(PeerId worker, boolean mayWait, double secondsPerStep) {
+  public void joined(PeerId worker, boolean coordinated, boolean ownData, double secondsPerStep) {
     Member member = new Member();
-    member.mayWait = mayWait;
+    member.mayWait = coordinated && !ownData;
+    member.parts = paces.parts();
+    if (ownData) {
+      paces.ownData(worker);
+    }
     member.speed = 1 / secondsPerStep;
     members.put(worker, member);
   }
@@ -101,6 +118,7 @@ public final class PeerRoster {
   /** A worker is gone, so slower ones may be needed. */
   public void left(PeerId worker) {
     members.remove(worker);
+    paces.left(worker);
     outliers.gone(worker.slot());
     review();
   }
@@ -120,11 +138,20 @@ public final class PeerRoster {
     if (!ledger.finished(round, receipt, at)) {
       return false;
     }
+    workers.decided(round);
     if (receipt != null && fault == null) {
+      paces.sketched(worker, receipt.sketch());
       compare(worker, receipt.sketch());
     }
+    paces
+        .finished(worker, round.report(), ledger.size(), at)
+        .forEach((id, pace) -> {
+          ledger.pace(id, pace);
+          workers.pace(id, pace);
+        });
+    member.parts = paces.parts(worker);
     // Speed is believed at once, and slowness only if it lasts.
-    double speed = 1 / round.report().secondsPerStep();
+    double speed = paces.speed(worker);
     member.speed = member.speed > speed ? (member.speed + speed) / 2 : speed;
     member.rounds++;
     if (++sinceReview >= members.size()) {
@@ -176,8 +203,8 @@ public final class PeerRoster {
 
   private void leaveOutIfSlow(PeerId worker, Member member, double at) {
     if (member.mayWait
-        && member.speed < leastSpeed
-        && CommonRounds.isTelling(1 / member.speed, member.rounds)
+        && member.pace() < leastSpeed
+        && CommonRounds.isTelling(1 / member.pace(), member.rounds)
         && ledger.leaving().isEmpty()
         && ledger.hasHolderBesides(List.of(worker))) {
       leaveOut(worker, member, Place.SLOW, at);
@@ -186,6 +213,7 @@ public final class PeerRoster {
 
   private void leaveOut(PeerId worker, Member member, Place place, double at) {
     member.place = place;
+    paces.left(worker);
     outliers.gone(worker.slot());
     member.inARow = 0;
     workers.leaveOut(worker);
@@ -221,9 +249,9 @@ public final class PeerRoster {
             .sorted()
             .toArray();
     fastest = speeds.length == 0 ? 0 : speeds[speeds.length - 1];
-    leastSpeed = speeds.length == 0 ? 0 : CommonRounds.leastPace(speeds, 1);
+    leastSpeed = speeds.length == 0 ? 0 : CommonRounds.leastPace(speeds, paces.parts());
     members.forEach((worker, member) -> {
-      if (member.place == Place.SLOW && member.speed >= MARGIN * leastSpeed) {
+      if (member.place == Place.SLOW && member.pace() >= MARGIN * leastSpeed) {
         callBack(worker, member);
       }
     });
@@ -244,7 +272,7 @@ public final class PeerRoster {
   public String whyUnused(PeerId worker) {
     Member member = members.get(worker);
     return member != null && member.place == Place.SLOW
-        ? CommonRounds.whyTooSlow(member.speed, MARGIN * leastSpeed, fastest)
+        ? CommonRounds.whyTooSlow(member.pace(), MARGIN * leastSpeed, fastest)
         : "";
   }
 }

@@ -46,7 +46,8 @@ final class RoundOrders {
       pace = next;
       next = null;
     }
-    return new TrainOrder(pace.steps(), slot, stepsAfter(done), positionAfter(done), pace.stride());
+    return new TrainOrder(
+        pace.steps(), slot, stepsAfter(done), positionAfter(done), pace.stride(), 0, pace.share());
   }
 
   private long stepsAfter(long done) {

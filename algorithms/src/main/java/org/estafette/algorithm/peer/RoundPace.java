@@ -9,9 +9,15 @@ import org.apiguardian.api.API;
  * @param steps local steps
  * @param length factor on the round's pseudo-gradient
  * @param stride how far one of its steps advances the learning-rate schedule
+ * @param share see {@link org.estafette.algorithm.train.TrainOrder#share}
  */
 @API(status = API.Status.STABLE)
-public record RoundPace(int steps, double length, double stride) {
+public record RoundPace(int steps, double length, double stride, double share) {
+  /** With whole batches. */
+  public RoundPace(int steps, double length, double stride) {
+    this(steps, length, stride, 1);
+  }
+
   /**
    * @throws IllegalArgumentException if a number is out of range
    */

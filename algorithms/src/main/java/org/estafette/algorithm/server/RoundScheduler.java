@@ -17,9 +17,6 @@ final class RoundScheduler {
   /** Steps of a round from which its mean learning rate is estimated. */
   private static final int RATE_SAMPLES = 8;
 
-  /** A worker that nearly finishes a batch in time is worth the wait, and keeps its speed known. */
-  private static final double NEARLY_WHOLE = 0.8;
-
   /** So many exchanges last longer than a round at their usual share, which is thus never cut. */
   private static final double EXCHANGES_OF_A_CUT_ROUND = 7;
 
@@ -78,15 +75,12 @@ final class RoundScheduler {
 
   /** Cuts the batch of a worker whose single step would outlast the fastest worker's round. */
   private TrainOrder sized(KnownWorker worker, TrainOrder first, int steps, double at) {
-    int samples = plan.batch().samples();
-    if (samples == 1 || steps > 1 || !worker.timings.cutsBatches()) {
+    if (plan.batch().samples() == 1 || steps > 1 || !worker.timings.cutsBatches()) {
       return first;
     }
     double fastest = active.fastestSpeed();
-    double share = scheduledSteps(worker, fastest, first, at) * worker.timings.speed() / fastest;
-    return share < NEARLY_WHOLE
-        ? first.withShare(Math.max(1, Math.floor(share * samples + 0.1)) / samples)
-        : first;
+    double batches = scheduledSteps(worker, fastest, first, at) * worker.timings.speed() / fastest;
+    return first.withShare(plan.batch().shareFor(batches));
   }
 
   /** Gives an idle worker the steps that another one is late with, or as many of its own shard. */

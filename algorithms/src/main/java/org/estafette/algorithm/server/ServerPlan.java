@@ -1,9 +1,9 @@
 package org.estafette.algorithm.server;
 
 import org.apiguardian.api.API;
-import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.guard.GuardPlan;
 import org.estafette.algorithm.outer.StalenessPolicy;
+import org.estafette.algorithm.pace.BatchSize;
 import org.estafette.algorithm.pace.GraceWindow;
 import org.estafette.algorithm.pace.LocalSteps;
 import org.estafette.algorithm.pace.ShardChoice;
@@ -67,24 +67,6 @@ public record ServerPlan(
    * Stands for weights at which the pushes in flight move the model no farther than one of them.
    */
   public static final double BY_AGREEMENT = Double.MAX_VALUE;
-
-  /** The samples of a step, each of which has so many tokens. */
-  public record BatchSize(int samples, int sampleTokens) {
-    /** A batch that is never cut. */
-    public static final BatchSize INDIVISIBLE = new BatchSize(1, 1);
-
-    /** The share of a batch that a round has really taken. Only single steps are cut. */
-    double shareOf(RoundReport report) {
-      return report.steps() > 1
-          ? 1
-          : (double) Math.clamp(report.tokens() / sampleTokens, 1, samples) / samples;
-    }
-
-    /** The samples that such a share leaves out. */
-    long lacking(double share) {
-      return samples - Math.round(share * samples);
-    }
-  }
 
   /** What the learning-rate schedule counts. */
   public enum ScheduleScope {

@@ -152,6 +152,7 @@ final class SlowWorkers {
           worker.training() ? now - worker.round().assignedAt() : worker.timings.roundSeconds(1);
       rating.unused |= (aside && worker.waiting()) || round > NOTABLE_SECONDS;
     }
+    rating.unused &= aside || criterion == Criterion.ADDS_LITTLE;
   }
 
   private boolean isTooSlow(KnownWorker worker) {

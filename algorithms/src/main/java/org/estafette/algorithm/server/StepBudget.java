@@ -3,6 +3,7 @@ package org.estafette.algorithm.server;
 import java.util.Arrays;
 import java.util.List;
 import org.estafette.algorithm.RoundReport;
+import org.estafette.algorithm.pace.BatchSize;
 import org.estafette.algorithm.server.Activity.Voided;
 import org.estafette.algorithm.train.TrainOrder;
 
@@ -19,7 +20,7 @@ abstract sealed class StepBudget permits OwnSteps, SharedSteps {
   private long done;
   private long outstanding;
   private boolean cutShort;
-  private final ServerPlan.BatchSize batch;
+  private final BatchSize batch;
 
   /** The samples that cut batches lack, which further steps make up for. */
   private long lackingInDone;

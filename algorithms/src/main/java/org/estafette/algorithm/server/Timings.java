@@ -3,6 +3,7 @@ package org.estafette.algorithm.server;
 import java.util.function.DoubleConsumer;
 import org.estafette.algorithm.Pull;
 import org.estafette.algorithm.RoundReport;
+import org.estafette.algorithm.pace.BatchSize;
 
 /** What a server has measured of one worker's steps and link. All times are in seconds. */
 final class Timings {
@@ -55,14 +56,10 @@ final class Timings {
    */
   void pushed(RoundReport report, double ordered, double taken, double at) {
     cutsBatches &= ordered == 1 || taken < 1;
-    if (taken < 1 && speedKnown()) {
-      // A part of a batch may take more than its part of the time. If that made the worker seem
-      // slower, its batch would shrink without end.
-      double most = report.seconds() / taken;
-      measuredStep(Math.clamp(secondsPerStep, Math.max(report.seconds(), most / 2), most));
-    } else {
-      measuredStep(estimate.after(secondsPerStep, report));
-    }
+    measuredStep(
+        taken < 1
+            ? BatchSize.secondsOfWhole(secondsPerStep, report.seconds(), taken)
+            : estimate.after(secondsPerStep, report));
     pushedAt = at;
   }
 

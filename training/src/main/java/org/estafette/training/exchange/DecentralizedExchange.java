@@ -79,7 +79,9 @@ public final class DecentralizedExchange extends Exchange {
         Math.floorMod(order.shard() + (ownShards() ? 0 : shift(order.shardStep())), feed.shards()),
         order.shardStep() + stepsBefore + feed.firstStepOfPeer(order.shard()),
         order.scheduleStep() + positionAfter(stepsBefore),
-        order.scheduleStride());
+        order.scheduleStride(),
+        0,
+        order.share());
   }
 
   /** Takes a worker through all shards, whatever the length of its rounds. */
@@ -147,7 +149,7 @@ public final class DecentralizedExchange extends Exchange {
         progress.steps(),
         progress.tokens(),
         0,
-        progress.steps() >= budget,
+        wholeSteps(progress) >= budget,
         shards,
         records,
         List.of(),
@@ -157,8 +159,16 @@ public final class DecentralizedExchange extends Exchange {
         progress.open());
   }
 
-  /** Chooses how many local steps each worker takes. */
-  public PeerPaces newPaces() {
+  /** The steps that each worker is taken to have behind it in a run that goes on from a mean. */
+  public long stepsBefore(PeerProgress mean) {
+    return wholeSteps(mean) / config.workers().count();
+  }
+
+  private long wholeSteps(PeerProgress progress) {
+    return setup().feed().budget().wholeSteps(progress.steps(), progress.tokens());
+  }
+
+  private PeerPaces newPaces() {
     double longest =
         ConfiguredPeers.averagesExactly(config)
             ? Double.POSITIVE_INFINITY
@@ -169,11 +179,15 @@ public final class DecentralizedExchange extends Exchange {
         !config.schedule().perShard(),
         config.server().outer().byAgreement()
             ? new PeerPaces.ByAgreement(
-                longest, setup().feed().budget().steps(), peakRate, ownShards())
+                longest,
+                setup().feed().budget().steps(),
+                peakRate,
+                ownShards(),
+                setup().feed().budget().batch())
             : null);
   }
 
-  /** Chooses who takes part. */
+  /** Chooses who takes part, and at what pace. */
   public PeerRoster newRoster(PeerLedger ledger, PeerRoster.Workers workers) {
 
     boolean needsAll =
@@ -181,7 +195,7 @@ public final class DecentralizedExchange extends Exchange {
             || ownShards()
             || !config.server().outer().byAgreement()
             || ConfiguredPeers.asynchronous(config);
-    return new PeerRoster(ledger, needsAll, config.server().guard(), workers);
+    return new PeerRoster(ledger, newPaces(), needsAll, config.server().guard(), workers);
   }
 
   /**

@@ -2,6 +2,7 @@ package org.estafette.training.exchange;
 
 import org.estafette.algorithm.guard.GuardPlan;
 import org.estafette.algorithm.outer.StalenessPolicy;
+import org.estafette.algorithm.pace.BatchSize;
 import org.estafette.algorithm.pace.LocalSteps;
 import org.estafette.algorithm.pace.ShardChoice;
 import org.estafette.algorithm.server.ServerPlan;
@@ -27,11 +28,10 @@ public final class ServerPlans {
    * @param budget local steps of the whole run
    */
   public static ServerPlan of(RunPlan plan, long run, long budget, long[] shardSizes) {
-    return of(plan, run, budget, shardSizes, ServerPlan.BatchSize.INDIVISIBLE);
+    return of(plan, run, budget, shardSizes, BatchSize.INDIVISIBLE);
   }
 
-  static ServerPlan of(
-      RunPlan plan, long run, long budget, long[] shardSizes, ServerPlan.BatchSize batch) {
+  static ServerPlan of(RunPlan plan, long run, long budget, long[] shardSizes, BatchSize batch) {
     RunConfig config = plan.config();
     StalenessSection s = config.server().staleness();
     StalenessPolicy policy = ConfiguredMethods.staleness(config);

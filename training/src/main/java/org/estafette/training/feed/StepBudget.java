@@ -10,7 +10,7 @@ import org.estafette.algorithm.data.ExampleDataset;
 import org.estafette.algorithm.data.TextDataset;
 import org.estafette.algorithm.data.TokenDataset;
 import org.estafette.algorithm.model.ProcessModel;
-import org.estafette.algorithm.server.ServerPlan;
+import org.estafette.algorithm.pace.BatchSize;
 import org.estafette.training.config.Epochs;
 import org.estafette.training.config.RunConfig;
 import org.jspecify.annotations.Nullable;
@@ -61,7 +61,6 @@ public final class StepBudget {
     // Random windows are all alike, so that none is missed if it is left out.
     this.divisible =
         config.server().outer().byAgreement()
-            && !config.withoutServer()
             && shared == null
             && (dataset instanceof TextDataset || dataset instanceof TokenDataset)
             && config.hasDefault("data.order")
@@ -198,16 +197,16 @@ public final class StepBudget {
         : Math.max(tokens, steps * tokensPerStep());
   }
 
-  /** Whether so many steps with so many tokens use up the budget. */
-  public boolean isSpent(long steps, long tokens) {
-    return divisible ? tokens >= this.tokens : steps >= steps();
+  /** How many of the budget's steps are done after these, some of which may have been cut. */
+  public long wholeSteps(long steps, long tokens) {
+    return divisible ? tokens / tokensPerStep() : steps;
   }
 
   /** How far a slow worker's batch can be cut. */
-  public ServerPlan.BatchSize batch() {
+  public BatchSize batch() {
     return divisible
-        ? new ServerPlan.BatchSize(batchSize, tokensPerStep() / batchSize)
-        : ServerPlan.BatchSize.INDIVISIBLE;
+        ? new BatchSize(batchSize, tokensPerStep() / batchSize)
+        : BatchSize.INDIVISIBLE;
   }
 
   /** Tokens of one local step. */

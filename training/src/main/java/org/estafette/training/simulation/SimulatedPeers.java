@@ -16,9 +16,9 @@ import org.estafette.algorithm.peer.CoordinatedPeer;
 import org.estafette.algorithm.peer.DealtRound;
 import org.estafette.algorithm.peer.Peer;
 import org.estafette.algorithm.peer.PeerLedger;
-import org.estafette.algorithm.peer.PeerPaces;
 import org.estafette.algorithm.peer.PeerProgress;
 import org.estafette.algorithm.peer.PeerRoster;
+import org.estafette.algorithm.peer.RoundPace;
 import org.estafette.algorithm.peer.RoundReceipt;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.algorithm.train.TrainedRound;
@@ -37,7 +37,7 @@ final class SimulatedPeers implements SimulationListener, PeerLedger.Workers, Pe
   private final RunMonitor monitor;
   private final Supplier<PeerSimulator> simulator;
   private final PeerLedger ledger;
-  private final PeerPaces paces;
+
   private final PeerRoster roster;
   private final Consensus consensus;
   private final Float32Vector mean;
@@ -61,7 +61,7 @@ final class SimulatedPeers implements SimulationListener, PeerLedger.Workers, Pe
     this.simulator = simulator;
     this.ledger = parts.peers().newLedger(resume, this);
     this.roster = parts.peers().newRoster(ledger, this);
-    this.paces = parts.peers().newPaces();
+
     this.mean = parts.model().initialParameters();
     this.consensus = new Consensus(mean);
     if (resume != null) {
@@ -74,7 +74,7 @@ final class SimulatedPeers implements SimulationListener, PeerLedger.Workers, Pe
     PeerId id = PeerId.worker(slot);
     boolean fetches = ledger.hasHolder();
     if (!fetches) {
-      stepsBefore = ledger.inMean().steps() / parts.config().workers().count();
+      stepsBefore = parts.peers().stepsBefore(ledger.inMean());
     }
     Float32Vector first = Float32Vector.allocate(mean.length());
     first.copyFrom(mean);
@@ -91,7 +91,7 @@ final class SimulatedPeers implements SimulationListener, PeerLedger.Workers, Pe
                 new Reports(id));
     peers.put(id, peer);
     monitor.present(id);
-    roster.joined(id, true, secondsPerStep);
+    roster.joined(id, true, false, secondsPerStep);
     if (started) {
       enter(List.of(new PeerLedger.Member(id, !fetches, true)));
     }
@@ -162,7 +162,7 @@ final class SimulatedPeers implements SimulationListener, PeerLedger.Workers, Pe
 
   @Override
   public void leaveOut(PeerId worker) {
-    paces.left(worker);
+
     tell(worker, CoordinatedPeer::leaveOut);
     simulator.get().leaveOut(worker);
   }
@@ -170,6 +170,17 @@ final class SimulatedPeers implements SimulationListener, PeerLedger.Workers, Pe
   @Override
   public void callBack(PeerId worker) {
     simulator.get().remove(worker, 0);
+  }
+
+  @Override
+  public void pace(PeerId worker, RoundPace pace) {
+    Objects.requireNonNull(peers.get(worker))
+        .pace(pace, position() - parts.peers().positionAfter(stepsBefore));
+  }
+
+  /** The steps of the budget that are done. */
+  long position() {
+    return parts.budget().wholeSteps(monitor.now().localSteps(), monitor.now().tokens());
   }
 
   String whyUnused(PeerId worker) {
@@ -187,7 +198,7 @@ final class SimulatedPeers implements SimulationListener, PeerLedger.Workers, Pe
   public void died(double at, PeerId who) {
     peers.remove(who);
     leaving.remove(who);
-    paces.left(who);
+
     ledger.left(who, false, at);
     roster.left(who);
     settle();
@@ -252,20 +263,7 @@ final class SimulatedPeers implements SimulationListener, PeerLedger.Workers, Pe
 
     @Override
     public void finished(Decision.Mixed round, RoundReceipt receipt) {
-      if (!roster.finished(round, receipt, now())) {
-        return;
-      }
-      monitor.decided(now(), round);
-      if (ledger.has(worker)) {
-        paces.sketched(worker, receipt.sketch());
-        double reached = monitor.now().localSteps() - parts.peers().positionAfter(stepsBefore);
-        paces
-            .finished(worker, round.report(), ledger.size(), now())
-            .forEach((id, pace) -> {
-              ledger.pace(id, pace);
-              Objects.requireNonNull(peers.get(id)).pace(pace, reached);
-            });
-      }
+      roster.finished(round, receipt, now());
     }
 
     @Override

@@ -467,10 +467,7 @@ public final class SimulatedRun implements AutoCloseable {
 
   /** Whether the token budget is used up. */
   public boolean finished() {
-    return switch (simulator) {
-      case ServerSimulator s -> s.server().finished();
-      case PeerSimulator p -> monitor.now().localSteps() >= parts.budget().steps();
-    };
+    return peers == null ? server().finished() : peers.position() >= parts.budget().steps();
   }
 
   /**

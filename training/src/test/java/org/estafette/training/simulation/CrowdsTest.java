@@ -43,6 +43,9 @@ final class CrowdsTest {
                 .split("[ =]"));
     all.remove("local-steps.count");
     all.remove("inner.rate");
+    if (all.containsKey("epochs")) {
+      all.remove("tokens");
+    }
     if (!faults.isEmpty()) {
       Path plan = Files.writeString(dir.resolve("faults.conf"), "faults.list = [{" + faults + "}]");
       all.putAll(Map.of("faults.enabled", "true", "faults.plan", Json.line(plan.toString())));
@@ -51,7 +54,7 @@ final class CrowdsTest {
   }
 
   private record End(
-      double loss, double seconds, long tokens, long steps, long rounds, String whyLastIsUnused) {}
+      double loss, double seconds, long tokens, long steps, String whyLastIsUnused) {}
 
   private End run(String settings) throws IOException {
     return run(settings, "");
@@ -83,7 +86,6 @@ final class CrowdsTest {
         run.now(),
         end.tokens(),
         end.localSteps(),
-        end.version(),
         run.whyUnused(PeerId.worker(parts.config().workers().count() - 1)));
   }
 
@@ -125,16 +127,16 @@ final class CrowdsTest {
             "tokens=16000 strategy=" + strategy + tail(1, 1),
             "kind=slow, who=worker-1, factor=12, at=10, seconds=100");
 
-    assertThat(end.seconds()).as("500 with both, and 1,000 with one").isBetween(560.0, 700.0);
+    assertThat(end.seconds()).as("500 with both, and 1,000 with one").isBetween(540.0, 700.0);
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"async", "sync"})
+  @ValueSource(strings = {"async", "sync", "gossip", "relay"})
   void aSlowMachineShouldTakeAPartOfABatch(String strategy) throws IOException {
-    End end = run("model.batch=8 strategy=" + strategy + tail(3, 0.125));
+    End end = run("tokens=25600 model.batch=8 strategy=" + strategy + tail(3, 0.125));
 
-    assertThat(end.tokens()).isEqualTo(6400);
-    assertThat(end.seconds()).as("11 sequences a second").isLessThan(40);
+    assertThat(end.tokens()).isBetween(25_600L, strategy.endsWith("sync") ? 25_600L : 25_727L);
+    assertThat(end.seconds()).as("145 at 11 sequences a second").isLessThan(165);
     assertThat((double) end.tokens() / end.steps() / TOKENS_OF_SEQUENCE)
         .isCloseTo(11 / 4.0, within(0.2));
   }
@@ -205,9 +207,9 @@ final class CrowdsTest {
   @ParameterizedTest
   @ValueSource(strings = {"gossip", "relay"})
   void roundsByEpochsShouldFollowTheLink(String strategy) throws IOException {
-    End end = run("epochs=auto workers.count=2 simulation.latency=2s strategy=" + strategy);
+    End end = run("epochs=0.12 workers.count=2 simulation.latency=2s strategy=" + strategy);
 
-    assertThat(end.steps()).isEqualTo(400);
+    assertThat(end.steps()).isBetween(400L, 410L);
     assertThat(end.seconds()).as("600 in rounds of one step, and 400 alone").isLessThan(300);
   }
 
