@@ -12,9 +12,20 @@ public record BatchSize(int samples, int sampleTokens) {
   /** A worker that nearly finishes a batch in time is worth the wait, and keeps its speed known. */
   private static final double NEARLY_WHOLE = 0.8;
 
-  /** The share, in whole samples, for a worker that computes so many batches in a round. */
-  public double shareFor(double batches) {
-    return batches < NEARLY_WHOLE ? Math.max(1, Math.floor(batches * samples + 0.1)) / samples : 1;
+  /** Rounds between two in which a worker is tried on twice its share. */
+  private static final int TRIAL_PERIOD = 32;
+
+  /**
+   * The share, in whole samples, for a worker that computes so many batches in a round. Now and
+   * then it is doubled, or a machine whose time hardly depends on the batch would never recover
+   * from one slow step.
+   */
+  public double shareFor(double batches, long round) {
+    if (!(batches < NEARLY_WHOLE)) {
+      return 1;
+    }
+    double share = Math.max(1, Math.floor(batches * samples + 0.1)) / samples;
+    return round % TRIAL_PERIOD == TRIAL_PERIOD - 1 ? Math.min(1, 2 * share) : share;
   }
 
   /** The share that a round has really taken. Only single steps are cut. */
@@ -27,6 +38,12 @@ public record BatchSize(int samples, int sampleTokens) {
   /** The samples that a share leaves out. */
   public long lacking(double share) {
     return samples - Math.round(share * samples);
+  }
+
+  /** The same for all steps of a run so far, whose batch may have been another. */
+  public long lacking(long steps, long tokens) {
+    long lacking = equals(INDIVISIBLE) ? 0 : steps * samples - tokens / sampleTokens;
+    return samples == 1 ? Math.max(0, lacking) : lacking;
   }
 
   /**

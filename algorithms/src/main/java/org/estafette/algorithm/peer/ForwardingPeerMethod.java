@@ -51,6 +51,11 @@ public abstract class ForwardingPeerMethod implements PeerMethod {
   }
 
   @Override
+  public boolean averagesOnce() {
+    return inner.averagesOnce();
+  }
+
+  @Override
   public boolean alike() {
     return inner.alike();
   }

@@ -59,6 +59,12 @@ final class ModelHolders {
     return holders.isEmpty();
   }
 
+  /** Whether a worker who stays has received all rounds of this one that are counted. */
+  boolean passedOn(PeerId worker) {
+    Holder holder = holders.get(worker);
+    return holder == null || holder.passedOn > holder.counted;
+  }
+
   /** Whether there are holders, and all of them are leaving. */
   boolean allLeave() {
     return leaving > 0 && leaving == holders.size();

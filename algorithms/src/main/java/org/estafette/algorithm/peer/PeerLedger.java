@@ -126,6 +126,11 @@ public final class PeerLedger {
     return members.contains(worker);
   }
 
+  /** Whether the others have all work of this worker that is counted. */
+  boolean passedOn(PeerId worker) {
+    return holders.passedOn(worker);
+  }
+
   /** The number of such workers. */
   int size() {
     return members.size();

@@ -69,6 +69,14 @@ public interface PeerMethod extends AutoCloseable {
     return true;
   }
 
+  /**
+   * Whether x changes only in the last exchange of a round, which can then begin anew in a new
+   * graph.
+   */
+  default boolean averagesOnce() {
+    return false;
+  }
+
   /** Whether all neighbours receive the same vector, which is then composed only once. */
   boolean alike();
 

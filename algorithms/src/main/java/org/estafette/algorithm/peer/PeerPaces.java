@@ -48,6 +48,7 @@ public final class PeerPaces {
   private final @Nullable ByAgreement weights;
   private final Agreement agreement = new Agreement();
   private int untilChange;
+  private long turns;
   private final Map<PeerId, Reported> workers = new TreeMap<>();
   private final Map<PeerId, RoundPace> assigned = new HashMap<>();
   private final Set<PeerId> withOwnData = new HashSet<>();
@@ -146,6 +147,7 @@ public final class PeerPaces {
     }
     // Once a round is enough, and all workers then change in the same one.
     untilChange = weights == null ? 0 : live;
+    turns++;
     return changes(report.tokens() / (share * report.steps()));
   }
 
@@ -183,7 +185,8 @@ public final class PeerPaces {
       boolean cuts = e.getValue() == 1 && parts(e.getKey()) > 1;
       work.put(
           e.getKey(),
-          new Work(e.getValue(), cuts ? batch.shareFor(max * speed(e.getKey()) / fastest) : 1));
+          new Work(
+              e.getValue(), cuts ? batch.shareFor(max * speed(e.getKey()) / fastest, turns) : 1));
     }
     return assign(work, max, tokensOfStep);
   }

@@ -3,6 +3,7 @@ package org.estafette.algorithm.peer;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.PeerId;
@@ -158,6 +159,14 @@ public final class PeerRoster {
       review();
     }
     leaveOutIfSlow(worker, member, at);
+    if (receipt != null) { // It may have been the first to get a slow neighbour's last round.
+      for (int slot : new TreeSet<>(receipt.averaged().keySet()).tailSet(0)) {
+        Member neighbour = members.get(PeerId.worker(slot));
+        if (neighbour != null) {
+          leaveOutIfSlow(PeerId.worker(slot), neighbour, at);
+        }
+      }
+    }
     return true;
   }
 
@@ -202,9 +211,11 @@ public final class PeerRoster {
   }
 
   private void leaveOutIfSlow(PeerId worker, Member member, double at) {
-    if (member.mayWait
+    if (member.place == Place.IN
+        && member.mayWait
         && member.pace() < leastSpeed
         && CommonRounds.isTelling(1 / member.pace(), member.rounds)
+        && ledger.passedOn(worker)
         && ledger.leaving().isEmpty()
         && ledger.hasHolderBesides(List.of(worker))) {
       leaveOut(worker, member, Place.SLOW, at);

@@ -192,7 +192,8 @@ final class PeerRounds {
   void exchangeAgain(Effects effects) {
     stopWaiting(effects);
     if (plan.pace() == Pace.SYNCHRONOUS) {
-      if (context.exchange == 0) {
+      if (context.exchange == 0 || method.averagesOnce()) {
+        context.exchange = 0;
         context.tick = 1;
         send(context.round + 1, effects);
         inbox.need(context.tick, 0);

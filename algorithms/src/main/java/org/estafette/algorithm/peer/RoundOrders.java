@@ -11,6 +11,7 @@ final class RoundOrders {
   private RoundPace pace;
   private @Nullable RoundPace next;
   private double nextPosition;
+  private boolean paced;
 
   /** Finished rounds when the pace began, with the steps and the position reached then. */
   private long since;
@@ -39,8 +40,10 @@ final class RoundOrders {
   TrainOrder order(int slot, long done) {
     if (next != null) {
       steps = stepsAfter(done);
-      // A stride that was meant for far more workers has run ahead of the run.
-      boolean ahead = pace.stride() > 4 * next.stride();
+      // The first stride is for all configured workers, and runs ahead if fewer take part.
+      boolean ahead =
+          !paced && positionAfter(done) > nextPosition + 2 * next.steps() * next.stride();
+      paced = true;
       position = ahead ? Math.max(0, nextPosition) : Math.max(positionAfter(done), nextPosition);
       since = done;
       pace = next;

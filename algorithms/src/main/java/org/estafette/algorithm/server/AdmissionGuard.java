@@ -21,6 +21,7 @@ import org.estafette.algorithm.guard.OpposingPushes;
 import org.estafette.algorithm.guard.Outliers;
 import org.estafette.algorithm.guard.PushSize;
 import org.estafette.algorithm.guard.Standing;
+import org.estafette.algorithm.pace.BatchSize;
 import org.estafette.algorithm.server.Activity.Voided;
 import org.estafette.algorithm.train.ScaledRate;
 import org.estafette.algorithm.train.StepScale;
@@ -34,11 +35,15 @@ import org.jspecify.annotations.Nullable;
  * Outcome.Refused, Effects) refused}.
  */
 final class AdmissionGuard {
+  /** A script that joins may have a larger batch than the run, but not by more than this factor. */
+  private static final int MOST_OVERSIZE = 64;
+
   private final long run;
   private final SharedModel model;
   private final KnownWorkers workers;
   private final GuardPlan plan;
   private final boolean bindsRounds;
+  private final BatchSize batch;
   private final NormHistory history;
   private final @Nullable Outliers outliers;
   private final GuardPlan.@Nullable Rewards rewards;
@@ -73,6 +78,7 @@ final class AdmissionGuard {
     boolean sharedData = budget instanceof SharedSteps;
     this.workers = workers;
     this.run = server.run();
+    this.batch = server.batch();
     this.model = model;
     this.plan = server.guard();
     this.rewards = plan.rewards();
@@ -226,6 +232,13 @@ final class AdmissionGuard {
               + push.report().tokens()
               + (rewards == null ? "" : " times " + perToken)
               + ")");
+    }
+    // Where batches can be cut, the tokens tell a resumed run how far it has come.
+    long mostTokens = (long) push.report().steps() * batch.samples() * batch.sampleTokens();
+    if (batch.samples() > 1 && push.report().tokens() > MOST_OVERSIZE * mostTokens) {
+      return new Outcome.Refused(
+          Refusal.WRONG_SHAPE,
+          "tokens=" + push.report().tokens() + " (expected about " + mostTokens + ")");
     }
     Voided voided = worker.activity().voided();
     if (voided == Voided.OVERTAKEN) {

@@ -137,6 +137,18 @@ final class AgreementWeighting extends PushWeighting.BySpeed {
     return momentum;
   }
 
+  /** Overlap is never switched off again, so one slow exchange must not switch it on. */
+  @Override
+  public double overhead(Timings timings) {
+    return Math.min(timings.overhead(), timings.overlap.seconds());
+  }
+
+  /** That makes rounds of four steps. Shorter ones overshoot if they are a whole round late. */
+  @Override
+  public double leastOverlapCost() {
+    return 1;
+  }
+
   @Override
   public boolean passesOverWorkers() {
     return true;

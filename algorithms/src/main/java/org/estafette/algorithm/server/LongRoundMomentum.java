@@ -62,10 +62,10 @@ final class LongRoundMomentum {
       momentum.axpy(1, start);
       x.axpy(-decay, momentum);
     }
-    // One worker's round needs no help, and two gain half as much as many.
+    // The mean of one or two workers is too noisy to be worth following.
     double others = 1 - squares / shares;
     boolean paused = decay == 0;
-    decay = steps >= LONG_ROUND * shares && others > 0.25 ? DECAY * others : 0;
+    decay = steps >= LONG_ROUND * shares && others > 0.6 ? DECAY * others : 0;
     shares = 0;
     steps = 0;
     squares = 0;

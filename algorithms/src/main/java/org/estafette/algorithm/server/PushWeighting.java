@@ -52,6 +52,16 @@ interface PushWeighting {
     return null;
   }
 
+  /** The seconds of an exchange by which to plan a worker's next round. */
+  default double overhead(Timings timings) {
+    return timings.overhead();
+  }
+
+  /** The fewest steps of the fastest worker that an overlapped exchange is taken to cost. */
+  default double leastOverlapCost() {
+    return 0;
+  }
+
   /** What a simulation must save; null for nothing. */
   default ScheduleState.@Nullable Weights state() {
     return null;

@@ -80,7 +80,7 @@ final class RoundScheduler {
     }
     double fastest = active.fastestSpeed();
     double batches = scheduledSteps(worker, fastest, first, at) * worker.timings.speed() / fastest;
-    return first.withShare(plan.batch().shareFor(batches));
+    return first.withShare(plan.batch().shareFor(batches, worker.roundNumber()));
   }
 
   /** Gives an idle worker the steps that another one is late with, or as many of its own shard. */
@@ -247,7 +247,7 @@ final class RoundScheduler {
 
   /** Until a link is measured, the copies alone spare a fast worker more rounds of one step. */
   private double overhead(KnownWorker worker) {
-    double measured = worker.timings.overhead();
+    double measured = crew.weighting().overhead(worker.timings);
     return measured == 0
             && !worker.timings.predictable()
             && plan.overlaps()
@@ -268,8 +268,13 @@ final class RoundScheduler {
         && overhead(worker) > plan.overlapAbove() * steps * worker.timings.secondsPerStep();
   }
 
-  /** The cost that keeps overlapped rounds long beside a worker's copies of the parameters. */
+  /** The cost that keeps overlapped rounds long enough for the weights and a worker's copies. */
   private double leastCost() {
+    double ofWeights = crew.weighting().leastOverlapCost() / active.fastestSpeed();
+    return ofWeights > costOfCopies() ? ofWeights : costOfCopies();
+  }
+
+  private double costOfCopies() {
     if (active.count() == 1 && !plan.localSteps().longRoundsAlone()) {
       return copies().alone();
     }

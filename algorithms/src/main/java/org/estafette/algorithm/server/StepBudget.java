@@ -135,7 +135,8 @@ abstract sealed class StepBudget permits OwnSteps, SharedSteps {
   /** Takes up to {@code wanted} steps for a round that begins like {@code first}. */
   final TrainOrder reserve(TrainOrder first, int wanted) {
     // The budget may end with a part of a batch, which is a round of its own.
-    double last = (double) ((lackingInDone + lackingInHeld) % batch.samples()) / batch.samples();
+    double last =
+        (double) Math.floorMod(lackingInDone + lackingInHeld, batch.samples()) / batch.samples();
     boolean isLast = last > 0 && unassigned() == 1;
     double share = isLast ? Math.min(last, first.share()) : first.share();
     int steps =
@@ -240,8 +241,7 @@ abstract sealed class StepBudget permits OwnSteps, SharedSteps {
               + ", the dataset's shard count)");
     }
     done = saved.localSteps();
-    lackingInDone =
-        batch.samples() == 1 ? 0 : done * batch.samples() - saved.tokens() / batch.sampleTokens();
+    lackingInDone = batch.lacking(done, saved.tokens());
     lackingInHeld = 0;
     outstanding = saved.workers().stream().mapToLong(WorkerRecord::busySteps).sum();
     shardProgress = progress.clone();

@@ -60,5 +60,10 @@ abstract sealed class StepSharing permits AsyncSharing, SyncSharing {
   }
 
   /** Called when a new incarnation has taken the worker's slot. */
-  void onRestart(KnownWorker worker) {}
+  void onRestart(KnownWorker worker) {
+    worker.timings.mayCutBatches();
+    if (slowWorkers.enabled) {
+      slowWorkers.startsAnew(worker);
+    }
+  }
 }

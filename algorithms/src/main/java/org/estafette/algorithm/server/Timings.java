@@ -34,7 +34,6 @@ final class Timings {
       measuredStep(pull.secondsPerStep());
     }
     warmingUp = !pull.codecs().isEmpty();
-    cutsBatches = true;
     getsWholeModel();
   }
 
@@ -61,6 +60,11 @@ final class Timings {
             ? BatchSize.secondsOfWhole(secondsPerStep, report.seconds(), taken)
             : estimate.after(secondsPerStep, report));
     pushedAt = at;
+  }
+
+  /** Another machine has taken the slot. */
+  void mayCutBatches() {
+    cutsBatches = true;
   }
 
   /** False for a worker that has taken a whole batch in place of a part, as earlier releases do. */

@@ -39,7 +39,7 @@ final class Speedup implements Experiment {
           "async, 8 workers, equal", 4.0,
           "async, 4 workers, unequal", 1.8,
           "relay chain, 4 workers, equal", 2.2,
-          "gossip ring, 4 workers, equal", 2.2);
+          "gossip, 4 workers, equal", 2.2);
 
   private final GptTask task;
   private final boolean large;

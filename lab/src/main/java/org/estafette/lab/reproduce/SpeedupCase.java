@@ -46,7 +46,7 @@ record SpeedupCase(String name, int workers, Machines machines, Map<String, Stri
             workers,
             machines,
             Map.of("strategy", "relay", "topology.kind", "chain")),
-        new SpeedupCase("gossip ring", workers, machines, Map.of("strategy", "gossip")));
+        new SpeedupCase("gossip", workers, machines, Map.of("strategy", "gossip")));
   }
 
   /** With the defaults of the first release. */

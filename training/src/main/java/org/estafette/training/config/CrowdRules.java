@@ -62,6 +62,7 @@ final class CrowdRules {
                       (byAgreement(run) || TuningRules.scalesRate(run))
                           && run.workers() > 1
                           && run.hasDefault("epochs")
+                          && !(run.hasData() && run.data().examples())
                           && hasLikeShards(run),
                   "a fast worker would repeat its own part of the data, and never see the rest")
               .detail(),
@@ -94,7 +95,8 @@ final class CrowdRules {
         && !RegionsSection.read(v, run.workers()).servers()
         && !PathsSection.read(v).enabled()
         && StagesSection.count(v) <= 1
-        && Stream.of("core.width", "core.layers", "schedule.scope").allMatch(run::hasDefault);
+        && Stream.of("privacy.epsilon", "core.width", "core.layers", "schedule.scope")
+            .allMatch(run::hasDefault);
   }
 
   private static boolean takesTurns(Draft run) {

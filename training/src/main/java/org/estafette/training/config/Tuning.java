@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.estafette.algorithm.method.Option;
 
 /**
@@ -147,8 +148,13 @@ public final class Tuning {
     boolean fineTunes =
         new SectionReader(tree.getConfig("estafette")).get(ModelSection.FINE_TUNING);
     Settings known = all;
-    for (Setting choice : usual(tree, rulesOf(tree)).all().toList()) {
-      Setting s = all.get(choice.key());
+    // A node is not sent a weight by agreement.
+    boolean unsent =
+        all.get(KEY).source() == Source.COORDINATOR
+            && same(tree, Reference.CONFIG, CrowdRules.WEIGHT);
+    Stream<Setting> ofCrowds = unsent ? usual(tree, TuningRules.ALL).all() : Stream.of();
+    for (Setting choice : Stream.concat(usual(tree, rulesOf(tree)).all(), ofCrowds).toList()) {
+      Setting s = known.get(choice.key());
       boolean usual = s.value().equals(choice.value());
       if (s.reason() == null
           && !s.source().isTyped()

@@ -30,6 +30,9 @@ final class TuningRules {
   /** The micro-batches for each further stage that keep a chain busy for 8/9 of the time. */
   private static final int FULL_PIPELINE = 8;
 
+  /** Tokens; with larger steps the usual momentum and decay do better. */
+  private static final int SMALL_STEP = 128;
+
   static final String COUNT = "local-steps.count";
   static final String SCHEDULE = "local-steps.schedule";
 
@@ -103,20 +106,23 @@ final class TuningRules {
           choose(
                   "inner.momentum",
                   0.95,
-                  TuningRules::tunesMuonOfCrowd,
-                  "each of many workers sees only a small part of the batch")
+                  TuningRules::crowdTakesSmallSteps,
+                  "momentum must span more steps if they have so few tokens")
               .detail(),
           choose(
                   "inner.beta1",
                   0.4,
-                  TuningRules::tunesMuonOfCrowd,
+                  run ->
+                      tunesMuon(run)
+                          && CrowdRules.byAgreement(run)
+                          && !Membership.of(run).isLoneWorker(),
                   "stale updates act like momentum of their own")
               .detail(),
           choose(
                   "inner.weight-decay",
                   0.03,
-                  TuningRules::tunesMuonOfCrowd,
-                  "the weights of many workers add up to more than 1, and so does their decay")
+                  TuningRules::crowdTakesSmallSteps,
+                  "so many small steps would otherwise forget too soon")
               .detail(),
           choose(
                   "inner.momentum",
@@ -535,8 +541,10 @@ final class TuningRules {
     return run.is("inner.optimizer", "muon") && !run.inFile("inner.optimizer");
   }
 
-  private static boolean tunesMuonOfCrowd(Draft run) {
-    return tunesMuon(run) && CrowdRules.isCrowd(run);
+  private static boolean crowdTakesSmallSteps(Draft run) {
+    return tunesMuon(run)
+        && CrowdRules.isCrowd(run)
+        && sequences(run) * run.values().get(ModelSection.CONTEXT) < SMALL_STEP;
   }
 
   private static boolean tunesRelay(Draft run) {

@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.estafette.algorithm.guard.GuardState;
+import org.estafette.algorithm.pace.LocalSteps;
 import org.estafette.algorithm.peer.CoordinatedPeer;
 import org.estafette.algorithm.peer.PeerLedger;
 import org.estafette.algorithm.peer.PeerPaces;
@@ -20,6 +21,7 @@ import org.estafette.memory.Footprint;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.engine.Engine;
 import org.estafette.training.feed.Feed;
+import org.estafette.training.feed.StepBudget;
 import org.estafette.training.method.ConfiguredGraph;
 import org.estafette.training.method.ConfiguredMethods;
 import org.estafette.training.method.ConfiguredPeers;
@@ -74,19 +76,21 @@ public final class DecentralizedExchange extends Exchange {
 
   private TrainOrder inRun(TrainOrder order, long stepsBefore) {
     Feed feed = setup().feed();
+    long shard = order.shard();
+    long first = feed.firstStepOfPeer(order.shard());
+    if (!byEpochs() && feed.shards() > 1 && !ownShards()) {
+      // It goes through all shards, on steps that no other worker takes.
+      shard += CounterRandom.bits(0, order.shardStep()) >>> 2;
+      first = order.shard() * feed.budget().steps();
+    }
     return new TrainOrder(
         order.steps(),
-        Math.floorMod(order.shard() + (ownShards() ? 0 : shift(order.shardStep())), feed.shards()),
-        order.shardStep() + stepsBefore + feed.firstStepOfPeer(order.shard()),
+        Math.floorMod(shard, feed.shards()),
+        order.shardStep() + stepsBefore + first,
         order.scheduleStep() + positionAfter(stepsBefore),
         order.scheduleStride(),
         0,
         order.share());
-  }
-
-  /** Takes a worker through all shards, whatever the length of its rounds. */
-  private static long shift(long step) {
-    return CounterRandom.bits(0, step) >>> 2;
   }
 
   /** Earlier runs without a server have ignored {@code shards.choice}, and used all workers. */
@@ -169,22 +173,24 @@ public final class DecentralizedExchange extends Exchange {
   }
 
   private PeerPaces newPaces() {
+    LocalSteps schedule = ConfiguredMethods.localSteps(config);
+    boolean runWide = !config.schedule().perShard();
+    if (!config.server().outer().byAgreement()) {
+      // Such runs by epochs have always had equal rounds.
+      return new PeerPaces(
+          byEpochs() ? new LocalSteps.Fixed(ConfiguredPeers.plan(config, 0).steps()) : schedule,
+          runWide);
+    }
     double longest =
         ConfiguredPeers.averagesExactly(config)
             ? Double.POSITIVE_INFINITY
             : Math.max(SMALL_GRAPH, ConfiguredPeers.maxNeighbours(config) + 1);
     double peakRate = config.workers().count() == 1 ? Double.NaN : peakRate();
+    StepBudget budget = setup().feed().budget();
     return new PeerPaces(
-        ConfiguredMethods.localSteps(config),
-        !config.schedule().perShard(),
-        config.server().outer().byAgreement()
-            ? new PeerPaces.ByAgreement(
-                longest,
-                setup().feed().budget().steps(),
-                peakRate,
-                ownShards(),
-                setup().feed().budget().batch())
-            : null);
+        schedule,
+        runWide,
+        new PeerPaces.ByAgreement(longest, budget.steps(), peakRate, ownShards(), budget.batch()));
   }
 
   /** Chooses who takes part, and at what pace. */

@@ -22,6 +22,9 @@ public final class ServerPlans {
   /** Fraction of a round that an exchange must take for {@code overlap = auto} to overlap it. */
   private static final double OVERLAP_THRESHOLD = 0.1;
 
+  /** The same for rounds of one step, which are fresh enough to be worth some waiting. */
+  private static final double OVERLAP_THRESHOLD_BY_AGREEMENT = 0.6;
+
   private ServerPlans() {}
 
   /**
@@ -58,7 +61,10 @@ public final class ServerPlans {
         guard(plan),
         switch (config.exchange().overlap()) {
           case OFF -> Double.POSITIVE_INFINITY;
-          case AUTO -> OVERLAP_THRESHOLD;
+          case AUTO ->
+              config.server().outer().byAgreement()
+                  ? OVERLAP_THRESHOLD_BY_AGREEMENT
+                  : OVERLAP_THRESHOLD;
           case ON -> 0;
         },
         ConfiguredMethods.rate(config, budget),

@@ -33,6 +33,9 @@ public final class StepBudget {
   /** Whether a slow worker may take a part of a batch. */
   private final boolean divisible;
 
+  /** Whether that may have been so before the run was resumed with other settings. */
+  private final boolean mayHaveCut;
+
   /** The steps that all workers share; null if each has a shard of its own. */
   private final @Nullable CountedEpochs shared;
 
@@ -59,10 +62,12 @@ public final class StepBudget {
 
     this.padded = dataset instanceof ExampleDataset;
     // Random windows are all alike, so that none is missed if it is left out.
+    boolean windows =
+        shared == null && (dataset instanceof TextDataset || dataset instanceof TokenDataset);
+    this.mayHaveCut = windows && config.tuned();
     this.divisible =
-        config.server().outer().byAgreement()
-            && shared == null
-            && (dataset instanceof TextDataset || dataset instanceof TokenDataset)
+        windows
+            && config.server().outer().byAgreement()
             && config.hasDefault("data.order")
             && config.hasDefault("data.transform")
             && config.localSteps().schedule().name().equals("by-cost")
@@ -85,6 +90,7 @@ public final class StepBudget {
 
     this.padded = true;
     this.divisible = false;
+    this.mayHaveCut = false;
     this.size = 0;
     this.tokensPerStep = Math.nextUp((double) tokens / run.steps()); // Steps are rounded up.
     this.sharedSteps = 0;
@@ -192,20 +198,22 @@ public final class StepBudget {
    * measured or counted without padding, a step counts in full even if it had fewer.
    */
   public long spent(long steps, long tokens) {
-    return measuresTokens || padded || divisible
+    return measuresTokens || padded || divisible || mayHaveCut
         ? tokens
         : Math.max(tokens, steps * tokensPerStep());
   }
 
   /** How many of the budget's steps are done after these, some of which may have been cut. */
   public long wholeSteps(long steps, long tokens) {
-    return divisible ? tokens / tokensPerStep() : steps;
+    long whole = tokens / tokensPerStep();
+    return divisible || (mayHaveCut && whole < steps) ? whole : steps;
   }
 
   /** How far a slow worker's batch can be cut. */
   public BatchSize batch() {
-    return divisible
-        ? new BatchSize(batchSize, tokensPerStep() / batchSize)
+    int parts = divisible ? batchSize : 1;
+    return divisible || mayHaveCut
+        ? new BatchSize(parts, tokensPerStep() / parts)
         : BatchSize.INDIVISIBLE;
   }
 

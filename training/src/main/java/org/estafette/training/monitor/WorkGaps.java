@@ -46,7 +46,8 @@ public final class WorkGaps {
   synchronized void decided(Decision decision) {
     switch (decision) {
       case Decision.Applied a -> contributed(a.header().sender(), a.report());
-      case Decision.Refused r when r.reason() == Refusal.DIVERGED ->
+      case Decision.Refused r
+          when r.reason() == Refusal.DIVERGED || r.reason() == Refusal.NORM_TOO_LARGE ->
           diverged.add(r.header().sender());
       case Decision.Joined j -> diverged.remove(j.worker());
       case Decision.Mixed m -> {

@@ -52,7 +52,10 @@ public enum Refinement implements Choice {
       ofShards("number of shards", "shards.count")),
 
   SHARD_CHOICE(
-      (config, _) -> !config.shards().choice().name().equals("own"),
+      // What tuning has chosen gives way to epochs, in which all workers share one shard anyway.
+      (config, _) ->
+          !config.shards().choice().name().equals("own")
+              && config.fixedIn("shards.choice").findAny().isPresent(),
       ofShards("choice of shards", "shards.choice")),
 
   SHARD_SCHEDULE(

@@ -174,8 +174,13 @@ final class SimulatedPeers implements SimulationListener, PeerLedger.Workers, Pe
 
   @Override
   public void pace(PeerId worker, RoundPace pace) {
-    Objects.requireNonNull(peers.get(worker))
-        .pace(pace, position() - parts.peers().positionAfter(stepsBefore));
+    double reached = position() - parts.peers().positionAfter(stepsBefore);
+    if (parts.config().server().outer().byAgreement()) {
+      // As a message, so that the last worker to report does not change a round before the others.
+      tell(worker, (peer, _) -> peer.pace(pace, reached));
+    } else {
+      Objects.requireNonNull(peers.get(worker)).pace(pace, reached);
+    }
   }
 
   /** The steps of the budget that are done. */

@@ -150,8 +150,8 @@ public final class RunJudge {
     if (lasting.divergedSteps() > 0) {
       add(
           FindingKind.STEPS_MISSING,
-          "The model lacks %,d of the %,d steps, because their rounds gave NaN or infinity. Lower"
-              + " --lr, and see in the report whose rounds were refused.",
+          "The model lacks %,d of the %,d steps, because their rounds gave NaN or infinity, or were"
+              + " far too large. Lower --lr, and see in the report whose rounds were refused.",
           lasting.divergedSteps(),
           counted);
     }

@@ -67,6 +67,11 @@ public final class RelaySweep implements PeerMethod {
   }
 
   @Override
+  public boolean averagesOnce() {
+    return true;
+  }
+
+  @Override
   public boolean alike() {
     return false;
   }
