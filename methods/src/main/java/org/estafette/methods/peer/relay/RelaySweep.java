@@ -15,7 +15,6 @@ import org.estafette.memory.Layout;
 import org.estafette.memory.Lease;
 import org.estafette.memory.Precision;
 import org.estafette.topology.advice.GraphRequirements;
-import org.estafette.training.config.Request;
 
 /**
  * RelaySum with as many exchanges in a round as it takes for every model to reach every worker.
