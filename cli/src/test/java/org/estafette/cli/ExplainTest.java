@@ -82,7 +82,11 @@ final class ExplainTest {
 
   @Test
   void aChosenRateShouldNameItsRuleAndEachFactor() {
-    assertThat(explain(LORA + " --workers 4 --set strategy=gossip --explain inner.rate"))
+    assertThat(
+            explain(
+                LORA
+                    + " --workers 4 --set strategy=gossip --set topology.kind=ring --explain"
+                    + " inner.rate"))
         .containsSubsequence(
             "inner.rate = 0.0028",
             "from      a rule",

@@ -145,8 +145,9 @@ final class FineTuneDefaultsTest {
 
   @Test
   void neighboursShouldGetAHigherRateSinceTheyAverage() throws Exception {
-    assertThat(settings(simulate("--lora", "--set", "strategy=gossip")).getDouble("inner.rate"))
-        .isEqualTo(0.0042);
+    assertThat(
+            settings(simulate("--lora", "--set", "strategy=gossip")).getDouble("schedule.scaling"))
+        .isEqualTo(2);
   }
 
   @Test

@@ -131,7 +131,7 @@ public final class MachineSetup {
 
   private Known.Sharing sharing(int workers) {
     if (local
-        && workers > 2 * Platform.current().machine().processors()
+        && workers > 2 * Math.max(4, Platform.current().machine().processors())
         && !asked.network().gateway().open()
         && leavesOpen(
             "cluster.host", "cluster.join", "workers.speeds", "local-steps", "exchange")) {

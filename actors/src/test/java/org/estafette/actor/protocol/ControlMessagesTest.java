@@ -197,7 +197,11 @@ final class ControlMessagesTest {
       };
       for (ControlMessage message : messages) {
         Object back = kit.serializationTestKit().verifySerialization(message, false);
-        assertThat(back).isEqualTo(message);
+        if (message instanceof ServerMessage.Mixed) { // Its sketch is an array.
+          assertThat(back).usingRecursiveComparison().isEqualTo(message);
+        } else {
+          assertThat(back).isEqualTo(message);
+        }
       }
     } finally {
       kit.shutdownTestKit();

@@ -57,7 +57,8 @@ public final class PeerPaces {
    * A worker's latest round: seconds per whole step, end time, seconds spent outside steps, and the
    * rounds in a row that took a whole batch in place of a part.
    */
-  private record Reported(double secondsPerStep, double at, double overhead, int uncut) {}
+  private record Reported(
+      double secondsPerStep, double at, double overhead, int uncut, long number) {}
 
   private record Work(int steps, double share) {}
 
@@ -111,7 +112,11 @@ public final class PeerPaces {
   /** The same by that worker. */
   int parts(PeerId worker) {
     Reported last = workers.get(worker);
-    return last != null && last.uncut > MOST_UNCUT ? 1 : parts();
+    return last != null
+            && (last.uncut > MOST_UNCUT
+                || !CommonRounds.isTelling(last.secondsPerStep, last.number))
+        ? 1
+        : parts();
   }
 
   /** Takes in the direction of a worker's update. */
@@ -141,7 +146,8 @@ public final class PeerPaces {
       uncut =
           before.uncut > MOST_UNCUT || (pace != null && pace.share() < 1) ? before.uncut + 1 : 0;
     }
-    workers.put(worker, new Reported(step, at, overhead, uncut));
+    workers.put(
+        worker, new Reported(step, at, overhead, uncut, before == null ? 1 : before.number + 1));
     if (workers.size() < live || --untilChange > 0) {
       return Map.of();
     }

@@ -42,7 +42,9 @@ final class RoundOrders {
       steps = stepsAfter(done);
       // The first stride is for all configured workers, and runs ahead if fewer take part.
       boolean ahead =
-          !paced && positionAfter(done) > nextPosition + 2 * next.steps() * next.stride();
+          !paced
+              && nextPosition > 0
+              && positionAfter(done) > nextPosition + 2 * next.steps() * next.stride();
       paced = true;
       position = ahead ? Math.max(0, nextPosition) : Math.max(positionAfter(done), nextPosition);
       since = done;

@@ -75,7 +75,7 @@ final class RoundScheduler {
 
   /** Cuts the batch of a worker whose single step would outlast the fastest worker's round. */
   private TrainOrder sized(KnownWorker worker, TrainOrder first, int steps, double at) {
-    if (plan.batch().samples() == 1 || steps > 1 || !worker.timings.cutsBatches()) {
+    if (steps > 1 || sharing.slowWorkers.parts(worker) == 1) {
       return first;
     }
     double fastest = active.fastestSpeed();

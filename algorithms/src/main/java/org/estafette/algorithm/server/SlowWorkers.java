@@ -164,9 +164,13 @@ final class SlowWorkers {
     return pace < leastPace && CommonRounds.isTelling(1 / pace, worker.roundNumber());
   }
 
-  /** Into how many parts the worker can cut a batch. */
-  private int parts(KnownWorker worker) {
-    return worker.timings.cutsBatches() ? samples : 1;
+  /** Into how many parts the worker's batch may be cut. */
+  int parts(KnownWorker worker) {
+    return worker.timings.cutsBatches()
+            && (!worker.timings.speedKnown()
+                || CommonRounds.isTelling(worker.timings.secondsPerStep(), worker.roundNumber()))
+        ? samples
+        : 1;
   }
 
   private double fastestRate() {

@@ -52,7 +52,7 @@ final class CrowdRules {
           choose(
                   TuningRules.COUNT,
                   1,
-                  CrowdRules::byAgreement,
+                  run -> byAgreement(run) && (hasUsualRounds(run) || takesTurns(run)),
                   "workers that synchronize often learn more from each step")
               .detail(),
           choose(
@@ -88,9 +88,10 @@ final class CrowdRules {
     return TuningRules.countsTokens(run)
         && (run.hasServer() ? TuningRules.choosesMerging(run) : hasUsualPeers(run))
         && !(TuningRules.isFineTuning(run) && run.hasStrategy("async"))
-        && !run.meantForDefault(TuningRules.COUNT)
+        && (run.hasStrategy("async") || hasUsualRounds(run))
         && run.isOpen("schedule.scaling")
-        && (run.isOpen(TuningRules.SCHEDULE) || run.is(TuningRules.SCHEDULE, "by-cost"))
+        && Stream.of("rate", "momentum", "period", "spread")
+            .allMatch(key -> run.isOpen("outer.options." + key))
         && !RewardRules.hasRewards(run)
         && !RegionsSection.read(v, run.workers()).servers()
         && !PathsSection.read(v).enabled()
@@ -102,8 +103,13 @@ final class CrowdRules {
   private static boolean takesTurns(Draft run) {
     return run.hasMachine()
         && run.machine().sharing() == Known.Sharing.OVERSUBSCRIBED
-        && run.workers() > FEW_PEERS
         && (byAgreement(run) || TuningRules.scalesRate(run));
+  }
+
+  /** Whoever sets the length of common rounds expects their plain mean, as in FedAvg. */
+  private static boolean hasUsualRounds(Draft run) {
+    return !run.meantForDefault(TuningRules.COUNT)
+        && (run.isOpen(TuningRules.SCHEDULE) || run.is(TuningRules.SCHEDULE, "by-cost"));
   }
 
   private static boolean hasUsualPeers(Draft run) {

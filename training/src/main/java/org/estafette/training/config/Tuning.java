@@ -4,13 +4,14 @@ import static org.estafette.training.config.Settings.ROOT;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.estafette.algorithm.method.Option;
+import org.estafette.algorithm.server.ServerPlan;
 
 /**
  * Decides whether {@link TuningRules} apply, and recognises their choices in a run that has begun.
@@ -54,6 +55,10 @@ public final class Tuning {
 
   /** Where a joining node finds values that the first release does not know. */
   private static final String SENT = ROOT + "tuned";
+
+  private static final String SENT_WEIGHT = SENT + "." + CrowdRules.WEIGHT;
+  private static final ConfigValue AGREEMENT_AS_NUMBER =
+      ConfigValueFactory.fromAnyRef(ServerPlan.BY_AGREEMENT);
 
   private Tuning() {}
 
@@ -148,13 +153,8 @@ public final class Tuning {
     boolean fineTunes =
         new SectionReader(tree.getConfig("estafette")).get(ModelSection.FINE_TUNING);
     Settings known = all;
-    // A node is not sent a weight by agreement.
-    boolean unsent =
-        all.get(KEY).source() == Source.COORDINATOR
-            && same(tree, Reference.CONFIG, CrowdRules.WEIGHT);
-    Stream<Setting> ofCrowds = unsent ? usual(tree, TuningRules.ALL).all() : Stream.of();
-    for (Setting choice : Stream.concat(usual(tree, rulesOf(tree)).all(), ofCrowds).toList()) {
-      Setting s = known.get(choice.key());
+    for (Setting choice : usual(tree, rulesOf(tree)).all().toList()) {
+      Setting s = all.get(choice.key());
       boolean usual = s.value().equals(choice.value());
       if (s.reason() == null
           && !s.source().isTyped()
@@ -235,8 +235,9 @@ public final class Tuning {
       }
     }
     if (rulesOf(sent).equals(TuningRules.ALL)) {
-      // Only the coordinator weighs, and earlier releases would refuse the name.
-      rest = rest.withoutPath(ROOT + CrowdRules.WEIGHT).withoutPath(SENT + "." + CrowdRules.WEIGHT);
+      // Only the coordinator weighs, and earlier releases would refuse the name, but not its
+      // number.
+      rest = rest.withoutPath(ROOT + CrowdRules.WEIGHT).withValue(SENT_WEIGHT, AGREEMENT_AS_NUMBER);
     }
     if (rest.hasPath(SENT + ".exchange.overlap")) {
       // Workers on those nodes may get prefetched rounds too, and need the buffers.
@@ -246,7 +247,12 @@ public final class Tuning {
   }
 
   /** The reverse of {@link #isolateChoices}. */
-  static Config mergeChoices(Config sent) {
+  static Config mergeChoices(Config received) {
+    Config sent =
+        received.hasPath(SENT_WEIGHT) && received.getValue(SENT_WEIGHT).equals(AGREEMENT_AS_NUMBER)
+            ? received.withValue(
+                SENT_WEIGHT, ConfigValueFactory.fromAnyRef(CrowdRules.BY_AGREEMENT))
+            : received;
     return sent.hasPath(SENT)
         ? sent.getConfig(SENT)
             .atPath("estafette")

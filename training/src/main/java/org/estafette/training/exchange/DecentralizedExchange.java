@@ -37,13 +37,11 @@ public final class DecentralizedExchange extends Exchange {
   private static final int SMALL_GRAPH = 4;
 
   private final RunConfig config;
-  private final boolean usesAll;
 
   /** The exchange of a run without a server. */
   public DecentralizedExchange(Setup setup) {
     super(setup);
     this.config = setup.config();
-    this.usesAll = ConfiguredMethods.localSteps(config).usesAll();
   }
 
   /**
@@ -93,11 +91,12 @@ public final class DecentralizedExchange extends Exchange {
         order.share());
   }
 
-  /** Earlier runs without a server have ignored {@code shards.choice}, and used all workers. */
+  /** With other weights, runs without a server have always ignored {@code shards.choice}. */
   private boolean ownShards() {
     return !byEpochs()
         && setup().feed().shards() > 1
-        && (usesAll || config.shards().choice().name().equals("own"));
+        && (!config.server().outer().byAgreement()
+            || config.shards().choice().name().equals("own"));
   }
 
   /** The position in the learning-rate schedule after that many steps of each worker. */
@@ -197,7 +196,7 @@ public final class DecentralizedExchange extends Exchange {
   public PeerRoster newRoster(PeerLedger ledger, PeerRoster.Workers workers) {
 
     boolean needsAll =
-        usesAll
+        ConfiguredMethods.localSteps(config).usesAll()
             || ownShards()
             || !config.server().outer().byAgreement()
             || ConfiguredPeers.asynchronous(config);
@@ -215,7 +214,7 @@ public final class DecentralizedExchange extends Exchange {
 
   private double peakRate() {
     long steps = setup().feed().budget().steps();
-    return config.model().external()
+    return setup().plan().feed() == FeedKind.PROGRAMS_OWN
         ? Double.NaN
         : ConfiguredMethods.optimizer(config)
             .stepScale()

@@ -26,7 +26,6 @@ import org.estafette.algorithm.train.RoundStages;
 import org.estafette.algorithm.train.ScaledRate;
 import org.estafette.algorithm.train.TrainerOptions;
 import org.estafette.memory.Precision;
-import org.estafette.training.config.FeatureSections;
 import org.estafette.training.config.InnerSection;
 import org.estafette.training.config.LocalStepsSection;
 import org.estafette.training.config.MethodChoice;
@@ -264,31 +263,21 @@ public final class ConfiguredMethods {
     aggregation(config);
     staleness(config);
     shardChoice(config);
-    if (config.server().outer().byAgreement()) {
+    if (config.server().outer().byAgreement() && !config.withoutServer()) {
       checkAgreement(config);
     }
   }
 
   private static void checkAgreement(RunConfig config) {
     OuterSection outer = config.server().outer();
-    FeatureSections with = config.features();
-    boolean plainStep =
-        config.withoutServer()
-            || (outer.rule().name().equals("sgd")
-                && outer.mean()
-                && !hasPhases(config)
-                && localSteps(config).updates() == 0);
-    if (!plainStep
+    if (!outer.rule().name().equals("sgd")
+        || !outer.mean()
         || config.ownStrategy().named()
-        || with.privacy().masked()
-        || with.privacy().differentiallyPrivate()
-        || with.regions().servers()
-        || with.paths().enabled()) {
+        || localSteps(config).updates() > 0) {
       throw new ConfigException(
-          "estafette.outer.weight = by-agreement compares and adds up plain updates (expected"
-              + " outer.rule = sgd with the mean and a built-in strategy, without privacy, regions,"
-              + " paths, a global batch or several exchanges a round); choose another"
-              + " outer.weight");
+          "estafette.outer.weight = by-agreement sets the length and the momentum of the outer step"
+              + " itself (expected outer.rule = sgd with the mean, a built-in strategy and no"
+              + " global batch); choose another outer.weight");
     }
   }
 

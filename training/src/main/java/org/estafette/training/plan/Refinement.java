@@ -73,6 +73,13 @@ public enum Refinement implements Choice {
       key("global batch", "local-steps.schedule", "fixed")
           .needs(RUNS_BATCHES, "this schedule adds up the gradients of several batches")),
 
+  AGREEMENT(
+      (config, _) -> config.server().outer().byAgreement(),
+      key("weights by agreement", "outer.weight", "by-speed")
+          .needs(VISIBLE_PUSHES, "these weights compare the workers' pushes")
+          .needs(SINGLE_MODEL, "these weights compare pushes to one model")
+          .needs(NO_REGIONS, "these weights compare the pushes of single workers")
+          .needs(ONE_PUSH, "these weights compare pushes of one kind")),
   ESTIMATED_GRADIENTS(
       (config, _) -> ConfiguredMethods.optimizer(config) instanceof EstimatedGradients,
       key("estimated gradients", "inner.gradient.source", "backpropagation")

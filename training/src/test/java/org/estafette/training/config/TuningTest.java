@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class TuningTest {
@@ -35,11 +36,11 @@ final class TuningTest {
   void shouldChooseWhereNothingIsSet() {
     RunConfig config = with("workers.count=4", "model.batch=2");
     assertThat(config.tuned()).isTrue();
-    assertThat(inner(config)).isEqualTo("muon 0.019");
+    assertThat(inner(config)).isEqualTo("muon 0.014");
     assertThat(inner(with("workers.count=1"))).isEqualTo("muon 0.014");
-    assertThat(inner(with("workers.count=8"))).isEqualTo("muon 0.021");
+    assertThat(inner(with("workers.count=8", "outer.weight=by-speed"))).isEqualTo("muon 0.021");
     assertThat(inner(with("workers.count=1", "model.gpt.width=32"))).isEqualTo("muon 0.02");
-    assertThat(inner(with("model.kind=llama", "model.llama.size=60m"))).isEqualTo("muon 0.0061");
+    assertThat(inner(with("model.kind=llama", "model.llama.size=60m"))).isEqualTo("muon 0.0053");
     assertThat(config.server().outer().rule().name()).isEqualTo("sgd");
     assertThat(config.localSteps().schedule().name()).isEqualTo("by-cost");
     assertThat(config.server().grace().window().open()).isTrue();
@@ -51,8 +52,8 @@ final class TuningTest {
   @ValueSource(strings = {"relay", "gossip"})
   void shouldChooseWithoutAServerToo(String strategy) {
     RunConfig config = with("strategy=" + strategy);
-    assertThat(inner(config)).isEqualTo("muon 0.016");
-    assertThat(config.localSteps().count()).isEqualTo(2);
+    assertThat(inner(config)).isEqualTo("muon 0.014");
+    assertThat(config.localSteps().count()).isEqualTo(1);
     assertThat(config.localSteps().schedule().name()).isEqualTo("by-cost");
   }
 
@@ -81,9 +82,42 @@ final class TuningTest {
 
   @Test
   void namingWhatWouldBeChosenShouldChangeNothing() {
-    assertThat(with("inner.optimizer=muon", "outer.rule=sgd").source()).isEqualTo(with().source());
-    assertThat(with("strategy=relay", "relay.form=mix").source())
+    assertThat(with("inner.optimizer=muon", "outer.weight=by-agreement").source())
+        .isEqualTo(with().source());
+    assertThat(with("strategy=relay", "topology.kind=auto").source())
         .isEqualTo(with("strategy=relay").source());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "sync, outer.rule=sgd",
+    "sync, local-steps.count=20",
+    "gossip, topology.kind=ring",
+    "relay, relay.form=mix"
+  })
+  void aPublishedMethodThatIsAskedForShouldKeepItsMeaning(String strategy, String setting) {
+    assertThat(with("strategy=" + strategy).server().outer().byAgreement()).isTrue();
+    assertThat(with("strategy=" + strategy, setting).server().outer().byAgreement()).isFalse();
+  }
+
+  @Test
+  void privacyInAFileShouldKeepThePlainMean(@TempDir Path dir) throws Exception {
+    Path file =
+        Files.writeString(
+            dir.resolve("a.conf"),
+            "estafette { tuning = on, strategy = sync, privacy.epsilon = 8 }");
+    assertThat(ConfigReader.read(file, Map.of()).server().outer().byAgreement()).isFalse();
+  }
+
+  @Test
+  void aRunWithWeightsBySpeedShouldKeepThemAndStillLoseMuonsRate(@TempDir Path dir)
+      throws Exception {
+    RunConfig resumed =
+        ConfigReader.recorded(
+            record(with("outer.weight=by-speed"), dir),
+            ConfigReader.set(Map.of("inner.optimizer", "adamw")));
+    assertThat(merging(resumed)).isEqualTo("by-speed 1.0");
+    assertThat(inner(resumed)).isEqualTo("adamw 0.003");
   }
 
   @Test
@@ -158,12 +192,15 @@ final class TuningTest {
     assertThat(inner(ConfigReader.recorded(run, ConfigReader.set(Map.of("inner.rate", "0.01")))))
         .isEqualTo("muon 0.01");
     assertThat(inner(ConfigReader.recorded(run, ConfigReader.set(Map.of("workers.count", "8")))))
-        .isEqualTo("muon 0.016");
+        .isEqualTo("muon 0.014");
+    RunConfig noisy = with("strategy=sync", "privacy.epsilon=8");
     assertThat(
-            ConfigReader.recorded(run, ConfigReader.set(Map.of("privacy.epsilon", "16")))
+            ConfigReader.recorded(
+                    record(noisy, Files.createDirectory(dir.resolve("private"))),
+                    ConfigReader.set(Map.of("privacy.epsilon", "16")))
                 .localSteps())
         .as("a larger budget")
-        .isEqualTo(with().localSteps());
+        .isEqualTo(noisy.localSteps());
     assertThat(
             ConfigReader.recorded(run, ConfigReader.set(Map.of("outer.rule", "adamw")))
                 .server()
@@ -188,7 +225,7 @@ final class TuningTest {
     assertThat(merging(with(tune))).isEqualTo("by-speed 2.0");
     assertThat(merging(with(tune, "schedule.scaling=1"))).isEqualTo("by-steps 1.0");
     assertThat(merging(with(tune, "outer.weight=by-steps"))).isEqualTo("by-steps 1.0");
-    assertThat(merging(with(tune, "strategy=sync"))).isEqualTo("by-steps 1.0");
+    assertThat(merging(with(tune, "strategy=sync"))).isEqualTo("by-agreement 2.0");
     assertThat(merging(with(tune, "outer.momentum=0.5"))).isEqualTo("auto 1.0");
   }
 
@@ -228,7 +265,7 @@ final class TuningTest {
     RunConfig config = with("tuning=on", "local-steps.count=12");
     assertThat(config.localSteps().count()).isEqualTo(12);
     assertThat(config.localSteps().schedule().name()).isEqualTo("by-cost");
-    assertThat(inner(config)).isEqualTo("muon 0.016");
+    assertThat(inner(config)).isEqualTo("muon 0.014");
     assertThat(inner(with("tuning=on", "inner.optimizer=adamw")))
         .as("another optimizer needs another rate")
         .isEqualTo("adamw 0.003");
@@ -240,7 +277,7 @@ final class TuningTest {
     Path released = Files.writeString(dir.resolve("a.conf"), "estafette.model.batch = 4");
     assertThat(inner(ConfigReader.read(released, Map.of()))).isEqualTo("adamw 0.003");
     Path asks = Files.writeString(dir.resolve("b.conf"), "estafette { tuning = on, tokens = 5 }");
-    assertThat(inner(ConfigReader.read(asks, Map.of()))).isEqualTo("muon 0.016");
+    assertThat(inner(ConfigReader.read(asks, Map.of()))).isEqualTo("muon 0.014");
   }
 
   @Test
@@ -274,7 +311,7 @@ final class TuningTest {
     assertThat(with("local-steps.count=auto").tuned()).isTrue();
     RunConfig byHand = with("local-steps.count=auto", "local-steps.schedule=auto", "tuning=off");
     assertThat(inner(byHand)).isEqualTo("adamw 0.003");
-    assertThat(byHand.localSteps()).isEqualTo(with().localSteps());
+    assertThat(byHand.localSteps()).isEqualTo(with("outer.weight=by-speed").localSteps());
     assertThat(
             with("local-steps.count=auto", "local-steps.schedule=qsr")
                 .localSteps()
@@ -293,7 +330,7 @@ final class TuningTest {
   @Test
   void shouldGiveReasonsOnlyForWhatItChose() {
     assertThat(Tuning.choices(with("tuning=on", "inner.rate=0.001")))
-        .anyMatch(line -> line.toString().startsWith("outer.weight = by-speed: "))
+        .anyMatch(line -> line.toString().startsWith("outer.weight = by-agreement: "))
         .noneMatch(line -> line.toString().startsWith("inner.rate"));
     assertThat(Tuning.choices(with("tuning=off"))).isEmpty();
   }

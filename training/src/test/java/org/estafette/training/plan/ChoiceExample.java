@@ -58,6 +58,7 @@ record ChoiceExample(Choice choice, String page, String settings, String base, F
           of(Refinement.SHARING_LOSS, "losses", "loss.kind=fedbr"),
           of(Refinement.GLOBAL_BATCH, "configuration", "local-steps.schedule=global-batch")
               .on(SYNC),
+          of(Refinement.AGREEMENT, "concepts", "outer.weight=by-agreement").on("outer.rule=sgd"),
           of(Refinement.ESTIMATED_GRADIENTS, "optimizers", "inner.gradient.source=zo-sgd"),
           of(Refinement.CHOSEN_GRADIENTS, "optimizers", "inner.optimizer=entropy-sgd"),
           of(Refinement.NEWTON, "optimizers", "inner.optimizer=newton inner.global=false"),

@@ -48,7 +48,7 @@ final class EverySettingTest {
           "inner.rate", Set.of("inner.optimizer", "inner.beta1"),
           "inner.state", Set.of("local-steps.count"),
           "local-steps.count", Set.of("local-steps.schedule"),
-          "local-steps.dynamic", Set.of("local-steps.schedule"),
+          "local-steps.dynamic", Set.of("local-steps.count", "local-steps.schedule"),
           "local-steps.least", Set.of("local-steps.count", "local-steps.schedule"),
           "outer.momentum", Set.of("outer.rule", "outer.weight"),
           "outer.period", Set.of("outer.rule", "outer.weight"),
@@ -132,6 +132,13 @@ final class EverySettingTest {
     return keys;
   }
 
+  /** A setting that rules out weights by agreement brings all choices that go with the others. */
+  private static RunConfig withSameWeights(RunConfig config, RunConfig plain) {
+    return config.server().outer().byAgreement()
+        ? plain
+        : checked("strategy=" + plain.strategyKind() + " schedule.scaling=1");
+  }
+
   private static String cautions(RunConfig config) {
     List<String> lines = new ArrayList<>();
     UnusedKeys.report(config, Notices.asLines(lines::add));
@@ -164,9 +171,12 @@ final class EverySettingTest {
     OTHER_VALUES.forEach((key, value) ->
         accepted("strategy=" + strategy + " " + key + "=" + value, softly)
             .forEach(config -> {
-              Set<String> others = differences(config, plain);
+              Set<String> others = differences(config, withSameWeights(config, plain));
               others.remove(key);
               softly.assertThat(others).as(key).isSubsetOf(FITS.getOrDefault(key, Set.of()));
+              if (key.equals("local-steps.dynamic")) {
+                others.remove("local-steps.count"); // It goes with the schedule.
+              }
               others.remove("inner.beta1"); // It goes with the optimizer.
               for (String other : others) {
                 softly
@@ -193,7 +203,7 @@ final class EverySettingTest {
         accepted("strategy=" + strategy + " " + kind.key() + "=" + name, softly)
             .forEach(config ->
                 softly
-                    .assertThat(differences(config, plain))
+                    .assertThat(differences(config, withSameWeights(config, plain)))
                     .as(name)
                     // Some optimizers exchange vectors that cannot be compressed.
                     .allMatch(key -> key.startsWith(section) || key.equals("exchange.codec")));
