@@ -28,18 +28,19 @@ def start(estafette: Estafette, strategy: str, *options: object) -> tuple[Comman
 
 def with_slow_node(
     estafette: Estafette, strategy: str, batch: int, factor: int
-) -> tuple[Command, Command, RunFolder]:
-    """An endless run, whose node is slow for a while once both workers are warm."""
+) -> tuple[Command, list[Command], RunFolder]:
+    """An endless run, one of whose two nodes is slow for a while once both are warm."""
     plan = estafette.folder / "faults.conf"
     plan.write_text(
-        f"faults.list = [{{kind = slow, who = worker-1, factor = {factor}, at = 25, seconds = 15}}]"
+        f"faults.list = [{{kind = slow, who = worker-1, factor = {factor}, at = 25, seconds = 30}}]"
     )
     train, run = start(
-        estafette, strategy, "--workers", 1, "--batch", batch, "--tokens", 10**8,
+        estafette, strategy, "--workers", 2, "--batch", batch, "--tokens", 10**10,
         *settings({"faults.enabled": "true", "faults.plan": plan, "workers.await-nodes": 2}),
-        "--invite",
+        *TINY, "--invite", "--nodes-only",
     )
-    return train, estafette.start(*join_line(train), "--plain", "--workers", 1), run
+    line = [*join_line(train), "--plain", "--workers", 1, "--threads", 1]
+    return train, [estafette.start(*line) for _ in range(2)], run
 
 
 def stop(train: Command, run: RunFolder) -> None:
@@ -51,23 +52,23 @@ def stop(train: Command, run: RunFolder) -> None:
 
 @pytest.mark.parametrize("strategy", ["sync", "gossip"])
 def test_a_slow_node_waits_is_told_why_and_returns(estafette: Estafette, strategy: str) -> None:
-    train, node, run = with_slow_node(estafette, strategy, batch=1, factor=30)
+    train, nodes, run = with_slow_node(estafette, strategy, batch=1, factor=500)
 
-    node.until(lambda: "times as long as the fastest worker's" in node.screen, "the reason")
+    train.until(lambda: any("times as long as the fastest" in n.screen for n in nodes), "a reason")
     since = len(run.metrics())
-    train.until(lambda: sum(p["worker"] == "worker-1" for p in run.pushes(since)) > 20, "its return")
+    train.until(lambda: sum(p["worker"] == "worker-1" for p in run.pushes(since)) > 20, "a return")
     stop(train, run)
 
 
 @pytest.mark.parametrize("strategy", ["async", "relay"])
 def test_a_slow_node_takes_a_part_of_a_batch(estafette: Estafette, strategy: str) -> None:
-    train, _, run = with_slow_node(estafette, strategy, batch=16, factor=5)
+    train, _, run = with_slow_node(estafette, strategy, batch=256, factor=30)
 
     def tokens() -> int:
         return next((p["tokens"] for p in reversed(run.pushes()) if p["worker"] == "worker-1"), 0)
 
-    train.until(lambda: 0 < tokens() <= 4 * 32, "a small batch")
-    train.until(lambda: tokens() >= 16 * 32, "a whole batch again")
+    train.until(lambda: 0 < tokens() < 128 * 32, "a small batch")
+    train.until(lambda: tokens() >= 256 * 32, "a whole batch again")
     stop(train, run)
 
 

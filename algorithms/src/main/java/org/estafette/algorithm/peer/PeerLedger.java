@@ -126,6 +126,13 @@ public final class PeerLedger {
     return members.contains(worker);
   }
 
+  /**
+   * Whether the worker has fetched its model from a neighbour, and has no round that counts yet.
+   */
+  boolean isNewcomer(PeerId worker) {
+    return !holders.all().contains(worker);
+  }
+
   /** Whether the others have all work of this worker that is counted. */
   boolean passedOn(PeerId worker) {
     return holders.passedOn(worker);

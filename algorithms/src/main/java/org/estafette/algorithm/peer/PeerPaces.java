@@ -1,5 +1,7 @@
 package org.estafette.algorithm.peer;
 
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -30,6 +32,8 @@ public final class PeerPaces {
   /** A pace takes a round or two to arrive. A worker that ignores it for longer cannot cut. */
   private static final int MOST_UNCUT = 3;
 
+  private static final int REMEMBERED_EXCHANGES = 5;
+
   /**
    * The settings of weights by {@link Agreement}.
    *
@@ -49,6 +53,11 @@ public final class PeerPaces {
   private final Agreement agreement = new Agreement();
   private int untilChange;
   private long turns;
+  private boolean company;
+
+  /** The seconds of an exchange in the latest rounds. */
+  private final Deque<Double> exchanges = new ArrayDeque<>();
+
   private final Map<PeerId, Reported> workers = new TreeMap<>();
   private final Map<PeerId, RoundPace> assigned = new HashMap<>();
   private final Set<PeerId> withOwnData = new HashSet<>();
@@ -92,6 +101,11 @@ public final class PeerPaces {
     assigned.remove(worker);
     withOwnData.remove(worker);
     untilChange = 0;
+  }
+
+  /** The run has had more than one worker. Until then it is plain training at the given rate. */
+  void hasCompany() {
+    company = true;
   }
 
   /** The worker has data that nobody else has. */
@@ -170,6 +184,7 @@ public final class PeerPaces {
     }
     if (weights != null) {
       slowest = fastest / CommonRounds.steps(fastest, slowest);
+      exchange = usualExchange(exchange);
     }
     Map<PeerId, Integer> steps = new TreeMap<>();
     int max = 0;
@@ -197,6 +212,15 @@ public final class PeerPaces {
     return assign(work, max, tokensOfStep);
   }
 
+  /** The median. When paces change, one worker arrives late and measures no exchange at all. */
+  private double usualExchange(double latest) {
+    exchanges.add(latest);
+    if (exchanges.size() > REMEMBERED_EXCHANGES) {
+      exchanges.remove();
+    }
+    return exchanges.stream().sorted().toList().get(exchanges.size() / 2);
+  }
+
   /** Returns the paces that have changed, where the fastest worker takes {@code most} steps. */
   private Map<PeerId, RoundPace> assign(Map<PeerId, Work> work, int most, double tokensOfStep) {
     double batches = 0;
@@ -209,7 +233,7 @@ public final class PeerPaces {
       squares += claim * claim;
     }
     double factor = (double) work.size() * most / batches;
-    if (weights != null) {
+    if (weights != null && company) {
       double reach =
           Agreement.reach(
               squares * tokensOfStep, most, weights.budget() / batches * most, weights.peakRate());

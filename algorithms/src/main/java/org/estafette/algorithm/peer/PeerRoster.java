@@ -103,6 +103,9 @@ public final class PeerRoster {
     Member member = new Member();
     member.mayWait = coordinated && !ownData;
     member.parts = paces.parts();
+    if (!members.isEmpty()) {
+      paces.hasCompany();
+    }
     if (ownData) {
       paces.ownData(worker);
     }
@@ -136,6 +139,12 @@ public final class PeerRoster {
     if (fault != null && quarantines(round, member, fault, at)) {
       return false;
     }
+    if (ledger.isNewcomer(worker)) {
+      // Once a round counts, the others would have to wait for it.
+      member.speed = 1 / round.report().secondsPerStep();
+      review();
+      leaveOutIfSlow(worker, member, at);
+    }
     if (!ledger.finished(round, receipt, at)) {
       return false;
     }
@@ -153,7 +162,7 @@ public final class PeerRoster {
     member.parts = paces.parts(worker);
     // Speed is believed at once, and slowness only if it lasts.
     double speed = paces.speed(worker);
-    member.speed = member.speed > speed ? (member.speed + speed) / 2 : speed;
+    member.speed = member.speed > speed ? Math.sqrt(member.speed * speed) : speed;
     member.rounds++;
     if (++sinceReview >= members.size()) {
       review();

@@ -144,8 +144,9 @@ final class PeerRounds {
         DivergenceCheck.discardRound(e, context.localHeader(context.round + 1), effects);
       }
       report = e.report(context.self.slot());
-      // A length that was meant for more workers must not outlast them.
-      double length = Math.min(orders.length(), context.live.size());
+      // The length counts on an average over so many workers, who may have left or not be heard.
+      double averaged = Math.min(context.live.size(), Math.max(method.mass(), fresh + 1));
+      double length = Math.min(orders.length(), averaged);
       if (length != 1) {
         delta.vector().scale(length);
       }

@@ -6,7 +6,6 @@ import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.pace.Agreement;
 import org.estafette.algorithm.pace.LocalSteps;
-import org.estafette.algorithm.pace.ShardChoice;
 import org.estafette.algorithm.pace.Sketcher;
 import org.estafette.memory.FlatVector;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +31,7 @@ final class AgreementWeighting extends PushWeighting.BySpeed {
     this.workers = workers;
     this.budget = budget;
     this.peakRate = plan.stepScale().peakRate(plan.rate(), plan.budget());
-    this.ownShards = plan.shards() instanceof ShardChoice.Own && plan.shardSizes().length > 1;
+    this.ownShards = plan.ownShards();
   }
 
   @Override

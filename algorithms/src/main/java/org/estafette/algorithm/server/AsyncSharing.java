@@ -22,8 +22,7 @@ abstract sealed class AsyncSharing extends StepSharing
     super(workers, budget, slowWorkers);
     this.grace = plan.grace();
     this.limitsWaits =
-        grace.share() > 0
-            && (budget instanceof SharedSteps || plan.weight() == ServerPlan.BY_AGREEMENT);
+        grace.share() > 0 && (budget instanceof SharedSteps || plan.favoursTheFast());
   }
 
   @Override

@@ -5,7 +5,7 @@ import org.estafette.algorithm.Effects;
 
 /**
  * Gives the last steps to whoever asks first. A worker that may have data of its own gets the time
- * that its speed needs. Only a timer looks for late rounds.
+ * that its speed needs.
  */
 final class FirstComeFirstServed extends AsyncSharing {
   FirstComeFirstServed(
@@ -19,6 +19,14 @@ final class FirstComeFirstServed extends AsyncSharing {
         && !budget.exhausted()
         && (budget.nearsItsEnd() || slowWorkers.anyAside())) {
       idle.lookAgainIn(PATIENCE, effects);
+    }
+  }
+
+  /** Many slow workers may hold the last steps, and a timer would have one repeated at a time. */
+  @Override
+  void afterEvent(IdleWorkers idle, double at, Effects effects) {
+    if (slowWorkers.enabled && !budget.exhausted()) {
+      idle.repeatLateRounds(at, effects);
     }
   }
 

@@ -48,7 +48,11 @@ record Policies<S extends StepSharing>(
         switch (budget) {
           case OwnSteps own ->
               new FirstComeFirstServed(
-                  plan, workers, own, slowWorkers(plan, workers, Criterion.STALE));
+                  plan,
+                  workers,
+                  own,
+                  new SlowWorkers(
+                      plan, workers, plan.favoursTheFast() ? Criterion.STALE : Criterion.NOBODY));
           case SharedSteps shared ->
               new FinishTogether(
                   plan,
@@ -77,7 +81,11 @@ record Policies<S extends StepSharing>(
         workers,
         budget,
         new SyncSharing(
-            workers, budget, slowWorkers(plan, workers, Criterion.HOLDS_UP_ROUNDS), phased),
+            workers,
+            budget,
+            new SlowWorkers(
+                plan, workers, byAgreement(plan) ? Criterion.HOLDS_UP_ROUNDS : Criterion.NOBODY),
+            phased),
         weightingOf(plan, workers, budget));
   }
 
@@ -89,11 +97,6 @@ record Policies<S extends StepSharing>(
 
   private static boolean byAgreement(ServerPlan plan) {
     return plan.weight() == ServerPlan.BY_AGREEMENT;
-  }
-
-  private static SlowWorkers slowWorkers(
-      ServerPlan plan, KnownWorkers workers, Criterion criterion) {
-    return new SlowWorkers(plan, workers, byAgreement(plan) ? criterion : Criterion.NOBODY);
   }
 
   private static PushWeighting weightingOf(

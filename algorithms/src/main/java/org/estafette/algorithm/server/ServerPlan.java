@@ -8,6 +8,7 @@ import org.estafette.algorithm.pace.GraceWindow;
 import org.estafette.algorithm.pace.LocalSteps;
 import org.estafette.algorithm.pace.ShardChoice;
 import org.estafette.algorithm.train.LearningRate;
+import org.estafette.algorithm.train.ScaledRate;
 import org.estafette.algorithm.train.StepScale;
 
 /**
@@ -257,6 +258,17 @@ public record ServerPlan(
   /** This plan with rounds overlapped if exchanges take more than this share of a round. */
   public ServerPlan withOverlap(double share) {
     return with(guard, share, rate, stepScale);
+  }
+
+  /** Whether each worker stays on data that the others do not see. */
+  boolean ownShards() {
+    return shards instanceof ShardChoice.Own && shardSizes.length > 1;
+  }
+
+  /** Whether weights follow the speeds, so that no fast worker need wait for a slow one. */
+  boolean favoursTheFast() {
+    return weight == BY_AGREEMENT
+        || (Double.isNaN(weight) && rate instanceof ScaledRate && !ownShards());
   }
 
   /** Whether rounds may be overlapped. */

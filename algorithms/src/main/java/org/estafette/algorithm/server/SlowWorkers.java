@@ -295,8 +295,9 @@ final class SlowWorkers {
 
   /** Whether the worker gets no round now. One slow round may be a cold start or a pause. */
   boolean waits(KnownWorker worker, double now) {
+    boolean saysSoItself = criterion != Criterion.ADDS_LITTLE && worker.roundNumber() == 0;
     return worker.participation.aside()
-        && worker.rating.tried
+        && (worker.rating.tried || saysSoItself)
         && now
             < worker.timings.sentAt()
                 + (1 + ROUNDS_BETWEEN_TRIALS) * worker.timings.roundSeconds(usualSteps(worker));

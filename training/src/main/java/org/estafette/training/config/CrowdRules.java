@@ -130,11 +130,13 @@ final class CrowdRules {
   }
 
   private static boolean needsWiderGraph(Draft run) {
-    return !run.hasServer() && isCrowd(run);
+    return !run.hasServer() && run.workers() > FEW_PEERS && byAgreement(run);
   }
 
+  /** Whether several workers are weighed by agreement, now or once they have joined. */
   static boolean isCrowd(Draft run) {
-    return run.workers() > FEW_PEERS && byAgreement(run);
+    return byAgreement(run)
+        && !(Membership.of(run).isLoneWorker() && run.hasDefault("simulation.nodes"));
   }
 
   private static boolean hasLikeShards(Draft run) {

@@ -47,6 +47,9 @@ final class RateRules {
                   RateRules::gainOfNeighbours,
                   "neighbours average their steps, where a server would add them up"),
               factor(
+                  RateRules::shareOfSmallSteps,
+                  "its steps are very small; it grows back with the workers' speed"),
+              factor(
                   RateRules::shareOfLoss,
                   "this loss needs a different learning rate from cross-entropy")));
 
@@ -94,6 +97,21 @@ final class RateRules {
             && !(Tuning.isOn(run) && CrowdRules.suits(run))
         ? Math.min(2, Math.sqrt(run.workers()))
         : 1;
+  }
+
+  /**
+   * What weights by agreement do for the other runs whose workers may not add up to a usual batch.
+   */
+  static double shareOfSmallSteps(Draft run) {
+    long tokens = TuningRules.stepTokens(run);
+    boolean applies =
+        tokens < TuningRules.SMALL_STEP
+            && run.workers() > 1
+            && Tuning.isOn(run)
+            && TuningRules.scalesRate(run)
+            && run.isOpen("schedule.scaling")
+            && !run.source(RATE).isUser();
+    return applies ? Math.sqrt(tokens / (2.0 * TuningRules.SMALL_STEP)) : 1;
   }
 
   private static double shareOfLoss(Draft run) {

@@ -31,7 +31,7 @@ final class TuningRules {
   private static final int FULL_PIPELINE = 8;
 
   /** Tokens; with larger steps the usual momentum and decay do better. */
-  private static final int SMALL_STEP = 128;
+  static final int SMALL_STEP = 128;
 
   static final String COUNT = "local-steps.count";
   static final String SCHEDULE = "local-steps.schedule";
@@ -112,10 +112,7 @@ final class TuningRules {
           choose(
                   "inner.beta1",
                   0.4,
-                  run ->
-                      tunesMuon(run)
-                          && CrowdRules.byAgreement(run)
-                          && !Membership.of(run).isLoneWorker(),
+                  run -> tunesMuon(run) && CrowdRules.isCrowd(run),
                   "stale updates act like momentum of their own")
               .detail(),
           choose(
@@ -283,10 +280,10 @@ final class TuningRules {
               .detail(),
           choose("compute.precision", "auto", TuningRules::isFineTuning, FASTEST_PRECISION)
               .detail(),
-          choose(
+          compute(
                   "schedule.scaling",
-                  2,
                   run -> scalesRate(run) || (isFineTuning(run) && CrowdRules.byAgreement(run)),
+                  run -> Math.round(2 / RateRules.shareOfSmallSteps(run)),
                   "the learning rate grows with the number of workers, whose updates are"
                       + " averaged")
               .listed(),
@@ -542,9 +539,11 @@ final class TuningRules {
   }
 
   private static boolean crowdTakesSmallSteps(Draft run) {
-    return tunesMuon(run)
-        && CrowdRules.isCrowd(run)
-        && sequences(run) * run.values().get(ModelSection.CONTEXT) < SMALL_STEP;
+    return tunesMuon(run) && CrowdRules.isCrowd(run) && stepTokens(run) < SMALL_STEP;
+  }
+
+  static long stepTokens(Draft run) {
+    return sequences(run) * run.values().get(ModelSection.CONTEXT);
   }
 
   private static boolean tunesRelay(Draft run) {

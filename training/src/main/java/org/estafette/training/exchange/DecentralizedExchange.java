@@ -184,12 +184,13 @@ public final class DecentralizedExchange extends Exchange {
         ConfiguredPeers.averagesExactly(config)
             ? Double.POSITIVE_INFINITY
             : Math.max(SMALL_GRAPH, ConfiguredPeers.maxNeighbours(config) + 1);
-    double peakRate = config.workers().count() == 1 ? Double.NaN : peakRate();
+
     StepBudget budget = setup().feed().budget();
     return new PeerPaces(
         schedule,
         runWide,
-        new PeerPaces.ByAgreement(longest, budget.steps(), peakRate, ownShards(), budget.batch()));
+        new PeerPaces.ByAgreement(
+            longest, budget.steps(), peakRate(), ownShards(), budget.batch()));
   }
 
   /** Chooses who takes part, and at what pace. */

@@ -60,6 +60,7 @@ public final class UnusedKeys {
               "strategy = async and a run by epochs",
               c ->
                   (c.strategyKind() == StrategyKind.ASYNC && !is(c, "epochs", "off"))
+                      || c.schedule().scaling() > 1
                       || c.server().outer().byAgreement()),
           new Rule("model.base", "adapters, as with --lora", c -> c.model().lora().isPresent()),
           new Rule(
