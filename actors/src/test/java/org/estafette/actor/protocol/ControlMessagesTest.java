@@ -197,7 +197,8 @@ final class ControlMessagesTest {
       };
       for (ControlMessage message : messages) {
         Object back = kit.serializationTestKit().verifySerialization(message, false);
-        if (message instanceof ServerMessage.Mixed) { // Its sketch is an array.
+        if (message instanceof ServerMessage.Mixed m && m.receipt() != null) {
+          // Its sketch is an array.
           assertThat(back).usingRecursiveComparison().isEqualTo(message);
         } else {
           assertThat(back).isEqualTo(message);

@@ -179,10 +179,13 @@ final class Compression implements Experiment {
 
   private VirtualRun train(String codec, double length, Effort effort)
       throws UnreadableDataException {
-    // The same rounds for all, so that only the codec differs: tuning would lengthen and overlap
+    // The same rounds and weights for all, so that only the codec differs: tuning would lengthen
+    // and overlap
     // them when exchanges are expensive.
     Map<String, String> settings =
         Map.of(
+            "outer.weight",
+            "by-speed",
             "local-steps.schedule",
             "fixed",
             "exchange.overlap",

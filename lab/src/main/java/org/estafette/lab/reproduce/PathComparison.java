@@ -28,13 +28,14 @@ final class PathComparison implements Experiment {
 
   private static final List<Variant> VARIANTS =
       List.of(
-          new Variant("dense", 1, Map.of()),
+          // The dense models get the weights that paths have.
+          new Variant("dense", 1, Map.of("outer.weight", "by-speed")),
           new Variant("2 × 2 paths, asynchronous", PATHS, Map.of("paths.modules", "2x2")),
           new Variant(
               "2 × 2 paths, synchronous",
               PATHS,
               Map.of("paths.modules", "2x2", "strategy", "sync")),
-          new Variant("dense, with all four workers", PATHS, Map.of()));
+          new Variant("dense, with all four workers", PATHS, Map.of("outer.weight", "by-speed")));
 
   private final String text;
 
