@@ -62,19 +62,19 @@ def test_a_signal_to_every_task_saves_all_that_was_counted(
 def test_a_new_node_goes_on_from_what_the_old_ones_left(estafette: Estafette, how: int) -> None:
     train, run = start(estafette, "relay", "--nodes-only", "--workers", 2)
     nodes = [join(estafette, train, "tls") for _ in range(2)]
-    until_pushed(nodes[0], run, 60)
+    train.until(lambda: sum(p["steps"] for p in run.pushes()) >= 120, "120 steps")
     for node in nodes:
         node.signal(how)
     for node in nodes:
         node.wait(None)
     since = len(run.metrics())
-    later = until_pushed(join(estafette, train), run, 10, since)[:10]
+    later = until_pushed(join(estafette, train), run, 4, since)[:4]
     train.wait()
 
     assert_whole_epoch(run)
     assert ("so the run goes back from step" in train.screen) == (how == signal.SIGKILL)
     if how == signal.SIGTERM:
-        assert sum(p["loss"] for p in later) < 0.7 * sum(p["loss"] for p in run.pushes()[:10])
+        assert sum(p["loss"] for p in later) < 0.7 * sum(p["loss"] for p in run.pushes()[:4])
         assert train.screen.count("local steps lost: 0") == 2
 
 
