@@ -70,16 +70,26 @@ abstract sealed class AsyncSharing extends StepSharing
     double arrives = at + Math.abs(other.timings.expectedArrival(other.round()) - at);
     for (HeldAnswers.Answer answer : held) {
       KnownWorker w = answer.worker();
-      double round = Math.min(w.timings.cycle(), w.timings.roundSeconds(steps));
+      double spare = spareSeconds(w);
+double round = Math.min(w.timings.cycle() + spare, w.timings.roundSeconds(steps));
       if (w.participation.active()
-          && arrives - w.timings.pushedAt() > grace.seconds(round) + HeldAnswers.TIE) {
+          && arrives - w.timings.pushedAt() > spare + grace.seconds(round) + HeldAnswers.TIE) {
         return false;
       }
     }
     return other.participation.active();
   }
 
-  /** Whether {@link #isAbsent} can ever be true. */
+  /**
+ * How much sooner than the fastest worker's step the worker's part of a batch was done. Waiting
+ * that long keeps the two in step, which gains more than the time is worth.
+ */
+double spareSeconds(KnownWorker worker) {
+  double spare = 1 / workers.active.fastestSpeed() - worker.timings.cycle();
+  return limitsWaits && worker.round().share() < 1 && spare > 0 ? spare : 0;
+}
+
+/** Whether {@link #isAbsent} can ever be true. */
   boolean passesOverWorkers() {
     return false;
   }

@@ -71,7 +71,8 @@ final class HeldAnswers {
       }
     }
     if (Double.isNaN(windowEnds)) {
-      double window = grace.slack() > 0 ? slack(at) : grace.seconds(longestRound);
+      double spare = sharing.spareSeconds(held.getFirst().worker());
+double window = grace.slack() > 0 ? slack(at) : spare + grace.seconds(longestRound + spare);
       if (window == 0) {
         return true;
       }

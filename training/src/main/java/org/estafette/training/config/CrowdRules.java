@@ -16,7 +16,13 @@ final class CrowdRules {
   /** Up to so many workers, a ring or a binary tree does as well, and earlier releases know it. */
   private static final int FEW_PEERS = 4;
 
-  private static final String TAKE_TURNS =
+  /** The usual batches were measured with up to so many workers. */
+private static final int SMALL_CROWD = 8;
+
+/** Times the root of a run's tokens, the most tokens of one step of all workers together. */
+private static final double CRITICAL_BATCH = 8;
+
+private static final String TAKE_TURNS =
       "workers that take turns on a few cores are equal, and wait for a core and not for a link";
 
   static final List<Rule> ALL =
@@ -25,7 +31,8 @@ final class CrowdRules {
                   WEIGHT,
                   BY_AGREEMENT,
                   CrowdRules::suits,
-                  "all updates in flight move the model no farther than one of them")
+                  "all updates in flight move the model no farther than one of them%s")
+.naming(run -> run.onCommandLine("inner.rate") ? ", and less far if your learning rate is high for their batch" : "")
               .listed(),
           choose(
                   "topology.kind",
@@ -73,7 +80,33 @@ final class CrowdRules {
                   "a worker that would slow down the others' learning waits")
               .detail());
 
-  private CrowdRules() {}
+  /** These come before the rates, which depend on the size of a step. */
+static final List<Rule> BATCH =
+  List.of(Rule.replace("model.batch", CrowdRules::hasTooFewSteps, CrowdRules::largestBatch,
+     "with a larger one, %s workers would use up this run's tokens in too few steps").naming(Draft::workers));
+
+private CrowdRules() {}
+
+private static boolean hasTooFewSteps(Draft run) {
+  return run.isNew() && run.workers() > SMALL_CROWD && Tuning.isOn(run)
+   && (run.isOpen("model.batch") || run.source("model.batch") == Source.RULE)
+   && run.hasDefault("model.accumulate")
+   && ((suits(run) && run.isOpen(WEIGHT)) || TuningRules.scalesRate(run))
+   && !isOversubscribed(run)
+   && largestBatch(run) < run.values().get(ModelSection.BATCH);
+}
+
+/** The batch beyond which steps gain little grows with the root of a run's length (arXiv 2410.21676). */
+private static int largestBatch(Draft run) {
+  SectionReader v = run.values();
+  double ofWorker = CRITICAL_BATCH * Math.sqrt((double) v.get(RunConfig.TOKENS)) / run.workers();
+  return Math.max(1, (int) (ofWorker / v.get(ModelSection.CONTEXT)));
+}
+
+private static boolean isOversubscribed(Draft run) {
+  return run.hasMachine() && run.machine().sharing() == Known.Sharing.OVERSUBSCRIBED;
+}
+
 
   static boolean byAgreement(Draft run) {
     return run.is(WEIGHT, BY_AGREEMENT);
@@ -101,9 +134,7 @@ final class CrowdRules {
   }
 
   private static boolean takesTurns(Draft run) {
-    return run.hasMachine()
-        && run.machine().sharing() == Known.Sharing.OVERSUBSCRIBED
-        && (byAgreement(run) || TuningRules.scalesRate(run));
+    return isOversubscribed(run) && (byAgreement(run) || TuningRules.scalesRate(run));
   }
 
   /** Whoever sets the length of common rounds expects their plain mean, as in FedAvg. */

@@ -21,7 +21,7 @@ final class Resolver {
               MachineRules.ALL,
               RewardRules.ALL,
               FineTuneRules.ALL,
-              RepeatableRules.ALL,
+              RepeatableRules.ALL, CrowdRules.BATCH,
               RateRules.DEFAULTS,
               TableRules.ALL,
               ScriptRules.ALL,

@@ -158,7 +158,8 @@ final class TuningRules {
                   "outer.rule",
                   "sgd",
                   Draft::hasServer,
-                  "outer momentum overshoots with so few local steps")
+                  "outer momentum overshoots with so few local steps%s")
+.naming(run -> CrowdRules.byAgreement(run) ? "; long rounds get delayed Nesterov" : "")
               .listed(),
           compute(
                   "outer.rate",

@@ -148,7 +148,7 @@ public non-sealed class CentralExchange extends Exchange {
     // Even a worker that joins later may train only some of the parameters.
     boolean partial = setup().model().modular() || plan.engine().hasCore();
     Footprint server = node.ofServer(node.outerVectors(), partial);
-    if (config.server().outer().byAgreement() && node.local() + node.remote() > 1) {
+    if (config.server().outer().byAgreement() && node.local() + node.remote() > 2) {
       server = server.plus(node.vectors("server", "momentum of long rounds", 2));
     }
     if (optimizerSnapshot().isEmpty() || node.local() == 0) {

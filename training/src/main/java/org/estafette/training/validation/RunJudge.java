@@ -289,8 +289,8 @@ public final class RunJudge {
     if (!gaps.idle().isEmpty()) {
       add(
           FindingKind.IDLE_MACHINE,
-          "The run counted on %s, which added nothing to the model%s. Train for longer, and see the"
-              + " report's events for the cause.",
+          "The run counted on %s, which added nothing to the model%s. The report's events give the"
++ " cause; if it only came too late, train for longer.",
           monitor.machines().names(gaps.idle()),
           since);
     } else if ((config.withoutServer() || config.strategyKind() == StrategyKind.SYNC)
