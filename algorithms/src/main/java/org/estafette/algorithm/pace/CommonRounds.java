@@ -10,7 +10,7 @@ public final class CommonRounds {
   /**
    * No round is lengthened beyond so many of the fastest worker's steps, for any number of others.
    */
-  private static final double MOST_STEPS = 8;
+  public static final double MOST_STEPS = 8;
 
   /** The share of the progress for which rounds are not lengthened, unless one worker has half. */
   private static final double DISPENSABLE = 0.1;

@@ -13,6 +13,7 @@ import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.pace.Agreement;
 import org.estafette.algorithm.pace.BatchSize;
 import org.estafette.algorithm.pace.CommonRounds;
+import org.estafette.algorithm.pace.CrowdLimit;
 import org.estafette.algorithm.pace.LocalSteps;
 import org.jspecify.annotations.Nullable;
 
@@ -39,12 +40,18 @@ public final class PeerPaces {
    *
    * @param longest the largest factor, beyond which a worker would overshoot before its update
    *     spreads
+   * @param together the most that all updates of a round weigh
    * @param budget the local steps of the run
    * @param peakRate see {@link Agreement#reach}
    * @param ownShards whether each worker has other data, so that all steps count alike
    */
   public record ByAgreement(
-      double longest, long budget, double peakRate, boolean ownShards, BatchSize batch) {}
+      double longest,
+      double together,
+      long budget,
+      double peakRate,
+      boolean ownShards,
+      BatchSize batch) {}
 
   private final LocalSteps schedule;
   private final boolean runWideSchedule;
@@ -116,6 +123,11 @@ public final class PeerPaces {
   /** The whole batches per second of a worker that has finished a round. */
   double speed(PeerId worker) {
     return 1 / Objects.requireNonNull(workers.get(worker)).secondsPerStep;
+  }
+
+  /** See {@link CrowdLimit#leastSpeed}. */
+  double leastSpeed(double[] speeds) {
+    return weights == null ? 0 : CrowdLimit.leastSpeed(speeds, parts(), weights.budget());
   }
 
   /** Into how many parts a batch can be cut. */
@@ -237,8 +249,9 @@ public final class PeerPaces {
       double reach =
           Agreement.reach(
               squares * tokensOfStep, most, weights.budget() / batches * most, weights.peakRate());
-      double exact =
-          Math.min(weights.longest(), work.size() * reach * agreement.weight(1, claims, squares));
+      double weight =
+          Math.min(weights.together() / claims, reach * agreement.weight(1, claims, squares));
+      double exact = Math.min(weights.longest(), work.size() * weight);
       factor = Math.pow(GRID, Math.floor(Math.log(exact) / Math.log(GRID)));
     }
     Map<PeerId, RoundPace> changed = new TreeMap<>();

@@ -11,6 +11,7 @@ import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.guard.GuardPlan;
 import org.estafette.algorithm.guard.Outliers;
 import org.estafette.algorithm.pace.CommonRounds;
+import org.estafette.algorithm.pace.CrowdLimit;
 import org.estafette.algorithm.pace.Sketcher;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Precision;
@@ -54,6 +55,7 @@ public final class PeerRoster {
 
   private static final class Member {
     Place place = Place.IN;
+    int slot;
     boolean mayWait;
     double speed;
     int parts;
@@ -66,6 +68,10 @@ public final class PeerRoster {
     double pace() {
       return speed * parts;
     }
+
+    double ranked() {
+      return CrowdLimit.ranked(speed, slot);
+    }
   }
 
   private final PeerLedger ledger;
@@ -77,6 +83,7 @@ public final class PeerRoster {
   private final Workers workers;
   private final Map<PeerId, Member> members = new TreeMap<>();
   private double fastest;
+  private double leastPace;
   private double leastSpeed;
   private int sinceReview;
 
@@ -102,6 +109,7 @@ public final class PeerRoster {
   public void joined(PeerId worker, boolean coordinated, boolean ownData, double secondsPerStep) {
     Member member = new Member();
     member.mayWait = coordinated && !ownData;
+    member.slot = worker.slot();
     member.parts = paces.parts();
     if (!members.isEmpty()) {
       paces.hasCompany();
@@ -222,7 +230,7 @@ public final class PeerRoster {
   private void leaveOutIfSlow(PeerId worker, Member member, double at) {
     if (member.place == Place.IN
         && member.mayWait
-        && member.pace() < leastSpeed
+        && (member.pace() < leastPace || member.ranked() < leastSpeed)
         && CommonRounds.isTelling(1 / member.pace(), member.rounds)
         && ledger.passedOn(worker)
         && ledger.leaving().isEmpty()
@@ -264,14 +272,17 @@ public final class PeerRoster {
     double[] speeds =
         members.values().stream()
             .filter(m -> m.place == Place.IN ? m.inARow == 0 : m.place != Place.QUARANTINED)
-            .mapToDouble(m -> m.speed)
+            .mapToDouble(Member::ranked)
             .filter(speed -> speed > 0 && Double.isFinite(speed))
             .sorted()
             .toArray();
     fastest = speeds.length == 0 ? 0 : speeds[speeds.length - 1];
-    leastSpeed = speeds.length == 0 ? 0 : CommonRounds.leastPace(speeds, paces.parts());
+    leastPace = speeds.length == 0 ? 0 : CommonRounds.leastPace(speeds, paces.parts());
+    leastSpeed = paces.leastSpeed(speeds);
     members.forEach((worker, member) -> {
-      if (member.place == Place.SLOW && member.pace() >= MARGIN * leastSpeed) {
+      if (member.place == Place.SLOW
+          && member.pace() >= MARGIN * leastPace
+          && member.speed >= MARGIN * leastSpeed) {
         callBack(worker, member);
       }
     });
@@ -291,8 +302,11 @@ public final class PeerRoster {
   /** Why the worker is too slow to take part, and what would help; otherwise empty. */
   public String whyUnused(PeerId worker) {
     Member member = members.get(worker);
-    return member != null && member.place == Place.SLOW
-        ? CommonRounds.whyTooSlow(member.pace(), MARGIN * leastSpeed, fastest)
-        : "";
+    if (member == null || member.place != Place.SLOW) {
+      return "";
+    }
+    return member.pace() < leastPace || member.speed >= MARGIN * leastSpeed
+        ? CommonRounds.whyTooSlow(member.pace(), MARGIN * leastPace, fastest)
+        : CrowdLimit.REASON;
   }
 }

@@ -71,7 +71,7 @@ abstract sealed class AsyncSharing extends StepSharing
     for (HeldAnswers.Answer answer : held) {
       KnownWorker w = answer.worker();
       double spare = spareSeconds(w);
-double round = Math.min(w.timings.cycle() + spare, w.timings.roundSeconds(steps));
+      double round = Math.min(w.timings.cycle() + spare, w.timings.roundSeconds(steps));
       if (w.participation.active()
           && arrives - w.timings.pushedAt() > spare + grace.seconds(round) + HeldAnswers.TIE) {
         return false;
@@ -81,15 +81,15 @@ double round = Math.min(w.timings.cycle() + spare, w.timings.roundSeconds(steps)
   }
 
   /**
- * How much sooner than the fastest worker's step the worker's part of a batch was done. Waiting
- * that long keeps the two in step, which gains more than the time is worth.
- */
-double spareSeconds(KnownWorker worker) {
-  double spare = 1 / workers.active.fastestSpeed() - worker.timings.cycle();
-  return limitsWaits && worker.round().share() < 1 && spare > 0 ? spare : 0;
-}
+   * How much sooner than the fastest worker's step the worker's part of a batch was done. Waiting
+   * that long keeps the two in step, which gains more than the time is worth.
+   */
+  double spareSeconds(KnownWorker worker) {
+    double spare = 1 / workers.active.fastestSpeed() - worker.timings.cycle();
+    return limitsWaits && worker.round().share() < 1 && spare > 0 ? spare : 0;
+  }
 
-/** Whether {@link #isAbsent} can ever be true. */
+  /** Whether {@link #isAbsent} can ever be true. */
   boolean passesOverWorkers() {
     return false;
   }

@@ -72,7 +72,7 @@ final class HeldAnswers {
     }
     if (Double.isNaN(windowEnds)) {
       double spare = sharing.spareSeconds(held.getFirst().worker());
-double window = grace.slack() > 0 ? slack(at) : spare + grace.seconds(longestRound + spare);
+      double window = grace.slack() > 0 ? slack(at) : spare + grace.seconds(longestRound + spare);
       if (window == 0) {
         return true;
       }

@@ -3,6 +3,7 @@ package org.estafette.algorithm.server;
 import java.util.Arrays;
 import java.util.Locale;
 import org.estafette.algorithm.pace.CommonRounds;
+import org.estafette.algorithm.pace.CrowdLimit;
 import org.estafette.algorithm.pace.LocalSteps;
 import org.estafette.algorithm.server.Activity.Voided;
 
@@ -88,6 +89,10 @@ final class SlowWorkers {
   /** The fewest steps per second that are of use, at any batch size. */
   private double leastPace;
 
+  /** The length of the run for the {@link CrowdLimit}, and the speed that follows from it. */
+  private final long batches;
+
+  private double leastSpeed;
   private double reviewedAt;
 
   /** The trusted workers' rates in ascending order, and the sum of the rates from each one on. */
@@ -100,6 +105,7 @@ final class SlowWorkers {
     this.schedule = plan.localSteps();
     this.samples = plan.batch().samples();
     this.criterion = criterion;
+    this.batches = plan.favoursTheFast() ? plan.budget() : Long.MAX_VALUE;
     this.enabled = criterion != Criterion.NOBODY && !schedule.usesAll();
   }
 
@@ -121,6 +127,7 @@ final class SlowWorkers {
         criterion == Criterion.HOLDS_UP_ROUNDS
             ? CommonRounds.leastPace(rates, samples)
             : fastestRate() / STALEST;
+    leastSpeed = CrowdLimit.leastSpeed(rates, samples, batches);
     for (KnownWorker w : workers.all()) {
       judge(w, now);
     }
@@ -142,7 +149,7 @@ final class SlowWorkers {
     double faster = fasterThan(rating.rate);
     double before = rating.othersRate * Math.exp(-(now - reviewedAt) * rating.rate);
     rating.othersRate = faster > 0 && before > faster ? before : faster;
-    boolean aside = worker.live() && mayWait(worker) && isTooSlow(worker);
+    boolean aside = worker.live() && mayWait(worker) && (isTooSlow(worker) || isSurplus(worker));
     worker.participation.setAside(aside);
 
     boolean active = worker.participation.active();
@@ -153,6 +160,15 @@ final class SlowWorkers {
       rating.unused |= (aside && worker.waiting()) || round > NOTABLE_SECONDS;
     }
     rating.unused &= aside || criterion == Criterion.ADDS_LITTLE;
+  }
+
+  private boolean isSurplus(KnownWorker worker) {
+    return ranked(worker) < leastSpeed
+        && CommonRounds.isTelling(1 / worker.rating.rate, worker.roundNumber());
+  }
+
+  private static double ranked(KnownWorker worker) {
+    return CrowdLimit.ranked(worker.rating.rate, worker.id().slot());
   }
 
   private boolean isTooSlow(KnownWorker worker) {
@@ -227,6 +243,9 @@ final class SlowWorkers {
           worker.assignedSteps() / worker.rating.rate,
           others * worker.assignedSteps() / worker.rating.rate);
     }
+    if (isSurplus(worker) && !isTooSlow(worker)) {
+      return CrowdLimit.REASON;
+    }
     if (criterion != Criterion.ADDS_LITTLE && worker.participation.aside()) {
       return CommonRounds.whyTooSlow(worker.rating.rate * parts(worker), leastPace, fastestRate());
     }
@@ -253,7 +272,7 @@ final class SlowWorkers {
     for (KnownWorker w : workers.all()) {
       boolean proven = w.live() && !w.standing.suspect() && w.timings.speedKnown();
       rates[next++] =
-          proven && w.activity() != Voided.OVERTAKEN && w.rating.rate > 0 ? w.rating.rate : 0;
+          proven && w.activity() != Voided.OVERTAKEN && w.rating.rate > 0 ? ranked(w) : 0;
     }
     Arrays.sort(rates);
     for (int i = rates.length - 1; i >= 0; i--) {
@@ -295,7 +314,8 @@ final class SlowWorkers {
 
   /** Whether the worker gets no round now. One slow round may be a cold start or a pause. */
   boolean waits(KnownWorker worker, double now) {
-    boolean saysSoItself = criterion != Criterion.ADDS_LITTLE && worker.roundNumber() == 0;
+    boolean saysSoItself =
+        (criterion != Criterion.ADDS_LITTLE || isSurplus(worker)) && worker.roundNumber() == 0;
     return worker.participation.aside()
         && (worker.rating.tried || saysSoItself)
         && now

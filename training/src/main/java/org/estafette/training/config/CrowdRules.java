@@ -3,7 +3,9 @@ package org.estafette.training.config;
 import static org.estafette.training.config.Rule.choose;
 
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.estafette.algorithm.pace.CommonRounds;
 
 /**
  * Tuning's choices for any number of unequal workers: weights by agreement, and what goes with
@@ -17,12 +19,12 @@ final class CrowdRules {
   private static final int FEW_PEERS = 4;
 
   /** The usual batches were measured with up to so many workers. */
-private static final int SMALL_CROWD = 8;
+  private static final int SMALL_CROWD = 8;
 
-/** Times the root of a run's tokens, the most tokens of one step of all workers together. */
-private static final double CRITICAL_BATCH = 8;
+  /** Times the root of a run's tokens, the most tokens of one step of all workers together. */
+  private static final double CRITICAL_BATCH = 8;
 
-private static final String TAKE_TURNS =
+  private static final String TAKE_TURNS =
       "workers that take turns on a few cores are equal, and wait for a core and not for a link";
 
   static final List<Rule> ALL =
@@ -32,7 +34,10 @@ private static final String TAKE_TURNS =
                   BY_AGREEMENT,
                   CrowdRules::suits,
                   "all updates in flight move the model no farther than one of them%s")
-.naming(run -> run.onCommandLine("inner.rate") ? ", and less far if your learning rate is high for their batch" : "")
+              .naming(run ->
+                  run.onCommandLine("inner.rate")
+                      ? ", and less far if your learning rate is high for their batch"
+                      : "")
               .listed(),
           choose(
                   "topology.kind",
@@ -81,32 +86,57 @@ private static final String TAKE_TURNS =
               .detail());
 
   /** These come before the rates, which depend on the size of a step. */
-static final List<Rule> BATCH =
-  List.of(Rule.replace("model.batch", CrowdRules::hasTooFewSteps, CrowdRules::largestBatch,
-     "with a larger one, %s workers would use up this run's tokens in too few steps").naming(Draft::workers));
+  static final List<Rule> BATCH =
+      List.of(
+          Rule.replace(
+                  "model.batch",
+                  CrowdRules::hasTooFewSteps,
+                  CrowdRules::largestBatch,
+                  "with a larger one, %s workers would use up this run's tokens in too few steps")
+              .naming(Draft::workers));
 
-private CrowdRules() {}
+  private CrowdRules() {}
 
-private static boolean hasTooFewSteps(Draft run) {
-  return run.isNew() && run.workers() > SMALL_CROWD && Tuning.isOn(run)
-   && (run.isOpen("model.batch") || run.source("model.batch") == Source.RULE)
-   && run.hasDefault("model.accumulate")
-   && ((suits(run) && run.isOpen(WEIGHT)) || TuningRules.scalesRate(run))
-   && !isOversubscribed(run)
-   && largestBatch(run) < run.values().get(ModelSection.BATCH);
-}
+  private static boolean hasTooFewSteps(Draft run) {
+    return run.isNew()
+        && run.workers() > SMALL_CROWD
+        && Tuning.isOn(run)
+        && (run.isOpen("model.batch") || run.source("model.batch") == Source.RULE)
+        && run.hasDefault("model.accumulate")
+        && ((suits(run) && run.isOpen(WEIGHT)) || TuningRules.scalesRate(run))
+        && !isOversubscribed(run)
+        && largestBatch(run) < run.values().get(ModelSection.BATCH);
+  }
 
-/** The batch beyond which steps gain little grows with the root of a run's length (arXiv 2410.21676). */
-private static int largestBatch(Draft run) {
-  SectionReader v = run.values();
-  double ofWorker = CRITICAL_BATCH * Math.sqrt((double) v.get(RunConfig.TOKENS)) / run.workers();
-  return Math.max(1, (int) (ofWorker / v.get(ModelSection.CONTEXT)));
-}
+  /**
+   * The batch beyond which steps gain little grows with the root of a run's length (arXiv
+   * 2410.21676).
+   */
+  private static int largestBatch(Draft run) {
+    SectionReader v = run.values();
+    double ofWorker =
+        CRITICAL_BATCH * Math.sqrt((double) v.get(RunConfig.TOKENS)) / effectiveWorkers(run);
+    return Math.max(1, (int) (ofWorker / v.get(ModelSection.CONTEXT)));
+  }
 
-private static boolean isOversubscribed(Draft run) {
-  return run.hasMachine() && run.machine().sharing() == Known.Sharing.OVERSUBSCRIBED;
-}
+  /**
+   * The total speed of those that will not have to wait. Machines that have yet to join may be
+   * worth one or all of them, so they count as the geometric mean.
+   */
+  private static double effectiveWorkers(Draft run) {
+    if (run.hasMachine() && run.machine().layout() == Known.Layout.OTHER_NODES) {
+      return Math.sqrt(run.workers());
+    }
+    WorkersSection workers = WorkersSection.read(run.values());
+    return IntStream.range(0, workers.count())
+        .mapToDouble(workers::speed)
+        .filter(speed -> speed * CommonRounds.MOST_STEPS > 1)
+        .sum();
+  }
 
+  private static boolean isOversubscribed(Draft run) {
+    return run.hasMachine() && run.machine().sharing() == Known.Sharing.OVERSUBSCRIBED;
+  }
 
   static boolean byAgreement(Draft run) {
     return run.is(WEIGHT, BY_AGREEMENT);

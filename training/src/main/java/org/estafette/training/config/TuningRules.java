@@ -159,7 +159,8 @@ final class TuningRules {
                   "sgd",
                   Draft::hasServer,
                   "outer momentum overshoots with so few local steps%s")
-.naming(run -> CrowdRules.byAgreement(run) ? "; long rounds get delayed Nesterov" : "")
+              .naming(
+                  run -> CrowdRules.byAgreement(run) ? "; long rounds get delayed Nesterov" : "")
               .listed(),
           compute(
                   "outer.rate",

@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.estafette.algorithm.guard.GuardState;
+import org.estafette.algorithm.pace.Agreement;
 import org.estafette.algorithm.pace.LocalSteps;
 import org.estafette.algorithm.peer.CoordinatedPeer;
 import org.estafette.algorithm.peer.PeerLedger;
@@ -185,12 +186,14 @@ public final class DecentralizedExchange extends Exchange {
             ? Double.POSITIVE_INFINITY
             : Math.max(SMALL_GRAPH, ConfiguredPeers.maxNeighbours(config) + 1);
 
+    // A scaled rate has taken most of the gain, and peers learn of an overshoot rounds later.
+    double together = config.hasDefault("schedule.scaling") ? Agreement.MOST_WEIGHT : 1.5;
     StepBudget budget = setup().feed().budget();
     return new PeerPaces(
         schedule,
         runWide,
         new PeerPaces.ByAgreement(
-            longest, budget.steps(), peakRate(), ownShards(), budget.batch()));
+            longest, together, budget.steps(), peakRate(), ownShards(), budget.batch()));
   }
 
   /** Chooses who takes part, and at what pace. */

@@ -290,7 +290,7 @@ public final class RunJudge {
       add(
           FindingKind.IDLE_MACHINE,
           "The run counted on %s, which added nothing to the model%s. The report's events give the"
-+ " cause; if it only came too late, train for longer.",
+              + " cause; if it only came too late, train for longer.",
           monitor.machines().names(gaps.idle()),
           since);
     } else if ((config.withoutServer() || config.strategyKind() == StrategyKind.SYNC)

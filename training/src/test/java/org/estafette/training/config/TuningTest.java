@@ -101,6 +101,17 @@ final class TuningTest {
   }
 
   @Test
+  void aCrowdShouldGetABatchThatLeavesItEnoughSteps() {
+    String crowd = "workers.count=64";
+    assertThat(with(crowd).model().stepBatch()).isEqualTo(1);
+    assertThat(with(crowd, "tokens=5000000").model().stepBatch()).isEqualTo(2);
+    assertThat(with(crowd, "tokens=900000000").model().stepBatch()).isEqualTo(8);
+    assertThat(with(crowd, "model.batch=4").model().stepBatch()).isEqualTo(4);
+    assertThat(with(crowd, "workers.speeds=[1" + ",0.05".repeat(63) + "]").model().stepBatch())
+        .isEqualTo(8);
+  }
+
+  @Test
   void privacyInAFileShouldKeepThePlainMean(@TempDir Path dir) throws Exception {
     Path file =
         Files.writeString(

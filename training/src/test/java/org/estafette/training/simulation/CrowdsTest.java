@@ -8,9 +8,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.training.config.ConfigReader;
@@ -33,6 +35,7 @@ final class CrowdsTest {
 
   @TempDir Path dir;
   private final List<Metric> metrics = new ArrayList<>();
+  private final Set<String> reasons = new HashSet<>();
 
   private RunParts parts(String settings, String faults) throws IOException {
     Map<String, String> all =
@@ -75,8 +78,13 @@ final class CrowdsTest {
     }
   }
 
-  private static End finish(SimulatedRun run, RunMonitor monitor, RunParts parts) {
-    run.run(() -> run.now() > 1e5, _ -> {});
+  private End finish(SimulatedRun run, RunMonitor monitor, RunParts parts) {
+    run.run(
+        () -> {
+          reasons.add(run.whyUnused(PeerId.worker(1)));
+          return run.now() > 1e5;
+        },
+        _ -> {});
     assertThat(run.finished()).isTrue();
     run.validate();
     RunMonitor.Snapshot end = monitor.now();
@@ -109,6 +117,15 @@ final class CrowdsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"async", "sync", "gossip", "relay"})
+  void aShortRunShouldUseOnlySomeOfManySlowMachines(String strategy) throws IOException {
+    End end = run("strategy=" + strategy + tail(47, 0.2));
+
+    assertThat(end.seconds()).as("400 alone, and 38 with all").isBetween(65.0, 100.0);
+    assertThat(end.whyLastIsUnused()).startsWith("the run is too short");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"async", "sync", "gossip", "relay"})
   void theyShouldTakeOverWhenTheFastOneIsGone(String strategy) throws IOException {
     End end =
         run(
@@ -128,6 +145,7 @@ final class CrowdsTest {
             "kind=slow, who=worker-1, factor=12, at=10, seconds=100");
 
     assertThat(end.seconds()).as("500 with both, and 1,000 with one").isBetween(540.0, 700.0);
+    assertThat(reasons).as("why it has waited").anyMatch(why -> why.contains("times as long"));
   }
 
   @ParameterizedTest
