@@ -34,19 +34,21 @@ spec:
           image: estafette:latest
           # Otherwise :latest is pulled at each start, though the machine has the image.
           imagePullPolicy: IfNotPresent
-          # A restarted pod resumes from the last checkpoint. If there is none, it moves any leftovers aside
-          # and starts over. With exec, SIGTERM reaches the process that writes the checkpoint.
-          command: ["/bin/sh", "-c"]
+          # --job begins the run or resumes it. --resume lets a changed run.conf change it.
+          command: ["/opt/estafette/bin/estafette"]
           args:
-            - >-
-              resume="";
-              if ls -d /runs/run/checkpoints/version-* >/dev/null 2>&1; then resume=--resume;
-              elif [ -e /runs/run ]; then mv /runs/run "/runs/run-$(date +%s)"; fi;
-              exec /opt/estafette/bin/estafette train /etc/estafette/run.conf $resume
-              --plain --out /runs/run --nodes-only
-              --host "$POD_IP" --port 25520
-              --set management.host="$POD_IP" --set management.port=8558
-              --set security.keys=/etc/estafette-keys
+            - train
+            - /etc/estafette/run.conf
+            - --job
+            - --resume
+            - --plain
+            - --out=/runs/run
+            - --nodes-only
+            - --set=cluster.host=$(POD_IP)
+            - --set=cluster.port=25520
+            - --set=management.host=$(POD_IP)
+            - --set=management.port=8558
+            - --set=security.keys=/etc/estafette-keys
           env:
             - name: POD_IP
               valueFrom:

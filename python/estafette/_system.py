@@ -11,6 +11,7 @@ import signal
 import socket
 import sys
 import tempfile
+from functools import partial
 from typing import Iterator, Optional
 from urllib.parse import urlsplit
 
@@ -48,6 +49,16 @@ def _connected(connection: socket.socket, to: str | tuple[str, int], name: str) 
             ' `if __name__ == "__main__":`',
         ) from None
     return connection
+
+
+def leave_signals_to_node() -> None:
+    """A scheduler signals every process of a job, but the node still has to hand in its round."""
+    if sys.platform != "win32" and os.environ.pop("ESTAFETTE_JOB", ""):
+        for number in (signal.SIGTERM, signal.SIGUSR1):
+            if signal.getsignal(number) == signal.SIG_DFL:
+                # Children would inherit SIG_IGN, and could not be terminated.
+                signal.signal(number, lambda *_: None)
+                os.register_at_fork(after_in_child=partial(signal.signal, number, signal.SIG_DFL))
 
 
 def dump_stacks_on_signal() -> Optional[int]:

@@ -222,6 +222,7 @@ class Worker:
         if self._on_end is None and threading.current_thread() is threading.main_thread():
             own = interruptible and self._on_interrupt is not None
             signal.signal(signal.SIGINT, self._on_interrupt if own else signal.SIG_IGN)
+            _system.leave_signals_to_node()
 
     def _warn(self, text: str) -> None:
         """The worker shows it with the next round."""

@@ -3,6 +3,7 @@
 import gc
 import os
 import signal
+import sys
 import threading
 import time
 import traceback
@@ -14,6 +15,9 @@ from .link import Link
 def main() -> None:
     # Ctrl+C reaches every process of the terminal, but the node still has to finish.
     signal.signal(signal.SIGINT, signal.SIG_IGN)
+    if sys.platform != "win32" and os.environ.get("ESTAFETTE_JOB"):  # So do a scheduler's signals.
+        signal.signal(signal.SIGTERM, lambda *_: None)
+        signal.signal(signal.SIGUSR1, lambda *_: None)
     link = Link.connect(os.environ["ESTAFETTE_SOCKET"])
     threading.Thread(target=_end_with_node, args=[link], daemon=True).start()
     # The libraries' objects live for ever, and looking through them for garbage takes seconds.

@@ -50,7 +50,7 @@ final class FailureHandler implements CommandLine.IExecutionExceptionHandler {
     return status.code();
   }
 
-  private static Throwable cause(Throwable t) {
+  static Throwable cause(Throwable t) {
     Throwable cause = t;
     while ((cause instanceof ExecutionException
             || cause instanceof CompletionException

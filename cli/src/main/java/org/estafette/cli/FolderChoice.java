@@ -1,5 +1,7 @@
 package org.estafette.cli;
 
+import org.estafette.cli.job.JobLine;
+
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -103,14 +105,13 @@ final class FolderChoice {
   }
 
   /**
-   * Refuses to resume a run that a process of this machine is still training.
+   * Refuses to resume a run that a process of this machine or a job is still training.
    *
    * @throws ConfigException if there is one
    */
   static void checkInactive(RunFolder folder) throws InterruptedException {
     // A copy of the folder names the same process, but gets no heartbeats. Nor does a frozen run.
-    if (ManagementFile.isRunning(folder.path())
-        && new HeartbeatFile(folder.checkpoints(), System::nanoTime).awaitBeat()) {
+    if ((ManagementFile.isRunning(folder.path()) || Files.exists(JobLine.file(folder))) && new HeartbeatFile(folder.checkpoints(), System::nanoTime).awaitBeat()) {
       throw new ConfigException(
           "--resume: the run in "
               + folder.path()

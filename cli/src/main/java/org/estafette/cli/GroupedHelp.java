@@ -35,7 +35,7 @@ final class GroupedHelp {
                   + " --score --answer-tokens"),
           group(
               "More machines",
-              "--machines --invite --host --port --nodes-only --keys --join --regions"),
+              "--job --machines --invite --host --port --nodes-only --keys --join --regions"),
           group(
               "Workers and devices",
               "--engine --device --workers --threads --processes --standby --faults"),

@@ -4,12 +4,19 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.estafette.platform.Platform;
 
 /**
- * Handles Ctrl+C, SIGTERM and SIGHUP, which closing the terminal sends: the first signal ends the
+ * Handles Ctrl+C, SIGTERM, SIGUSR1 and SIGHUP, which closing the terminal sends: the first signal ends the
  * run properly, the third ends the process at once. A signal that was ignored when the process
  * started, as SIGHUP is under {@code nohup}, remains so.
  */
 public final class InterruptHandler {
-  private InterruptHandler() {}
+  private static volatile boolean received;
+
+private InterruptHandler() {}
+
+/** Whether any handler of this process has had a signal. */
+static boolean received() {
+  return received;
+}
 
   /**
    * Calls {@code stop} at the first SIGTERM. SIGINT and SIGHUP, which a terminal sends to the whole
@@ -20,12 +27,12 @@ public final class InterruptHandler {
     Platform.current().signals().ignoreTerminal();
   }
 
-  /** Calls {@code stop} at the first SIGINT, SIGTERM or SIGHUP. */
+  /** Calls {@code stop} at the first of these signals. */
   public static void onFirst(Runnable stop) {
     AtomicInteger seen = new AtomicInteger();
     Runnable handler =
         () -> {
-          int n = seen.incrementAndGet();
+          received = true; int n = seen.incrementAndGet();
           if (n == 1) {
             stop.run();
           } else if (n >= 3) {

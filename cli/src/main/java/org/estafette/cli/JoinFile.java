@@ -1,5 +1,9 @@
 package org.estafette.cli;
 
+import org.estafette.training.invitation.Invitation;
+import org.estafette.training.invitation.InvitationFile;
+import org.estafette.actor.cluster.RunLocator;
+
 import com.typesafe.config.ConfigFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,7 +47,30 @@ record JoinFile(Path path) {
     return lack;
   }
 
-  /** Empty if there is nothing to wait for. */
+  /** Follows the invitation that a resume on another machine writes into the file. */
+RunLocator locator(Invitation first) {
+  return new RunLocator() {
+    private volatile Invitation used = first;
+
+    @Override
+    public Optional<Invitation> next(boolean ended) {
+      used = latest();
+      return Optional.of(used);
+    }
+
+    /** A standby only adds its address, and members follow it by themselves. */
+    @Override
+    public boolean hasMoved() {
+      return !latest().addresses().contains(used.addresses().getFirst());
+    }
+
+    private Invitation latest() {
+      return Files.isRegularFile(path) ? InvitationFile.read(path).orElse(used) : used;
+    }
+  };
+}
+
+/** Empty if there is nothing to wait for. */
   Optional<String> lack() {
     if (Files.notExists(path)) {
       return Optional.of(

@@ -1,5 +1,7 @@
 package org.estafette.cli;
 
+import org.estafette.actor.cluster.RunLocator;
+
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -68,7 +70,7 @@ import picocli.CommandLine.Spec;
       "  estafette node --join 192.168.1.10:25520 -- python3 train.py",
     })
 final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
-  private static final String LEAVING =
+  static final String LEAVING =
       "interrupted: leaving after the current round, or after cluster.leave-within";
   private static final String LEAVING_MODULES =
       "interrupted: leaving when the modules are saved, or after cluster.leave-within";
@@ -260,7 +262,7 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
       if (log != null) {
         System.out.println("  log       " + log);
       }
-      return takePart(plan);
+      return takePart(plan, invitation == null || invitation.isPairing() ? Optional.empty() : JoinTarget.file(join, given, System.getenv()).map(file -> file.locator(invitation)));
     }
   }
 
@@ -388,12 +390,13 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
     return program.processes(folder, prefix + "-", ProcessShare.of(machine, workers()));
   }
 
-  private int takePart(WorkerRole.Plan plan) throws InterruptedException {
+  private int takePart(WorkerRole.Plan plan, Optional<RunLocator> locator) throws InterruptedException {
     try (RejoinLoop node =
         stay
             ? new RejoinLoop(plan)
             : waitingParent != null ? RejoinLoop.once(plan) : RejoinLoop.forOneRun(plan)) {
-      Runnable leave =
+      locator.ifPresent(node::follow);
+Runnable leave =
           () -> {
             plan.notices().accept(Notice.plain(modules ? LEAVING_MODULES : LEAVING));
             node.leave();

@@ -26,7 +26,7 @@ final class ServerOutput {
   private final RunConfig config;
   private final PrintStream out;
   private final boolean json;
-  private boolean published;
+  private @Nullable ManagementFile published;
 
   ServerOutput(RunFolder folder, RunConfig config, PrintStream out, boolean json) {
     this.folder = folder;
@@ -44,7 +44,7 @@ final class ServerOutput {
     if (url == null) {
       return;
     }
-    new ManagementFile(
+    ManagementFile file = new ManagementFile(
             view.status().identity().run(),
             url,
             ProcessHandle.current().pid(),
@@ -52,18 +52,16 @@ final class ServerOutput {
                 .map(k -> k.path().toString())
                 .orElse(null),
             config.network().management().user(),
-            absolute(config.network().management().passwordFile()))
-        .write(folder.path());
-    published = true;
+            absolute(config.network().management().passwordFile())); file.write(folder.path()); published = file;
   }
 
   private static @Nullable String absolute(String path) {
     return path.isEmpty() ? null : Path.of(path).toAbsolutePath().toString();
   }
 
-  /** Deletes that file, if this process has written it. */
+  /** Deletes that file, unless it is another process's. */
   void withdraw() throws IOException {
-    if (published) {
+    if (published != null && published.isIn(folder.path())) {
       Platform.current().files().deleteIfExists(ManagementFile.in(folder.path()));
     }
   }

@@ -66,11 +66,14 @@ final class SummaryPrinter {
           s.wasted().tokens());
     }
 
-    for (WorkerDoubt doubt : s.doubts()) {
-      out.println("  doubt     " + doubt.finding());
-      out.println("            " + doubt.advice(folder.path().toString()));
-    }
-    FineTuneResult fineTune = s.fineTune();
+    for (WorkerDoubt doubt : s.doubts().stream().limit(LISTED_WORKERS).toList()) {
+out.println("  doubt     " + doubt.finding());
+out.println("            " + doubt.advice(folder.path().toString()));
+}
+if (s.doubts().size() > LISTED_WORKERS) {
+out.println("  doubt     and " + (s.doubts().size() - LISTED_WORKERS) + " more; the report has all");
+}
+FineTuneResult fineTune = s.fineTune();
     if (fineTune != null) {
       FineTunePrinter.print(out, fineTune);
     }
@@ -156,9 +159,9 @@ final class SummaryPrinter {
     }
   }
 
-  /** Prints the command that resumes a run that ended early. */
+  /** Prints the command that resumes a run that ended early. A job needs none. */
   static void resumption(PrintStream out, String arguments) {
-    out.println("  resume    " + command() + " " + arguments);
+    if (!arguments.isEmpty()) { out.println("  resume    " + command() + " " + arguments); }
   }
 
   /**

@@ -80,7 +80,8 @@ import picocli.CommandLine.Option;
       "  estafette train --processes --workers 4     one JVM per worker",
       "  estafette train --invite                    other machines can join",
       "  estafette train --machines                  the paired machines join",
-      "  estafette train --invite --stages 2         two machines share the layers",
+      "  srun estafette train --out runs/mine --job  all tasks train one model",
+"  estafette train --invite --stages 2         two machines share the layers",
       "  estafette train --resume                    continue the newest run",
       "  estafette train --resume runs/mine          continue that run",
       "  estafette train --workers 2 -- python3 train.py    PyTorch",
@@ -92,7 +93,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
   private static final List<String> PINNED_BY_TYPING = List.of("cluster.host", "channel.mtu");
 
   @Mixin TrainingOptions options = new TrainingOptions();
-  private final TrainingProgram program = new TrainingProgram();
+  private final TrainingProgram program = new TrainingProgram(); private Tenure tenure = new Tenure(options);
 
   @Option(names = "--processes", description = "One JVM per worker.")
   boolean processes;
@@ -116,6 +117,9 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
       names = "--machines",
       description = "Let the machines join that `estafette machines invite` has paired.")
   boolean machines;
+
+@Option(names = "--job", description = "Take part in the run of --out: begin, join or resume it. For Slurm, give all tasks the same line.")
+boolean job;
 
   @Option(
       names = "--port",
@@ -203,10 +207,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
   /** Opens the run with the settings that the options stand for. */
   MachineSetup setUp(Consumer<Notice> screen) throws IOException {
     FolderChoice.takeNamedRun(options);
-    Request request = options.request();
-    request = request.withGiven(settings().over(request.given()));
-    RunStart start =
-        FolderChoice.start(options, program.given() ? request.with(Preset.SCRIPT) : request);
+    RunStart start = tenure.start(request());
     recallLaunch(start.resumed(), screen);
     start = new RunStart(withAddress(start.request()), start.out(), start.resumed());
 
@@ -217,7 +218,13 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
     return new MachineSetup(start, !nodesOnly, processes, standby == null ? 0 : standby + 1, facts);
   }
 
-  private Settings settings() {
+  Request request() {
+  Request request = options.request();
+  request = request.withGiven(settings().over(request.given()));
+  return program.given() ? request.with(Preset.SCRIPT) : request;
+}
+
+private Settings settings() {
     return Settings.NONE
         .withOption("--invite", "gateway.enabled", invite ? true : null)
         .withOption("--machines", "gateway.machines", machines ? true : null)
@@ -232,7 +239,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
   }
 
   /** The address is the gateway's if that is enabled, be it by the run's folder or a file. */
-  private Request withAddress(Request request) {
+  Request withAddress(Request request) {
     if (host == null && port == null) {
       return request;
     }
@@ -275,13 +282,25 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
               + " paired machines connect to the address in their invitation); the"
               + " cluster's own are --set cluster.host=H and --set cluster.port=N");
     }
-    PrintStream out = options.json ? System.err : System.out;
+    if (job && (dryRun || !explained.isEmpty())) {
+  throw new ConfigException("--job with " + (dryRun ? "--dry-run" : "--explain") + " (expected only one of them); --invite in place of --job and --out plans the first task");
+}
     if (!explained.isEmpty()) {
       return explainKeys();
     }
     if (!dryRun) {
-      EngineOffer.enable(out, options.plain, true);
-    }
+      EngineOffer.enable(screen(), options.plain, true); }
+return job ? new JobLoop(this, screen()).run() : coordinate(tenure);
+}
+
+private PrintStream screen() {
+  return options.json ? System.err : System.out;
+}
+
+/** Begins or resumes the run in this process, and returns the exit status. */
+int coordinate(Tenure held) throws Exception {
+  tenure = held;
+  PrintStream out = screen();
     MachineSetup setup = setUp(Notices.printer(out));
     if (!program.given()) {
       setup.use(TrainingProgram.withoutProgram(setup.run(), nodesOnly));
@@ -300,13 +319,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
           "`train --join` with an invitation (expected `estafette node --join`, which adds this"
               + " machine to that run)");
     }
-    // Before the data is read, which can take minutes.
-    RunFolder existing = run.existing();
-    if (existing != null && !dryRun) {
-      FolderChoice.checkInactive(existing);
-    }
-    Optional<GatewayPlan> gateway =
-        InvitedRun.plan(config, existing != null ? existing.path() : run.out());
+    Optional<GatewayPlan> gateway = tenure.plan(run, dryRun);
     PairedRun.check(config)
         .ifPresent(who -> out.println(Notice.of(Label.MACHINES, who).indented()));
     if (config.network().gateway().machines() && gateway.isEmpty()) {
@@ -337,11 +350,11 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
       nodesOnly = !setup.local();
       Optional<Notice> time = expectedTime(parts);
       parts.engine().prepare();
-      RunFolder folder = setup.run().begin();
+      RunFolder folder = tenure.begin(setup.run());
       try {
         return train(folder, parts, time, out);
       } catch (Exception e) {
-        setup.run().rollBack(folder);
+        tenure.rollBack(setup.run(), folder);
         throw e;
       }
     }
@@ -350,8 +363,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
   /** Keeps what decides who trains. The other options of a launch do not change the result. */
   private void recallLaunch(@Nullable RunFolder resumed, Consumer<Notice> screen)
       throws IOException {
-    if (resumed != null) {
-      Launch earlier = Launch.of(resumed);
+    if (resumed != null && !job) { Launch earlier = Launch.of(resumed);
       if (askedNodesOnly == null && earlier.nodesOnly()) {
         askedNodesOnly = true;
         screen.accept(
@@ -400,9 +412,9 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
     return words;
   }
 
-  /** A resumed run has less to do than a trial would say. */
+  /** A resumed run has less to do than a trial would say, and a job has more machines. */
   private Optional<Notice> expectedTime(RunParts parts) {
-    return options.resume ? Optional.empty() : ExpectedTime.ofRun(parts);
+    return options.resume || job ? Optional.empty() : ExpectedTime.ofRun(parts);
   }
 
   /** Plans the run as {@code --dry-run} does, and prints only the keys that were asked for. */
@@ -475,7 +487,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
   private int trainInProcesses(OpenedRun run, PrintStream out) throws Exception {
     boolean here = !processes && !nodesOnly;
     OpenedRun known = here ? run : probeModel(run, out);
-    RunFolder folder = known.begin();
+    RunFolder folder = tenure.begin(known);
     int workers = run.config().workers().count();
     try (Processes trainers =
         program.processes(folder.logs(), "", ProcessShare.of(known.config().device(), workers))) {
@@ -495,19 +507,19 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
         return train(folder, parts, Optional.empty(), out);
       }
     } catch (Exception e) {
-      run.rollBack(folder);
+      tenure.rollBack(run, folder);
       throw e;
     }
   }
 
   /** For a run without workers in this JVM: starts one process only to obtain the model. */
   private OpenedRun probeModel(OpenedRun run, PrintStream out) throws Exception {
-    RunFolder folder = run.begin();
+    RunFolder folder = tenure.begin(run);
     try (Processes one =
         program.processes(folder.logs(), "first-", ProcessShare.of(run.config().device(), 1))) {
       return run.with(model(one, run.config(), folder, out), folder);
     } catch (Exception e) {
-      run.rollBack(folder);
+      tenure.rollBack(run, folder);
       throw e;
     }
   }
@@ -526,12 +538,15 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
 
   private int train(RunFolder folder, RunParts built, Optional<Notice> time, PrintStream out)
       throws Exception {
-    Optional<InvitedRun> invited = InvitedRun.prepare(built.config(), folder);
+    Optional<InvitedRun> invited = tenure.invite(built.config(), folder);
     RunParts parts = invited.map(InvitedRun::config).map(built::listeningAs).orElse(built);
     RunConfig config = parts.config();
     StateCheckpoints checkpoints = RecordedRun.checkpoints(folder, parts);
-    Resumption resumed = options.resume ? resume(folder, checkpoints, parts.budget(), out) : null;
-    launch().write(folder);
+    Resumption resumed = tenure.resume(folder, checkpoints, parts.budget(), Notices.printer(out));
+if (resumed != null) {
+  out.println("  resumed from " + resumed.from().folder() + ", version " + resumed.from().version());
+}
+tenure.remember(launch(), folder);
     long began = System.nanoTime();
     boolean elsewhere = processes || nodesOnly;
     int workers = config.workers().count();
@@ -549,7 +564,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
       time.ifPresent(display::show);
       Coordinator.Plan plan = run.plan(elsewhere ? 0 : workers, elsewhere ? workers : 0);
       RunResult ended;
-      String resumeWith = SummaryPrinter.resumeArguments(folder, repeated(config));
+      String resumeWith = tenure.resumeArguments(folder, repeated(config));
       ServerOutput output = new ServerOutput(folder, config, out, options.json);
       try (Coordinator coordinator = Coordinator.start(plan);
           WorkerChildren children =
@@ -564,7 +579,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
         InterruptHandler.onFirst(() -> {
           children.stopRestarting(); // Ctrl+C in a terminal reaches the child processes, too.
           parts.engine().stopLaunching();
-          coordinator.stop(RunEnd.INTERRUPTED);
+          tenure.interrupt(coordinator);
         });
         String seeds = config.network().cluster().join();
         try (var _ =
@@ -579,7 +594,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
         ProgressPrinter.addresses(
             display,
             invited
-                .map(i -> JoinLines.of(coordinator.address(), i, folder, config))
+                .map(i -> tenure.joinLines(coordinator.address(), i, folder))
                 .orElseGet(() -> JoinLines.of(coordinator.address(), config)),
             coordinator.management());
         children.onLastFinished(() -> coordinator.stop(RunEnd.FINISHED));
@@ -604,16 +619,9 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
         output.withdraw();
       }
       display.close();
-      return output.end(ended, run.finish(ended.checkpoint(), ended.finished()), resumeWith);
+      return output.end(ended, tenure.finish(run, ended), resumeWith);
     }
   }
 
-  private static Resumption resume(
-      RunFolder folder, StateCheckpoints checkpoints, StepBudget budget, PrintStream out)
-      throws IOException {
-    Resumption resumed = Resumption.read(folder, checkpoints, budget, Notices.printer(out));
-    StoredCheckpoint from = resumed.from();
-    out.println("  resumed from " + from.folder() + ", version " + from.version());
-    return resumed;
-  }
+  
 }

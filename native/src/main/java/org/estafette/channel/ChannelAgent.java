@@ -146,7 +146,7 @@ final class ChannelAgent implements Runnable, ErrorHandler {
     client.addSubscription("aeron:ipc", stream, this::onAvailableImage, this::onUnavailableImage);
     String udp =
         config.udpHost() == null ? null : addUdpSubscription(client, config.udpHost(), stream);
-    return new Endpoint(host, directory, stream, udp, config.udpMtu(), 0);
+    return new Endpoint(host, directory, stream, udp, config.udpMtu(), 0, config.termLength());
   }
 
   private String addUdpSubscription(Aeron client, String host, int stream) {
@@ -404,8 +404,7 @@ final class ChannelAgent implements Runnable, ErrorHandler {
         "aeron:udp?endpoint="
             + to.udp()
             + "|term-length="
-            + config.termLength()
-            + "|mtu="
+            + config.termTowards(to) + "|mtu="
             + config.mtuTowards(to),
         to.stream(),
         false);

@@ -17,9 +17,10 @@ import org.jspecify.annotations.Nullable;
  *     say
  * @param guest 0 for the channel itself; otherwise the number of a node to which the channel's
  *     owner forwards
- */
+ * @param term the longest term that a stream to it may have; 0 from an earlier release
+*/
 public record Endpoint(
-    String host, String directory, int stream, @Nullable String udp, int mtu, long guest) {
+    String host, String directory, int stream, @Nullable String udp, int mtu, long guest, int term) {
   /**
    * @throws IllegalArgumentException if {@code stream} is not positive or {@code udp} is not {@code
    *     host:port}
@@ -37,17 +38,17 @@ public record Endpoint(
 
   /** The address of a channel itself. */
   public Endpoint(String host, String directory, int stream, @Nullable String udp) {
-    this(host, directory, stream, udp, 0, 0);
+    this(host, directory, stream, udp, 0, 0, 0);
   }
 
   /** The address of a guest behind this channel, or with 0 that of the channel. */
   public Endpoint withGuest(long number) {
-    return number == guest ? this : new Endpoint(host, directory, stream, udp, mtu, number);
+    return number == guest ? this : new Endpoint(host, directory, stream, udp, mtu, number, term);
   }
 
   /** The same channel at another {@code host:port}, as behind NAT; empty leaves it as it is. */
   public Endpoint advertised(String address) {
-    return address.isEmpty() ? this : new Endpoint(host, directory, stream, address, mtu, guest);
+    return address.isEmpty() ? this : new Endpoint(host, directory, stream, address, mtu, guest, term);
   }
 
   /**

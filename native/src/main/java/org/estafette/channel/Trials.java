@@ -113,7 +113,7 @@ final class Trials implements ChannelListener {
       String directory = in.readUTF();
       int stream = in.readInt();
       String udp = in.readUTF();
-      return new Endpoint(host, directory, stream, udp.isEmpty() ? null : udp, in.readInt(), 0);
+      return new Endpoint(host, directory, stream, udp.isEmpty() ? null : udp, in.readInt(), 0, 0);
     } catch (IOException e) {
       throw new UncheckedIOException("a trial without its sender's address", e);
     }

@@ -37,7 +37,7 @@ public enum Label {
   FUNCTION,
   GATEWAY,
   HANGS,
-  JOINED,
+  JOB, JOINED,
   LEFT_OUT,
   LOADED,
   LOST,

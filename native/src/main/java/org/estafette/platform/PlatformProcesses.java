@@ -13,7 +13,9 @@ public final class PlatformProcesses {
   /** Half of the 32,767 characters to which Windows limits a command line. */
   private static final int LONG_CLASS_PATH = 16_000;
 
-  private final Platform platform;
+  private static volatile boolean inJob;
+
+private final Platform platform;
   private final boolean windows;
 
   PlatformProcesses(Platform platform) {
@@ -51,9 +53,18 @@ public final class PlatformProcesses {
     return List.of("@" + file);
   }
 
-  /** Starts a program, which receives its arguments exactly as they are given. */
+  /**
+ * A scheduler signals all processes of a task. From now on, the Python processes that are started
+ * here leave that to this one, which needs them to finish their rounds.
+ */
+public static void handleSignalsOfChildren() {
+  inJob = true;
+}
+
+/** Starts a program, which receives its arguments exactly as they are given. */
   public Process start(ProcessBuilder builder) throws IOException {
-    List<String> given = builder.command();
+    if (inJob && !windows) { builder.environment().put("ESTAFETTE_JOB", "1"); }
+List<String> given = builder.command();
     try {
       return builder.command(arguments(given)).start();
     } finally {

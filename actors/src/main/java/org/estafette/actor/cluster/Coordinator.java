@@ -335,7 +335,12 @@ public final class Coordinator extends Role implements AutoCloseable {
     }
   }
 
-  /** URL of this node's management, without a trailing slash; null if it has none. */
+  /** Interrupts the run after the rounds in progress, or after {@code cluster.leave-within}. */
+public void stopAfterRounds() {
+  tell(new ServerMessage.StopAfterRounds());
+}
+
+/** URL of this node's management, without a trailing slash; null if it has none. */
   public @Nullable String management() {
     return node.management();
   }

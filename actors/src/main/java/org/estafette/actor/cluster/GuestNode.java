@@ -108,7 +108,8 @@ final class GuestNode implements JoinedNode {
     List<String> unused =
         plan.overrides()
             .all()
-            .map(Setting::key)
+            .filter(setting -> setting.source().isUser())
+.map(Setting::key)
             .filter(key -> key.matches("(management|channel)\\..*"))
             .toList();
     if (!unused.isEmpty()) {
@@ -214,7 +215,12 @@ final class GuestNode implements JoinedNode {
     });
   }
 
-  /** Vectors in use; for tests. */
+  @Override
+public void lose(JoinException why) {
+  result.completeExceptionally(why);
+}
+
+/** Vectors in use; for tests. */
   int leased() {
     NodeResources open = resources;
     return open == null ? 0 : open.port().leased();

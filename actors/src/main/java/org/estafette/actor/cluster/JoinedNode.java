@@ -1,5 +1,7 @@
 package org.estafette.actor.cluster;
 
+import org.estafette.actor.discovery.JoinException;
+
 import java.util.concurrent.CompletableFuture;
 import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.server.RunResult;
@@ -12,6 +14,9 @@ public interface JoinedNode extends AutoCloseable {
   /** Asks the node to end; {@link #result} follows. */
   void stop(RunEnd end);
 
-  @Override
+  /** Fails the node at once, because its coordinator is known to be gone. */
+void lose(JoinException why);
+
+@Override
   void close();
 }

@@ -171,7 +171,7 @@ final class JoinedParts {
     if (TableSettings.apply(config) && config.typed("data.path")) {
       config = NodeSettings.resolve(sent, TableSettings.forOtherFile(plan.overrides()), _ -> {});
     }
-    return plan.access().route().invitation() == null ? config : InvitedFiles.confine(config);
+    return plan.access().route().ownRun() ? config : InvitedFiles.confine(config);
   }
 
   private static RunParts load(

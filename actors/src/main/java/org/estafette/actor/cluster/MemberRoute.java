@@ -32,9 +32,10 @@ final class MemberRoute {
    * A route that works.
    *
    * @param packet the size of its packets; 0 in shared memory
-   * @param text for the user
+   * @param term the longest for which the coordinator has room
+* @param text for the user
    */
-  record Found(int packet, String text) {
+  record Found(int packet, int term, String text) {
     /**
      * The channel for it. The configuration is read anew, since parts that were kept from an
      * earlier attempt have that attempt's address and keys.
@@ -43,7 +44,7 @@ final class MemberRoute {
       RunConfig config = ConfigReader.joined(run.config(), overrides);
       return packet == 0
           ? ChannelSettings.sharing(config, run.run(), name, Path.of(run.server().directory()))
-          : ChannelSettings.driver(config, run.run(), name).udpMtu(packet).build();
+          : ChannelSettings.driver(config, run.run(), name).udpMtu(packet).termLength(Math.min(term, config.network().channel().term())).build();
     }
   }
 
@@ -59,10 +60,9 @@ final class MemberRoute {
     if (request.mode() == RouteRequest.Mode.TLS) {
       throw throughGateway(system, run, request, FORCED);
     }
-    if (run.server().onThisMachine()) {
-      return new Found(0, "shared memory");
-    }
     try {
+int term = reserve(system, run, request);
+if (run.server().onThisMachine()) { return new Found(0, term, "shared memory"); }
       long began = System.nanoTime();
       PacketSize size = PacketSize.find(system, run, own);
       LOG.info(
@@ -70,13 +70,25 @@ final class MemberRoute {
       if (size.bytes() == 0) {
         throw throughGateway(system, run, request, size.note());
       }
-      return new Found(size.bytes(), size.describe(run));
+      return new Found(size.bytes(), term, size.describe(run));
     } catch (IOException e) {
       throw JoinException.temporary(String.valueOf(e.getMessage()));
     }
   }
 
-  /** How a member ends whose packets have stopped arriving. Blocks. */
+  private static int reserve(ActorSystem<?> system, RunDescription run, RouteRequest request) throws IOException {
+  if (run.server().term() == 0) {
+    return Integer.MAX_VALUE; // An earlier release does not count.
+  }
+  boolean local = run.server().onThisMachine();
+  RouteService.Reserved room = RouteService.ask(system, Objects.requireNonNull(run.address()), replyTo -> new RouteService.Reserve(local, replyTo));
+  if (room.refusal() != null) {
+    throw throughGateway(system, run, request, PlainText.line(room.refusal(), PlainText.REASON));
+  }
+  return room.term();
+}
+
+/** How a member ends whose packets have stopped arriving. Blocks. */
   static RuntimeException blocked(
       ActorSystem<?> system, RunDescription run, RouteRequest request, PacketSize found) {
     return found.bytes() > 0

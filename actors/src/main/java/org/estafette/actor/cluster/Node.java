@@ -190,7 +190,12 @@ public final class Node implements JoinedNode {
     return result.copy();
   }
 
-  /** Asks the roles to end; {@link #result} follows. */
+  @Override
+public void lose(JoinException why) {
+  result.completeExceptionally(why);
+}
+
+/** Asks the roles to end; {@link #result} follows. */
   @Override
   public void stop(RunEnd end) {
     roles.forEach(role -> role.stop(end));

@@ -1,5 +1,8 @@
 package org.estafette.actor.cluster;
 
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,6 +48,10 @@ public final class RejoinLoop implements AutoCloseable {
   // Guarded by the lock, like the node below: only a thread that is still searching is interrupted.
   private @Nullable Thread searching;
   private @Nullable JoinedNode node;
+private @Nullable RunLocator locator;
+
+/** Ends the present attempt, whose coordinator is gone; otherwise null. */
+private volatile @Nullable JoinException moved;
 
   /**
    * How an attempt ended.
@@ -95,7 +102,12 @@ public final class RejoinLoop implements AutoCloseable {
     return new RejoinLoop(plan, false, true);
   }
 
-  private static WorkerRole.Plan withoutTimeout(WorkerRole.Plan plan) {
+  /** Has an invited node follow its run to other machines. Call this before {@link #run}. */
+public void follow(RunLocator run) {
+  locator = run;
+}
+
+private static WorkerRole.Plan withoutTimeout(WorkerRole.Plan plan) {
     return plan.with(
         plan.overrides()
             .withDerived("cluster.timeout", NO_TIMEOUT, "the node waits for its run to return"));
@@ -116,7 +128,7 @@ public final class RejoinLoop implements AutoCloseable {
       Backoff pauses = new Backoff(PAUSE);
       while (true) {
         long began = System.nanoTime();
-        Ending last = joinOnce(route);
+        Ending last = joinWhileThere(route);
         if (left()) {
           return;
         }
@@ -142,10 +154,10 @@ public final class RejoinLoop implements AutoCloseable {
         }
         Duration took = Duration.ofNanos(System.nanoTime() - began);
         // A member makes its next attempt only when the cluster answers.
-        if (took.toMinutes() >= 1 || last.failure() == null || (last.lostContact() && !invited)) {
+        if (took.toMinutes() >= 1 || moved != null || last.failure() == null || (last.lostContact() && !invited)) {
           pauses.reset();
         }
-        if (!last.lostContact() || wasLost || invited) {
+        if (moved == null && (!last.lostContact() || wasLost || invited)) {
           Duration pause = pauses.next(last.lostContact() ? took : Backoff.LONGEST);
           leaveRequested.await(pause.toMillis(), TimeUnit.MILLISECONDS);
         }
@@ -157,6 +169,13 @@ public final class RejoinLoop implements AutoCloseable {
           giveUp(loss);
           return;
         }
+if (locator != null) {
+  Optional<Invitation> next = locator.next(last.failure() == null);
+  if (next.isEmpty()) {
+    return;
+  }
+  route.moveTo(next.get());
+}
       }
     } finally {
       if (rejoins()) { // Otherwise its parent starts a successor, or cleans up.
@@ -191,7 +210,7 @@ public final class RejoinLoop implements AutoCloseable {
     if (stays) {
       return failure == null || !isPermanent(failure);
     }
-    if (!rejoins() || !plan.joined().found()) {
+    if (!rejoins() || (!plan.joined().found() && moved == null)) {
       return false;
     }
     return last.lostContact()
@@ -277,18 +296,49 @@ public final class RejoinLoop implements AutoCloseable {
     return all.stream().distinct().anyMatch(at -> !left() && PortProbe.accepts(at));
   }
 
-  private Ending joinOnce(RouteChoice route) throws InterruptedException {
-    synchronized (lock) {
-      if (left()) {
-        return Ending.LEFT;
+  /** The locator knows of a move long before a timeout or the cluster would. */
+private Ending joinWhileThere(RouteChoice route) throws InterruptedException {
+  RunLocator run = locator;
+  if (run == null) {
+    return joinOnce(route);
+  }
+  moved = null;
+  try (ScheduledExecutorService watch = Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().name("estafette-locator").daemon().factory())) {
+    var _ = watch.scheduleWithFixedDelay(() -> loseIfMoved(run), 1, 1, TimeUnit.SECONDS);
+    Ending last = joinOnce(route);
+    JoinException why = moved;
+    return why != null && last.end() == null ? Ending.failed(why) : last;
+  }
+}
+
+private void loseIfMoved(RunLocator run) {
+  if (moved != null || !run.hasMoved()) {
+    return;
+  }
+  JoinException why = JoinException.temporary("the coordinator is gone");
+  synchronized (lock) {
+    moved = why;
+    if (searching != null) {
+      searching.interrupt();
+    } else if (node != null) {
+      node.lose(why);
+    }
+  }
+}
+
+private boolean isCalledOff() {
+  return left() || moved != null;
+}
+
+private Ending joinOnce(RouteChoice route) throws InterruptedException {
+    synchronized (lock) { if (isCalledOff()) { return Ending.LEFT;
       }
       searching = Thread.currentThread();
     }
     try (JoinedNode started = route.start(rejoins())) {
       synchronized (lock) {
         searching = null;
-        node = started;
-        if (left()) {
+        node = started; if (isCalledOff()) {
           boolean _ = Thread.interrupted(); // Otherwise closing the node could not wait.
           return Ending.LEFT;
         }
@@ -301,12 +351,11 @@ public final class RejoinLoop implements AutoCloseable {
               : new IllegalStateException(e.getCause()));
     } catch (InterruptedException e) {
       // Akka throws this too, undeclared, if leave() interrupts it while it starts.
-      if (!left()) {
-        throw e;
+      if (!isCalledOff()) { throw e;
       }
       return Ending.LEFT;
     } catch (RuntimeException e) {
-      if (Thread.interrupted() && !left()) {
+      if (Thread.interrupted() && !isCalledOff()) {
         throw new InterruptedException();
       }
       return Ending.failed(e);
@@ -314,6 +363,8 @@ public final class RejoinLoop implements AutoCloseable {
       synchronized (lock) {
         searching = null;
         node = null;
+if (isCalledOff()) { boolean _ = Thread.interrupted(); // It may have come after the search had failed.
+}
       }
     }
   }

@@ -1,5 +1,7 @@
 package org.estafette.actor.cluster;
 
+import java.util.List;
+
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
@@ -28,7 +30,7 @@ final class RouteChoice implements AutoCloseable {
   /** How long an invited node tries to enter a cluster that it has found to be reachable. */
   private static final String ENTRY_TIMEOUT = "20s";
 
-  private final WorkerRole.Plan plan;
+  private volatile WorkerRole.Plan plan;
   private final Backoff redials = new Backoff(FIRST_PAUSE);
   private @Nullable Invitation dialed;
   private @Nullable Dialer dialer;
@@ -56,7 +58,18 @@ final class RouteChoice implements AutoCloseable {
     this.plan = plan;
   }
 
-  /**
+  /** Uses this invitation from the next attempt on. */
+void moveTo(Invitation invitation) {
+  RouteRequest route = plan.access().route();
+  if (!invitation.text().equals(Objects.requireNonNull(route.invitation()).text())) {
+    redials.reset();
+    plan.joined().servers(List.of());
+    plan = plan.via(invitation.addresses().getFirst().toString(), plan.access().host(), plan.overrides())
+        .routed(new RouteRequest(route.mode(), invitation, route.ownRun()));
+  }
+}
+
+/**
    * Makes one attempt to join. It may block while it looks for the run, and can be interrupted. If
    * tensors do not arrive, the node that it returns changes its route by itself.
    *

@@ -19,8 +19,7 @@ import org.estafette.training.invitation.Invitation;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The actor at the server's node that helps a member find its route: it sends packets to it, and
- * opens the gateway if none arrive. Earlier releases do not have it.
+ * The actor at the server's node that helps a member find its route: it reserves buffers and sends packets, and opens the gateway if either fails. Earlier releases do not have it.
  */
 final class RouteService {
   /** Name of the actor below the guardian. */
@@ -52,7 +51,13 @@ final class RouteService {
    */
   record Probed(int size, int wanted) implements ControlMessage {}
 
-  /** Asks for an invitation. */
+  /** Asks for {@link BufferRoom}, of a coordinator whose endpoint has a term. */
+record Reserve(boolean local, ActorRef<Reserved> replyTo) implements Request, ControlMessage {}
+
+/** The longest term for the member's streams, or why it can have none. */
+record Reserved(int term, @Nullable String refusal) implements ControlMessage {}
+
+/** Asks for an invitation. */
   record OpenGateway(ActorRef<GatewayOpened> replyTo) implements Request, ControlMessage {}
 
   /** The text of an invitation, or why there is none. */
@@ -69,7 +74,7 @@ final class RouteService {
     Invitation open() throws IOException;
   }
 
-  static Behavior<Request> create(long run, RunConfig config, Gateway gateway) {
+  static Behavior<Request> create(long run, RunConfig config, BufferRoom room, Gateway gateway) {
     Semaphore tasks = new Semaphore(MAX_TASKS);
     return Behaviors.receive(Request.class)
         .onAnyMessage(request -> {
@@ -78,7 +83,8 @@ final class RouteService {
               try {
                 switch (request) {
                   case Probe m -> m.replyTo().tell(probe(m, run, config));
-                  case OpenGateway m -> m.replyTo().tell(open(gateway));
+                  case Reserve m -> m.replyTo().tell(room.reserve(m.replyTo().path().address().toString(), m.local()));
+case OpenGateway m -> m.replyTo().tell(open(gateway));
                 }
               } finally {
                 tasks.release();

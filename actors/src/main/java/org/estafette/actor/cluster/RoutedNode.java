@@ -1,5 +1,7 @@
 package org.estafette.actor.cluster;
 
+import org.estafette.actor.discovery.JoinException;
+
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.estafette.actor.protocol.RunEnd;
@@ -115,6 +117,18 @@ final class RoutedNode implements JoinedNode {
   }
 
   @Override
+public void lose(JoinException why) {
+  synchronized (lock) {
+    stopped = new RunEnd.Other("lost");
+    if (node != null) {
+      node.lose(why);
+    } else {
+      result.completeExceptionally(why);
+    }
+  }
+}
+
+@Override
   public void close() {
     synchronized (lock) {
       stopped = new RunEnd.Other("closed");

@@ -1,5 +1,8 @@
 package org.estafette.actor.cluster;
 
+import org.estafette.training.config.ChannelSection;
+import org.estafette.channel.ChannelConfig;
+
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
@@ -102,11 +105,12 @@ final class ServerRole extends Role {
     Management.check(config.network().management(), config.network().security());
     this.files = ServedFiles.of(parts, folder());
     this.faults = FaultInjection.of(config);
-    this.port =
-        new TensorPort(
-            driver == null
-                ? ChannelSettings.own(config, run, name)
-                : ChannelSettings.sharing(config, run, name, driver),
+    ChannelConfig.Builder channel = ChannelSettings.driver(config, run, name)
+  .termLength(ChannelSection.termFor(config, parts.exchange().payloads().plainBytes()));
+if (driver != null) {
+  channel.directory(driver).driver(ChannelConfig.Driver.ELSEWHERE);
+}
+this.port = new TensorPort(channel.build(),
             config.network().channel().advertise(),
             faults == null ? null : faults.activeFaults(),
             parts.exchange().payloads(),
@@ -232,9 +236,9 @@ final class ServerRole extends Role {
     RunDescription description =
         RunDescription.of(
             run, checkpoints.firstRun(), parts, port.endpoint(), port.keys(), guardian.getSystem());
-    guardian.spawn(DescriptionActor.create(description), DescriptionActor.NAME);
+    
     guardian.spawn(
-        RouteService.create(run, parts.config(), gateway::openOnDemand), RouteService.NAME);
+        RouteService.create(run, parts.config(), BufferRoom.of(parts.config(), port.endpoint(), guardian.getSystem()), gateway::openOnDemand), RouteService.NAME); guardian.spawn(DescriptionActor.create(description), DescriptionActor.NAME);
     FailoverNotice.announce(guardian, result);
     gateway.serve(guardian, description, folder(), log);
   }

@@ -156,7 +156,8 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
   /** The budget of local steps as derived from training processes' reports; 0 until then. */
   private long measuredBudget;
 
-  private boolean interrupted;
+  private @Nullable LastRounds lastRounds;
+private boolean interrupted;
   private boolean validatedLast;
   private boolean savedLast;
   private boolean over;
@@ -319,11 +320,11 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
   private Behavior<ServerMessage> handle(ServerMessage message) {
     switch (message) {
       case ServerMessage.Deliver m -> {
-        pauses.tell(workers.find(m.update().header().sender()));
+        heardFrom(m.update().header().sender());
         model.on(m);
       }
       case ServerMessage.Mixed m -> {
-        pauses.tell(workers.find(PeerId.worker(m.slot())));
+        heardFrom(PeerId.worker(m.slot()));
         model.on(m);
       }
       case ServerMessage.PullRequest m -> {
@@ -377,14 +378,25 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
       case ServerMessage.CrashServer m -> setup.faults().crash();
       case ServerMessage.MailboxFailed m -> throw m.cause();
       case ServerMessage.StopRun m -> stop(m.end());
+case ServerMessage.StopAfterRounds _ -> awaitLastRounds();
       default -> model.on(message);
     }
     runDueWork();
     return over ? Behaviors.stopped() : this;
   }
 
-  /** After each message: starts any work that has become due. */
+  private void heardFrom(PeerId worker) {
+  pauses.tell(workers.find(worker));
+  if (lastRounds != null) {
+    lastRounds.pushed(worker);
+  }
+}
+
+/** After each message: starts any work that has become due. */
   private void runDueWork() {
+if (lastRounds != null && lastRounds.areIn(workers)) {
+  stop(RunEnd.INTERRUPTED);
+}
     if (ending == null) {
       gate.advance();
     }
@@ -699,6 +711,11 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
   }
 
   // Shutdown.
+
+private void awaitLastRounds() {
+  lastRounds = new LastRounds(ending != null || pauses.paused() ? List.of() : model.busy());
+  getContext().scheduleOnce(setup.config().network().cluster().leaveWithin(), getContext().getSelf(), new ServerMessage.StopRun(RunEnd.INTERRUPTED));
+}
 
   /** Someone who interrupts a run does not want to wait for its last validation either. */
   private void stop(RunEnd end) {

@@ -150,16 +150,18 @@ public record OpenedRun(
               ? RunFolder.createAt(out)
               : RunFolder.create(
                   Path.of(config.output().runFolder()), config.name(), LocalDateTime.now());
-    } else {
-      PrivateRun.beforeNewConfig(folder, config);
+    } else if (Files.exists(folder.config())) { PrivateRun.beforeNewConfig(folder, config);
     }
     folder.writeConfig(ConfigWriter.render(config));
-    System.setProperty("estafette.log", log(folder));
-    if (hasLogback()) {
-      LoggingDefaults.logTo(log(folder));
-    }
-    return folder;
+    logTo(log(folder)); return folder; }
+
+/** Moves this process's log to a file. */
+public static void logTo(String file) {
+  System.setProperty("estafette.log", file);
+  if (hasLogback()) {
+    LoggingDefaults.logTo(file);
   }
+}
 
   private static String log(RunFolder folder) {
     return folder.logs().resolve("estafette.log").toString();
@@ -175,7 +177,7 @@ public record OpenedRun(
    * {@code --resume} would find an empty run, or one whose new configuration cannot be used.
    */
   public void rollBack(RunFolder folder) throws IOException {
-    if (metricsBytes(folder) > (previous == null ? 0 : previous.metricsBytes())) {
+    if (hasRecorded(folder)) {
       return;
     }
     if (previous != null) {
@@ -189,7 +191,12 @@ public record OpenedRun(
     }
   }
 
-  /** The folder of claimed epochs does not count: a server that failed to start has one, too. */
+  /** Whether metrics have been written since the run was opened. */
+public boolean hasRecorded(RunFolder folder) throws IOException {
+  return metricsBytes(folder) > (previous == null ? 0 : previous.metricsBytes());
+}
+
+/** The folder of claimed epochs does not count: a server that failed to start has one, too. */
   private static boolean hasCheckpoint(RunFolder folder) throws IOException {
     try (Stream<Path> content = Files.list(folder.checkpoints())) {
       return content.anyMatch(p -> !p.getFileName().toString().equals("epochs"));

@@ -1,5 +1,7 @@
 package org.estafette.actor.session;
 
+import java.util.Optional;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.function.Consumer;
@@ -39,26 +41,22 @@ public record Resumption(
   public static Resumption read(
       RunFolder folder, StateCheckpoints checkpoints, StepBudget budget, Consumer<Notice> notices)
       throws IOException {
-    StoredCheckpoint from = newest(folder, checkpoints, notices);
-    ServerState state = checkpoints.read(from);
-    budget.measured(state.localSteps(), state.tokens());
-    if (state.finished()
-        && budget.wholeSteps(state.localSteps(), state.tokens()) >= budget.steps()
-        && hasSummary(folder, state)) {
-      throw new ConfigException(
-          "the run in "
-              + folder.path()
-              + " has finished its "
-              + budget.tokens()
-              + " tokens; train it further with "
-              + (budget.byEpochs() ? "a larger --epochs N" : "--tokens N")
-              + " --resume");
-    }
+    return of(newest(folder, checkpoints, notices), folder, checkpoints, budget).orElseThrow(() ->
+ new ConfigException("the run in " + folder.path() + " has finished its " + budget.tokens() + " tokens; train it further with "
+   + (budget.byEpochs() ? "a larger --epochs N" : "--tokens N") + " --resume"));
+}
+
+/** Reads a checkpoint; empty if the run has nothing left to do. */
+public static Optional<Resumption> of(StoredCheckpoint from, RunFolder folder, StateCheckpoints checkpoints, StepBudget budget) throws IOException {
+  ServerState state = checkpoints.read(from);
+  budget.measured(state.localSteps(), state.tokens());
+  if (state.finished() && budget.wholeSteps(state.localSteps(), state.tokens()) >= budget.steps() && hasSummary(folder, state)) {
+    return Optional.empty();
+  }
     SavedCounters counters = checkpoints.counters(from);
-    return new Resumption(
-        from,
+    return Optional.of(new Resumption( from,
         state,
-        counters != null && state.finished() ? afterValidation(folder, state, counters) : counters);
+        counters != null && state.finished() ? afterValidation(folder, state, counters) : counters));
   }
 
   /** A run that was killed during its last validation has its final model, but no results yet. */

@@ -24,7 +24,9 @@ class RoutedNodeTest {
     final CompletableFuture<RunResult> result = new CompletableFuture<>();
     volatile int closed;
 
-    @Override
+    @Override public void lose(JoinException why) { result.completeExceptionally(why); }
+
+@Override
     public CompletableFuture<RunResult> result() {
       return result.copy();
     }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Formats a run's status as text. */
 public final class StatusFormatter {
-  private static final double GIB = 1L << 30;
+  private static final int LISTED_WARNINGS = 8; private static final double GIB = 1L << 30;
 
   private StatusFormatter() {}
 
@@ -124,7 +124,10 @@ public final class StatusFormatter {
     if (s.folder() != null) {
       fact(lines, "log", s.folder() + "/logs/estafette.log");
     }
-    s.warnings().forEach(w -> fact(lines, "warning", w));
+    s.warnings().stream().limit(LISTED_WARNINGS).forEach(w -> fact(lines, "warning", w));
+if (s.warnings().size() > LISTED_WARNINGS) {
+  fact(lines, "", "and " + (s.warnings().size() - LISTED_WARNINGS) + " more; --json lists all");
+}
     return lines;
   }
 

@@ -39,7 +39,7 @@ class DirectTrialTest {
           RUN,
           1,
           "",
-          new Endpoint("there", "/none", 1, "127.0.0.1:" + tensors.port(), 65504, 0),
+          new Endpoint("there", "/none", 1, "127.0.0.1:" + tensors.port(), 65504, 0, 0),
           null,
           "tiny",
           "127.0.0.1:" + control.getLocalPort(),

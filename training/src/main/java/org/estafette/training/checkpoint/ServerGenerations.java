@@ -1,5 +1,8 @@
 package org.estafette.training.checkpoint;
 
+import org.estafette.platform.Platform;
+import java.nio.file.NoSuchFileException;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -33,7 +36,8 @@ public final class ServerGenerations {
   /** The folder of the claims, within that of the checkpoints. */
   public static final String FOLDER = "epochs";
 
-  private static final String RUN = "run ";
+  private static final String RELEASED = ".ended";
+private static final String RUN = "run ";
   private static final String PROCESS = "process ";
   private static final Pattern CLAIM = Pattern.compile("epoch-(\\d{8,18})");
 
@@ -52,7 +56,25 @@ public final class ServerGenerations {
       HeartbeatFile.beat(folder.resolveSibling(""));
     }
 
-    /**
+    /** Adds to a claim from {@link #tryClaim} that its server has started. */
+public Claim serve(String server, long run) throws IOException {
+  check();
+  publish(name(generation), text(server, run));
+  return new Claim(folder, generation, server);
+}
+
+/** Says that the holder has ended and why, so that nobody waits for its heartbeats to stop. */
+public void release(String reason) throws IOException {
+  publish(name(generation) + RELEASED, reason);
+}
+
+private void publish(String name, String text) throws IOException {
+  Path part = folder.resolve("." + name);
+  Files.writeString(part, text, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.SYNC);
+  Platform.current().files().replace(part, folder.resolve(name));
+}
+
+/**
      * Checks that no later generation has been claimed.
      *
      * @throws SupersededException if one has; the message says by whom
@@ -98,26 +120,50 @@ public final class ServerGenerations {
     Files.createDirectories(folder);
     while (true) {
       long generation = Math.max(atLeast, newest(folder) + 1);
-      Path file = folder.resolve(name(generation));
-      try (FileChannel channel =
-          FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-        ByteBuffer text =
-            ByteBuffer.wrap(
-                (holder + "\n" + RUN + run + "\n" + PROCESS + ProcessHandle.current().pid() + "\n")
-                    .getBytes(StandardCharsets.UTF_8));
-        while (text.hasRemaining()) {
-          channel.write(text);
-        }
-        channel.force(true);
-      } catch (FileAlreadyExistsException e) {
-        continue; // Another server was faster: try the next generation.
-      }
-      DurableFiles disk = new DurableFiles(CrashPoints.NONE);
-      disk.forceFolder(folder);
-      disk.forceFolder(checkpoints);
-      return new Claim(folder, generation, holder);
+      if (create(checkpoints, generation, text(holder, run))) {
+  return new Claim(folder, generation, holder);
+} } }
+
+/**
+ * Claims exactly this generation, for a server that has yet to start. Of all who have seen the one
+ * before it end, only one succeeds.
+ */
+public static Optional<Claim> tryClaim(Path checkpoints, long generation, String holder) throws IOException {
+  Path folder = Files.createDirectories(checkpoints.resolve(FOLDER));
+  HeartbeatFile.beat(checkpoints);
+  return create(checkpoints, generation, holder + "\n") ? Optional.of(new Claim(folder, generation, holder)) : Optional.empty();
+}
+
+private static String text(String holder, long run) {
+  return holder + "\n" + RUN + run + "\n" + PROCESS + ProcessHandle.current().pid() + "\n";
+}
+
+/** False if another was faster. */
+private static boolean create(Path checkpoints, long generation, String content) throws IOException {
+  Path folder = checkpoints.resolve(FOLDER);
+  try (FileChannel channel = FileChannel.open(folder.resolve(name(generation)), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+    ByteBuffer text = ByteBuffer.wrap(content.getBytes(StandardCharsets.UTF_8));
+    while (text.hasRemaining()) {
+      channel.write(text);
     }
+    channel.force(true);
+  } catch (FileAlreadyExistsException e) {
+    return false;
   }
+  DurableFiles disk = new DurableFiles(CrashPoints.NONE);
+  disk.forceFolder(folder);
+  disk.forceFolder(checkpoints);
+  return true;
+}
+
+/** The reason that was given to {@link Claim#release}, if any. */
+public static Optional<String> released(Path checkpoints, long generation) throws IOException {
+  try {
+    return Optional.of(Files.readString(checkpoints.resolve(FOLDER).resolve(name(generation) + RELEASED)));
+  } catch (NoSuchFileException e) {
+    return Optional.empty();
+  }
+}
 
   /** The highest claimed generation; 0 if there is none. */
   public static long newestIn(Path checkpoints) throws IOException {

@@ -88,9 +88,14 @@ public final class NodeSettings {
     return run.tree().withFallback(Reference.allDefaults(run.tree()));
   }
 
-  /** Without the keys that concern one machine alone. */
+  /** Whether a key concerns one machine alone. */
+public static boolean isOfMachine(String key) {
+  return Reference.scope(key) == Scope.MACHINE;
+}
+
+/** Without the keys that concern one machine alone. */
   static Settings withoutMachine(Settings all) {
-    return all.filter(setting -> Reference.scope(setting.key()) != Scope.MACHINE);
+    return all.filter(setting -> !isOfMachine(setting.key()));
   }
 
   /**

@@ -1,5 +1,7 @@
 package org.estafette.training.config;
 
+import java.util.Collection;
+
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.Objects;
@@ -49,7 +51,17 @@ public record Request(
     return withBegun(ConfigReader.begun(recorded));
   }
 
-  Request withBegun(Settings run) {
+  /** Without these settings of the begun run. */
+public Request forgetting(Collection<String> keys) {
+  return withBegun(Objects.requireNonNull(begun).filter(s -> !keys.contains(s.key())));
+}
+
+/** The command line over the file, checked and with its references resolved. */
+public Settings ofUser() {
+  return Resolver.checked(file == null ? given : given.over(file));
+}
+
+Request withBegun(Settings run) {
     return new Request(given, file, run, presets, known, found);
   }
 

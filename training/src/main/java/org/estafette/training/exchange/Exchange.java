@@ -1,5 +1,7 @@
 package org.estafette.training.exchange;
 
+import org.estafette.training.config.ChannelSection;
+
 import java.util.Map;
 import java.util.Optional;
 import org.estafette.algorithm.codec.PersistentMemory;
@@ -161,6 +163,6 @@ public abstract sealed class Exchange permits CentralExchange, DecentralizedExch
         config.network().cluster().host().equals("127.0.0.1") && !setup.plan().invites();
     return local
         ? ChannelConfig.localStreamBytes(config.network().channel().term())
-        : ChannelConfig.streamBytes(config.network().channel().term());
+        : ChannelConfig.streamBytes(ChannelSection.termFor(config, setup.vectorBytes()));
   }
 }

@@ -70,9 +70,12 @@ public record RunFolder(Path path) {
         }
       }
     }
-    Files.createDirectories(path);
-    return new RunFolder(path).withSubfolders();
-  }
+    return at(path); }
+
+/** The folder at this path, which is made if need be, whatever it holds. */
+public static RunFolder at(Path path) throws IOException {
+  return new RunFolder(path).withSubfolders();
+}
 
   /**
    * Opens an existing run folder.

@@ -1,5 +1,7 @@
 package org.estafette.training.security;
 
+import org.estafette.platform.Platform;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -100,7 +102,17 @@ public final class KeyFolderGenerator {
         folder, files, force, "replaces its certificate with a new one for the same cluster");
   }
 
-  /** Whether a folder has the authority's key. */
+  /** Gives a folder a certificate for these hosts. It keeps its authority and password, or gets them. */
+public static void renewFor(Path folder, List<String> hosts) throws IOException {
+  if (canIssue(folder) && Files.exists(folder.resolve(KeyFiles.PASSWORD))) {
+    add(folder, folder, hosts, CertificateAuthority.MIN_DAYS, true);
+  } else {
+    create(folder, hosts, CertificateAuthority.MIN_DAYS, true);
+    Platform.current().files().deleteIfExists(folder.resolve(KeyFiles.CLUSTER_ONLY));
+  }
+}
+
+/** Whether a folder has the authority's key. */
   public static boolean canIssue(Path folder) {
     return Files.exists(KeyFiles.caKey(folder));
   }

@@ -19,6 +19,7 @@ import threading
 import time
 import traceback
 from collections.abc import Callable, Iterable
+from functools import partial
 from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
@@ -187,8 +188,19 @@ def end_after(seconds: float) -> None:
         signal.alarm(min(math.ceil(seconds), 10**8))
 
 
+def leave_signals_to_node() -> None:
+    """A scheduler signals every process of a job, but the node still has to hand in its round."""
+    if sys.platform != "win32" and os.environ.pop("ESTAFETTE_JOB", ""):
+        for number in (signal.SIGTERM, signal.SIGUSR1):
+            if signal.getsignal(number) == signal.SIG_DFL:
+                # Children would inherit SIG_IGN, and could not be terminated.
+                signal.signal(number, lambda *_: None)
+                os.register_at_fork(after_in_child=partial(signal.signal, number, signal.SIG_DFL))
+
+
 def main() -> None:
     signal.signal(signal.SIGINT, signal.SIG_IGN)  # After Ctrl+C, the run finishes its step.
+    leave_signals_to_node()
     for stream in (sys.stdout, sys.stderr):
         if isinstance(stream, io.TextIOWrapper):
             stream.reconfigure(encoding="utf-8", errors="backslashreplace")

@@ -6,6 +6,8 @@ import { REWARD_FIGURES, answersPerSecond } from './store.js';
 
 const WORDS = { waiting: 'waiting', training: 'training', paused: 'paused', stopping: 'stopping', ended: 'ended' };
 
+const MOST_WARNINGS = 8;
+
 const tiles = new Map();
 
 function tile(label, value, hint, main = false) {
@@ -103,5 +105,6 @@ function warnings(list) {
   if (host.dataset.text === text) return;
   host.dataset.text = text;
   host.hidden = list.length === 0;
-  host.replaceChildren(...list.map((w) => el('li', {}, w)));
+  const rest = list.length > MOST_WARNINGS ? ['and ' + (list.length - MOST_WARNINGS) + ' more'] : [];
+  host.replaceChildren(...[...list.slice(0, MOST_WARNINGS), ...rest].map((w) => el('li', {}, w)));
 }

@@ -95,7 +95,7 @@ function draw() {
   if (store.topology) graph.draw(store.topology);
   store.takeBeats().forEach((id) => graph.beat(id));
   if (fresh('workers', store.workers)) {
-    showWorkers(store.workers, store.status.seconds);
+    showWorkers(store.workers, store.status);
     showRestarts(store.workers);
   }
   if (fresh('shares', JSON.stringify(store.status.answer_shares))) showShares(store.status.answer_shares ?? {});

@@ -32,10 +32,11 @@ const host = (w) => w.machine?.host ?? w.node;
 function who(w) {
   const mark = (shown, title, text) => (shown ? el('small', { title }, ' ' + text) : '');
   return el('div', { class: 'who' },
-    el('i', { class: 'node ' + (w.live ? 'up' : 'down') }),
+    el('i', { class: 'node ' + (w.live ? 'up' : 'down') + (w.troubled ? ' troubled' : '') }),
     two(el('b', {}, host(w)), el('span', {}, w.worker,
       el('span', { class: 'hidden' }, w.live ? ' up' : ' down'),
       mark(w.quarantined, 'all its pushes are refused', 'in quarantine'),
+      mark(w.late, 'its push is overdue, or its node cannot be reached', 'silent'),
       mark(w.outlier, w.outlier, 'outlier'),
       mark(w.incarnation > 1, 'incarnation', '#' + w.incarnation)), host(w) + ', ' + w.node));
 }
@@ -61,13 +62,20 @@ function workerRow(w, now) {
   ];
 }
 
-/** @param now seconds of the run */
-export function showWorkers(workers, now) {
+/** Those that need attention come first, since only a few rows of a large run are in view. */
+export function showWorkers(workers, { seconds: now, warnings = [] }) {
   if (!workers.length) {
     $('workers').replaceChildren(none('No worker has joined yet.'));
     return;
   }
-  const sorted = [...workers].sort((a, b) => b.live - a.live || naturally(host(a), host(b)) || naturally(a.worker, b.worker));
+  const late = (w) => w.live && warnings.some((text) => text.startsWith(w.worker + ' on ') || text.startsWith('node ' + w.node + ' '));
+  const troubled = new Set(workers.filter((w) => w.quarantined || w.outlier || late(w)));
+  const up = workers.filter((w) => w.live).length;
+  say($('workers-text'), up + ' up'
+    + (troubled.size ? ', of which ' + troubled.size + (troubled.size === 1 ? ' needs' : ' need') + ' attention' : '')
+    + (up < workers.length ? '; ' + (workers.length - up) + ' gone' : '') + '.');
+  const sorted = workers.map((w) => ({ ...w, late: late(w), troubled: troubled.has(w) }))
+    .sort((a, b) => b.troubled - a.troubled || b.live - a.live || naturally(host(a), host(b)) || naturally(a.worker, b.worker));
   $('workers').replaceChildren(table('Workers', workerColumns(workers[0].answers != null), sorted.map((w) => workerRow(w, now))));
 }
 

@@ -1,0 +1,26 @@
+package org.estafette.actor.server;
+
+import java.util.Map;
+import java.util.HashMap;
+import org.estafette.algorithm.PeerId;
+import java.util.List;
+
+/**
+ * The rounds for which an interrupted job waits. Its workers have probably had the same signal, and
+ * leave after their next push. One that pushes twice has not.
+ */
+final class LastRounds {
+  private final Map<PeerId, Integer> pushesLeft = new HashMap<>();
+
+  LastRounds(List<PeerId> busy) {
+    busy.forEach(worker -> pushesLeft.put(worker, 2));
+  }
+
+  void pushed(PeerId worker) {
+    pushesLeft.computeIfPresent(worker, (_, left) -> left == 1 ? null : left - 1);
+  }
+
+  boolean areIn(WorkerRegistry workers) {
+    return pushesLeft.keySet().stream().allMatch(worker -> workers.find(worker) == null);
+  }
+}

@@ -1,0 +1,60 @@
+package org.estafette.cli.job;
+
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.stream.IntStream;
+import java.util.regex.Pattern;
+import java.util.List;
+import java.util.stream.Stream;
+import java.util.Optional;
+
+/**
+ * What Slurm has given this task. It need not enforce that, and the tasks of one job on one host
+ * share their memory and often their cards.
+ */
+public record Allocation(Map<String, String> environment) {
+  private static final Pattern REPEATED = Pattern.compile("(\\d{1,6})(?:\\(x(\\d{1,6})\\))?");
+
+  /** Empty outside Slurm, as is the memory. */
+  public Optional<Integer> cores() {
+    return number("SLURM_CPUS_PER_TASK").or(() -> number("SLURM_CPUS_ON_NODE").map(all -> Math.max(1, all / tasksHere())));
+  }
+
+  /** In MiB. */
+  public Optional<Integer> memory() {
+    return number("SLURM_MEM_PER_CPU").flatMap(each -> cores().map(cores -> each * cores))
+        .or(() -> number("SLURM_MEM_PER_GPU").map(each -> each * cards().size()))
+        .or(() -> number("SLURM_MEM_PER_NODE").map(all -> all / tasksHere()))
+        .filter(size -> size > 0);
+  }
+
+  /** This task's among the visible cards, counted from 0; none if Slurm has given it none. */
+  public List<Integer> cards() {
+    String listed = environment.getOrDefault("CUDA_VISIBLE_DEVICES", environment.getOrDefault("ROCR_VISIBLE_DEVICES", ""));
+    int visible = (int) Stream.of(listed.split(",", -1)).filter(card -> card.matches("\\d+|(GPU|MIG)-.+")).count();
+    if (visible == 0 || !environment.containsKey("SLURM_JOB_ID")) {
+      return List.of();
+    }
+    boolean bound = environment.containsKey("SLURM_GPUS_PER_TASK") || visible < number("SLURM_GPUS_ON_NODE").orElse(0);
+    int sharers = bound ? 1 : Math.min(visible, tasksHere());
+    int own = number("SLURM_LOCALID").orElse(0) % sharers;
+    return IntStream.range(0, visible).filter(card -> card % sharers == own).boxed().toList();
+  }
+
+  /** The variable has the form {@code 2(x3),1}, in the order of the step's hosts. */
+  private int tasksHere() {
+    int host = number("SLURM_NODEID").orElse(0);
+    Matcher group = REPEATED.matcher(environment.getOrDefault("SLURM_STEP_TASKS_PER_NODE", ""));
+    while (group.find()) {
+      host -= group.group(2) == null ? 1 : Integer.parseInt(group.group(2));
+      if (host < 0) {
+        return Math.max(1, Integer.parseInt(group.group(1)));
+      }
+    }
+    return 1;
+  }
+
+  private Optional<Integer> number(String variable) {
+    return Optional.ofNullable(environment.get(variable)).filter(text -> text.matches("\\d{1,9}")).map(Integer::valueOf);
+  }
+}
